@@ -49,7 +49,7 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                 <h2>{ render(&detail.view.label, lang) }</h2>
                 <span class={classes!("pill", "delivery-status", class)} data-testid="delivery-status">{ status }</span>
             </div>
-            <p class={classes!("route", color_class(detail.view.color))}>
+            <p class={classes!("route", color_class(detail.view.kind.color()))}>
                 { endpoint_name(key.from, lang) }
                 { " → " }
                 { endpoint_name(key.to, lang) }

@@ -60,7 +60,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
         <>
             <div class="panel-head">
                 <h2>{ render_capitalized(&msg!("endpoint.node", node = id), lang) }</h2>
-                <span class={classes!("pill", color_class(detail.view.color))} data-testid="role"
+                <span class={classes!("pill", color_class(detail.view.kind.color()))} data-testid="role"
                     hidden={detail.status == NodeStatus::Down}>
                     { render(&detail.view.role, lang) }
                 </span>
@@ -70,7 +70,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                 <span class="pill danger" hidden={!cluster.is_cut_off(id)}>{ t(lang, key!("node.cut_off")) }</span>
                 <span class="pill danger" hidden={detail.twins.is_empty()}>{ t(lang, key!("stage.equivocates")) }</span>
             </div>
-            if let Some(tally) = detail.view.tally.as_ref().filter(|tally| !tally.counts_blocks) {
+            if let Some(tally) = &detail.tally {
                 { vote_tally(tally, cluster, lang) }
             }
             <div class="actions">

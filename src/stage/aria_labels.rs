@@ -72,7 +72,7 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
             .as_ref()
             .map(|message| render(message, lang)),
     );
-    if let Some(tally) = &node.view.tally {
+    if let Some(tally) = &node.tally {
         parts.push(tally_text(tally, lang));
     }
     if in_selection {

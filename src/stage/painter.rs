@@ -11,7 +11,7 @@ use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Paint};
 use quorate_render::stage::{DrawContext, MESSAGE_RADIUS, MovingLayers};
 use quorate_run::Run;
-use quorate_run::view_model::{MessageId, QuorumVoteCount};
+use quorate_run::view_model::{MessageId, TallyView};
 
 use crate::browser::canvas::{Palette, Surface};
 
@@ -20,7 +20,7 @@ pub(crate) struct StagePainter {
     pub surface: Option<Surface>,
     /// The canvas below the nodes.
     pub background: Option<Surface>,
-    pub vote_counts: Vec<QuorumVoteCount>,
+    pub tallies: Vec<TallyView>,
     pub layout: Option<Rc<StageLayout>>,
     pub palette: Palette,
     pub selected: Option<MessageId>,
@@ -31,6 +31,7 @@ pub(crate) struct StagePainter {
     /// The bounds of the SVG's text labels, which canvas labels avoid.
     pub label_bounds: Vec<Rect>,
     pub reduced_motion: bool,
+    pub is_paused: bool,
     pub lang: Lang,
     pub layers: MovingLayers,
     /// Whether the last frame painted nothing.
@@ -61,9 +62,10 @@ impl StagePainter {
             occupied: &self.label_bounds,
             lang: self.lang,
             reduced_motion: self.reduced_motion,
+            is_paused: self.is_paused,
             selected: self.selected,
         };
-        let has_back_changed = self.layers.draw(run, &self.vote_counts, draw_context);
+        let has_back_changed = self.layers.draw(run, &self.tallies, draw_context);
         if let Some(background) = &mut self.background
             && (has_back_changed || !self.background_is_current)
         {

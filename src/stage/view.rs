@@ -153,9 +153,12 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         },
     );
 
-    let vote_counts = (cluster.vote_counts.clone(), props.handle.clone());
-    use_effect_with(vote_counts, |(vote_counts, handle)| {
-        handle.update_painter(|painter| painter.vote_counts.clone_from(vote_counts));
+    let tallies = (cluster.tallies.clone(), props.paused, props.handle.clone());
+    use_effect_with(tallies, |(tallies, is_paused, handle)| {
+        handle.update_painter(|painter| {
+            painter.tallies.clone_from(tallies);
+            painter.is_paused = *is_paused;
+        });
     });
 
     // Memoized: 100 nodes have about 5,000 links, too many to recompute for every event.

@@ -5,7 +5,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, LogCommand};
 
 use crate::Slot;
-use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
+use crate::view_model::blocktree::{BlockId, BlockView, ChainTip, PendingPayment};
 
 /// The wording that the UI uses for a protocol's slots, decided values and client messages. See
 /// [`Inspect::labels`](crate::inspect::Inspect::labels).
@@ -66,6 +66,9 @@ pub trait ChainView {
 
     /// Returns the node's share of the total mining power, in percent.
     fn mining_share(&self) -> u32;
+
+    /// Returns the payments that clients sent to this node and that it has not yet confirmed.
+    fn pending_payments(&self) -> Vec<PendingPayment>;
 }
 
 /// Where one node is in the source code of a user-written protocol.

@@ -1,9 +1,8 @@
 //! Protocol introspection for the UI.
 //!
-//! Through [`Inspect`], a protocol reports each node's role and vote counts, labels its messages,
-//! and tells which vote a message belongs to. `view_model::node` and `view_model::summary` derive
-//! everything on screen from these reports. Availability is not reported here; it is determined by
-//! simulation.
+//! Through [`Inspect`], a protocol describes each node's role and labels its messages. Votes are not
+//! described here; the handlers that count them report a [`Tally`]. Neither is availability, which
+//! is determined by simulation.
 //!
 //! These methods run for every event, so they must be cheap. The variables and message fields that
 //! only the inspector shows are listed by `fields`.
@@ -14,15 +13,12 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, RequestId};
 
 use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
-use crate::view_model::{ProtocolInfo, SemanticColor};
+use crate::tally::Tally;
+use crate::view_model::{MessageKind, ProtocolInfo, RoleKind};
 use crate::{PropertyId, Protocol, Slot};
 
 /// A protocol that can describe its state for display.
 pub trait Inspect: Protocol {
-    /// Identifies what a node is collecting votes on, such as its election in a term or the
-    /// replication of a slot.
-    type VoteSubject: Clone + std::fmt::Debug;
-
     /// Returns the protocol's metadata. The caller fills in `params` and `rules` from the
     /// `ParamReader` that built the protocol.
     fn info(&self) -> ProtocolInfo;
@@ -44,7 +40,7 @@ pub trait Inspect: Protocol {
         me: NodeId,
         durable: &Self::Durable,
         volatile: &Self::Volatile,
-    ) -> NodeReport<Self::VoteSubject>;
+    ) -> NodeReport;
 
     /// Returns the latest term that the node has seen, if the protocol has one leader per term.
     fn term(&self, _durable: &Self::Durable) -> Option<u64> {
@@ -83,18 +79,20 @@ pub trait Inspect: Protocol {
     /// Describes a message between nodes.
     fn describe_message(&self, message: &Self::Message) -> MessageReport;
 
-    /// Returns whether `message` is a vote for or against `subject`, or `None` if it is unrelated.
-    fn vote_in(&self, message: &Self::Message, subject: &Self::VoteSubject) -> Option<bool>;
+    /// Returns the command that `message` proposes or votes for. The UI compares these commands to
+    /// show that a Byzantine node equivocates.
+    fn command_in(&self, _message: &Self::Message) -> Option<Command> {
+        None
+    }
 
-    /// Returns the quorums for `subject` as explicit sets of nodes. The vote succeeds once every
-    /// member of one set has voted yes. Empty if any set with enough votes is a quorum.
-    fn explicit_quorums(&self, _subject: &Self::VoteSubject) -> Vec<NodeSet> {
-        Vec::new()
+    /// Names what a tally counts.
+    fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
+        tally.title()
     }
 
     /// Returns the message to show when rejections have made a quorum impossible, or `None` if a
     /// node that rejected may still vote yes.
-    fn rejection_reason(&self, _subject: &Self::VoteSubject) -> Option<LocalizedMsg> {
+    fn rejection_reason(&self) -> Option<LocalizedMsg> {
         None
     }
 
@@ -118,29 +116,12 @@ pub trait Inspect: Protocol {
 }
 
 /// A protocol's description of one node.
-pub struct NodeReport<Subject> {
+pub struct NodeReport {
     /// The name of the node's role, such as "leader" or "follower".
     pub role: LocalizedMsg,
-    /// [`SemanticColor::Accent`] marks the leader or, in a leaderless protocol, a node coordinating
-    /// a request.
-    pub color: SemanticColor,
+    pub kind: RoleKind,
     /// A short text below the node. Defaults to the node's stored value.
     pub caption: Option<LocalizedMsg>,
-    /// The votes that the node is collecting, most important first.
-    pub counts: Vec<VoteCount<Subject>>,
-}
-
-impl<Subject> NodeReport<Subject> {
-    /// Converts the subject of each vote count.
-    pub fn map<Mapped>(self, convert: impl Fn(Subject) -> Mapped) -> NodeReport<Mapped> {
-        let counts = self.counts.into_iter();
-        NodeReport {
-            counts: counts.map(|count| count.map(&convert)).collect(),
-            role: self.role,
-            color: self.color,
-            caption: self.caption,
-        }
-    }
 }
 
 /// A protocol-independent copy of a node's log.
@@ -155,66 +136,27 @@ pub struct LogView {
     pub commit_index: Slot,
 }
 
-/// The votes that a node has received on one subject.
-pub struct VoteCount<Subject> {
-    pub subject: Subject,
-    /// A title such as "votes for x = 7".
-    pub title: LocalizedMsg,
-    /// Index into [`ProtocolInfo::phases`].
-    pub phase: usize,
-    /// The term or ballot of the vote. The summary prefers counts with a higher value.
-    pub term: u64,
-    /// The client request that is waiting for this vote.
-    pub request: Option<RequestId>,
-    /// The nodes that have voted yes.
-    pub yes: NodeSet,
-    pub no: NodeSet,
-    /// The nodes that are eligible to vote.
-    pub members: NodeSet,
-    /// The number of yes votes that form a quorum.
-    pub quorum_size: u8,
-    /// The node that has more than one vote, if any, and its number of votes.
-    pub weighted_voter: Option<(NodeId, u8)>,
-}
-
-impl<Subject> VoteCount<Subject> {
-    fn map<Mapped>(self, convert: impl Fn(Subject) -> Mapped) -> VoteCount<Mapped> {
-        VoteCount {
-            subject: convert(self.subject),
-            title: self.title,
-            phase: self.phase,
-            term: self.term,
-            request: self.request,
-            yes: self.yes,
-            no: self.no,
-            members: self.members,
-            quorum_size: self.quorum_size,
-            weighted_voter: self.weighted_voter,
-        }
-    }
-}
-
 /// A protocol's description of one message.
 pub struct MessageReport {
     /// A short label that starts with the name of the message.
     pub label: LocalizedMsg,
     /// Text key of a plain-language explanation.
     pub explanation: TextKey,
-    pub color: SemanticColor,
+    pub kind: MessageKind,
     /// Index into [`ProtocolInfo::phases`]. `None` marks background traffic such as heartbeats,
     /// which the UI may hide.
     pub phase: Option<usize>,
 }
 
-/// Creates a [`MessageReport`] from a [`SemanticColor`] variant, a phase, and the key and arguments
+/// Creates a [`MessageReport`] from a [`MessageKind`] variant, a phase, and the key and arguments
 /// of the label. The explanation has the label's key with the suffix `.hint`.
 #[macro_export]
 macro_rules! message_report {
-    ($color:ident, $phase:expr, $key:literal $(, $name:ident = $value:expr)* $(,)?) => {
+    ($kind:ident, $phase:expr, $key:literal $(, $name:ident = $value:expr)* $(,)?) => {
         $crate::inspect::MessageReport {
             label: quorate_core::msg!($key $(, $name = $value)*),
             explanation: quorate_core::key!(concat!($key, ".hint")),
-            color: $crate::view_model::SemanticColor::$color,
+            kind: $crate::view_model::MessageKind::$kind,
             phase: $phase.into(),
         }
     };

@@ -9,6 +9,7 @@
 //! - `params` and `param_reader` construct a protocol from the `params` of a scenario.
 //! - `definition` has what the registry lists about a protocol, such as its search terms.
 //! - `rules` names the conditions that handlers check, so that a run can show and override them.
+//! - `tally` has the votes that handlers count, so that a run can record them.
 //! - `writes` tells a run where a client's write is.
 //! - `inspect`, `fields` and `view_model` describe protocol state for the UI.
 //!
@@ -31,6 +32,7 @@ pub mod params;
 mod property;
 pub mod quorum;
 pub mod rules;
+pub mod tally;
 pub mod view_model;
 pub mod writes;
 
@@ -43,6 +45,7 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Respon
 pub use capabilities::Capabilities;
 pub use property::{InvariantViolation, Property, PropertyId, PropertyKind, UnknownPropertyError};
 use rules::{DecisionPoint, RuleRecorder};
+use tally::TallyReport;
 use writes::WriteVersion;
 
 /// A protocol together with its configuration. All nodes of a cluster run the same value.
@@ -289,6 +292,8 @@ pub struct Outbox<P: Protocol> {
     pub outputs: Vec<Output<P>>,
     /// Present only in a step whose rules are recorded or overridden.
     pub recorder: Option<Box<RuleRecorder>>,
+    /// Present only in a step whose tallies are recorded.
+    pub tallies: Option<Vec<TallyReport>>,
 }
 
 impl<P: Protocol> Default for Outbox<P> {
@@ -296,6 +301,7 @@ impl<P: Protocol> Default for Outbox<P> {
         Outbox {
             outputs: Vec::new(),
             recorder: None,
+            tallies: None,
         }
     }
 }

@@ -62,15 +62,16 @@ impl Quorum {
     /// Returns whether `group` contains a quorum.
     pub fn is_met(&self, group: NodeSet) -> bool {
         match self {
-            Quorum::Votes { required, weight } => {
-                let extra_votes = if group.contains(NodeId(0)) {
-                    weight - 1
-                } else {
-                    0
-                };
-                group.len() + extra_votes >= *required
-            }
+            Quorum::Votes { required, .. } => self.weight_of(group) >= *required,
             Quorum::Sets(sets) => sets.iter().any(|set| set.difference(group).is_empty()),
+        }
+    }
+
+    /// Returns the number of votes that `group` has.
+    pub fn weight_of(&self, group: NodeSet) -> u8 {
+        match self {
+            Quorum::Votes { weight, .. } if group.contains(NodeId(0)) => group.len() + (weight - 1),
+            _ => group.len(),
         }
     }
 

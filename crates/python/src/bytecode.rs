@@ -6,7 +6,6 @@ use std::rc::Rc;
 use crate::ast::{BinaryOp, CompareOp, SourceOffset, Symbol};
 use crate::builtins::BuiltinId;
 use crate::class::{Class, MethodKind};
-use crate::quorum_inference::LoopInfo;
 use crate::value::Val;
 
 /// Read-only attributes that `self` always has. They are interned first, as [`DISK`] and [`ID`].
@@ -157,8 +156,6 @@ pub struct CodeObject {
     /// For each instruction, a bit mask of the slots that are live before it. Covers the first 64
     /// slots.
     pub live_slots: Vec<u64>,
-    /// The results of quorum inference for each loop.
-    pub loops: Vec<LoopInfo>,
     /// The exception table, with inner handlers before the ones that enclose them.
     pub handlers: Vec<ExceptionHandler>,
 }

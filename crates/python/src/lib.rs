@@ -24,6 +24,5 @@ pub mod introspect;
 pub mod lexer;
 mod parser;
 pub mod protocol;
-pub mod quorum_inference;
 pub mod value;
 pub mod vm;

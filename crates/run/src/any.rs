@@ -9,6 +9,7 @@ use quorate_protocol_api::extensions::{ChainView, DecisionLabels, SourceView};
 use quorate_protocol_api::fields::{InspectorField, ListFields};
 use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage, WriteVersion};
 use quorate_protocol_api::{
@@ -45,9 +46,6 @@ macro_rules! any_protocol {
 
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         pub enum AnyTimer { $($name(<$protocol as Protocol>::Timer)),* }
-
-        #[derive(Clone, Debug)]
-        pub enum AnyVoteSubject { $($name(<$protocol as Inspect>::VoteSubject)),* }
 
         $(impl From<$protocol> for AnyProtocol {
             fn from(protocol: $protocol) -> Self {
@@ -92,7 +90,7 @@ macro_rules! any_protocol {
             ) -> AnyVolatile {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => {
-                        let mut inner = Outbox::default();
+                        let mut inner = lend_recorders(out);
                         let volatile = protocol.start(me, durable, is_restart, &mut inner);
                         forward_outputs(inner, out, AnyMessage::$name, AnyTimer::$name);
                         AnyVolatile::$name(volatile)
@@ -124,9 +122,8 @@ macro_rules! any_protocol {
                             Input::Admin(command) => Input::Admin(command),
                             _ => unreachable!("{SAME_PROTOCOL}"),
                         };
-                        let mut inner = Outbox { outputs: Vec::new(), recorder: out.recorder.take() };
+                        let mut inner = lend_recorders(out);
                         protocol.step(me, State { durable, volatile, clock }, input, &mut inner);
-                        out.recorder = inner.recorder.take();
                         forward_outputs(inner, out, AnyMessage::$name, AnyTimer::$name);
                     })*
                     _ => unreachable!("{SAME_PROTOCOL}"),
@@ -256,8 +253,6 @@ macro_rules! any_protocol {
         // A method that is not forwarded would silently use the trait's default.
         #[deny(clippy::missing_trait_methods)]
         impl Inspect for AnyProtocol {
-            type VoteSubject = AnyVoteSubject;
-
             fn info(&self) -> ProtocolInfo {
                 match self { $(Self::$name(protocol) => protocol.info()),* }
             }
@@ -275,13 +270,13 @@ macro_rules! any_protocol {
                 me: NodeId,
                 durable: &AnyDurable,
                 volatile: &AnyVolatile,
-            ) -> NodeReport<AnyVoteSubject> {
+            ) -> NodeReport {
                 match (self, durable, volatile) {
                     $((
                         Self::$name(protocol),
                         AnyDurable::$name(durable),
                         AnyVolatile::$name(volatile),
-                    ) => protocol.describe_node(me, durable, volatile).map(AnyVoteSubject::$name),)*
+                    ) => protocol.describe_node(me, durable, volatile),)*
                     _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
@@ -349,33 +344,21 @@ macro_rules! any_protocol {
                 }
             }
 
-            fn vote_in(&self, message: &AnyMessage, subject: &AnyVoteSubject) -> Option<bool> {
-                match (self, message, subject) {
-                    $((
-                        Self::$name(protocol),
-                        AnyMessage::$name(message),
-                        AnyVoteSubject::$name(subject),
-                    ) => protocol.vote_in(message, subject),)*
-                    _ => unreachable!("{SAME_PROTOCOL}"),
-                }
-            }
-
-            fn explicit_quorums(&self, subject: &AnyVoteSubject) -> Vec<NodeSet> {
-                match (self, subject) {
-                    $((Self::$name(protocol), AnyVoteSubject::$name(subject)) => {
-                        protocol.explicit_quorums(subject)
+            fn command_in(&self, message: &AnyMessage) -> Option<Command> {
+                match (self, message) {
+                    $((Self::$name(protocol), AnyMessage::$name(message)) => {
+                        protocol.command_in(message)
                     })*
                     _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn rejection_reason(&self, subject: &AnyVoteSubject) -> Option<LocalizedMsg> {
-                match (self, subject) {
-                    $((Self::$name(protocol), AnyVoteSubject::$name(subject)) => {
-                        protocol.rejection_reason(subject)
-                    })*
-                    _ => unreachable!("{SAME_PROTOCOL}"),
-                }
+            fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
+                match self { $(Self::$name(protocol) => protocol.tally_title(tally)),* }
+            }
+
+            fn rejection_reason(&self) -> Option<LocalizedMsg> {
+                match self { $(Self::$name(protocol) => protocol.rejection_reason()),* }
             }
 
             fn timer_label(&self, timer: AnyTimer) -> LocalizedMsg {
@@ -469,13 +452,23 @@ macro_rules! any_protocol {
 
 crate::registry::with_protocol_types!(any_protocol);
 
-/// Moves the outputs of a concrete protocol into `out`, wrapping its messages and timers.
+/// Returns an outbox for a concrete protocol that takes over whatever `out` records.
+fn lend_recorders<P: Protocol>(out: &mut Outbox<AnyProtocol>) -> Outbox<P> {
+    Outbox {
+        outputs: Vec::new(),
+        recorder: out.recorder.take(),
+        tallies: out.tallies.take(),
+    }
+}
+
+/// Moves the records and outputs of a concrete protocol into `out`, wrapping its messages and timers.
 fn forward_outputs<P: Protocol>(
     inner: Outbox<P>,
     out: &mut Outbox<AnyProtocol>,
     wrap_message: fn(P::Message) -> AnyMessage,
     wrap_timer: fn(P::Timer) -> AnyTimer,
 ) {
+    (out.recorder, out.tallies) = (inner.recorder, inner.tallies);
     out.outputs
         .extend(inner.outputs.into_iter().map(|output| match output {
             Output::Send { to, message: inner } => Output::Send {

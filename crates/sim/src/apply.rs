@@ -246,7 +246,10 @@ impl<P: Protocol> World<P> {
         sim_node.disk_lost = false; // it restarts with an empty disk
         for twin_index in 0..sim_node.twin_count() {
             let sim_node = self.nodes[node.index()].twin_mut(twin_index);
-            let mut outbox = Outbox::default();
+            let mut outbox = Outbox {
+                tallies: observer.wants_tallies().then(Vec::new),
+                ..Outbox::default()
+            };
             let is_restart = true;
             sim_node.volatile =
                 self.protocol

@@ -127,6 +127,7 @@ impl<P: Protocol> World<P> {
             volatile: &mut sim_node.volatile,
             clock,
         };
+        self.outbox.tallies = observer.wants_tallies().then(Vec::new);
         protocol.step(node, state, input, &mut self.outbox);
         self.apply_outputs(node, twin_index, observer);
     }
@@ -139,6 +140,13 @@ impl<P: Protocol> World<P> {
         observer: &mut impl Observer<P>,
     ) {
         let mut outbox = std::mem::take(&mut self.outbox);
+        if let Some(reports) = outbox.tallies.take()
+            && !self.nodes[node.index()].is_byzantine()
+        {
+            for report in reports {
+                observer.on_tally(node, report);
+            }
+        }
         outbox.apply(&mut WorldHost {
             world: self,
             node,

@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::tally::TallyReport;
 use quorate_protocol_api::{Input, MessageBody, Protocol, ProtocolEvent};
 
 use crate::action::{Action, MessageKey};
@@ -94,6 +95,12 @@ pub trait Observer<P: Protocol> {
     }
     /// Reports the rules that a traced step checks.
     fn on_trace(&mut self, _trace: StepTrace<P>) {}
+    /// Returns whether nodes should report their tallies, which slows their steps down.
+    fn wants_tallies(&self) -> bool {
+        false
+    }
+    /// Reports a change in the tallies of an honest node, before the other effects of its step.
+    fn on_tally(&mut self, _node: NodeId, _report: TallyReport) {}
     fn on_protocol_event(&mut self, _node: NodeId, _event: ProtocolEvent) {}
     /// Reports that a node restarted, which may have changed its durable state.
     fn on_restart(&mut self, _node: NodeId) {}

@@ -161,7 +161,10 @@ impl<P: Protocol> World<P> {
         world.begin_event(SimEvent::Started, observer);
         for node in (0..node_count).map(NodeId) {
             let mut durable = world.protocol.initial_durable();
-            let mut outbox = Outbox::default();
+            let mut outbox = Outbox {
+                tallies: observer.wants_tallies().then(Vec::new),
+                ..Outbox::default()
+            };
             let is_restart = false;
             let volatile = world
                 .protocol

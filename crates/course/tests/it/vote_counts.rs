@@ -3,7 +3,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_course::lesson::StepIndex;
-use quorate_run::view_model::{QuorumState, QuorumVoteCount};
+use quorate_run::view_model::{QuorumState, TallyView};
 use quorate_run::{Run, catalog, open};
 
 /// Builds a set from 1-based node labels.
@@ -11,9 +11,9 @@ fn nodes(ids: &[u8]) -> NodeSet {
     ids.iter().map(|id| NodeId(id - 1)).collect()
 }
 
-fn vote_counts_at(run: &mut Run, millis: u64) -> Vec<QuorumVoteCount> {
+fn vote_counts_at(run: &mut Run, millis: u64) -> Vec<TallyView> {
     run.seek_or_simulate(Micros::from_millis(millis));
-    run.cluster_view().vote_counts
+    run.cluster_view().tallies
 }
 
 #[test]
@@ -24,26 +24,24 @@ fn only_majority_side_forms_a_quorum() {
     let [vote_count] = &vote_counts_at(&mut run, 300)[..] else {
         panic!("expected one quorum before the partition");
     };
-    assert_eq!(vote_count.state, QuorumState::Decided);
+    assert_eq!(vote_count.state(), QuorumState::Decided);
     let [majority, minority] = &vote_counts_at(&mut run, 740)[..] else {
         panic!("expected one quorum attempt per side");
     };
+    let count = majority.tally.count();
+    assert_eq!((count.votes, count.required, count.total), (3, Some(3), 5));
     assert_eq!(
-        (majority.votes, majority.quorum_size, majority.total),
-        (3, 3, 5)
-    );
-    assert_eq!(
-        (majority.state, majority.members),
+        (majority.state(), majority.tally.yes),
         (QuorumState::Decided, nodes(&[1, 2, 3]))
     );
     assert_eq!(
-        (minority.state, minority.members),
+        (minority.state(), minority.tally.yes),
         (QuorumState::Unreachable, nodes(&[4, 5]))
     );
     // Seeking backward shows the quorum while it is still forming.
     let before = vote_counts_at(&mut run, 700);
-    assert_eq!(before[0].state, QuorumState::Collecting);
-    assert_eq!(before[0].votes, 1);
+    assert_eq!(before[0].state(), QuorumState::Collecting);
+    assert_eq!(before[0].tally.count().votes, 1);
 }
 
 #[test]
@@ -63,16 +61,16 @@ fn vote_count_completes_iff_it_has_enough_votes() {
         let mut outcomes = Vec::new();
         for millis in (0..2_000).step_by(5) {
             for vote_count in vote_counts_at(&mut run, millis) {
-                let has_quorum = vote_count.votes >= vote_count.quorum_size;
+                let has_quorum = vote_count.tally.is_quorum(vote_count.tally.yes);
                 let is_complete = matches!(
-                    vote_count.state,
+                    vote_count.state(),
                     QuorumState::Decided | QuorumState::Reached
                 );
                 assert_eq!(
                     has_quorum, is_complete,
                     "{protocol} at {millis} ms: {vote_count:?}"
                 );
-                outcomes.push(vote_count.state);
+                outcomes.push(vote_count.state());
             }
         }
         assert!(
@@ -95,9 +93,13 @@ fn conflicting_quorums_are_both_shown() {
         let [first, second] = &vote_counts[..] else {
             panic!("{name}: {vote_counts:?}");
         };
-        assert_eq!(first.members.intersection(second.members), shared, "{name}");
         assert_eq!(
-            (first.state, second.state),
+            first.tally.yes.intersection(second.tally.yes),
+            shared,
+            "{name}"
+        );
+        assert_eq!(
+            (first.state(), second.state()),
             (QuorumState::Decided, QuorumState::Decided)
         );
     }

@@ -109,12 +109,12 @@ impl<P: Protocol> Outbox<P> {
     pub fn recording(protocol: &P, overrides: &[RuleOverride]) -> Outbox<P> {
         let overrides = overrides.iter().filter(|forced| forced.rule.can_override());
         Outbox {
-            outputs: Vec::new(),
             recorder: Some(Box::new(RuleRecorder {
                 points: protocol.decision_points(),
                 overrides: overrides.copied().collect(),
                 decisions: Vec::new(),
             })),
+            ..Outbox::default()
         }
     }
 

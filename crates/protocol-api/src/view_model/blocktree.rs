@@ -31,3 +31,27 @@ pub struct ChainTip {
     /// The miner is withholding the block from all other nodes.
     pub is_secret: bool,
 }
+
+/// A payment whose client is waiting for its confirmation.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct PendingPayment {
+    pub request: RequestId,
+    pub command: Command,
+    /// Index into [`ProtocolInfo::phases`](super::ProtocolInfo::phases).
+    pub phase: usize,
+    pub confirmation: Confirmation,
+}
+
+/// How close a payment is to being confirmed.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Confirmation {
+    /// `depth` counts the payment's block and those on top of it. It is 0 until the payment is
+    /// mined.
+    Blocks { depth: u32, required: u8 },
+    /// The votes for the next checkpoint, if the chain uses finality voting.
+    Checkpoint {
+        height: u32,
+        votes: u8,
+        required: u8,
+    },
+}

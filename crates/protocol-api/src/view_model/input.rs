@@ -43,11 +43,15 @@ pub enum Payload<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
-    /// Returns the messages in flight to `to`.
-    pub(crate) fn in_flight_to(&self, to: Endpoint) -> &[InFlight<'a, P>] {
+    /// Returns the nodes that `node` can still hear from: those that are connected to it, and those
+    /// with a message in flight to it.
+    pub fn audible_to(&self, node: NodeId) -> NodeSet {
+        let to = Endpoint::Node(node);
         let start = self.in_flight.partition_point(|message| message.to < to);
         let end = self.in_flight.partition_point(|message| message.to <= to);
-        &self.in_flight[start..end]
+        let incoming = self.in_flight[start..end].iter();
+        let senders = incoming.filter_map(|message| message.from.node());
+        self.connected_to(node).union(senders.collect())
     }
 
     /// Returns whether a final response is in flight to any client.
@@ -76,7 +80,7 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     }
 
     /// Returns whether a client is waiting for the response to `id`.
-    pub(crate) fn is_pending(&self, id: RequestId) -> bool {
+    pub fn is_pending(&self, id: RequestId) -> bool {
         self.pending_requests
             .iter()
             .any(|(pending, _)| *pending == id)

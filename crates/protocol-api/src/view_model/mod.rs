@@ -5,11 +5,12 @@ pub mod blocktree;
 pub mod details;
 mod idle_summary;
 pub mod input;
+mod kinds;
 pub mod node;
 pub mod phases;
 mod property;
 pub mod summary;
-pub mod tally;
+mod tally;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
@@ -22,9 +23,10 @@ use crate::budget::BudgetKind;
 use crate::intersection::QuorumIntersection;
 use crate::params::{ParamSpec, Params};
 use crate::{PropertyId, Slot};
+pub use kinds::{MessageKind, RoleKind};
 use phases::PhaseChartState;
 pub use property::PropertyInfo;
-pub use tally::Tally;
+pub use tally::{QuorumState, TallyView};
 
 /// The meaning of a color. The UI also conveys it through shape, text or pattern.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
@@ -44,27 +46,13 @@ pub enum SemanticColor {
     Client,
 }
 
-impl SemanticColor {
-    /// Returns `true` if the color marks a leader or coordinator, or a value that it sends.
-    pub fn is_leader_or_coordinator(self) -> bool {
-        self == SemanticColor::Accent
-    }
-
-    /// Returns `true` if the color marks an election or other round that is still in progress.
-    pub fn is_round_in_progress(self) -> bool {
-        self == SemanticColor::Pending
-    }
-}
-
 /// The display data of a node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeViewModel {
     pub role: LocalizedMsg,
-    pub color: SemanticColor,
+    pub kind: RoleKind,
     /// A short text below the node.
     pub caption: Option<LocalizedMsg>,
-    /// The votes that the node is collecting, drawn as arcs around it.
-    pub tally: Option<Tally>,
     pub log: Option<LogViewModel>,
 }
 
@@ -106,7 +94,7 @@ impl LogViewModel {
 #[derive(Clone, PartialEq, Debug)]
 pub struct MessageViewModel {
     pub label: LocalizedMsg,
-    pub color: SemanticColor,
+    pub kind: MessageKind,
     /// The message is periodic, like a heartbeat, and may be hidden or collapsed.
     pub is_background: bool,
 }
@@ -146,7 +134,7 @@ pub struct ClusterSummary {
     /// The committed command and the nodes that store it, if the protocol's status lists them.
     pub stored: Option<(Command, NodeSet)>,
     /// The vote in progress that the status line describes.
-    pub tally: Option<Tally>,
+    pub tally: Option<TallyView>,
     /// The node that collects the votes in `tally`. The flowchart layout draws it as the
     /// coordinator.
     pub coordinator: Option<NodeId>,

@@ -1,15 +1,14 @@
 //! Builds the view models of nodes and messages from a protocol's [`Inspect`] reports. See
 //! `summary` for the cluster as a whole.
 
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::NodeId;
 use quorate_core::msg;
 use quorate_core::op::{AdminCommand, Command, Key, Response};
 
-use super::input::{ClusterSnapshot, Payload};
-use super::tally::Tally;
-use super::{LogEntryView, LogViewModel, MessageViewModel, NodeViewModel, SemanticColor};
+use super::input::ClusterSnapshot;
+use super::{LogEntryView, LogViewModel, MessageViewModel, NodeViewModel, RoleKind};
 use crate::host::NodeStatus;
-use crate::inspect::{Inspect, LogView, MessageReport, VoteCount};
+use crate::inspect::{Inspect, LogView, MessageReport};
 use crate::{MessageBody, Slot, message_report};
 
 /// The number of log slots that fit in the widest layout.
@@ -35,9 +34,8 @@ pub fn node_view<P: Inspect>(
     if state.status == NodeStatus::Down {
         return NodeViewModel {
             role: msg!("role.down"),
-            color: SemanticColor::Inactive,
+            kind: RoleKind::Down,
             caption: stored_values().next(),
-            tally: None,
             log: protocol
                 .log_view(state.durable, state.volatile)
                 .as_ref()
@@ -50,18 +48,16 @@ pub fn node_view<P: Inspect>(
         .as_ref()
         .and_then(uncommitted_command)
         .map(|command| protocol.labels().uncommitted_caption(command));
-    let count = report.counts.first();
     NodeViewModel {
         role: report.role,
-        color: match report.color {
-            SemanticColor::Neutral if uncommitted.is_some() => SemanticColor::Success,
-            color => color,
+        kind: match report.kind {
+            RoleKind::Follower if uncommitted.is_some() => RoleKind::Voted,
+            kind => kind,
         },
         caption: report
             .caption
             .or(uncommitted)
             .or_else(|| stored_values().next()),
-        tally: count.map(|count| build_tally(protocol, node, count, cluster)),
         log: log.as_ref().map(log_view_model),
     }
 }
@@ -89,10 +85,7 @@ pub fn message_view<P: Inspect>(
     request_command: Option<Command>,
 ) -> MessageViewModel {
     let MessageReport {
-        label,
-        color,
-        phase,
-        ..
+        label, kind, phase, ..
     } = describe_body(protocol, body, request_command);
     let (label, is_background) = match body {
         MessageBody::Protocol(_) => (label, phase.is_none()),
@@ -101,7 +94,7 @@ pub fn message_view<P: Inspect>(
     };
     MessageViewModel {
         label,
-        color,
+        kind,
         is_background,
     }
 }
@@ -116,7 +109,7 @@ pub(super) fn describe_body<P: Inspect>(
     match body {
         MessageBody::Protocol(message) => protocol.describe_message(message),
         MessageBody::Request { command, .. } => message_report!(
-            Client,
+            Request,
             None,
             "message.request",
             operation = command.to_spelled_out_arg()
@@ -129,20 +122,22 @@ fn describe_response(response: Response, request_command: Option<Command>) -> Me
     let is_read = matches!(request_command, Some(Command::Read { .. }));
     match response {
         Response::Done { value: None } if is_read => {
-            message_report!(Success, None, "message.no_value")
+            message_report!(Ack, None, "message.no_value")
         }
-        Response::Done { value: None } => message_report!(Success, None, "message.ok"),
+        Response::Done { value: None } => message_report!(Ack, None, "message.ok"),
         Response::Done { value: Some(value) } => {
-            message_report!(Success, None, "message.value", value = value)
+            message_report!(Ack, None, "message.value", value = value)
         }
-        Response::Redirect(node) => message_report!(Pending, None, "message.redirect", node = node),
-        Response::Busy => message_report!(Pending, None, "message.busy"),
-        Response::Swapped { succeeded: true } => message_report!(Success, None, "message.swapped"),
+        Response::Redirect(node) => {
+            message_report!(Deferral, None, "message.redirect", node = node)
+        }
+        Response::Busy => message_report!(Deferral, None, "message.busy"),
+        Response::Swapped { succeeded: true } => message_report!(Ack, None, "message.swapped"),
         Response::Swapped { succeeded: false } => {
-            message_report!(Danger, None, "message.not_swapped")
+            message_report!(Rejection, None, "message.not_swapped")
         }
-        Response::Failed => message_report!(Danger, None, "message.failed"),
-        Response::Indeterminate => message_report!(Danger, None, "message.outcome_unknown"),
+        Response::Failed => message_report!(Rejection, None, "message.failed"),
+        Response::Indeterminate => message_report!(Rejection, None, "message.outcome_unknown"),
     }
 }
 
@@ -165,51 +160,4 @@ fn uncommitted_command(log: &LogView) -> Option<Command> {
     let end = log.first_slot + log.entries.len() as Slot;
     let (_, command) = log.entries.last().filter(|_| end > log.commit_index)?;
     (*command != Command::Noop).then_some(*command)
-}
-
-/// Extends a vote count with the nodes that can still vote yes: those that are connected to `node`,
-/// and those whose vote is already in flight.
-pub(crate) fn build_tally<P: Inspect>(
-    protocol: &P,
-    node: NodeId,
-    count: &VoteCount<P::VoteSubject>,
-    cluster: &ClusterSnapshot<'_, P>,
-) -> Tally {
-    let incoming = cluster.in_flight_to(Endpoint::Node(node)).iter();
-    let incoming = incoming.filter_map(|envelope| match envelope.payload {
-        Payload::Protocol(message) => {
-            let is_yes = protocol.vote_in(message, &count.subject) == Some(true);
-            envelope.from.node().filter(|_| is_yes)
-        }
-        _ => None,
-    });
-    let possible = cluster.connected_to(node).union(incoming.collect());
-    let possible = match protocol.capabilities().confirmation_depth {
-        Some(_) => count.members,
-        None => possible,
-    };
-    let possible = possible.difference(count.yes.union(count.no));
-    // With explicit quorums, show the reachable one that lacks the fewest votes.
-    let closest_quorum = protocol
-        .explicit_quorums(&count.subject)
-        .into_iter()
-        .min_by_key(|group| {
-            let missing = group.difference(count.yes);
-            let is_unreachable = !missing.difference(possible).is_empty();
-            (is_unreachable, missing.len())
-        });
-    let (members, quorum_size) = match closest_quorum {
-        Some(group) => (group, group.len()),
-        None => (count.members, count.quorum_size),
-    };
-    Tally {
-        title: count.title.clone(),
-        members,
-        yes: count.yes.intersection(members),
-        no: count.no.intersection(members),
-        possible: possible.intersection(members),
-        quorum_size,
-        weighted_voter: count.weighted_voter,
-        counts_blocks: protocol.capabilities().confirmation_depth.is_some(),
-    }
 }

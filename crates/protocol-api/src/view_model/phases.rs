@@ -4,7 +4,7 @@
 use quorate_core::op::Response;
 
 use super::input::{ClusterSnapshot, Payload};
-use super::{Phase, SemanticColor};
+use super::{MessageKind, Phase};
 use crate::inspect::Inspect;
 
 /// The active and completed phases, as bit sets. Several phases can be active at once, for example
@@ -72,8 +72,7 @@ impl PhaseChartState {
         let active = in_flight.filter_map(|envelope| match envelope.payload {
             Payload::Protocol(message) => {
                 let report = protocol.describe_message(message);
-                let is_vote =
-                    matches!(report.color, SemanticColor::Success | SemanticColor::Danger);
+                let is_vote = matches!(report.kind, MessageKind::Ack | MessageKind::Rejection);
                 report.phase.filter(|_| !is_vote)
             }
             Payload::Request | Payload::Response(Response::Redirect(_) | Response::Busy) => None,

@@ -5,70 +5,80 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
+use super::blocktree::{Confirmation, PendingPayment};
 use super::idle_summary::{idle_summary, with_pending_requests};
 use super::input::{ClusterSnapshot, Payload};
-use super::node::build_tally;
 use super::phases::PhaseChartState;
-use super::tally::Tally;
-use super::{ClusterSummary, StatusKind, StatusLine};
-use crate::inspect::{Inspect, NodeReport, VoteCount};
+use super::{ClusterSummary, RoleKind, StatusKind, StatusLine, TallyView};
+use crate::inspect::Inspect;
+use crate::tally::Count;
 
-/// Summarizes what the cluster is doing.
-pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> ClusterSummary {
+/// Summarizes what the cluster is doing, given its open tallies and pending payments.
+pub fn summarize<P: Inspect>(
+    protocol: &P,
+    cluster: &ClusterSnapshot<'_, P>,
+    tallies: &[&TallyView],
+    payments: &[(NodeId, PendingPayment)],
+) -> ClusterSummary {
     if cluster.running_nodes().is_empty() {
         return all_down_summary();
     }
     let info = protocol.info();
-    let reports = cluster.running_nodes().iter().map(|node| {
+    let kind = |node: NodeId| {
         let state = &cluster.nodes[node.index()];
-        (
-            node,
-            protocol.describe_node(node, state.durable, state.volatile),
-        )
-    });
-    let reports: Vec<(NodeId, NodeReport<P::VoteSubject>)> = reports.collect();
-    // In a leaderless protocol, the accent color marks a coordinator rather than a leader.
-    let leaders = reports
+        protocol
+            .describe_node(node, state.durable, state.volatile)
+            .kind
+    };
+    let running = cluster.running_nodes().iter();
+    let drivers: NodeSet = running
+        .filter(|node| kind(*node).drives_requests())
+        .collect();
+    let leaders = drivers
         .iter()
-        .filter(|(_, report)| info.has_leader && report.color.is_leader_or_coordinator());
-    let leaders: NodeSet = leaders.map(|(node, _)| *node).collect();
+        .filter(|node| kind(*node) == RoleKind::Leader);
+    let leaders: NodeSet = leaders.collect();
     let leader = leaders
         .iter()
         .max_by_key(|node| cluster.connected_to(*node).len());
-    let Some((node, count, tally)) = most_relevant_count(protocol, &reports, leader, cluster)
-    else {
+    if let Some((node, payment)) = payments
+        .iter()
+        .find(|(_, payment)| cluster.is_pending(payment.request))
+    {
+        let headline = msg!("status.phase", name = info.phases[payment.phase].name);
+        return payment_summary(headline, *node, payment);
+    }
+    let Some(view) = most_relevant_tally(protocol, tallies, drivers, leader, cluster) else {
         let idle = idle_summary(protocol, &info, leader, cluster);
         return with_pending_requests(protocol, &info.phases, idle, cluster);
     };
+    let (tally, node) = (&view.tally, view.tally.collector);
     // When every node counts votes, nodes can be in different phases at the same time.
     let in_flight = cluster.in_flight.iter();
     let phases = in_flight.filter_map(|envelope| match envelope.payload {
         Payload::Protocol(message) => {
-            protocol.vote_in(message, &count.subject)?;
-            protocol.describe_message(message).phase
+            let command = protocol.command_in(message)?;
+            let phase = protocol.describe_message(message).phase;
+            phase.filter(|_| tally.subject.command() == Some(command))
         }
         Payload::Request | Payload::Response(_) => None,
     });
     let phases: Vec<usize> = phases.collect();
-    let first_phase = phases.iter().copied().min().unwrap_or(count.phase);
-    let last_phase = phases.into_iter().fold(count.phase, usize::max);
+    let first_phase = phases.iter().copied().min().unwrap_or(tally.phase);
+    let last_phase = phases.into_iter().fold(tally.phase, usize::max);
     let headline = if info.has_leader && !leaders.contains(node) {
         msg!("status.electing")
     } else {
         msg!("status.phase", name = info.phases[last_phase].name)
     };
-    let best_case = Tally {
-        possible: tally.members,
-        ..tally.clone()
-    };
     let rejection = protocol
-        .rejection_reason(&count.subject)
-        .filter(|_| !best_case.is_reachable());
+        .rejection_reason()
+        .filter(|_| !tally.is_quorum(tally.voters.difference(tally.no)));
     // Until the next request, a recent decision takes precedence over a vote that cannot succeed.
-    if cluster.is_decision_fresh && !tally.is_reachable() {
+    if cluster.is_decision_fresh && !view.is_reachable() {
         let mut decided = idle_summary(protocol, &info, leader, cluster);
         if decided.status.kind == StatusKind::Committed {
-            decided.status.detail = Some(tally_label(&tally));
+            decided.status.detail = Some(tally_label(view));
             return decided;
         }
     }
@@ -81,10 +91,10 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
                 body: reason,
                 detail: None,
             },
-            None => vote_status(headline, &tally, cluster.connected_to(node)),
+            None => vote_status(headline, view, cluster.connected_to(node)),
         },
         stored: None,
-        tally: Some(tally),
+        tally: Some(view.clone()),
         coordinator: Some(node),
     }
 }
@@ -104,73 +114,91 @@ fn all_down_summary() -> ClusterSummary {
     }
 }
 
-/// Selects the vote count to display. In order of priority, it prefers a count that can still
-/// succeed, has the latest term, belongs to a leader or coordinator, and has the most votes.
-fn most_relevant_count<'a, P: Inspect>(
+fn payment_summary(
+    headline: LocalizedMsg,
+    node: NodeId,
+    payment: &PendingPayment,
+) -> ClusterSummary {
+    let (title, have, need) = match payment.confirmation {
+        Confirmation::Blocks { depth, required } => (
+            msg!("tally.blocks", command = payment.command),
+            depth,
+            required,
+        ),
+        Confirmation::Checkpoint {
+            height,
+            votes,
+            required,
+        } => (
+            msg!("tally.votes_for_block", height = height),
+            votes.into(),
+            required,
+        ),
+    };
+    ClusterSummary {
+        progress: PhaseChartState::at(payment.phase),
+        status: StatusLine {
+            kind: StatusKind::Working,
+            headline,
+            body: msg!("status.tally", title = title, have = have, need = need),
+            detail: None,
+        },
+        stored: None,
+        tally: None,
+        coordinator: Some(node),
+    }
+}
+
+/// Selects the tally to describe. In order of priority, it prefers one that can still succeed, has
+/// the latest term, belongs to a leader or coordinator (one of `drivers`), and has the most votes.
+fn most_relevant_tally<'a, P: Inspect>(
     protocol: &P,
-    reports: &'a [(NodeId, NodeReport<P::VoteSubject>)],
+    tallies: &[&'a TallyView],
+    drivers: NodeSet,
     leader: Option<NodeId>,
     cluster: &ClusterSnapshot<'_, P>,
-) -> Option<(NodeId, &'a VoteCount<P::VoteSubject>, Tally)> {
+) -> Option<&'a TallyView> {
     let decided = cluster
         .last_decision
         .and_then(|decision| decision.log_command.request);
-    let counts = reports.iter().flat_map(|(node, report)| {
-        let is_coordinator = report.color.is_leader_or_coordinator();
-        let counts = report.counts.iter();
-        counts.map(move |count| {
-            (
-                is_coordinator,
-                *node,
-                count,
-                build_tally(protocol, *node, count, cluster),
-            )
-        })
-    });
     let leader_term =
         leader.and_then(|leader| protocol.term(cluster.nodes[leader.index()].durable));
     let quorum_connected = cluster.quorum_connected_nodes(|group| protocol.can_serve(group));
-    let relevant = counts.filter(|(is_coordinator, node, count, tally)| {
+    let relevant = tallies.iter().copied().filter(|view| {
+        let tally = &view.tally;
+        let is_driver = drivers.contains(tally.collector);
         // Ignore a candidate that cannot win, as long as the other nodes have a leader or could
         // elect one. Also ignore an election for a term that already has a leader.
-        let is_stale_election = !is_coordinator
-            && count.request.is_none()
-            && leader_term.is_some_and(|term| count.term <= term);
+        let is_stale_election = !is_driver
+            && tally.subject.is_election()
+            && leader_term.is_some_and(|term| u64::from(tally.subject.term()) <= term);
         let affects_cluster = match leader {
-            Some(leader) if is_stale_election => leader == *node,
-            _ if tally.is_reachable() => true,
-            Some(leader) => leader == *node,
-            None => count.request.is_some() || quorum_connected.is_empty(),
+            _ if view.is_reachable() && !is_stale_election => true,
+            Some(leader) => leader == tally.collector,
+            None => tally.request.is_some() || quorum_connected.is_empty(),
         };
-        let is_open = |id| cluster.is_pending(id) && (*is_coordinator || decided != Some(id));
-        affects_cluster && count.request.is_none_or(is_open)
+        let is_open = |id| cluster.is_pending(id) && (is_driver || decided != Some(id));
+        affects_cluster && tally.request.is_none_or(is_open)
     });
-    let best = relevant.max_by_key(|(is_coordinator, node, count, tally)| {
-        let lowest_id = std::cmp::Reverse(*node);
+    relevant.max_by_key(|view| {
+        let tally = &view.tally;
         (
-            tally.is_reachable(),
-            count.term,
-            *is_coordinator,
-            tally.yes_weight(),
-            lowest_id,
+            view.is_reachable(),
+            tally.subject.term(),
+            drivers.contains(tally.collector),
+            tally.yes.len(),
+            std::cmp::Reverse(tally.collector),
         )
-    });
-    best.map(|(_, node, count, tally)| (node, count, tally))
+    })
 }
 
 /// Returns the status line for a vote in progress. `connected` is the set of nodes connected to the
 /// node that counts the votes.
-fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> StatusLine {
-    // A node that rejected this attempt may accept the next one.
-    let next_attempt = Tally {
-        yes: NodeSet::EMPTY,
-        no: NodeSet::EMPTY,
-        possible: connected.intersection(tally.members),
-        ..tally.clone()
-    };
-    let (kind, headline) = if tally.is_reachable() {
+fn vote_status(headline: LocalizedMsg, view: &TallyView, connected: NodeSet) -> StatusLine {
+    let (kind, headline) = if view.is_reachable() {
         (StatusKind::Working, headline)
-    } else if next_attempt.is_reachable() {
+    } else if view.tally.is_quorum(connected) {
+        // A node that rejected this attempt may accept the next one.
         (StatusKind::Working, msg!("status.rejected"))
     } else {
         (StatusKind::Blocked, msg!("status.blocked"))
@@ -178,18 +206,26 @@ fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> Sta
     StatusLine {
         kind,
         headline,
-        body: tally_label(tally),
+        body: tally_label(view),
         detail: None,
     }
 }
 
-/// Formats a tally, such as "Votes for x = 7: 2 of the 3 needed."
-fn tally_label(tally: &Tally) -> LocalizedMsg {
-    let (title, count) = (tally.title.clone(), tally.yes_weight());
-    msg!(
-        "status.tally",
-        title = title,
-        have = count,
-        need = tally.quorum_size
-    )
+/// Formats a tally, such as "Votes for x = 7: 2 so far, 3 needed."
+fn tally_label(view: &TallyView) -> LocalizedMsg {
+    let title = view.title.clone();
+    match view.tally.counts()[..] {
+        [
+            Count {
+                votes,
+                required: Some(required),
+                ..
+            },
+        ] => msg!("status.tally", title = title, have = votes, need = required),
+        _ => msg!(
+            "status.counts",
+            title = title,
+            counts = view.tally.count_label()
+        ),
+    }
 }

@@ -1,66 +1,60 @@
-//! The display data of a vote in progress: who has voted, who still can, and how many votes are
-//! needed.
+//! A tally at one point of a run: what it is called, and who can still vote.
 
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 
-/// Progress toward one quorum, drawn as arcs around the node that collects the votes.
+use crate::tally::{Requirement, Tally};
+
+/// The latest tally of an attempt.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Tally {
+pub struct TallyView {
+    pub tally: Tally,
+    /// Names the subject, such as "Votes for x = 3".
     pub title: LocalizedMsg,
-    /// The nodes that are eligible to vote.
-    pub members: NodeSet,
-    /// The nodes that have voted yes.
-    pub yes: NodeSet,
-    pub no: NodeSet,
-    /// The nodes that have not voted yet but still can.
+    /// Text key of the protocol's word for a decided value.
+    pub decision_verb: TextKey,
+    /// The voters that have not voted, and that the collector can still hear from.
     pub possible: NodeSet,
-    /// The number of yes votes that form a quorum.
-    pub quorum_size: u8,
-    /// The node that has more than one vote, if any, and its number of votes.
-    pub weighted_voter: Option<(NodeId, u8)>,
-    /// Whether the sets in this tally stand for the blocks that confirm a payment instead of nodes.
-    /// If so, `members` grows as blocks are mined.
-    pub counts_blocks: bool,
+    /// The yes votes of the last few milliseconds, with the times at which they were counted.
+    pub recent_votes: Vec<(NodeId, Micros)>,
+    /// The time of the last change.
+    pub since: Micros,
+    /// The step number of the last change.
+    pub step: u64,
 }
 
-/// The maximum number of confirming blocks that are drawn.
-const MAX_SHOWN_CONFIRMATIONS: u8 = 30;
-
-/// Converts a number of confirming blocks to the `yes` and `members` sets of a [`Tally`], with one
-/// element per block. `members` has room for at least one block that has not been mined yet.
-pub fn confirmation_sets(confirmations: u32, required: u8) -> (NodeSet, NodeSet) {
-    let confirmations = confirmations.min(MAX_SHOWN_CONFIRMATIONS.into()) as u8;
-    (
-        NodeSet::all(confirmations),
-        NodeSet::all(confirmations.max(required) + 1),
-    )
+/// How a tally is drawn.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
+pub enum QuorumState {
+    /// More votes may arrive.
+    Collecting,
+    /// Too few votes, and no more will arrive.
+    Unreachable,
+    /// A quorum was reached for something other than a decision, such as an election, a Paxos
+    /// promise or a read.
+    Reached,
+    /// A quorum was reached, and it decided a value.
+    Decided,
 }
 
-impl Tally {
-    /// Returns the total weight of the members among `nodes`.
-    pub fn weight_of(&self, nodes: NodeSet) -> u8 {
-        let nodes = nodes.intersection(self.members);
-        let extra = match self.weighted_voter {
-            Some((node, weight)) if nodes.contains(node) => weight.saturating_sub(1),
-            _ => 0,
-        };
-        nodes.len().saturating_add(extra)
-    }
-
-    /// Returns the total weight of the yes votes.
-    pub fn yes_weight(&self) -> u8 {
-        self.weight_of(self.yes)
-    }
-
-    /// Returns whether the quorum has been reached.
-    pub fn is_reached(&self) -> bool {
-        self.yes_weight() >= self.quorum_size
-    }
-
-    /// Returns whether the quorum has been or can still be reached.
+impl TallyView {
+    /// Returns whether the votes so far and the possible ones may be enough.
     pub fn is_reachable(&self) -> bool {
-        let potential = self.possible.difference(self.no).union(self.yes);
-        self.is_reached() || self.weight_of(potential) >= self.quorum_size
+        let tally = &self.tally;
+        tally.requirement == Requirement::Unknown || tally.is_quorum(tally.yes.union(self.possible))
+    }
+
+    pub fn state(&self) -> QuorumState {
+        let outcome = self.tally.outcome;
+        if self.tally.is_decision() {
+            QuorumState::Decided
+        } else if outcome.is_success() {
+            QuorumState::Reached
+        } else if outcome.is_open() && (self.is_reachable() || !self.possible.is_empty()) {
+            QuorumState::Collecting
+        } else {
+            QuorumState::Unreachable
+        }
     }
 }

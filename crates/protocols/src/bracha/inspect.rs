@@ -1,22 +1,22 @@
 //! Parameters, metadata and view model of Bracha's reliable broadcast.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::LogCommand;
+use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::DecisionLabels;
-use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport, VoteCount};
+use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{
     PropertyId, Protocol, Slot, message_report, param, phase, protocol_info, rule,
 };
 
-use super::{Bracha, Defects, Durable, Instance, Message, Timer, VoteKind};
+use super::{Bracha, Defects, Durable, Message, Timer, VoteKind};
 
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     keywords: "Bracha, Echo, Ready, Byzantine 拜占庭",
@@ -57,13 +57,10 @@ const PHASES: [Phase; 5] = [
     Phase::ANSWER,
 ];
 const SEND: usize = 1;
-const ECHO: usize = 2;
-const READY: usize = 3;
+pub(super) const ECHO: usize = 2;
+pub(super) const READY: usize = 3;
 
 impl Inspect for Bracha {
-    /// The kind, slot and value of the votes being counted. The initial message counts as an echo.
-    type VoteSubject = (VoteKind, Slot, LogCommand);
-
     fn info(&self) -> ProtocolInfo {
         ProtocolInfo {
             simplifications: &[
@@ -101,30 +98,19 @@ impl Inspect for Bracha {
         }
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        durable: &Durable,
-        _: &NodeId,
-    ) -> NodeReport<Self::VoteSubject> {
-        let undelivered = durable.instances.iter().rev();
-        let undelivered = || {
-            undelivered
-                .clone()
-                .filter(|(_, instance)| instance.delivered.is_none())
-        };
-        let (role, color) = if undelivered().any(|(slot, _)| self.sender(*slot) == me) {
-            (msg!("broadcast.role.sender"), SemanticColor::Accent)
+    fn describe_node(&self, me: NodeId, durable: &Durable, _: &NodeId) -> NodeReport {
+        let mut instances = durable.instances.iter();
+        let is_sending = instances
+            .any(|(slot, instance)| instance.delivered.is_none() && self.sender(*slot) == me);
+        let (role, kind) = if is_sending {
+            (msg!("broadcast.role.sender"), RoleKind::Coordinator)
         } else {
-            (msg!("broadcast.role.node"), SemanticColor::Neutral)
+            (msg!("broadcast.role.node"), RoleKind::Follower)
         };
-        let counts =
-            undelivered().filter_map(|(slot, instance)| self.vote_count(me, *slot, instance));
         NodeReport {
             role,
-            color,
+            kind,
             caption: None,
-            counts: counts.collect(),
         }
     }
 
@@ -133,38 +119,35 @@ impl Inspect for Bracha {
             kind, log_command, ..
         } = message
         else {
-            return message_report!(Neutral, BACKGROUND, "message.catch_up");
+            return message_report!(Notice, BACKGROUND, "message.catch_up");
         };
         let command = log_command.command;
         match kind {
             VoteKind::Initial => {
-                message_report!(Accent, SEND, "broadcast.message.initial", command = command)
+                message_report!(
+                    Proposal,
+                    SEND,
+                    "broadcast.message.initial",
+                    command = command
+                )
             }
             VoteKind::Echo => {
-                message_report!(Pending, ECHO, "broadcast.message.echo", command = command)
+                message_report!(Poll, ECHO, "broadcast.message.echo", command = command)
             }
             VoteKind::Ready => {
-                message_report!(Success, READY, "broadcast.message.ready", command = command)
+                message_report!(Ack, READY, "broadcast.message.ready", command = command)
             }
         }
     }
 
-    fn vote_in(&self, message: &Message, subject: &Self::VoteSubject) -> Option<bool> {
-        let (counted_kind, counted_slot, counted_value) = subject;
+    fn command_in(&self, message: &Message) -> Option<Command> {
         match message {
-            Message::Vote {
-                kind,
-                slot,
-                log_command,
-            } if slot == counted_slot => {
-                let same_step = (*kind == VoteKind::Ready) == (*counted_kind == VoteKind::Ready);
-                same_step.then_some(log_command == counted_value)
-            }
-            _ => None,
+            Message::Vote { log_command, .. } => Some(log_command.command),
+            Message::CatchUp(_) => None,
         }
     }
 
-    fn rejection_reason(&self, _: &Self::VoteSubject) -> Option<LocalizedMsg> {
+    fn rejection_reason(&self) -> Option<LocalizedMsg> {
         Some(msg!("broadcast.sender_equivocated"))
     }
 
@@ -181,41 +164,5 @@ impl DecisionLabels for Bracha {
             node = self.sender(slot),
             number = number
         )
-    }
-}
-
-impl Bracha {
-    /// Counts the votes for the value that this node voted for. If this node has not voted, counts
-    /// the votes for the value of the lowest-numbered voter.
-    fn vote_count(
-        &self,
-        me: NodeId,
-        slot: Slot,
-        instance: &Instance,
-    ) -> Option<VoteCount<(VoteKind, Slot, LogCommand)>> {
-        let (kind, phase, votes) = match instance.ready {
-            None => (VoteKind::Echo, ECHO, &instance.echoes),
-            Some(_) => (VoteKind::Ready, READY, &instance.readies),
-        };
-        let log_command = *votes.get(&me).or(votes.values().next())?;
-        let command = log_command.command;
-        let voters: NodeSet = votes.keys().copied().collect();
-        let matching = votes.iter().filter(|(_, vote)| **vote == log_command);
-        let yes = matching.map(|(node, _)| *node).collect();
-        Some(VoteCount {
-            subject: (kind, slot, log_command),
-            title: match instance.ready {
-                None => msg!("broadcast.counts.echoes", command = command),
-                Some(_) => msg!("broadcast.counts.readies", command = command),
-            },
-            phase,
-            term: 0,
-            request: log_command.request,
-            yes,
-            no: voters.difference(yes),
-            members: NodeSet::all(self.size()),
-            quorum_size: self.quorum(),
-            weighted_voter: None,
-        })
     }
 }

@@ -23,6 +23,7 @@
 
 mod fields;
 mod inspect;
+mod tally;
 mod writes;
 
 use std::collections::BTreeMap;
@@ -333,18 +334,21 @@ impl StepContext<'_, Bracha> {
         };
         let ready = value_with_votes(quorum, &instance.echoes)
             .or(value_with_votes(f + 1, &instance.readies));
-        if let (Some(log_command), None, false) = (ready, instance.ready, skip_ready) {
-            instance.ready = ready;
-            instance.echoes.clear();
-            return self.broadcast_vote(VoteKind::Ready, slot, log_command);
-        }
+        let new_ready = ready.filter(|_| instance.ready.is_none() && !skip_ready);
         let votes = if skip_ready {
             &instance.echoes
         } else {
             &instance.readies
         };
-        if let Some(log_command) = value_with_votes(quorum, votes) {
-            instance.delivered = Some(log_command);
+        let delivered = value_with_votes(quorum, votes);
+        self.report_votes(slot, new_ready.or(delivered));
+        let instance = self.instance(slot).expect("the broadcast is retained");
+        if let Some(log_command) = new_ready {
+            instance.ready = new_ready;
+            instance.echoes.clear();
+            self.broadcast_vote(VoteKind::Ready, slot, log_command);
+        } else if let Some(log_command) = delivered {
+            instance.delivered = delivered;
             instance.echoes.clear();
             instance.readies.clear();
             self.deliver(slot, log_command);

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{LogCommand, RequestId};
@@ -270,20 +270,6 @@ pub(crate) fn find_write<'a, Extra: 'a>(
 /// Returns the label of an entry's command.
 pub(crate) fn command_label<Extra>(entry: &Entry<Extra>) -> LocalizedMsg {
     msg!("value.command", command = entry.log_command.command)
-}
-
-/// Returns the nodes known to store `slot`. For each node, `match_indices` yields the end of the
-/// log prefix that matches the leader's log.
-pub(crate) fn replicas_of(
-    leader: NodeId,
-    slot: Slot,
-    match_indices: impl Iterator<Item = Slot>,
-) -> NodeSet {
-    let progress = (0u8..).map(NodeId).zip(match_indices);
-    let replicas = progress
-        .filter(|(_, end)| *end > slot)
-        .map(|(node, _)| node);
-    replicas.collect::<NodeSet>().with(leader)
 }
 
 /// Formats consecutive log entries, numbered from `first_index`.

@@ -8,7 +8,7 @@ use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
 
 use super::{Durable, FencedLock, Message, Timer, Volatile};
@@ -43,9 +43,6 @@ const LOCK: usize = 1;
 const WRITE: usize = 2;
 
 impl Inspect for FencedLock {
-    /// This protocol has no votes to count.
-    type VoteSubject = ();
-
     fn info(&self) -> ProtocolInfo {
         ProtocolInfo {
             simplifications: &[
@@ -59,8 +56,8 @@ impl Inspect for FencedLock {
         }
     }
 
-    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
-        let (role, color, caption) = if me == self.service() {
+    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
+        let (role, kind, caption) = if me == self.service() {
             let caption = match durable.holder {
                 Some(holder) => msg!(
                     "lock.caption.held",
@@ -69,27 +66,22 @@ impl Inspect for FencedLock {
                 ),
                 None => msg!("lock.caption.free"),
             };
-            (
-                msg!("lock.role.service"),
-                SemanticColor::Neutral,
-                Some(caption),
-            )
+            (msg!("lock.role.service"), RoleKind::Follower, Some(caption))
         } else if me == self.store() {
-            (msg!("lock.role.store"), SemanticColor::Neutral, None)
+            (msg!("lock.role.store"), RoleKind::Follower, None)
         } else if let Some(token) = volatile.token {
             (
                 msg!("lock.role.holds", token = token),
-                SemanticColor::Accent,
+                RoleKind::Coordinator,
                 None,
             )
         } else {
-            (msg!("lock.role.worker"), SemanticColor::Neutral, None)
+            (msg!("lock.role.worker"), RoleKind::Follower, None)
         };
         NodeReport {
             role,
-            color,
+            kind,
             caption,
-            counts: Vec::new(),
         }
     }
 
@@ -102,29 +94,25 @@ impl Inspect for FencedLock {
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         match *message {
-            Message::Acquire => message_report!(Pending, LOCK, "lock.message.acquire"),
+            Message::Acquire => message_report!(Poll, LOCK, "lock.message.acquire"),
             Message::Granted(token) => {
-                message_report!(Accent, LOCK, "lock.message.granted", token = token)
+                message_report!(Proposal, LOCK, "lock.message.granted", token = token)
             }
             Message::Release(token) => {
-                message_report!(Neutral, LOCK, "lock.message.release", token = token)
+                message_report!(Notice, LOCK, "lock.message.release", token = token)
             }
             Message::Write { token, command, .. } => message_report!(
-                Accent,
+                Proposal,
                 WRITE,
                 "lock.message.write",
                 command = command,
                 token = token
             ),
             Message::WriteResult(_, Response::Failed) => {
-                message_report!(Danger, WRITE, "lock.message.stale_token")
+                message_report!(Rejection, WRITE, "lock.message.stale_token")
             }
-            Message::WriteResult(..) => message_report!(Success, WRITE, "lock.message.written"),
+            Message::WriteResult(..) => message_report!(Ack, WRITE, "lock.message.written"),
         }
-    }
-
-    fn vote_in(&self, _: &Message, (): &()) -> Option<bool> {
-        None
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {

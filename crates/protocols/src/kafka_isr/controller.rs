@@ -172,6 +172,7 @@ impl StepContext<'_, KafkaIsr> {
     /// Becomes leader or follower according to the stored leader and ISR. A leader that has
     /// restarted or lost its disk waits for a new epoch instead.
     pub(super) fn assume_role(&mut self, restarted: bool) {
+        self.out.abandon_tallies();
         let state = self.durable.leader_and_isr;
         if state.leader == Some(self.me) && (restarted || self.durable.disk_lost) {
             self.volatile.role = Role::AwaitingNewEpoch;

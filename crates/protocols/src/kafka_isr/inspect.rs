@@ -1,20 +1,18 @@
 //! Parameters, metadata and view model of Kafka's ISR replication.
 
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
-use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
-};
+use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
-use quorate_protocol_api::{PropertyId, Slot, message_report, param, phase, protocol_info, rule};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
+use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
 
-use super::{Defects, Durable, FollowerState, KafkaIsr, Message, Role, Timer, Volatile};
-use crate::common::log::{command_label, replicas_of};
+use super::{Defects, Durable, KafkaIsr, Message, Role, Timer, Volatile};
+use crate::common::log::command_label;
 
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
 
@@ -63,12 +61,9 @@ const PHASES: [Phase; 4] = [
     Phase::ANSWER,
 ];
 const ISR_PHASE: usize = 0;
-const REPLICATE_PHASE: usize = 2;
+pub(super) const REPLICATE_PHASE: usize = 2;
 
 impl Inspect for KafkaIsr {
-    /// The slot whose replicas are being counted.
-    type VoteSubject = Slot;
-
     fn info(&self) -> ProtocolInfo {
         ProtocolInfo {
             simplifications: &[
@@ -90,25 +85,16 @@ impl Inspect for KafkaIsr {
         &LogIndexLabels
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<Slot> {
+    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
         let state = durable.leader_and_isr;
-        let mut counts = Vec::new();
-        let (role, color) = match &volatile.role {
-            Role::Controller { .. } => (msg!("kafka_isr.role.controller"), SemanticColor::Neutral),
-            Role::Leader { followers, .. } => {
-                counts.extend(replication_count(me, durable, volatile, followers));
-                (msg!("raft.role.leader"), SemanticColor::Accent)
-            }
+        let (role, kind) = match &volatile.role {
+            Role::Controller { .. } => (msg!("kafka_isr.role.controller"), RoleKind::Follower),
+            Role::Leader { .. } => (msg!("raft.role.leader"), RoleKind::Leader),
             Role::Follower | Role::AwaitingNewEpoch if state.isr.contains(me) => {
-                (msg!("kafka_isr.role.in_sync"), SemanticColor::Neutral)
+                (msg!("kafka_isr.role.in_sync"), RoleKind::Follower)
             }
             Role::Follower | Role::AwaitingNewEpoch => {
-                (msg!("kafka_isr.role.out_of_sync"), SemanticColor::Pending)
+                (msg!("kafka_isr.role.out_of_sync"), RoleKind::Waiting)
             }
         };
         // Use bare node numbers, because the caption must fit next to the node.
@@ -123,9 +109,8 @@ impl Inspect for KafkaIsr {
         };
         NodeReport {
             role,
-            color,
+            kind,
             caption,
-            counts,
         }
     }
 
@@ -140,59 +125,51 @@ impl Inspect for KafkaIsr {
     fn describe_message(&self, message: &Message) -> MessageReport {
         match message {
             Message::Fetch { fetch_offset, .. } => message_report!(
-                Success,
+                Ack,
                 REPLICATE_PHASE,
                 "kafka_isr.message.fetch",
                 offset = *fetch_offset
             ),
             Message::FetchResponse { entries, .. } => match entries.as_slice() {
-                [] => message_report!(Neutral, BACKGROUND, "kafka_isr.message.no_records"),
+                [] => message_report!(Notice, BACKGROUND, "kafka_isr.message.no_records"),
                 [entry] => message_report!(
-                    Accent,
+                    Proposal,
                     REPLICATE_PHASE,
                     "kafka_isr.message.record",
                     entry = command_label(entry)
                 ),
                 many => message_report!(
-                    Accent,
+                    Proposal,
                     REPLICATE_PHASE,
                     "kafka_isr.message.records",
                     count = many.len() as u32
                 ),
             },
             Message::Diverged { truncate_to, .. } => message_report!(
-                Danger,
+                Rejection,
                 REPLICATE_PHASE,
                 "kafka_isr.message.diverged",
                 offset = *truncate_to
             ),
             Message::InstallSnapshot { .. } => {
-                message_report!(Accent, REPLICATE_PHASE, "message.install_snapshot")
+                message_report!(Proposal, REPLICATE_PHASE, "message.install_snapshot")
             }
             Message::Heartbeat { .. } => {
-                message_report!(Neutral, BACKGROUND, "kafka_isr.message.heartbeat")
+                message_report!(Notice, BACKGROUND, "kafka_isr.message.heartbeat")
             }
-            Message::AlterIsr { isr, .. } => message_report!(
-                Pending,
-                ISR_PHASE,
-                "kafka_isr.message.alter_isr",
-                isr = *isr
-            ),
+            Message::AlterIsr { isr, .. } => {
+                message_report!(Poll, ISR_PHASE, "kafka_isr.message.alter_isr", isr = *isr)
+            }
             Message::LeaderAndIsr(state) => match state.leader {
                 Some(leader) => message_report!(
-                    Accent,
+                    Proposal,
                     ISR_PHASE,
                     "kafka_isr.message.leader_and_isr",
                     node = leader
                 ),
-                None => message_report!(Accent, ISR_PHASE, "kafka_isr.message.no_leader"),
+                None => message_report!(Proposal, ISR_PHASE, "kafka_isr.message.no_leader"),
             },
         }
-    }
-
-    fn vote_in(&self, message: &Message, slot: &Slot) -> Option<bool> {
-        matches!(message, Message::Fetch { fetch_offset, .. } if fetch_offset > slot)
-            .then_some(true)
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
@@ -204,36 +181,4 @@ impl Inspect for KafkaIsr {
             Timer::SessionExpiry(node) => msg!("kafka_isr.timer.session_timeout", node = node),
         }
     }
-}
-
-/// Counts the ISR members that have the first uncommitted record.
-fn replication_count(
-    me: NodeId,
-    durable: &Durable,
-    volatile: &Volatile,
-    followers: &[FollowerState],
-) -> Option<VoteCount<Slot>> {
-    let slot = volatile.high_watermark;
-    let log_command = durable.log.get(slot)?.log_command;
-    let end_offsets = followers
-        .iter()
-        .map(|follower| follower.log_end_offset.unwrap_or_default());
-    let yes = replicas_of(me, slot, end_offsets);
-    let isr = durable.leader_and_isr.isr;
-    Some(VoteCount {
-        subject: slot,
-        title: msg!(
-            "log.counts.copies",
-            command = log_command.command,
-            slot = slot + 1
-        ),
-        phase: REPLICATE_PHASE,
-        term: durable.leader_and_isr.leader_epoch.into(),
-        request: log_command.request,
-        yes: yes.intersection(isr),
-        no: NodeSet::EMPTY,
-        members: isr,
-        quorum_size: isr.len(),
-        weighted_voter: None,
-    })
 }

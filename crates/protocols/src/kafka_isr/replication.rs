@@ -2,10 +2,13 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Response;
+use quorate_protocol_api::tally::Requirement;
 use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
+use super::inspect::REPLICATE_PHASE;
 use super::{FETCH_TIMEOUT, KafkaIsr, LONG_POLL_INTERVAL, Message, Role, StepContext, Timer};
 use crate::common::log::{DEFAULT_COMPACTION_THRESHOLD, Entry, Snapshot};
+use crate::common::replication::Replication;
 
 /// The maximum number of records in a fetch response.
 const MAX_BATCH: usize = 64;
@@ -197,14 +200,34 @@ impl StepContext<'_, KafkaIsr> {
         else {
             return;
         };
-        let required = isr.union(*pending_isr).without(self.me);
+        let required = isr.union(*pending_isr).with(self.me);
         let end_offsets = required
+            .without(self.me)
             .iter()
             .map(|node| followers[node.index()].log_end_offset.unwrap_or(0));
         let target = end_offsets
             .min()
             .unwrap_or(Slot::MAX)
             .min(self.durable.log.end());
+        self.out.report_tallies(|| {
+            let end_offsets = followers
+                .iter()
+                .map(|follower| follower.log_end_offset.unwrap_or(0));
+            let replication = Replication {
+                leader: self.me,
+                term: self.durable.leader_and_isr.leader_epoch,
+                phase: REPLICATE_PHASE,
+                voters: required,
+                requirement: Requirement::at_least(required.len()),
+                match_indices: end_offsets.collect(),
+            };
+            let high_watermark = self.volatile.high_watermark;
+            replication.tallies(
+                self.durable.log.entries_from(high_watermark),
+                high_watermark,
+                target,
+            )
+        });
         self.commit_up_to(target);
     }
 

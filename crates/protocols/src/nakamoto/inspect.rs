@@ -1,19 +1,18 @@
 //! Parameters, metadata and view model of Nakamoto consensus.
 
-use std::rc::Rc;
-
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{ChainView, DecisionLabels};
-use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport, VoteCount};
+use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
-use quorate_protocol_api::view_model::tally::confirmation_sets;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::view_model::blocktree::{
+    BlockId, BlockView, ChainTip, Confirmation, PendingPayment,
+};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{
     PropertyId, Protocol as _, Slot, choices, message_report, param, phase, protocol_info, rule,
 };
@@ -86,10 +85,6 @@ const CONFIRM_PHASE: usize = 2;
 const MAX_SHOWN_BLOCKS: u32 = 40;
 
 impl Inspect for Nakamoto {
-    /// The checkpoint whose votes are being counted. Without Casper FFG, the UI counts confirming
-    /// blocks instead, and no message is a vote.
-    type VoteSubject = Rc<Block>;
-
     fn info(&self) -> ProtocolInfo {
         // Quorum intersection applies only with finality.
         let votes = || QuorumIntersection::for_votes(self.quorum(), self.nodes);
@@ -120,17 +115,8 @@ impl Inspect for Nakamoto {
         self
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<Rc<Block>> {
+    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
         let tip = &durable.tip;
-        let mempool = volatile.mempool.iter();
-        let waiting = mempool.filter(|payment| volatile.pending_requests.contains(&payment.id));
-        let count = |payment| self.confirmation_count(payment, tip, volatile);
-        let counts: Vec<_> = waiting.map(count).collect();
         let private_fork = volatile
             .private_fork
             .as_ref()
@@ -160,21 +146,21 @@ impl Inspect for Nakamoto {
             }
             (slashed, _) => msg!("blockchain.caption.slashed", nodes = slashed),
         };
-        let color = counts
-            .first()
-            .map_or(SemanticColor::Neutral, |_| SemanticColor::Accent);
-        let (role, color) = match self.attacker() {
+        let kind = match waiting_payments(volatile).next() {
+            Some(_) => RoleKind::Coordinator,
+            None => RoleKind::Follower,
+        };
+        let (role, kind) = match self.attacker() {
             Some(attacker) if attacker == me => {
-                (msg!("blockchain.role.attacker"), SemanticColor::Danger)
+                (msg!("blockchain.role.attacker"), RoleKind::Attacker)
             }
-            _ if self.finality => (msg!("blockchain.role.validator"), color),
-            _ => (msg!("blockchain.role.miner"), color),
+            _ if self.finality => (msg!("blockchain.role.validator"), kind),
+            _ => (msg!("blockchain.role.miner"), kind),
         };
         NodeReport {
             role,
-            color,
+            kind,
             caption: private_fork.or_else(|| self.finality.then(finality_caption)),
-            counts,
         }
     }
 
@@ -204,7 +190,8 @@ impl Inspect for Nakamoto {
         volatile: &'a Volatile,
     ) -> Option<Box<dyn ChainView + 'a>> {
         Some(Box::new(Miner {
-            mining_share: self.mining_share(me),
+            config: self,
+            me,
             durable,
             volatile,
         }))
@@ -213,37 +200,33 @@ impl Inspect for Nakamoto {
     fn describe_message(&self, message: &Message) -> MessageReport {
         match message {
             Message::Payment(payment) => message_report!(
-                Neutral,
+                Notice,
                 MINE_PHASE,
                 "blockchain.message.payment",
                 command = payment.command()
             ),
             Message::Vote(target) => message_report!(
-                Success,
+                Ack,
                 CONFIRM_PHASE,
                 "blockchain.message.vote",
                 height = target.height
             ),
             Message::Chain(tip) => match tip.payment {
                 Some(payment) => message_report!(
-                    Accent,
+                    Proposal,
                     CONFIRM_PHASE,
                     "blockchain.message.block",
                     height = tip.height,
                     command = payment.command()
                 ),
                 None => message_report!(
-                    Accent,
+                    Proposal,
                     CONFIRM_PHASE,
                     "blockchain.message.empty",
                     height = tip.height
                 ),
             },
         }
-    }
-
-    fn vote_in(&self, message: &Message, checkpoint: &Rc<Block>) -> Option<bool> {
-        matches!(message, Message::Vote(target) if target == checkpoint).then_some(true)
     }
 
     fn timer_label(&self, _: Timer) -> LocalizedMsg {
@@ -258,7 +241,8 @@ impl DecisionLabels for Nakamoto {
 }
 
 struct Miner<'a> {
-    mining_share: u32,
+    config: &'a Nakamoto,
+    me: NodeId,
     durable: &'a Durable,
     volatile: &'a Volatile,
 }
@@ -289,8 +273,56 @@ impl ChainView for Miner<'_> {
     }
 
     fn mining_share(&self) -> u32 {
-        self.mining_share
+        self.config.mining_share(self.me)
     }
+
+    fn pending_payments(&self) -> Vec<PendingPayment> {
+        let tip = &self.durable.tip;
+        let pending = waiting_payments(self.volatile).map(|payment| {
+            let height = tip.height_of(payment.id);
+            let depth = height.map_or(0, |height| tip.height + 1 - height);
+            PendingPayment {
+                request: payment.id,
+                command: payment.command(),
+                phase: if depth == 0 {
+                    MINE_PHASE
+                } else {
+                    CONFIRM_PHASE
+                },
+                confirmation: if self.config.finality {
+                    self.checkpoint_votes()
+                } else {
+                    let required = self.config.confirmations;
+                    Confirmation::Blocks { depth, required }
+                },
+            }
+        });
+        pending.collect()
+    }
+}
+
+impl Miner<'_> {
+    /// Returns the votes for the next checkpoint that is not yet justified.
+    fn checkpoint_votes(&self) -> Confirmation {
+        let tip = &self.durable.tip;
+        let checkpoint = tip.checkpoint();
+        let (height, votes) = if checkpoint.height > tip.finality.justified {
+            (checkpoint.height, self.volatile.votes_for(checkpoint).len())
+        } else {
+            (checkpoint.height + EPOCH_LENGTH, 0)
+        };
+        Confirmation::Checkpoint {
+            height,
+            votes,
+            required: self.config.votes_needed(&tip.finality),
+        }
+    }
+}
+
+/// Returns the payments whose clients are waiting at this node.
+fn waiting_payments(volatile: &Volatile) -> impl Iterator<Item = &Payment> {
+    let mempool = volatile.mempool.iter();
+    mempool.filter(|payment| volatile.pending_requests.contains(&payment.id))
 }
 
 impl Nakamoto {
@@ -298,50 +330,5 @@ impl Nakamoto {
     pub(super) fn mining_share(&self, node: NodeId) -> u32 {
         let (numerator, denominator) = self.hash_power(node);
         numerator * 100 / denominator
-    }
-
-    /// Counts the confirmations or checkpoint votes that a pending payment needs.
-    fn confirmation_count(
-        &self,
-        payment: &Payment,
-        tip: &Rc<Block>,
-        volatile: &Volatile,
-    ) -> VoteCount<Rc<Block>> {
-        let payment_height = tip.height_of(payment.id);
-        let confirmations = payment_height.map_or(0, |height| tip.height + 1 - height);
-        let checkpoint = tip.checkpoint().clone();
-        let (label, quorum_size, (yes, members)) = if self.finality {
-            let (height, yes) = if checkpoint.height > tip.finality.justified {
-                (checkpoint.height, volatile.votes_for(&checkpoint))
-            } else {
-                (checkpoint.height + EPOCH_LENGTH, NodeSet::EMPTY)
-            };
-            let label = msg!("tally.votes_for_block", height = height);
-            let need = self.votes_needed(&tip.finality);
-            (label, need, (yes, NodeSet::all(self.nodes)))
-        } else {
-            let label = msg!("tally.blocks", command = payment.command());
-            (
-                label,
-                self.confirmations,
-                confirmation_sets(confirmations, self.confirmations),
-            )
-        };
-        VoteCount {
-            subject: checkpoint,
-            title: label,
-            phase: if confirmations == 0 {
-                MINE_PHASE
-            } else {
-                CONFIRM_PHASE
-            },
-            term: 0,
-            request: Some(payment.id),
-            yes,
-            no: NodeSet::EMPTY,
-            members,
-            quorum_size,
-            weighted_voter: None,
-        }
     }
 }

@@ -1,16 +1,16 @@
 //! Parameters and introspection shared by single-decree Paxos and Multi-Paxos.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
+use quorate_core::ids::{MAX_NODES, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{LogCommand, RequestId};
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::fields::FieldValue;
-use quorate_protocol_api::inspect::{Inspect, VoteCount, response_deadline};
+use quorate_protocol_api::inspect::{Inspect, response_deadline};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::quorum::{Quorum, majority};
+use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::{PropertyId, Slot, choices, param, protocol_info, rule};
 
@@ -105,27 +105,6 @@ pub(super) const PREPARE: usize = 1;
 pub(super) const ACCEPT: usize = 2;
 pub(super) const CHOSEN: usize = 3;
 
-/// The subject of a vote.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct PaxosVote {
-    /// Index into the phase chart.
-    pub phase: usize,
-    pub ballot: Ballot,
-    /// Single-decree Paxos uses the key as the slot. Multi-Paxos uses slot 0 for phase 1, which
-    /// covers the whole log.
-    pub slot: Slot,
-}
-
-impl PaxosVote {
-    pub(super) fn new(phase: usize, ballot: Ballot, slot: Slot) -> PaxosVote {
-        PaxosVote {
-            phase,
-            ballot,
-            slot,
-        }
-    }
-}
-
 impl Ballot {
     /// Formats the ballot as round and node, such as `3.2`.
     pub(super) fn label(self) -> LocalizedMsg {
@@ -152,61 +131,60 @@ impl Config {
         }
     }
 
-    fn quorum(&self, subject: &PaxosVote) -> Quorum {
-        match subject.phase {
-            ACCEPT => self.quorums.phase2(),
-            _ => self.quorums.phase1(),
-        }
-    }
-
-    /// Returns the rows or columns of a grid quorum system, and nothing for other systems.
-    pub(super) fn explicit_quorums(&self, subject: &PaxosVote) -> Vec<NodeSet> {
-        match self.quorum(subject) {
-            Quorum::Sets(sets) => sets,
-            Quorum::Votes { .. } => Vec::new(),
-        }
-    }
-
-    /// Describes the promises or, if `log_command` is given, the acceptances that a proposer has
-    /// received.
-    pub(super) fn vote_count(
+    /// Returns the tally of a ballot's promises for one slot, or for the whole log.
+    pub(super) fn promise_tally(
         &self,
-        subject: PaxosVote,
-        log_command: Option<LogCommand>,
-        request: Option<RequestId>,
+        ballot: Ballot,
+        slot: Option<Slot>,
         (yes, no): (NodeSet, NodeSet),
-    ) -> VoteCount<PaxosVote> {
-        let PaxosVote { phase, ballot, .. } = subject;
-        let title = match log_command {
-            Some(log_command) => {
-                let title = log_command.command;
-                msg!(
-                    "paxos.counts.accepted",
-                    value = title,
-                    ballot = ballot.label()
-                )
-            }
-            None => msg!("paxos.counts.promises", ballot = ballot.label()),
-        };
-        let (title, quorum_size, weighted_voter) = match self.quorum(&subject) {
-            Quorum::Votes { required, weight } => (title, required, Some((NodeId(0), weight))),
-            // A grid has no single quorum size. The UI uses the sets from `explicit_quorums`
-            // instead.
-            Quorum::Sets(_) => (msg!("paxos.counts.grid", title = title), 0, None),
-        };
-        VoteCount {
-            subject,
-            title,
-            phase,
-            // Pack the ballot into one number that sorts the same way: by round, then by node.
-            term: u64::from(ballot.round) << u8::BITS | u64::from(ballot.node.0),
-            request,
+        outcome: Outcome,
+    ) -> Tally {
+        let round = ballot.round;
+        Tally {
+            subject: Subject::Promises { round, slot },
+            request: None,
+            collector: ballot.node,
+            phase: if slot.is_some() { PREPARE } else { ELECT },
+            voters: NodeSet::all(self.nodes()),
             yes,
             no,
-            members: NodeSet::all(self.nodes()),
-            quorum_size,
-            weighted_voter,
+            requirement: Requirement::Quorum(self.quorums.phase1()),
+            outcome,
         }
+    }
+
+    /// Returns the tally of the acceptances of a value in a slot.
+    pub(super) fn accept_tally(
+        &self,
+        (ballot, log_command): AcceptedValue,
+        slot: Slot,
+        (yes, no): (NodeSet, NodeSet),
+        outcome: Outcome,
+    ) -> Tally {
+        Tally {
+            subject: Subject::Value {
+                kind: VoteKind::Accept,
+                term: ballot.round,
+                slot,
+                command: log_command.command,
+            },
+            request: log_command.request,
+            collector: ballot.node,
+            phase: ACCEPT,
+            voters: NodeSet::all(self.nodes()),
+            yes,
+            no,
+            requirement: Requirement::Quorum(self.quorums.phase2()),
+            outcome,
+        }
+    }
+}
+
+/// Names a tally. The count of a grid quorum covers one row or column, so the name says so.
+pub(super) fn tally_title(tally: &Tally) -> LocalizedMsg {
+    match tally.requirement {
+        Requirement::Quorum(Quorum::Sets(_)) => msg!("paxos.counts.grid", title = tally.title()),
+        _ => tally.title(),
     }
 }
 

@@ -1,23 +1,20 @@
 //! Parameters, metadata and view model of PBFT.
 
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::LogCommand;
+use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::DecisionLabels;
-use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
-};
+use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{
     PropertyId, Protocol, Slot, message_report, param, phase, protocol_info, rule,
 };
 
-use super::normal_case::voters_for;
 use super::{Defects, Durable, Message, Pbft, Timer, Volatile, rules};
 
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
@@ -70,24 +67,13 @@ const PHASES: [Phase; 6] = [
     phase!(pbft, commit),
     Phase::ANSWER,
 ];
-const VIEW: usize = 0;
+pub(super) const VIEW: usize = 0;
 const REQUEST: usize = 1;
 const PROPOSE: usize = 2;
-const PREPARE: usize = 3;
-const COMMIT: usize = 4;
-
-/// Identifies the votes being counted: prepares or commits for a slot, or view-change messages.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct VoteSubject {
-    phase: usize,
-    view: u32,
-    /// The slot and value, or `None` for a view change.
-    proposal: Option<(Slot, LogCommand)>,
-}
+pub(super) const PREPARE: usize = 3;
+pub(super) const COMMIT: usize = 4;
 
 impl Inspect for Pbft {
-    type VoteSubject = VoteSubject;
-
     fn info(&self) -> ProtocolInfo {
         ProtocolInfo {
             simplifications: &[
@@ -119,26 +105,17 @@ impl Inspect for Pbft {
         self
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<VoteSubject> {
+    fn describe_node(&self, me: NodeId, durable: &Durable, _: &Volatile) -> NodeReport {
         let view = durable.view;
-        let (role, color) = match durable.in_view_change {
-            true => (
-                msg!("pbft.role.changing", view = view),
-                SemanticColor::Pending,
-            ),
-            false if self.primary(view) == me => (msg!("pbft.role.primary"), SemanticColor::Accent),
-            false => (msg!("role.backup"), SemanticColor::Neutral),
+        let (role, kind) = match durable.in_view_change {
+            true => (msg!("pbft.role.changing", view = view), RoleKind::Candidate),
+            false if self.primary(view) == me => (msg!("pbft.role.primary"), RoleKind::Leader),
+            false => (msg!("role.backup"), RoleKind::Follower),
         };
         NodeReport {
             role,
-            color,
+            kind,
             caption: None,
-            counts: self.vote_count(durable, volatile).into_iter().collect(),
         }
     }
 
@@ -150,71 +127,52 @@ impl Inspect for Pbft {
     fn describe_message(&self, message: &Message) -> MessageReport {
         match message {
             Message::Request { command, .. } => message_report!(
-                Client,
+                Request,
                 REQUEST,
                 "pbft.message.forwarded_request",
                 command = *command
             ),
             Message::PrePrepare { log_command, .. } => message_report!(
-                Accent,
+                Proposal,
                 PROPOSE,
                 "pbft.message.pre_prepare",
                 command = log_command.command
             ),
             Message::Prepare { log_command, .. } => message_report!(
-                Pending,
+                Poll,
                 PREPARE,
                 "pbft.message.prepare",
                 command = log_command.command
             ),
             Message::Commit { log_command, .. } => message_report!(
-                Success,
+                Ack,
                 COMMIT,
                 "pbft.message.commit",
                 command = log_command.command
             ),
             Message::ViewChange(view_change) => message_report!(
-                Pending,
+                Poll,
                 VIEW,
                 "pbft.message.view_change",
                 view = view_change.view
             ),
             Message::NewView { view, .. } => {
-                message_report!(Accent, VIEW, "pbft.message.new_view", view = *view)
+                message_report!(Proposal, VIEW, "pbft.message.new_view", view = *view)
             }
-            Message::Status { .. } => message_report!(Neutral, BACKGROUND, "pbft.message.status"),
+            Message::Status { .. } => message_report!(Notice, BACKGROUND, "pbft.message.status"),
             Message::StateTransfer { .. } => {
-                message_report!(Neutral, BACKGROUND, "pbft.message.state_transfer")
+                message_report!(Notice, BACKGROUND, "pbft.message.state_transfer")
             }
         }
     }
 
-    fn vote_in(&self, message: &Message, subject: &VoteSubject) -> Option<bool> {
-        let (phase, view, slot, log_command) = match *message {
-            Message::ViewChange(ref view_change) => {
-                let matches = subject.phase == VIEW && subject.view == view_change.view;
-                return matches.then_some(true);
-            }
-            Message::PrePrepare {
-                view,
-                slot,
-                log_command,
-            }
-            | Message::Prepare {
-                view,
-                slot,
-                log_command,
-            } => (PREPARE, view, slot, log_command),
-            Message::Commit {
-                view,
-                slot,
-                log_command,
-            } => (COMMIT, view, slot, log_command),
-            _ => return None,
-        };
-        let (counted_slot, counted_value) = subject.proposal?;
-        let matches = (subject.phase, subject.view, counted_slot) == (phase, view, slot);
-        matches.then_some(counted_value == log_command)
+    fn command_in(&self, message: &Message) -> Option<Command> {
+        match message {
+            Message::PrePrepare { log_command, .. }
+            | Message::Prepare { log_command, .. }
+            | Message::Commit { log_command, .. } => Some(log_command.command),
+            _ => None,
+        }
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
@@ -241,75 +199,4 @@ impl DecisionLabels for Pbft {
 
 pub(super) fn view_label(view: u32) -> LocalizedMsg {
     msg!("log.view", view = view)
-}
-
-impl Pbft {
-    /// Counts the view-change messages during a view change, and otherwise the votes for the first
-    /// undecided slot.
-    fn vote_count(&self, durable: &Durable, volatile: &Volatile) -> Option<VoteCount<VoteSubject>> {
-        let view = durable.view;
-        let (phase, proposal, label, yes, no) = if durable.in_view_change {
-            let view_changes = volatile
-                .view_changes
-                .iter()
-                .filter(|(_, view_change)| view_change.view == view);
-            let yes = view_changes.map(|(node, _)| *node).collect();
-            (
-                VIEW,
-                None,
-                msg!("pbft.counts.view", view = view),
-                yes,
-                NodeSet::EMPTY,
-            )
-        } else {
-            let mut unapplied = durable.log.entries_from(durable.log.applied_end());
-            let (slot, entry) =
-                unapplied.find(|(_, entry)| entry.ballot == view && !entry.decided)?;
-            let slot_votes = durable.slot_votes.get(&slot)?;
-            let (log_command, command) = (entry.log_command, entry.log_command.command);
-            let prepared = slot_votes
-                .certificate
-                .is_some_and(|certificate| certificate.view == view);
-            let (phase, votes, label) = if prepared {
-                (
-                    COMMIT,
-                    &slot_votes.commits,
-                    msg!("pbft.counts.commits", command = command),
-                )
-            } else {
-                (
-                    PREPARE,
-                    &slot_votes.prepares,
-                    msg!("pbft.counts.prepares", command = command),
-                )
-            };
-            let conflicting = votes
-                .iter()
-                .filter(|(_, (vote_view, value))| *vote_view == view && *value != log_command);
-            let no = conflicting.map(|(node, _)| *node).collect();
-            (
-                phase,
-                Some((slot, log_command)),
-                label,
-                voters_for(votes, (view, log_command)),
-                no,
-            )
-        };
-        Some(VoteCount {
-            subject: VoteSubject {
-                phase,
-                view,
-                proposal,
-            },
-            title: label,
-            phase,
-            term: view.into(),
-            request: proposal.and_then(|(_, log_command)| log_command.request),
-            yes,
-            no,
-            members: NodeSet::all(self.size()),
-            quorum_size: self.quorum(),
-            weighted_voter: None,
-        })
-    }
 }

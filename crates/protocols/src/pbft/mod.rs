@@ -24,6 +24,7 @@ mod fields;
 mod inspect;
 mod normal_case;
 pub mod rules;
+mod tally;
 mod view_change;
 mod writes;
 

@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::tally::{Outcome, VoteKind};
 use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot};
 
 use super::{Certificate, Message, Pbft, SlotVotes, Timer, Votes, WATERMARK_WINDOW};
@@ -201,7 +202,22 @@ impl StepContext<'_, Pbft> {
             .certificate
             .is_some_and(|certificate| certificate.view == view);
         let is_current_view = view == self.durable.view && !self.durable.in_view_change;
-        if !is_current_view || already_prepared || !self.has_prepare_quorum(slot, signers) {
+        if !is_current_view || already_prepared {
+            return;
+        }
+        let has_quorum = self.has_prepare_quorum(slot, signers);
+        let success = if self.config.defects.skip_commit {
+            Outcome::Committed
+        } else {
+            Outcome::Reached
+        };
+        self.report_votes(
+            VoteKind::Prepare,
+            slot,
+            (view, log_command),
+            success.when(has_quorum),
+        );
+        if !has_quorum {
             return;
         }
         let certificate = Certificate {
@@ -233,7 +249,12 @@ impl StepContext<'_, Pbft> {
             signers,
         };
         let is_prepared = self.is_prepared(slot, view, log_command);
-        if !self.has_commit_quorum(slot, signers) {
+        let has_quorum = self.has_commit_quorum(slot, signers);
+        if is_prepared && (has_quorum || view == self.durable.view) {
+            let outcome = Outcome::Committed.when(has_quorum);
+            self.report_votes(VoteKind::Commit, slot, (view, log_command), outcome);
+        }
+        if !has_quorum {
             return;
         }
         if is_prepared {

@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId};
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot, TimerDuration};
 
 use super::{
@@ -48,6 +49,7 @@ impl StepContext<'_, Pbft> {
 
     /// Leaves the current view and broadcasts a view-change message for `view`.
     fn start_view_change(&mut self, view: u32) {
+        self.out.abandon_tallies();
         (self.durable.view, self.durable.in_view_change) = (view, true);
         self.out.persist();
         self.volatile.view_change_attempts += 1;
@@ -142,14 +144,17 @@ impl StepContext<'_, Pbft> {
             .collect();
         let ready = view_changes.len() >= quorum
             && latest_checkpoint(&view_changes) <= self.durable.log.applied_end();
-        if self.config.primary(view) == self.me && ready {
+        let starts_view = self.config.primary(view) == self.me && ready;
+        let replicas_arrived = at_or_past_view.count();
+        self.report_view_change(Outcome::Elected.when(starts_view));
+        if starts_view {
             let new_view = Message::NewView {
                 view,
                 view_change_quorum: view_changes.clone(),
             };
             self.out.broadcast(self.me, self.config.size(), &new_view);
             self.on_new_view(view, view_changes);
-        } else if !self.volatile.view_timer_running && at_or_past_view.count() >= quorum {
+        } else if !self.volatile.view_timer_running && replicas_arrived >= quorum {
             // A quorum has reached this view or a later one, so its primary must act before the
             // timeout.
             self.volatile.view_timer_running = true;
@@ -173,6 +178,7 @@ impl StepContext<'_, Pbft> {
         if !enters_view {
             return;
         }
+        self.out.abandon_tallies();
         let reproposals = compute_reproposals(&view_changes);
         (self.durable.view, self.durable.in_view_change) = (view, false);
         self.durable.view_change_quorum = view_changes;

@@ -41,7 +41,10 @@ impl StepContext<'_, PrimaryBackup> {
             self.durable.voted_for = Some(self.me);
         }
         let votes = NodeSet::EMPTY.with(self.me);
+        self.out.abandon_tallies();
         self.volatile.role = Role::Candidate { pre_vote, votes };
+        let has_quorum = false;
+        self.report_election(has_quorum);
         let last_position = self.last_position();
         for voter in self.config.voters().without(self.me).iter() {
             self.send(
@@ -65,6 +68,7 @@ impl StepContext<'_, PrimaryBackup> {
 
     /// Reverts to the replica role. A sentinel keeps its role.
     fn step_down(&mut self) {
+        self.out.abandon_tallies();
         if matches!(self.volatile.role, Role::Primary { .. }) {
             self.out.cancel_timer(Timer::Heartbeat);
             self.out.cancel_timer(Timer::AckTimeout);
@@ -114,7 +118,9 @@ impl StepContext<'_, PrimaryBackup> {
                 votes,
             } if *in_pre_vote == pre_vote => {
                 votes.insert(from);
-                if !self.config.is_election_quorum(*votes) {
+                let has_quorum = self.config.is_election_quorum(*votes);
+                self.report_election(has_quorum);
+                if !has_quorum {
                     return;
                 }
                 if pre_vote {

@@ -1,27 +1,25 @@
 //! Parameters, metadata and view model of primary-backup replication.
 
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
-use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
-};
+use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::quorum::majority;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{
-    PropertyId, Slot, choices, message_report, param, phase, protocol_info, rule,
+    PropertyId, choices, message_report, param, phase, protocol_info, rule,
 };
 
 use super::{
     Defects, Durable, Electorate, Message, MessageBody, PrimaryBackup, ReadConcern, Role, Timer,
     Volatile,
 };
-use crate::common::log::{command_label, replicas_of};
+use crate::common::log::command_label;
 
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     keywords: "primary-backup, single-leader replication, asynchronous replication, \
@@ -92,29 +90,17 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<PrimaryBackup, ParamError> 
     Ok(config)
 }
 
-const ELECT: usize = 0;
+pub(super) const ELECT: usize = 0;
 
 impl PrimaryBackup {
     /// Returns the position of replication in the phase chart: before the response if it is
     /// synchronous, otherwise after it.
-    fn replication_phase(&self) -> usize {
+    pub(super) fn replication_phase(&self) -> usize {
         if self.required_acks > 0 { 2 } else { 3 }
     }
 }
 
-/// The replies being counted.
-#[derive(Clone, Copy, Debug)]
-pub enum VoteSubject {
-    Votes {
-        pre_vote: bool,
-    },
-    /// Acknowledgments of this slot.
-    Acks(Slot),
-}
-
 impl Inspect for PrimaryBackup {
-    type VoteSubject = VoteSubject;
-
     fn info(&self) -> ProtocolInfo {
         let mut phases = vec![phase!(primary_backup, elect), Phase::REQUEST, Phase::ANSWER];
         phases.insert(self.replication_phase(), phase!(primary_backup, copy));
@@ -148,34 +134,23 @@ impl Inspect for PrimaryBackup {
         &LogIndexLabels
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<VoteSubject> {
-        let (role, color, caption, count) = match &volatile.role {
-            Role::Primary {
-                degraded, replicas, ..
-            } => {
-                let log_ends = replicas.iter().map(|replica| replica.end);
+    fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
+        let (role, kind, caption) = match &volatile.role {
+            Role::Primary { degraded, .. } => {
                 let caption = degraded.then(|| msg!("primary_backup.caption.alone"));
-                let count = self.replication_count(me, durable, volatile, log_ends);
                 (
                     msg!("primary_backup.role.primary"),
-                    SemanticColor::Accent,
+                    RoleKind::Leader,
                     caption,
-                    count,
                 )
             }
-            Role::Candidate { pre_vote, votes } => {
+            Role::Candidate { pre_vote, .. } => {
                 let role = if *pre_vote {
                     msg!("raft.role.pre_candidate")
                 } else {
                     msg!("role.candidate")
                 };
-                let count = self.vote_count(me, durable.term, *pre_vote, *votes);
-                (role, SemanticColor::Pending, None, Some(count))
+                (role, RoleKind::Candidate, None)
             }
             Role::Replica => {
                 let caption = durable
@@ -183,9 +158,8 @@ impl Inspect for PrimaryBackup {
                     .then(|| msg!("primary_backup.caption.data_lost"));
                 (
                     msg!("primary_backup.role.replica"),
-                    SemanticColor::Neutral,
+                    RoleKind::Follower,
                     caption,
-                    None,
                 )
             }
             Role::Sentinel => {
@@ -197,18 +171,15 @@ impl Inspect for PrimaryBackup {
                 };
                 (
                     msg!("primary_backup.role.sentinel"),
-                    SemanticColor::Neutral,
+                    RoleKind::Follower,
                     Some(caption),
-                    None,
                 )
             }
         };
-        let counts = count.into_iter().collect();
         NodeReport {
             role,
-            color,
+            kind,
             caption,
-            counts,
         }
     }
 
@@ -227,69 +198,45 @@ impl Inspect for PrimaryBackup {
     fn describe_message(&self, Message { term, body }: &Message) -> MessageReport {
         let replicate = self.replication_phase();
         match body {
-            MessageBody::Heartbeat => message_report!(Neutral, BACKGROUND, "message.heartbeat"),
+            MessageBody::Heartbeat => message_report!(Notice, BACKGROUND, "message.heartbeat"),
             MessageBody::HeartbeatAck => {
-                message_report!(Neutral, BACKGROUND, "primary_backup.message.heartbeat_ack")
+                message_report!(Notice, BACKGROUND, "primary_backup.message.heartbeat_ack")
             }
             MessageBody::Fetch {
                 last_position: (_, end),
                 ..
-            } => message_report!(
-                Success,
-                replicate,
-                "primary_backup.message.fetch",
-                index = *end
-            ),
+            } => message_report!(Ack, replicate, "primary_backup.message.fetch", index = *end),
             MessageBody::Entries { entries, .. } => match entries.as_slice() {
-                [] => message_report!(Neutral, BACKGROUND, "message.heartbeat"),
+                [] => message_report!(Notice, BACKGROUND, "message.heartbeat"),
                 [entry] => message_report!(
-                    Accent,
+                    Proposal,
                     replicate,
                     "primary_backup.message.entry",
                     entry = command_label(entry)
                 ),
                 many => message_report!(
-                    Accent,
+                    Proposal,
                     replicate,
                     "primary_backup.message.entries",
                     count = many.len() as u32
                 ),
             },
             MessageBody::FullResync(..) => {
-                message_report!(Danger, replicate, "primary_backup.message.full_resync")
+                message_report!(Rejection, replicate, "primary_backup.message.full_resync")
             }
             MessageBody::RequestVote { pre_vote: true, .. } => {
-                message_report!(Pending, BACKGROUND, "message.pre_vote", term = term + 1)
+                message_report!(Poll, BACKGROUND, "message.pre_vote", term = term + 1)
             }
             MessageBody::RequestVote { .. } => {
-                message_report!(Pending, ELECT, "message.request_vote", term = *term)
+                message_report!(Poll, ELECT, "message.request_vote", term = *term)
             }
             MessageBody::Vote { granted: false, .. } => {
-                message_report!(Danger, ELECT, "message.vote_denied")
+                message_report!(Rejection, ELECT, "message.vote_denied")
             }
             MessageBody::Vote { pre_vote: true, .. } => {
-                message_report!(Success, ELECT, "message.pre_vote_granted")
+                message_report!(Ack, ELECT, "message.pre_vote_granted")
             }
-            MessageBody::Vote { .. } => message_report!(Success, ELECT, "message.vote_granted"),
-        }
-    }
-
-    fn vote_in(&self, message: &Message, subject: &VoteSubject) -> Option<bool> {
-        match (&message.body, *subject) {
-            (
-                MessageBody::Vote { granted, pre_vote },
-                VoteSubject::Votes {
-                    pre_vote: counted_pre_vote,
-                },
-            ) => (*pre_vote == counted_pre_vote).then_some(*granted),
-            (
-                MessageBody::Fetch {
-                    last_position: (_, end),
-                    ..
-                },
-                VoteSubject::Acks(slot),
-            ) => (*end > slot).then_some(true),
-            _ => None,
+            MessageBody::Vote { .. } => message_report!(Ack, ELECT, "message.vote_granted"),
         }
     }
 
@@ -299,58 +246,6 @@ impl Inspect for PrimaryBackup {
             Timer::Heartbeat => msg!("timer.heartbeat"),
             Timer::AckTimeout => msg!("primary_backup.timer.give_up"),
             Timer::PeerTimeout(node) => msg!("primary_backup.timer.lost", node = node),
-        }
-    }
-}
-
-impl PrimaryBackup {
-    /// Counts the nodes that have the first uncommitted entry.
-    fn replication_count(
-        &self,
-        me: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-        log_ends: impl Iterator<Item = Slot>,
-    ) -> Option<VoteCount<VoteSubject>> {
-        let slot = volatile.commit_index;
-        let log_command = durable.log.get(slot)?.log_command;
-        Some(VoteCount {
-            subject: VoteSubject::Acks(slot),
-            title: msg!(
-                "log.counts.copies",
-                command = log_command.command,
-                slot = slot + 1
-            ),
-            phase: self.replication_phase(),
-            term: durable.term.into(),
-            request: log_command.request,
-            yes: replicas_of(me, slot, log_ends),
-            no: NodeSet::EMPTY,
-            members: NodeSet::all(self.nodes),
-            quorum_size: self.required_acks + 1,
-            weighted_voter: None,
-        })
-    }
-
-    fn vote_count(
-        &self,
-        me: NodeId,
-        term: u32,
-        pre_vote: bool,
-        votes: NodeSet,
-    ) -> VoteCount<VoteSubject> {
-        let members = self.voters();
-        VoteCount {
-            subject: VoteSubject::Votes { pre_vote },
-            title: msg!("raft.counts.votes", node = me, term = term),
-            phase: ELECT,
-            term: term.into(),
-            request: None,
-            yes: votes.intersection(members),
-            no: NodeSet::EMPTY,
-            members,
-            quorum_size: majority(members.len()),
-            weighted_voter: None,
         }
     }
 }

@@ -25,6 +25,7 @@ mod fields;
 mod handlers;
 mod inspect;
 mod replication;
+mod tally;
 mod writes;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};

@@ -123,8 +123,11 @@ impl StepContext<'_, PrimaryBackup> {
         // overwrite them (Raft, section 5.4.2).
         if target > self.volatile.commit_index && log.term_before(target) == Some(self.durable.term)
         {
+            self.report_replication(target);
             self.commit_up_to(target);
             self.reset_ack_timer();
+        } else {
+            self.report_replication(self.volatile.commit_index);
         }
     }
 

@@ -7,7 +7,7 @@ use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
 
 use super::{Durable, Message, Timer, Volatile, WorkQueue};
@@ -46,9 +46,6 @@ const WORK: usize = 2;
 const CONFIRM: usize = 3;
 
 impl Inspect for WorkQueue {
-    /// This protocol has no votes to count.
-    type VoteSubject = ();
-
     fn info(&self) -> ProtocolInfo {
         ProtocolInfo {
             simplifications: &[
@@ -62,8 +59,8 @@ impl Inspect for WorkQueue {
         }
     }
 
-    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
-        let (role, color, caption) = if me == self.broker() {
+    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
+        let (role, kind, caption) = if me == self.broker() {
             let count = durable.pending.len() as u32;
             let caption = match volatile.assigned_to {
                 Some(consumer) if count > 0 => {
@@ -71,46 +68,37 @@ impl Inspect for WorkQueue {
                 }
                 _ => msg!("queue.caption.empty"),
             };
-            (
-                msg!("queue.role.queue"),
-                SemanticColor::Neutral,
-                Some(caption),
-            )
+            (msg!("queue.role.queue"), RoleKind::Follower, Some(caption))
         } else if me == self.store() {
-            (msg!("queue.role.store"), SemanticColor::Neutral, None)
+            (msg!("queue.role.store"), RoleKind::Follower, None)
         } else if let Some((_, command)) = volatile.job {
             let caption = msg!("queue.caption.running", command = command);
             (
                 msg!("queue.role.consumer"),
-                SemanticColor::Accent,
+                RoleKind::Coordinator,
                 Some(caption),
             )
         } else {
-            (msg!("queue.role.consumer"), SemanticColor::Neutral, None)
+            (msg!("queue.role.consumer"), RoleKind::Follower, None)
         };
         NodeReport {
             role,
-            color,
+            kind,
             caption,
-            counts: Vec::new(),
         }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         match *message {
             Message::Deliver(_, command) => {
-                message_report!(Accent, WORK, "queue.message.deliver", command = command)
+                message_report!(Proposal, WORK, "queue.message.deliver", command = command)
             }
             Message::Apply(_, command) => {
-                message_report!(Neutral, WORK, "queue.message.apply", command = command)
+                message_report!(Notice, WORK, "queue.message.apply", command = command)
             }
-            Message::Applied(_) => message_report!(Success, CONFIRM, "queue.message.applied"),
-            Message::Ack(_) => message_report!(Success, CONFIRM, "queue.message.ack"),
+            Message::Applied(_) => message_report!(Ack, CONFIRM, "queue.message.applied"),
+            Message::Ack(_) => message_report!(Ack, CONFIRM, "queue.message.ack"),
         }
-    }
-
-    fn vote_in(&self, _: &Message, (): &()) -> Option<bool> {
-        None
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {

@@ -29,10 +29,13 @@ impl StepContext<'_, Raft> {
         let index = on_quorum.unwrap_or(log.end());
         let replicas = replicas(index);
         if self.is_stored_on_quorum(index, replicas) & self.is_entry_from_current_term(index) {
+            self.report_replication(index);
             self.commit_up_to(index);
             self.step_down_if_removed();
             self.advance_membership_change();
             self.respond_to_ready_reads();
+        } else {
+            self.report_replication(self.volatile.commit_index);
         }
     }
 

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::tally::Outcome;
 
 use super::log::LogPosition;
 use super::replication::AppendReason;
@@ -45,6 +46,7 @@ impl StepContext<'_, Raft> {
     }
 
     pub(super) fn become_follower(&mut self) {
+        self.out.abandon_tallies();
         if self.is_leader() {
             for timer in [
                 Timer::Heartbeat,
@@ -85,6 +87,7 @@ impl StepContext<'_, Raft> {
         };
         let mut term = self.durable.current_term + 1;
         if reason == VoteReason::PreVote {
+            self.out.abandon_tallies();
             self.volatile.role = Role::PreCandidate(tally);
         } else {
             self.advance_term(term);
@@ -186,14 +189,22 @@ impl StepContext<'_, Raft> {
     }
 
     fn count_votes(&mut self) {
-        if let Role::PreCandidate(tally) = self.volatile.role
-            && self.durable.log.members().is_quorum(tally.granted)
-        {
-            self.campaign(VoteReason::ElectionTimeout);
-        } else if let Role::Candidate(tally) = self.volatile.role
-            && self.has_vote_quorum(tally.granted)
-        {
-            self.become_leader();
+        match self.volatile.role {
+            Role::PreCandidate(tally) => {
+                let has_quorum = self.durable.log.members().is_quorum(tally.granted);
+                self.report_election(Outcome::Reached.when(has_quorum));
+                if has_quorum {
+                    self.campaign(VoteReason::ElectionTimeout);
+                }
+            }
+            Role::Candidate(tally) => {
+                let has_quorum = self.has_vote_quorum(tally.granted);
+                self.report_election(Outcome::Elected.when(has_quorum));
+                if has_quorum {
+                    self.become_leader();
+                }
+            }
+            Role::Follower | Role::Leader(_) => {}
         }
     }
 

@@ -7,17 +7,17 @@ use quorate_core::op::AdminCommand;
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
 use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount, response_deadline,
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, response_deadline,
 };
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::quorum::majority;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
-use quorate_protocol_api::{PropertyId, Slot, message_report, phase, protocol_info};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
+use quorate_protocol_api::{PropertyId, message_report, phase, protocol_info};
 
 use super::log::Entry;
 use super::membership::Membership;
-use super::{Durable, Leader, Message, Raft, Role, Timer, Volatile, VoteReason, VoteTally};
-use crate::common::log::{command_label, replicas_of};
+use super::{Durable, Message, Raft, Role, Timer, Volatile, VoteReason};
+use crate::common::log::command_label;
 
 const PHASES: [Phase; 4] = [
     phase!(raft, elect),
@@ -25,19 +25,10 @@ const PHASES: [Phase; 4] = [
     phase!(raft, replicate),
     Phase::ANSWER,
 ];
-const ELECT: usize = 0;
-const REPLICATE: usize = 2;
-
-/// The subject of a vote: an election or the replication of a slot.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub enum RaftVote {
-    Election { term: u32, pre_vote: bool },
-    Replication(Slot),
-}
+pub(super) const ELECT: usize = 0;
+pub(super) const REPLICATE: usize = 2;
 
 impl Inspect for Raft {
-    type VoteSubject = RaftVote;
-
     fn info(&self) -> ProtocolInfo {
         let config = &self.0;
         let quorum = majority(config.voters);
@@ -88,59 +79,22 @@ impl Inspect for Raft {
         }
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<RaftVote> {
+    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
         let (term, members) = (durable.current_term, durable.log.members());
-        let votes = |tally: &VoteTally, pre_vote| {
-            let title = msg!("raft.counts.votes", node = me, term = term);
-            let subject = RaftVote::Election { term, pre_vote };
-            vec![vote_count(
-                subject,
-                title,
-                ELECT,
-                term,
-                (tally.granted, tally.rejected),
-                members,
-            )]
-        };
-        let (role, color, counts) = match &volatile.role {
-            Role::Leader(leader) => {
-                let count = replication_count(me, durable, volatile, leader);
-                (
-                    msg!("raft.role.leader_of_term", term = term),
-                    SemanticColor::Accent,
-                    count.into_iter().collect(),
-                )
+        let (role, kind) = match &volatile.role {
+            Role::Leader(_) => (
+                msg!("raft.role.leader_of_term", term = term),
+                RoleKind::Leader,
+            ),
+            Role::Candidate(_) => (msg!("role.candidate"), RoleKind::Candidate),
+            Role::PreCandidate(_) => (msg!("raft.role.pre_candidate"), RoleKind::Candidate),
+            Role::Follower if members.is_voter(me) => {
+                (msg!("raft.role.follower"), RoleKind::Follower)
             }
-            Role::Candidate(tally) => (
-                msg!("role.candidate"),
-                SemanticColor::Pending,
-                votes(tally, false),
-            ),
-            Role::PreCandidate(tally) => (
-                msg!("raft.role.pre_candidate"),
-                SemanticColor::Pending,
-                votes(tally, true),
-            ),
-            Role::Follower if members.is_voter(me) => (
-                msg!("raft.role.follower"),
-                SemanticColor::Neutral,
-                Vec::new(),
-            ),
-            Role::Follower if members.learners.contains(me) => (
-                msg!("raft.role.learner"),
-                SemanticColor::Neutral,
-                Vec::new(),
-            ),
-            Role::Follower => (
-                msg!("raft.role.non_member"),
-                SemanticColor::Neutral,
-                Vec::new(),
-            ),
+            Role::Follower if members.learners.contains(me) => {
+                (msg!("raft.role.learner"), RoleKind::Follower)
+            }
+            Role::Follower => (msg!("raft.role.non_member"), RoleKind::Follower),
         };
         let caption = match volatile.role {
             Role::Follower | Role::Leader(_) => None,
@@ -148,9 +102,8 @@ impl Inspect for Raft {
         };
         NodeReport {
             role,
-            color,
+            kind,
             caption,
-            counts,
         }
     }
 
@@ -172,75 +125,54 @@ impl Inspect for Raft {
                 term,
                 reason: VoteReason::PreVote,
                 ..
-            } => message_report!(Pending, BACKGROUND, "message.pre_vote", term = *term),
+            } => message_report!(Poll, BACKGROUND, "message.pre_vote", term = *term),
             Message::RequestVote { term, .. } => {
-                message_report!(Pending, ELECT, "message.request_vote", term = *term)
+                message_report!(Poll, ELECT, "message.request_vote", term = *term)
             }
             Message::RequestVoteResponse {
                 vote_granted: false,
                 ..
-            } => message_report!(Danger, ELECT, "message.vote_denied"),
+            } => message_report!(Rejection, ELECT, "message.vote_denied"),
             Message::RequestVoteResponse { pre_vote: true, .. } => {
-                message_report!(Success, ELECT, "message.pre_vote_granted")
+                message_report!(Ack, ELECT, "message.pre_vote_granted")
             }
             Message::RequestVoteResponse { .. } => {
-                message_report!(Success, ELECT, "message.vote_granted")
+                message_report!(Ack, ELECT, "message.vote_granted")
             }
             Message::AppendEntries { entries, .. } => match entries.as_slice() {
-                [] => message_report!(Neutral, BACKGROUND, "raft.message.heartbeat"),
+                [] => message_report!(Notice, BACKGROUND, "raft.message.heartbeat"),
                 [entry] => message_report!(
-                    Accent,
+                    Proposal,
                     REPLICATE,
                     "raft.message.append",
                     entry = entry_label(entry)
                 ),
                 many => message_report!(
-                    Accent,
+                    Proposal,
                     REPLICATE,
                     "raft.message.append_many",
                     count = many.len() as u32
                 ),
             },
             Message::AppendAccepted { .. } => {
-                message_report!(Success, REPLICATE, "raft.message.append_accepted")
+                message_report!(Ack, REPLICATE, "raft.message.append_accepted")
             }
             Message::AppendRejected {
                 prev_log_index,
                 conflict_index,
                 ..
             } if conflict_index < prev_log_index => {
-                message_report!(Danger, REPLICATE, "raft.message.log_mismatch")
+                message_report!(Rejection, REPLICATE, "raft.message.log_mismatch")
             }
             Message::AppendRejected { .. } => {
-                message_report!(Danger, REPLICATE, "raft.message.stale_term")
+                message_report!(Rejection, REPLICATE, "raft.message.stale_term")
             }
             Message::InstallSnapshot { .. } => {
-                message_report!(Accent, REPLICATE, "message.install_snapshot")
+                message_report!(Proposal, REPLICATE, "message.install_snapshot")
             }
             Message::TimeoutNow { .. } => {
-                message_report!(Pending, ELECT, "raft.message.timeout_now")
+                message_report!(Poll, ELECT, "raft.message.timeout_now")
             }
-        }
-    }
-
-    fn vote_in(&self, message: &Message, subject: &RaftVote) -> Option<bool> {
-        match (message, *subject) {
-            (
-                Message::RequestVoteResponse {
-                    request_term,
-                    pre_vote,
-                    vote_granted,
-                    ..
-                },
-                RaftVote::Election {
-                    term,
-                    pre_vote: is_pre_vote,
-                },
-            ) => (*request_term == term && *pre_vote == is_pre_vote).then_some(*vote_granted),
-            (Message::AppendAccepted { match_index, .. }, RaftVote::Replication(slot)) => {
-                (*match_index > slot).then_some(true)
-            }
-            _ => None,
         }
     }
 
@@ -289,71 +221,6 @@ impl Inspect for Raft {
             commands.push(AdminCommand::SetVoters(running_nodes));
         }
         commands
-    }
-}
-
-/// Counts the replicas of the leader's first uncommitted entry of its own term, if there is one.
-fn replication_count(
-    me: NodeId,
-    durable: &Durable,
-    volatile: &Volatile,
-    leader: &Leader,
-) -> Option<VoteCount<RaftVote>> {
-    let slot = volatile.commit_index.max(leader.term_start);
-    let log_entry = durable.log.get(slot)?;
-    let yes = replicas_of(
-        me,
-        slot,
-        leader.progress.iter().map(|progress| progress.match_index),
-    );
-    let title = msg!(
-        "log.counts.copies",
-        command = entry_label(log_entry),
-        slot = slot + 1
-    );
-    let subject = RaftVote::Replication(slot);
-    let votes = (yes, NodeSet::EMPTY);
-    let mut count = vote_count(
-        subject,
-        title,
-        REPLICATE,
-        durable.current_term,
-        votes,
-        durable.log.members(),
-    );
-    count.request = log_entry.log_command.request;
-    Some(count)
-}
-
-/// Builds a vote count. In a joint configuration, the count is for whichever of the two voter sets
-/// is further from its majority.
-fn vote_count(
-    subject: RaftVote,
-    title: LocalizedMsg,
-    phase: usize,
-    term: u32,
-    (yes, no): (NodeSet, NodeSet),
-    members: &Membership,
-) -> VoteCount<RaftVote> {
-    let missing = |set: NodeSet| majority(set.len()).saturating_sub(yes.intersection(set).len());
-    let use_new_voters =
-        members.is_joint() && missing(members.new_voters) > missing(members.voters);
-    let voters = if use_new_voters {
-        members.new_voters
-    } else {
-        members.voters
-    };
-    VoteCount {
-        subject,
-        title,
-        phase,
-        term: term.into(),
-        request: None,
-        yes: yes.intersection(voters),
-        no: no.intersection(voters),
-        members: voters,
-        quorum_size: majority(voters.len()),
-        weighted_voter: None,
     }
 }
 

@@ -52,6 +52,7 @@ pub mod reads;
 mod replication;
 pub mod rules;
 pub mod state;
+mod tally;
 mod writes;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};

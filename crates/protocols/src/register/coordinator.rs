@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
 use super::rules::StoreId;
@@ -38,7 +39,9 @@ impl StepContext<'_, Register> {
             return;
         }
         // A new request means that the client has abandoned its previous one.
-        self.volatile.operations.remove(&id.client);
+        if let Some(previous) = self.volatile.operations.remove(&id.client) {
+            self.report_replies(&previous, Outcome::Abandoned);
+        }
         let op = Operation::new(id, key, value);
         match value {
             Some(value) if !self.config.query_before_write => self.start_write(op, value),
@@ -174,6 +177,11 @@ impl StepContext<'_, Register> {
             OpPhase::Store(_) => self.has_write_quorum(&op),
             OpPhase::Query | OpPhase::Answered => self.has_read_quorum(&op),
         };
+        let success = match (op.phase, op.value) {
+            (OpPhase::Store(_), Some(_)) => Outcome::Committed,
+            _ => Outcome::Reached,
+        };
+        self.report_replies(&op, success.when(has_quorum));
         if !has_quorum {
             self.volatile.operations.insert(op.id.client, op);
             return;
@@ -372,6 +380,7 @@ impl StepContext<'_, Register> {
     /// A read can safely be retried. A write in its store phase may have reached some replica and
     /// become visible later, so its outcome is reported as unknown.
     fn give_up(&mut self, op: &Operation) {
+        self.report_replies(op, Outcome::Abandoned);
         let response = match (op.value, op.phase) {
             (None, _) => Response::Busy,
             (_, OpPhase::Store(_)) if !self.config.defects.report_partial_as_failed => {

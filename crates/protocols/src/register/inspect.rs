@@ -1,15 +1,15 @@
 //! Metadata and view model of the quorum register.
 
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{Command, Key, RequestId};
+use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
 use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, MessageReport, NodeReport, VoteCount, response_deadline,
+    BACKGROUND, Inspect, MessageReport, NodeReport, response_deadline,
 };
 use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
 use quorate_protocol_api::quorum::Quorum;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{message_report, phase, protocol_info};
 
 use super::version::{Version, VersionedValue};
@@ -21,14 +21,10 @@ const PHASES: [Phase; 4] = [
     phase!(register, store),
     Phase::ANSWER,
 ];
-const QUERY_PHASE: usize = 1;
-const STORE_PHASE: usize = 2;
+pub(super) const QUERY_PHASE: usize = 1;
+pub(super) const STORE_PHASE: usize = 2;
 
 impl Inspect for Register {
-    /// The request whose replies are being counted, with the version being stored or `None` in the
-    /// query phase.
-    type VoteSubject = (RequestId, Option<Version>);
-
     fn info(&self) -> ProtocolInfo {
         let write = (key!("register.quorum.write"), self.acks_needed());
         let read = (key!("register.quorum.read"), self.replies_needed());
@@ -57,66 +53,25 @@ impl Inspect for Register {
         }
     }
 
-    fn describe_node(
-        &self,
-        _: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<Self::VoteSubject> {
-        let operations = volatile.operations.values();
-        let active = operations.filter(|op| op.phase != OpPhase::Answered);
-        let counts = active.map(|op| {
-            let label = match (op.phase, op.value) {
-                (OpPhase::Store(versioned), Some(_)) => {
-                    msg!(
-                        "register.counts.copies",
-                        value = self.value_label(op.key, versioned)
-                    )
-                }
-                (OpPhase::Store(versioned), None) => {
-                    msg!(
-                        "register.counts.written_back",
-                        value = self.value_label(op.key, versioned)
-                    )
-                }
-                (_, Some(_)) => msg!("register.counts.versions", command = op.command()),
-                (_, None) => msg!("register.counts.replies", command = op.command()),
-            };
-            let (version, phase) = match op.phase {
-                OpPhase::Store(versioned) => (Some(versioned.version), STORE_PHASE),
-                _ => (None, QUERY_PHASE),
-            };
-            VoteCount {
-                subject: (op.id, version),
-                title: label,
-                phase,
-                term: 0,
-                request: Some(op.id),
-                yes: op.replied,
-                no: NodeSet::EMPTY,
-                members: self.eligible_nodes(op.key),
-                quorum_size: op.quorum(self),
-                weighted_voter: None,
-            }
-        });
-        let counts: Vec<_> = counts.collect();
-        let (role, color) = match (counts.is_empty(), durable.hints.is_empty()) {
-            (false, _) => (msg!("role.coordinator"), SemanticColor::Accent),
-            (_, false) => (msg!("register.role.substitute"), SemanticColor::Pending),
-            _ => (msg!("register.role.replica"), SemanticColor::Neutral),
+    fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
+        let mut operations = volatile.operations.values();
+        let is_coordinating = operations.any(|op| op.phase != OpPhase::Answered);
+        let (role, kind) = match (is_coordinating, durable.hints.is_empty()) {
+            (true, _) => (msg!("role.coordinator"), RoleKind::Coordinator),
+            (_, false) => (msg!("register.role.substitute"), RoleKind::Waiting),
+            _ => (msg!("register.role.replica"), RoleKind::Follower),
         };
         NodeReport {
             role,
-            color,
+            kind,
             caption: self.caption(durable),
-            counts,
         }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         match message {
             Message::Query { key, .. } => message_report!(
-                Accent,
+                Proposal,
                 QUERY_PHASE,
                 "register.message.query",
                 key = key.letter().to_string()
@@ -125,14 +80,14 @@ impl Inspect for Register {
                 versioned: Some(stored),
                 ..
             } => message_report!(
-                Success,
+                Ack,
                 QUERY_PHASE,
                 "register.message.query_reply",
                 value = stored.value,
                 version = self.version_label(stored.version)
             ),
             Message::QueryReply { .. } => {
-                message_report!(Success, QUERY_PHASE, "register.message.no_value")
+                message_report!(Ack, QUERY_PHASE, "register.message.no_value")
             }
             Message::Store {
                 key,
@@ -143,14 +98,14 @@ impl Inspect for Register {
                 let value = self.value_label(*key, *versioned);
                 match *intended_for {
                     Some(node) => message_report!(
-                        Accent,
+                        Proposal,
                         STORE_PHASE,
                         "register.message.hint_store",
                         value = value,
                         node = node
                     ),
                     None => message_report!(
-                        Accent,
+                        Proposal,
                         STORE_PHASE,
                         "register.message.store",
                         value = value
@@ -158,44 +113,35 @@ impl Inspect for Register {
                 }
             }
             Message::StoreAck { .. } => {
-                message_report!(Success, STORE_PHASE, "register.message.ack")
+                message_report!(Ack, STORE_PHASE, "register.message.ack")
             }
             Message::Repair(values) => match values.as_slice() {
                 [(key, versioned)] => message_report!(
-                    Neutral,
+                    Notice,
                     STORE_PHASE,
                     "register.message.repair",
                     value = self.value_label(*key, *versioned)
                 ),
                 many => message_report!(
-                    Neutral,
+                    Notice,
                     STORE_PHASE,
                     "register.message.repair_many",
                     count = many.len() as u32
                 ),
             },
             Message::Handoff { key, versioned } => message_report!(
-                Neutral,
+                Notice,
                 STORE_PHASE,
                 "register.message.handoff",
                 value = self.value_label(*key, *versioned)
             ),
             Message::HandoffAck { .. } => {
-                message_report!(Success, STORE_PHASE, "register.message.handoff_ack")
+                message_report!(Ack, STORE_PHASE, "register.message.handoff_ack")
             }
             Message::AntiEntropy { .. } => {
-                message_report!(Neutral, BACKGROUND, "register.message.anti_entropy")
+                message_report!(Notice, BACKGROUND, "register.message.anti_entropy")
             }
         }
-    }
-
-    fn vote_in(&self, message: &Message, subject: &Self::VoteSubject) -> Option<bool> {
-        let answered = match message {
-            Message::QueryReply { id, .. } => (*id, None),
-            Message::StoreAck { id, version } => (*id, Some(*version)),
-            _ => return None,
-        };
-        (answered == *subject).then_some(true)
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {

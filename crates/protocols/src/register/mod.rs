@@ -32,6 +32,7 @@ mod operation;
 mod replica;
 mod replica_selection;
 pub mod rules;
+mod tally;
 pub mod version;
 mod writes;
 

@@ -1,20 +1,20 @@
 //! Parameters, phase charts and introspection shared by the three voting modes.
 
-use quorate_core::ids::{MAX_NODES, Micros, NodeSet};
+use quorate_core::ids::{MAX_NODES, Micros};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::{ProtocolDefinition, ProtocolPreset};
-use quorate_protocol_api::inspect::{Inspect, NodeReport, VoteCount, response_deadline};
+use quorate_protocol_api::inspect::{Inspect, NodeReport, response_deadline};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::quorum::must_intersect;
-use quorate_protocol_api::quorum::{Threshold, majority};
-use quorate_protocol_api::unsafe_setting;
-use quorate_protocol_api::view_model::UnsafeSetting;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
-use quorate_protocol_api::{PropertyId, choices, param, phase, protocol_info, rule};
+use quorate_protocol_api::quorum::{Threshold, majority, must_intersect};
+use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind, UnsafeSetting};
+use quorate_protocol_api::{
+    PropertyId, choices, param, phase, protocol_info, rule, unsafe_setting,
+};
 
 use super::ballotless::BallotlessVote;
 use super::coordinator::CoordinatorVote;
@@ -214,45 +214,23 @@ fn unsafe_settings(config: &Config) -> Vec<UnsafeSetting> {
 }
 
 /// Describes a voter. `undecided` is its latest vote, if that slot is not known to be decided.
-pub(super) fn voter_report<Subject>(
-    role: LocalizedMsg,
-    undecided: Option<LogCommand>,
-) -> NodeReport<Subject> {
+pub(super) fn voter_report(role: LocalizedMsg, undecided: Option<LogCommand>) -> NodeReport {
     NodeReport {
         role,
-        color: match undecided {
-            Some(_) => SemanticColor::Success,
-            None => SemanticColor::Neutral,
+        kind: match undecided {
+            Some(_) => RoleKind::Voted,
+            None => RoleKind::Follower,
         },
         caption: undecided.map(|log_command| msg!("caption.voted", command = log_command.command)),
-        counts: Vec::new(),
     }
 }
 
-/// Builds the vote count for `log_command` among all nodes.
-pub(super) fn vote_count<Subject>(
-    config: &Config,
-    subject: Subject,
-    log_command: LogCommand,
-    phase: usize,
-    (yes, no): (NodeSet, NodeSet),
-) -> VoteCount<Subject> {
-    let replies = yes.union(no).len();
-    let title = if config.defects.count_replies_only {
-        msg!("tally.replies", command = log_command.command)
-    } else {
-        msg!("tally.votes", command = log_command.command)
-    };
-    VoteCount {
-        subject,
-        title,
-        phase,
-        term: 0,
-        request: log_command.request,
-        yes,
-        no,
-        members: NodeSet::all(config.nodes),
-        quorum_size: config.quorum_size_after_timeout(replies),
-        weighted_voter: None,
+/// Names a tally. If only replies are counted, the name says so.
+pub(super) fn tally_title(config: &Config, tally: &Tally) -> LocalizedMsg {
+    match tally.subject.command() {
+        Some(command) if config.defects.count_replies_only => {
+            msg!("tally.replies", command = command)
+        }
+        _ => tally.title(),
     }
 }

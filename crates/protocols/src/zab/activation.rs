@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{LIVENESS_TIMEOUT, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab, Zxid};
@@ -15,6 +16,7 @@ impl StepContext<'_, Zab> {
     /// Enters the looking state and announces this server's last zxid. Observers only wait for a
     /// leader's ping.
     pub(super) fn start_election(&mut self) {
+        self.out.abandon_tallies();
         self.volatile.role = Role::Looking {
             best: (self.last_zxid(), self.me),
             joined: NodeSet::EMPTY.with(self.me),
@@ -25,6 +27,7 @@ impl StepContext<'_, Zab> {
         self.out.cancel_timer(Timer::Ping);
         self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
         if self.is_voter() {
+            self.report_support(Outcome::Open);
             self.send_to_voters(MessageBody::Notification(self.last_zxid()));
         }
     }
@@ -63,6 +66,7 @@ impl StepContext<'_, Zab> {
         };
         if better {
             *best = (sender_zxid, from);
+            self.out.abandon_tallies();
             self.send(from, MessageBody::CurrentEpoch);
         } else if best.1 == self.me {
             // The sender may have missed the first notification.
@@ -81,11 +85,16 @@ impl StepContext<'_, Zab> {
         };
         joined.insert(from);
         *max_epoch = epoch.max(*max_epoch);
-        if best.1 == self.me && self.config.is_majority(*joined) {
-            let epoch = *max_epoch + 1;
+        if best.1 != self.me {
+            return;
+        }
+        let (has_quorum, epoch) = (self.config.is_majority(*joined), *max_epoch + 1);
+        self.report_support(Outcome::Reached.when(has_quorum));
+        if has_quorum {
             self.accept_epoch(epoch);
             let accepted = NodeSet::EMPTY.with(self.me);
             self.volatile.role = Role::Prospective { accepted };
+            self.report_support(Outcome::Open);
             self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
             self.send_to_voters(MessageBody::NewEpoch);
         }
@@ -98,6 +107,7 @@ impl StepContext<'_, Zab> {
     }
 
     fn become_follower(&mut self, leader: NodeId) {
+        self.out.abandon_tallies();
         self.volatile.role = Role::Follower(leader);
         self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
     }
@@ -120,8 +130,10 @@ impl StepContext<'_, Zab> {
             Role::Prospective { .. } if follower_is_ahead => self.start_election(),
             Role::Prospective { accepted } => {
                 accepted.insert(from);
-                if self.config.is_majority(*accepted) {
-                    let accepted = *accepted;
+                let accepted = *accepted;
+                let has_quorum = self.config.is_majority(accepted);
+                self.report_support(Outcome::Elected.when(has_quorum));
+                if has_quorum {
                     self.become_leader(accepted);
                 }
             }

@@ -40,6 +40,7 @@ impl StepContext<'_, Zab> {
         if let Role::Leader { acks, .. } = &mut self.volatile.role {
             acks[me] = end;
         }
+        self.report_acks(self.volatile.commit_index);
         entry
     }
 
@@ -83,6 +84,7 @@ impl StepContext<'_, Zab> {
         let mut acked = acks[..voters.into()].to_vec();
         acked.sort_by(|a, b| b.cmp(a));
         let up_to = acked[usize::from(majority(voters)) - 1];
+        self.report_acks(up_to);
         if up_to > self.volatile.commit_index {
             self.commit_up_to(up_to);
             self.broadcast(MessageBody::Commit(up_to));

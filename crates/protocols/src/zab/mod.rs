@@ -27,6 +27,7 @@ mod activation;
 mod broadcast;
 mod fields;
 mod inspect;
+mod tally;
 mod writes;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};

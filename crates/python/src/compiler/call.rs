@@ -10,7 +10,6 @@ use crate::ast::{
 };
 use crate::builtins::library;
 use crate::bytecode::{Instruction, SPREAD_KEYWORD};
-use crate::quorum_inference::NameScope;
 use crate::value::str_value;
 
 impl Compiler {

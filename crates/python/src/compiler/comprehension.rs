@@ -7,7 +7,6 @@ use crate::ast::{
 };
 use crate::builtins::builtin_value;
 use crate::bytecode::Instruction;
-use crate::quorum_inference::{InferredQuorum, LoopInfo, ReplyFilter};
 use crate::value::Val;
 
 impl Compiler {
@@ -26,22 +25,18 @@ impl Compiler {
         self.builder.emit(offset, empty);
         // Each loop keeps two values on the stack, above the collection being built.
         let depth = 2 * comprehension.clauses.len() as u16;
-        self.compile_clauses(
-            &comprehension.clauses,
-            &InferredQuorum::All,
-            &mut |compiler| {
-                compiler.compile_expr(&comprehension.element)?;
-                let append_op = match &comprehension.value {
-                    Some(value) => {
-                        compiler.compile_expr(value)?;
-                        Instruction::InsertPair(depth)
-                    }
-                    None => Instruction::Append(depth),
-                };
-                compiler.builder.emit(offset, append_op);
-                Ok(())
-            },
-        )
+        self.compile_clauses(&comprehension.clauses, &mut |compiler| {
+            compiler.compile_expr(&comprehension.element)?;
+            let append_op = match &comprehension.value {
+                Some(value) => {
+                    compiler.compile_expr(value)?;
+                    Instruction::InsertPair(depth)
+                }
+                None => Instruction::Append(depth),
+            };
+            compiler.builder.emit(offset, append_op);
+            Ok(())
+        })
     }
 
     /// Compiles `any(…)` or `all(…)` with short-circuit evaluation: iteration stops at the first
@@ -65,13 +60,8 @@ impl Compiler {
                 &identity
             }
         };
-        let quorum = if is_any {
-            InferredQuorum::First
-        } else {
-            InferredQuorum::All
-        };
         let mut exit_jumps = Vec::new();
-        self.compile_clauses(&comprehension.clauses, &quorum, &mut |compiler| {
+        self.compile_clauses(&comprehension.clauses, &mut |compiler| {
             compiler.compile_expr(&comprehension.element)?;
             let body = &mut compiler.builder;
             if is_any {
@@ -107,19 +97,15 @@ impl Compiler {
         let mut found_jump = 0;
         if let ExprKind::Comprehension(generator) = &iterator.kind {
             let loop_values = 2 * generator.clauses.len() as u16;
-            self.compile_clauses(
-                &generator.clauses,
-                &InferredQuorum::First,
-                &mut |compiler| {
-                    compiler.compile_expr(&generator.element)?;
-                    compiler
-                        .builder
-                        .emit(offset, Instruction::Rotate(loop_values));
-                    compiler.builder.emit(offset, Instruction::Pop(loop_values));
-                    found_jump = compiler.builder.emit_jump(offset, Instruction::Jump(0));
-                    Ok(())
-                },
-            )?;
+            self.compile_clauses(&generator.clauses, &mut |compiler| {
+                compiler.compile_expr(&generator.element)?;
+                compiler
+                    .builder
+                    .emit(offset, Instruction::Rotate(loop_values));
+                compiler.builder.emit(offset, Instruction::Pop(loop_values));
+                found_jump = compiler.builder.emit_jump(offset, Instruction::Jump(0));
+                Ok(())
+            })?;
         } else {
             self.compile_expr(iterator)?;
             let exhausted_jump = self.builder.emit_jump(offset, Instruction::Advance(0));
@@ -140,13 +126,12 @@ impl Compiler {
     fn compile_clauses(
         &mut self,
         clauses: &[ForClause],
-        quorum: &InferredQuorum,
         emit_body: &mut dyn FnMut(&mut Compiler) -> CompileResult<()>,
     ) -> CompileResult<()> {
         let Some((clause, rest)) = clauses.split_first() else {
             return emit_body(self);
         };
-        let next = self.begin_loop(&clause.iterable, quorum)?;
+        let next = self.begin_loop(&clause.iterable)?;
         let outer_local_count = self.builder.locals.len();
         // Fresh slots shadow outer variables until the comprehension ends.
         for_each_leaf(&clause.target, &mut |leaf| {
@@ -165,27 +150,18 @@ impl Compiler {
                 .emit(condition.offset, Instruction::Jump(next as u32));
             self.builder.patch_jump(pass_jump);
         }
-        self.compile_clauses(rest, quorum, emit_body)?;
+        self.compile_clauses(rest, emit_body)?;
         self.builder.locals.truncate(outer_local_count);
         self.end_loop(clause.iterable.offset, next);
         Ok(())
     }
 
     /// Emits a loop header, which pushes the next item on each iteration, and returns its index.
-    fn begin_loop(&mut self, iterable: &Expr, quorum: &InferredQuorum) -> CompileResult<usize> {
+    fn begin_loop(&mut self, iterable: &Expr) -> CompileResult<usize> {
         self.compile_expr(iterable)?;
         let consume = self.is_ask_call(iterable);
         self.builder
             .emit(iterable.offset, Instruction::StartLoop { consume });
-        let head = self.builder.next_pc();
-        self.builder.code.loops.push(LoopInfo {
-            pc: head,
-            quorum: Some(quorum.clone()),
-            filter: match quorum {
-                InferredQuorum::First => ReplyFilter::True,
-                _ => ReplyFilter::TruthyOrNone,
-            },
-        });
         Ok(self
             .builder
             .emit_jump(iterable.offset, Instruction::NextItem(0)))

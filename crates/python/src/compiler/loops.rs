@@ -2,11 +2,8 @@
 
 use super::Compiler;
 use super::builder::{Block, LoopBlock};
-use crate::ast::{BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt, StmtKind};
+use crate::ast::{BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt};
 use crate::bytecode::Instruction;
-use crate::quorum_inference::{
-    InferredQuorum, LoopInfo, NameScope, TrackedVariable, infer_quorum, infer_reply_filter,
-};
 use crate::value::Val;
 
 impl Compiler {
@@ -30,38 +27,19 @@ impl Compiler {
         for_loop: &ForLoop,
     ) -> CompileResult<()> {
         let enumerated = self.match_enumerate(for_loop);
-        let desugared = enumerated
-            .as_ref()
-            .map(|enumerate_loop| enumerate_loop.desugar(for_loop));
-        let effective = desugared.as_ref().unwrap_or(for_loop);
+        let (target, iterable) = match &enumerated {
+            Some(enumerate_loop) => (enumerate_loop.item, enumerate_loop.iterable),
+            None => (&for_loop.target, &for_loop.iterable),
+        };
         let counter_slot = match &enumerated {
             Some(enumerate_loop) => Some(self.init_counter(offset, enumerate_loop)?),
             None => None,
         };
-        self.compile_expr(&effective.iterable)?;
-        let consume = self.is_ask_call(&effective.iterable);
-        self.builder.emit(
-            effective.iterable.offset,
-            Instruction::StartLoop { consume },
-        );
+        self.compile_expr(iterable)?;
+        let consume = self.is_ask_call(iterable);
+        self.builder
+            .emit(iterable.offset, Instruction::StartLoop { consume });
         let head = self.builder.next_pc();
-        let mut quorum = infer_quorum(effective, self);
-        if let (Some(InferredQuorum::Threshold { counter, .. }), Some(enumerate_loop)) =
-            (&mut quorum, &enumerated)
-            && self
-                .builder
-                .find_local(enumerate_loop.index_name)
-                .map(TrackedVariable::Value)
-                == Some(*counter)
-        {
-            *counter = TrackedVariable::Value(counter_slot.expect("the loop uses enumerate"));
-        }
-        let filter = infer_reply_filter(&effective.target, &for_loop.body);
-        self.builder.code.loops.push(LoopInfo {
-            pc: head,
-            quorum,
-            filter,
-        });
         let end = self
             .builder
             .emit_jump(for_loop.iterable.offset, Instruction::NextItem(0));
@@ -74,7 +52,7 @@ impl Compiler {
             self.builder.emit(offset, Instruction::Store(slot));
             self.compile_store(enumerate_loop.index_target)?;
         }
-        self.compile_store(&effective.target)?;
+        self.compile_store(target)?;
         let break_jumps = self.compile_loop_body(offset, head, 2, &for_loop.body)?;
         self.finish_loop(end, break_jumps, &for_loop.else_block)
     }
@@ -100,12 +78,9 @@ impl Compiler {
             ([iterable], [(name, start)]) if name == "start" => (iterable, Some(start)),
             _ => return None,
         };
-        let ExprKind::Identifier(index_name) = &index_target.kind else {
-            return None;
-        };
+        index_target.as_identifier()?;
         Some(EnumerateLoop {
             index_target,
-            index_name,
             item,
             iterable,
             start,
@@ -171,31 +146,7 @@ impl Compiler {
 /// The parts of a loop over `enumerate(…)`.
 struct EnumerateLoop<'a> {
     index_target: &'a Expr,
-    index_name: &'a str,
     item: &'a Expr,
     iterable: &'a Expr,
     start: Option<&'a Expr>,
-}
-
-impl EnumerateLoop<'_> {
-    /// Returns the loop rewritten with an explicit `i += 1`, the form that quorum inference
-    /// recognizes.
-    fn desugar(&self, for_loop: &ForLoop) -> ForLoop {
-        let one = Expr {
-            offset: self.index_target.offset,
-            kind: ExprKind::Literal(Val::Int(1)),
-        };
-        let increment = Stmt {
-            offset: self.index_target.offset,
-            kind: StmtKind::AugAssign(self.index_target.clone(), BinaryOp::Add, one),
-        };
-        let mut body = for_loop.body.clone();
-        body.insert(0, increment);
-        ForLoop {
-            target: self.item.clone(),
-            iterable: self.iterable.clone(),
-            body,
-            else_block: Vec::new(),
-        }
-    }
 }

@@ -107,7 +107,7 @@ fn expressions(stmt: &Stmt) -> Vec<&Expr> {
 }
 
 /// Returns the blocks directly inside `stmt`, excluding the body of a function or class.
-pub(crate) fn nested_blocks(stmt: &Stmt) -> Vec<&[Stmt]> {
+fn nested_blocks(stmt: &Stmt) -> Vec<&[Stmt]> {
     match &stmt.kind {
         StmtKind::If(branches, else_block) => branches
             .iter()
@@ -160,7 +160,7 @@ pub(super) fn all_statements(block: &[Stmt]) -> Vec<&Stmt> {
 
 /// Appends the identifiers in `expr` to `used`, including those bound by its lambdas and
 /// comprehensions.
-pub(crate) fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
+fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
     // Iterative, because a chain of postfix operators can be hundreds of levels deep.
     let mut unvisited = vec![expr];
     while let Some(expr) = unvisited.pop() {
@@ -217,7 +217,7 @@ pub(super) fn assigned_attributes(block: &[Stmt]) -> Vec<String> {
 }
 
 /// Visits each leaf of a pattern such as `a, (b, *c)`.
-pub(crate) fn for_each_leaf<'a>(target: &'a Expr, visit: &mut impl FnMut(&'a Expr)) {
+pub(super) fn for_each_leaf<'a>(target: &'a Expr, visit: &mut impl FnMut(&'a Expr)) {
     match &target.kind {
         ExprKind::Tuple(items) | ExprKind::List(items) => {
             items.iter().for_each(|item| for_each_leaf(item, visit));

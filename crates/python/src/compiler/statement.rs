@@ -9,7 +9,6 @@ use crate::ast::{
     unsupported_feature,
 };
 use crate::bytecode::Instruction;
-use crate::quorum_inference::NameScope;
 
 impl Compiler {
     pub(super) fn compile_block(&mut self, block: &[Stmt]) -> CompileResult<()> {
@@ -269,14 +268,9 @@ impl Compiler {
         let index = globals.position(|item| self.program.resolve(*item) == name)?;
         Some(index as u16)
     }
-}
 
-impl NameScope for Compiler {
-    fn slot(&self, name: &str) -> Option<u16> {
-        self.builder.find_local(name)
-    }
-
-    fn is_user_defined(&self, name: &str) -> bool {
+    /// Returns whether the program defines `name`, shadowing any built-in of that name.
+    pub(super) fn is_user_defined(&self, name: &str) -> bool {
         self.is_variable(name) || self.imports.iter().any(|import| import.local == name)
     }
 }

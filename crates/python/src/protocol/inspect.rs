@@ -1,22 +1,24 @@
 //! Parameters, metadata and view model of user-defined protocols.
 
-use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
+use quorate_core::ids::{MAX_NODES, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{DecisionLabels, SourceView};
-use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport, VoteCount};
+use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::tally::{Subject, Tally};
+use quorate_protocol_api::view_model::{MessageKind, Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{Protocol, Slot, param, phase, protocol_info};
 
+use super::tally::awaited_calls;
 use super::{Message, PROTOCOL_ID, ScriptedProtocol, SharedProgram, Volatile};
-use crate::bytecode::{Program, line_column};
+use crate::ast::Symbol;
+use crate::bytecode::line_column;
 use crate::compiler::compile;
-use crate::introspect::{PendingRpc, ReplyFilter};
 use crate::value::{Obj, Packet, Val, display_string, is_truthy, write_display};
 use crate::vm::{DurableState, Timer, WaitState};
 
@@ -55,50 +57,11 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamErro
 }
 
 const PHASES: [Phase; 3] = [Phase::REQUEST, phase!(scripted, ask), Phase::ANSWER];
-const CALL_PHASE: usize = 1;
+pub(super) const CALL_PHASE: usize = 1;
 
 /// Wraps untranslated text from the program in a message.
 fn verbatim(text: &str) -> LocalizedMsg {
     msg!("editor.value", value = text)
-}
-
-fn node_set(bits: u128) -> NodeSet {
-    let is_in = |node: &u8| bits >> node & 1 == 1;
-    (0..MAX_NODES).filter(is_in).map(NodeId).collect()
-}
-
-/// Counts the replies to a pending call, if the number that the program waits for can be inferred.
-fn reply_count(
-    program: &Program,
-    pending_call: &PendingRpc<'_>,
-) -> Option<VoteCount<(u32, ReplyFilter)>> {
-    let replies = pending_call.replies;
-    let method = program.resolve(replies.method);
-    let counted = |reply, nodes| {
-        if pending_call.filter.accepts(&reply, false) {
-            nodes
-        } else {
-            0
-        }
-    };
-    let yes = replies.truthy
-        | counted(Val::None, replies.returned_none)
-        | counted(Val::Bool(false), replies.falsy);
-    let no = node_set((replies.returned_none | replies.falsy) & !yes);
-    let yes = node_set(yes);
-    let quorum = u32::from(yes.len()) + pending_call.missing?;
-    Some(VoteCount {
-        subject: (replies.call_id, pending_call.filter),
-        title: msg!("editor.answers", method = method),
-        phase: CALL_PHASE,
-        term: replies.call_id.into(),
-        request: None,
-        yes,
-        no,
-        members: node_set(replies.pending).union(yes).union(no),
-        quorum_size: u8::try_from(quorum).ok()?,
-        weighted_voter: None,
-    })
 }
 
 impl LocateWrites for ScriptedProtocol {
@@ -108,9 +71,6 @@ impl LocateWrites for ScriptedProtocol {
 }
 
 impl Inspect for ScriptedProtocol {
-    /// A call id, and which replies to that call count as votes.
-    type VoteSubject = (u32, ReplyFilter);
-
     fn info(&self) -> ProtocolInfo {
         let has_method = |name| self.program.method_named(name).is_some();
         ProtocolInfo {
@@ -129,29 +89,20 @@ impl Inspect for ScriptedProtocol {
         self
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        durable: &DurableState,
-        volatile: &Volatile,
-    ) -> NodeReport<(u32, ReplyFilter)> {
+    fn describe_node(&self, _: NodeId, durable: &DurableState, volatile: &Volatile) -> NodeReport {
         let memory = &volatile.memory;
         let program = &self.program;
         let mut attributes = memory.attributes.iter();
         let role = attributes.find(|(name, _)| program.resolve(*name) == "role");
         let role = role.map(|(_, role)| display_string(&memory.combined_heap(durable), role));
         let role = role.as_deref();
-        let pending_calls = memory.pending_rpcs(program, durable, me.0, self.nodes);
-        let counts: Vec<_> = pending_calls
-            .iter()
-            .filter_map(|call| reply_count(program, call))
-            .collect();
+        let is_calling = awaited_calls(memory).next().is_some();
         NodeReport {
             role: role.map_or(msg!("editor.role"), verbatim),
-            color: if role == Some("leader") || !counts.is_empty() {
-                SemanticColor::Accent
+            kind: if role == Some("leader") || is_calling {
+                RoleKind::Coordinator
             } else {
-                SemanticColor::Neutral
+                RoleKind::Follower
             },
             caption: memory.last_printed.as_ref().map(|printed| {
                 // Show the stored value next to the printed line.
@@ -165,7 +116,6 @@ impl Inspect for ScriptedProtocol {
                     None => verbatim(printed),
                 }
             }),
-            counts,
         }
     }
 
@@ -195,21 +145,21 @@ impl Inspect for ScriptedProtocol {
             };
             vals.iter().map(format_value).collect::<Vec<_>>().join(", ")
         };
-        let (text, color) = match message {
+        let (text, kind) = match message {
             Message::Call {
                 method, payload, ..
             } => {
                 let name = self.program.resolve(*method);
                 let payload = format_values(&payload.vals, &payload.heap);
-                (format!("{name}({payload})"), SemanticColor::Accent)
+                (format!("{name}({payload})"), MessageKind::Proposal)
             }
             Message::Reply { payload, .. } => {
-                let color = match payload.vals.first() {
-                    _ if is_truthy_packet(payload) => SemanticColor::Success,
-                    Some(Val::None) => SemanticColor::Neutral,
-                    _ => SemanticColor::Danger,
+                let kind = match payload.vals.first() {
+                    _ if is_truthy_packet(payload) => MessageKind::Ack,
+                    Some(Val::None) => MessageKind::Notice,
+                    _ => MessageKind::Rejection,
                 };
-                (format_values(&payload.vals, &payload.heap), color)
+                (format_values(&payload.vals, &payload.heap), kind)
             }
         };
         MessageReport {
@@ -218,21 +168,18 @@ impl Inspect for ScriptedProtocol {
                 Message::Call { .. } => key!("scripted.call"),
                 Message::Reply { .. } => key!("scripted.reply"),
             },
-            color,
+            kind,
             phase: Some(CALL_PHASE),
         }
     }
 
-    fn vote_in(
-        &self,
-        message: &Message,
-        (counted_call, filter): &(u32, ReplyFilter),
-    ) -> Option<bool> {
-        match message {
-            Message::Reply { call_id, payload } if call_id == counted_call => {
-                Some(filter.accepts(payload.vals.first()?, is_truthy_packet(payload)))
-            }
-            _ => None,
+    fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
+        match tally.subject {
+            Subject::Replies { method, .. } => msg!(
+                "editor.answers",
+                method = self.program.resolve(Symbol(method))
+            ),
+            _ => tally.title(),
         }
     }
 

@@ -12,6 +12,7 @@
 mod fields;
 mod inspect;
 mod source;
+mod tally;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::msg;
@@ -23,7 +24,7 @@ use quorate_protocol_api::{
 
 use crate::ast::{SourceOffset, Symbol};
 use crate::error::ErrorCategory;
-use crate::value::{Obj, Packet, Val, display_string, str_value};
+use crate::value::{Obj, Packet, Replies, Val, display_string, str_value};
 use crate::vm::{
     Caller as RemoteCaller, DurableState, RuntimeError, Timer, Vm, VmOutput, VolatileState,
 };
@@ -272,7 +273,7 @@ impl StepContext<'_> {
         let was_error_free = self.state.durable.error.is_none();
         let program = &self.config.program;
         let vm = Vm::start(program, self.me.0, self.config.nodes, self.state.durable);
-        self.finish(vm, was_error_free);
+        self.finish(vm, &[], was_error_free);
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
@@ -308,13 +309,16 @@ impl StepContext<'_> {
         let program = &self.config.program;
         let (me, nodes) = (self.me.0, self.config.nodes);
         let mut vm = Vm::resume(program, me, nodes, self.state.durable, memory);
+        let earlier_calls = self.calls_to_report(&vm);
         work(&mut vm);
-        self.finish(vm, was_error_free);
+        self.finish(vm, &earlier_calls, was_error_free);
     }
 
-    fn finish(&mut self, vm: Vm<'_>, was_error_free: bool) {
+    fn finish(&mut self, vm: Vm<'_>, earlier_calls: &[Replies], was_error_free: bool) {
+        let calls = self.calls_to_report(&vm);
         let (memory, effects) = vm.finish(self.state.durable);
         self.state.volatile.memory = memory;
+        self.report_calls(earlier_calls, &calls);
         if was_error_free && self.state.durable.error.is_some() {
             // The property monitor inspects durable state only after a storage event. Emit one that
             // changes nothing, so that the monitor finds the recorded error.

@@ -105,12 +105,10 @@ pub struct Replies {
     pub method: Symbol,
     /// Bit mask of the nodes whose reply is still awaited.
     pub pending: u128,
-    /// Bit mask of the nodes that replied with a truthy value.
-    pub truthy: u128,
-    /// Bit mask of the nodes that replied with `None`.
-    pub returned_none: u128,
-    /// Bit mask of the nodes that replied with any other falsy value.
-    pub falsy: u128,
+    /// Bit mask of the nodes that were called.
+    pub called: u128,
+    /// Bit mask of the nodes that have replied.
+    pub replied: u128,
     /// The replies in order of arrival.
     pub received: Vec<Val>,
     /// Whether this is a call to one node, such as `node.store(…)`, which evaluates to the reply

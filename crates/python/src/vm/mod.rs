@@ -27,7 +27,6 @@ use crate::ast::{SourceOffset, Symbol};
 use crate::bytecode::Program;
 use crate::error::VmError;
 use crate::value::{DictKind, Obj, Packet, Val};
-pub(crate) use run::inspected_operands;
 pub use state::{
     CallFrame, Caller, Coroutine, DurableState, PendingTimer, RuntimeError, Timer, VmOutput,
     VolatileState, WaitState,

@@ -4,7 +4,7 @@ use super::run::Flow;
 use super::{Caller, RuntimeResult, Timer, Vm, VmOutput, WaitState};
 use crate::ast::Symbol;
 use crate::error::vm_error;
-use crate::value::{Obj, Replies, Val, is_truthy};
+use crate::value::{Obj, Replies, Val};
 
 /// The maximum number of requests that a node may send between client requests or timeouts. This
 /// stops programs whose messages multiply without bound.
@@ -39,13 +39,13 @@ impl Vm<'_> {
         if let Some((min_ms, max_ms)) = timeout {
             self.set_timer(Timer::Call(call_id), min_ms, max_ms);
         }
+        let called = targets.iter().fold(0, |mask, node| mask | 1 << node);
         let replies = self.allocate(Obj::Replies(Replies {
             call_id,
             method,
-            pending: targets.iter().fold(0, |mask, node| mask | 1 << node),
-            truthy: 0,
-            returned_none: 0,
-            falsy: 0,
+            pending: called,
+            called,
+            replied: 0,
             received: Vec::new(),
             is_single,
             consume: false,
@@ -94,21 +94,25 @@ impl Vm<'_> {
         Some(address as u32)
     }
 
+    /// Returns the replies to this node's calls, including those that have become garbage during
+    /// the current input.
+    pub(crate) fn calls(&self) -> impl Iterator<Item = &Replies> {
+        self.heap.iter().filter_map(|obj| match obj {
+            Obj::Replies(replies) => Some(replies),
+            _ => None,
+        })
+    }
+
     pub(super) fn expects_reply(&mut self, sender: u8, call_id: u32) -> bool {
         self.find_pending(sender, call_id).is_some()
     }
 
     pub(super) fn record_reply(&mut self, sender: u8, call_id: u32, reply: Val) {
-        let truthy = is_truthy(&self.heap, &reply);
         let address = self.find_pending(sender, call_id);
         if let Some(Obj::Replies(replies)) = address.map(|address| self.object_mut(address)) {
             let node_bit = 1 << sender;
             replies.pending &= !node_bit;
-            match reply {
-                _ if truthy => replies.truthy |= node_bit,
-                Val::None => replies.returned_none |= node_bit,
-                _ => replies.falsy |= node_bit,
-            }
+            replies.replied |= node_bit;
             replies.received.push(reply);
         }
         self.wake(WaitState::Replies);

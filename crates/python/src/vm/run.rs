@@ -117,12 +117,7 @@ impl Vm<'_> {
 
 /// Returns how many values at the top of the stack have their contents read by `op`. Merely moving
 /// a reference does not count.
-pub(crate) fn inspected_operands(
-    op: Instruction,
-    frame: &CallFrame,
-    heap: &[Obj],
-    me: u8,
-) -> usize {
+fn inspected_operands(op: Instruction, frame: &CallFrame, heap: &[Obj], me: u8) -> usize {
     match op {
         Instruction::Compare(CompareOp::Is | CompareOp::IsNot) => 0,
         Instruction::GetIndex | Instruction::DeleteIndex => 2,

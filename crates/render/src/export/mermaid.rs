@@ -80,8 +80,8 @@ fn message_statements(run: &Run, group: &MessageGroup, time: Micros, lang: Lang)
         format!("{from}{line}{head}{to}: {label}")
     });
     let mut statements: Vec<String> = statements.collect();
-    if let (Some(last), Some(tally)) = (statements.last_mut(), group.tally) {
-        let _ = write!(last, " ({}/{})", tally.votes, tally.total);
+    if let (Some(last), Some(votes)) = (statements.last_mut(), &group.votes) {
+        let _ = write!(last, " ({})", votes.fractions());
     }
     statements
 }

@@ -73,7 +73,14 @@ pub fn picture(
     let live_nodes = pending_quiz_at
         .is_none()
         .then(|| diagnosis.serving_nodes(cluster.running_nodes()));
-    let frame = StageFrame::draw(run, &cluster, &stage_layout, live_nodes, lang);
+    let frame = StageFrame::draw(
+        run,
+        &cluster,
+        &stage_layout,
+        live_nodes,
+        lang,
+        kind == FrameKind::Still,
+    );
     picture.shapes.extend(frame.into_shapes());
 
     let clock_position = point(WIDTH - 24.0, HEIGHT + 38.0);

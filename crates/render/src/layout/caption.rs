@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::NodeId;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::view_model::{ClusterView, NodeDetail};
 
 use super::labels::LabelPlacer;
@@ -123,11 +123,9 @@ fn placements(
 /// caption.
 fn caption_texts(node: &NodeDetail, is_coordinator: bool, lang: Lang) -> Vec<(String, bool)> {
     let role = || render(&node.view.role, lang);
-    // Protocols give leaders and candidates these colors.
-    let collects_votes = matches!(
-        node.view.color,
-        SemanticColor::Accent | SemanticColor::Pending
-    );
+    let kind = node.view.kind;
+    let is_notable =
+        kind.drives_requests() || matches!(kind, RoleKind::Candidate | RoleKind::Waiting);
     let role = match node.status {
         NodeStatus::Down => Some(t(lang, down_label(node)).to_owned()),
         NodeStatus::Paused => Some(t(lang, key!("stage.paused")).to_owned()),
@@ -135,7 +133,7 @@ fn caption_texts(node: &NodeDetail, is_coordinator: bool, lang: Lang) -> Vec<(St
             &msg!("stage.byzantine", role = node.view.role.clone()),
             lang,
         )),
-        NodeStatus::Up => (is_coordinator || collects_votes || node.is_service).then(role),
+        NodeStatus::Up => (is_coordinator || is_notable || node.is_service).then(role),
     };
     let state_text = node
         .view

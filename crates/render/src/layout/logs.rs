@@ -285,7 +285,7 @@ pub fn log_table(cluster: &ClusterView, columns: usize) -> LogTable {
         .summary
         .coordinator
         .map(|node| &cluster.nodes[node.index()]);
-    let leader = leader.filter(|node| node.view.color.is_leader_or_coordinator());
+    let leader = leader.filter(|node| node.view.kind.drives_requests());
     let leader_log = leader.and_then(|node| node.view.log.as_ref());
     let committed_entry = |slot| {
         let mut committed_logs = logs().filter(|(_, log)| slot < log.commit_index);

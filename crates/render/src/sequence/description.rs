@@ -46,12 +46,12 @@ fn describe_messages(group: &MessageGroup, states: &[ArrowState]) -> LocalizedMs
         to = name_all(arrows().map(|arrow| arrow.to)),
         label = group.label.clone()
     );
-    if let Some(tally) = group.tally {
+    if let Some(votes) = &group.votes {
         description = msg!(
             "sequence.with_tally",
             text = description,
-            count = tally.votes,
-            total = tally.total
+            title = votes.title.clone(),
+            count = votes.tally.count_label()
         );
     }
     let lost = arrows().zip(states);

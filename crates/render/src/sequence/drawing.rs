@@ -5,7 +5,7 @@
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::Endpoint;
 use quorate_core::key;
-use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::view_model::sequence::{
     ArrowState, MAX_NODES_FOR_SEPARATE_ARROWS, MessageGroup, Note, NoteKind, RowContent,
     SequenceArrow,
@@ -93,11 +93,10 @@ impl RowPainter {
     }
 
     fn draw_messages(&mut self, group: &MessageGroup, states: &[ArrowState]) {
-        let color = match (group.color, group.arrows[0].to) {
+        let color = match (group.kind, group.arrows[0].to) {
             // As on the stage, votes are amber, since green is reserved for decisions.
-            (SemanticColor::Success, Endpoint::Node(_)) if group.is_reply => ColorToken::Pending,
-            (SemanticColor::Inactive, _) => ColorToken::Muted,
-            (color, _) => ColorToken::from_semantic(color),
+            (MessageKind::Ack, Endpoint::Node(_)) if group.is_reply => ColorToken::Pending,
+            (kind, _) => ColorToken::from_semantic(kind.color()),
         };
         self.draw_label(group, color);
         let paint = Paint::line(color, STROKE_WIDTH);
@@ -181,9 +180,10 @@ impl RowPainter {
 
     /// Draws a group's label above its first arrow. The tally is kept if the label is truncated.
     fn draw_label(&mut self, group: &MessageGroup, color: ColorToken) {
-        let tally = group.tally.map_or_else(String::new, |tally| {
-            format!(" ({}/{})", tally.votes, tally.total)
-        });
+        let tally = group
+            .votes
+            .as_ref()
+            .map_or_else(String::new, |votes| format!(" ({})", votes.fractions()));
         let max_width = self.max_width() - text_width(&tally, FONT_SIZE);
         let text = ellipsize(&render(&group.label, self.lang), FONT_SIZE, max_width) + &tally;
         let first = group.arrows[0];

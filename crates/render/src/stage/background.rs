@@ -3,10 +3,9 @@
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
-use quorate_protocol_api::view_model::Tally;
-use quorate_run::view_model::{ClusterView, QuorumState, QuorumVoteCount};
+use quorate_run::view_model::{ClusterView, QuorumState, TallyView};
 
-use super::quorum_highlight::{count_label, outcome_label};
+use super::quorum_highlight::outcome_label;
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
@@ -15,6 +14,10 @@ use crate::layout::logs::{SlotState, log_table};
 use crate::layout::vote_lines::vote_lines;
 use crate::layout::{Arrangement, MAX_CAPTIONED_NODES, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
+use crate::text_metrics::ellipsize;
+
+/// The font size of the commit box's first line, which says what is counted.
+const BOX_TITLE_SIZE: f64 = 12.0;
 
 /// Draws the vote lines, the commit box, and the placeholders for a missing coordinator or for the
 /// coordinator's own vote.
@@ -28,10 +31,10 @@ pub(crate) fn draw_chart(
         return Vec::new();
     };
     let mut background = ShapeGroup::new(GroupOwner::Stage, GroupKind::Chart);
-    let quorum = cluster.current_vote_count();
+    let quorum = cluster.current_tally();
     let vote_lines = vote_lines(
         layout,
-        quorum.map_or(NodeSet::EMPTY, |quorum| quorum.members),
+        quorum.map_or(NodeSet::EMPTY, |quorum| quorum.tally.counted_voters()),
     );
     // The lines of yes votes are highlighted.
     let paints = [
@@ -78,12 +81,12 @@ pub(crate) fn draw_chart(
 
 /// Draws the box that the vote lines lead to. It shows the same count and colors as the quorum
 /// highlight in the ring layout.
-fn draw_commit_box(rect: Rect, quorum: Option<&QuorumVoteCount>, lang: Lang) -> ShapeGroup {
+fn draw_commit_box(rect: Rect, quorum: Option<&TallyView>, lang: Lang) -> ShapeGroup {
     let solid = |color, soft_color| (Paint::fill(soft_color).with_stroke(color, 3.0), color);
     let dashed = Paint::fill(ColorToken::Panel)
         .with_stroke(ColorToken::Border, 2.0)
         .dashed(&[6.0, 4.0]);
-    let (paint, color) = match quorum.map(|quorum| quorum.state) {
+    let (paint, color) = match quorum.map(TallyView::state) {
         Some(QuorumState::Decided) => solid(ColorToken::Success, ColorToken::SuccessSoft),
         Some(QuorumState::Reached) => solid(ColorToken::Accent, ColorToken::AccentSoft),
         Some(QuorumState::Unreachable) => (dashed, ColorToken::Danger),
@@ -92,33 +95,36 @@ fn draw_commit_box(rect: Rect, quorum: Option<&QuorumVoteCount>, lang: Lang) -> 
     let text = quorum.map_or_else(
         || t(lang, key!("stage.commit")).to_owned(),
         |quorum| {
-            let outcome = outcome_label(quorum).unwrap_or_else(|| match quorum.state {
-                QuorumState::Reached => msg!("area.reached"),
-                _ => msg!("area.needed", count = quorum.quorum_size),
+            let required = quorum.tally.count().required;
+            let outcome = outcome_label(quorum).or_else(|| match (quorum.state(), required?) {
+                (QuorumState::Reached, _) => Some(msg!("area.reached")),
+                (_, required) => Some(msg!("area.needed", count = required)),
             });
-            format!(
-                "{} · {}",
-                render(&count_label(quorum), lang),
-                render(&outcome, lang)
-            )
+            let count = render(&quorum.tally.count_label(), lang);
+            match outcome {
+                Some(outcome) => format!("{count} · {}", render(&outcome, lang)),
+                None => count,
+            }
         },
     );
     let style = TextStyle::new(14.0, Anchor::Middle, color).bold().halo(0.0);
-    let baseline = rect.center() + point(0.0, 5.0);
+    let mut baseline = rect.center() + point(0.0, 5.0);
     let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::CommitBox)
         .with_shape(Outline::Rect(rect, 10.0), paint);
+    if let Some(quorum) = quorum {
+        let title = ellipsize(&render(&quorum.title, lang), BOX_TITLE_SIZE, rect.w - 8.0);
+        let title_style = TextStyle::new(BOX_TITLE_SIZE, Anchor::Middle, color).halo(0.0);
+        group.text(baseline + point(0.0, -8.0), title, title_style);
+        baseline = baseline + point(0.0, 8.0);
+    }
     group.text(baseline, text, style);
     group
 }
 
-/// Formats the votes received and required, such as "2 of 3 votes".
-pub fn tally_text(tally: &Tally, lang: Lang) -> String {
-    let message = msg!(
-        "stage.tally",
-        have = tally.yes_weight(),
-        need = tally.quorum_size
-    );
-    render(&message, lang)
+/// Names and counts a tally, such as "Votes for x = 3: 2 of 5".
+pub fn tally_text(view: &TallyView, lang: Lang) -> String {
+    let (title, count) = (view.title.clone(), view.tally.count_label());
+    render(&msg!("stage.tally", title = title, count = count), lang)
 }
 
 /// Draws each node's log as a row of cells, colored by term.

@@ -1,7 +1,7 @@
 //! The status badge at a node's upper right.
 
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::view_model::NodeDetail;
 
 use super::{GroupKind, ShapeGroup};
@@ -27,19 +27,17 @@ pub enum Badge {
 }
 
 impl Badge {
-    /// Returns the node's most important badge. `protocol_has_leader` is false for protocols in
-    /// which the node that collects votes is only a coordinator.
-    pub(crate) fn for_node(node: &NodeDetail, protocol_has_leader: bool) -> Option<Badge> {
-        match (node.status, node.view.color) {
+    /// Returns the node's most important badge.
+    pub(crate) fn for_node(node: &NodeDetail) -> Option<Badge> {
+        match (node.status, node.view.kind) {
             (NodeStatus::Down, _) => Some(Badge::Down),
             (NodeStatus::Paused, _) => Some(Badge::Paused),
             _ if !node.twins.is_empty() => Some(Badge::Byzantine),
-            // A candidate does not get the leader's badge.
-            (_, SemanticColor::Accent) if protocol_has_leader => Some(Badge::Leader),
+            (_, RoleKind::Leader) => Some(Badge::Leader),
             _ if node.skew_permille != 0 => Some(Badge::ClockSkew),
-            (_, SemanticColor::Success) => Some(Badge::Accepted),
-            (_, SemanticColor::Danger) => Some(Badge::Rejected),
-            (_, SemanticColor::Pending) => Some(Badge::Waiting),
+            (_, RoleKind::Voted) => Some(Badge::Accepted),
+            (_, RoleKind::Attacker) => Some(Badge::Rejected),
+            (_, RoleKind::Candidate | RoleKind::Waiting) => Some(Badge::Waiting),
             _ => None,
         }
     }

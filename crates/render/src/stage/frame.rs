@@ -7,7 +7,7 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeSet;
 use quorate_run::Run;
-use quorate_run::view_model::{ClusterView, QuorumVoteCount};
+use quorate_run::view_model::{ClusterView, TallyView};
 
 use super::{
     DrawContext, MessageLayer, NetworkView, ShapeGroup, draw_stage, occupied_areas,
@@ -28,13 +28,8 @@ pub struct MovingLayers {
 
 impl MovingLayers {
     /// Redraws the layers at the run's cursor. Returns `true` if the back layer has changed.
-    pub fn draw(
-        &mut self,
-        run: &Run,
-        vote_counts: &[QuorumVoteCount],
-        context: DrawContext,
-    ) -> bool {
-        let highlights = quorum_highlight::draw(vote_counts, run.position().at, context);
+    pub fn draw(&mut self, run: &Run, tallies: &[TallyView], context: DrawContext) -> bool {
+        let highlights = quorum_highlight::draw(tallies, run.position().at, context);
         let label_bounds = highlights.labels.iter().filter_map(Shape::text_bounds);
         let occupied: Vec<Rect> = context
             .occupied
@@ -72,6 +67,7 @@ impl StageFrame {
         layout: &StageLayout,
         live_nodes: Option<NodeSet>,
         lang: Lang,
+        is_paused: bool,
     ) -> StageFrame {
         let groups = draw_stage(
             cluster,
@@ -85,10 +81,11 @@ impl StageFrame {
             occupied: &occupied,
             lang,
             reduced_motion: false,
+            is_paused,
             selected: None,
         };
         let mut moving = MovingLayers::default();
-        moving.draw(run, &cluster.vote_counts, context);
+        moving.draw(run, &cluster.tallies, context);
         StageFrame { groups, moving }
     }
 

@@ -2,12 +2,13 @@
 //! values, with the committed value in the center.
 
 use quorate_core::i18n::{Lang, t};
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_core::op::Command;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::LogViewModel;
-use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
+use quorate_run::view_model::{ClusterView, NodeDetail};
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
@@ -60,15 +61,8 @@ pub(crate) fn intro_layout(viewport: Viewport, nodes: usize) -> StageLayout {
 }
 
 pub(crate) fn draw(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
-    let vote_counts = cluster.vote_counts.iter();
-    let decided = vote_counts.filter(|vote_count| vote_count.state == QuorumState::Decided);
-    let decided = decided.fold(NodeSet::EMPTY, |nodes, vote_count| {
-        nodes.union(vote_count.members)
-    });
-    let voters = cluster.vote_counts.iter();
-    let voters = voters.fold(NodeSet::EMPTY, |nodes, vote_count| {
-        nodes.union(vote_count.members)
-    });
+    let decided = cluster.counted_voters(Tally::is_decision);
+    let voters = cluster.counted_voters(|_| true);
     let bodies = cluster.nodes.iter().filter_map(|node| {
         let color = if decided.contains(node.id) {
             ColorToken::Success
@@ -144,10 +138,7 @@ fn draw_committed_value(cluster: &ClusterView, layout: &StageLayout) -> Option<S
         // With no majority side, the partition line runs through the center.
         (true, None) => return None,
     };
-    let just_committed = cluster
-        .vote_counts
-        .iter()
-        .any(|vote_count| vote_count.state == QuorumState::Decided);
+    let just_committed = cluster.tallies.iter().any(|view| view.tally.is_decision());
     let color = match (is_available, just_committed) {
         (false, _) => ColorToken::Pending,
         (true, true) => ColorToken::Success,

@@ -6,7 +6,8 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
-use quorate_run::view_model::{ClusterView, LinkFault, QuorumState};
+use quorate_protocol_api::view_model::RoleKind;
+use quorate_run::view_model::{ClusterView, LinkFault};
 use quorate_sim::action::LinkOverride;
 
 use super::{GroupKind, GroupOwner, ShapeGroup, partitions, vote_arcs};
@@ -62,8 +63,8 @@ const MAX_CLICKABLE_MESH_NODES: usize = 12;
 
 impl NetworkView {
     pub fn new(cluster: &ClusterView, available: Option<NodeSet>) -> NetworkView {
-        let mut vote_counts = cluster.vote_counts.iter();
-        let has_decided = vote_counts.any(|vote_count| vote_count.state == QuorumState::Decided);
+        let mut tallies = cluster.tallies.iter();
+        let has_decided = tallies.any(|view| view.tally.is_decision());
         let pending_requests = cluster.clients.iter();
         let pending_requests = pending_requests.filter_map(|client| {
             // During a partition, the link also shows which side an idle client is on.
@@ -83,8 +84,7 @@ impl NetworkView {
             }
         }
         let nodes = cluster.nodes.iter();
-        let leaders =
-            nodes.filter(|node| cluster.has_leader && node.view.color.is_leader_or_coordinator());
+        let leaders = nodes.filter(|node| node.view.kind == RoleKind::Leader);
         NetworkView {
             faulty_links: merge_faults(&cluster.faults),
             running: cluster.running_nodes(),

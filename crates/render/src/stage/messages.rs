@@ -55,6 +55,8 @@ pub struct DrawContext<'a> {
     pub lang: Lang,
     /// Omits message trails and quorum highlight animations for users who prefer reduced motion.
     pub reduced_motion: bool,
+    /// Time stands still, so a highlight covers all votes counted instead of growing toward them.
+    pub is_paused: bool,
     /// The selected message, which is labeled even if it normally would not be.
     pub selected: Option<MessageId>,
 }

@@ -2,11 +2,12 @@
 //! caption.
 
 use quorate_core::i18n::{Lang, t};
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::view_model::{SemanticColor, Tally};
-use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
+use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::view_model::{RoleKind, TallyView};
+use quorate_run::view_model::{ClusterView, NodeDetail};
 
 use super::vote_arcs::{self, VoteArcs, VoteState};
 use super::{Badge, GroupKind, ShapeGroup, blocktree};
@@ -18,11 +19,7 @@ use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::text_metrics::text_width;
 
 pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
-    let vote_counts = cluster.vote_counts.iter();
-    let decisions = vote_counts.filter(|vote_count| vote_count.state == QuorumState::Decided);
-    let deciding_nodes = decisions.fold(NodeSet::EMPTY, |nodes, vote_count| {
-        nodes.union(vote_count.members)
-    });
+    let deciding_nodes = cluster.counted_voters(Tally::is_decision);
     // The block tree layout shows votes through blocks instead of rings.
     let ring_tally = |id| {
         cluster
@@ -51,9 +48,9 @@ pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) 
         // Hide the check marks of late voters after a decision, because they would contradict the
         // decision's vote count. Nodes in the block tree layout have no check marks either.
         let is_decided = cluster
-            .vote_count_near(node.id)
-            .is_some_and(|quorum| quorum.state == QuorumState::Decided);
-        let badge = Badge::for_node(node, cluster.has_leader)
+            .tally_near(node.id)
+            .is_some_and(|view| view.tally.is_decision());
+        let badge = Badge::for_node(node)
             .filter(|badge| *badge != Badge::Accepted || !(is_decided || branch_color.is_some()));
         groups.extend(badge.map(|badge| badge.draw(node, disc)));
         if !lines.is_empty() {
@@ -94,10 +91,10 @@ fn draw_body(
     let Disc { center, r } = disc;
     let mut group = ShapeGroup::new(node.id, GroupKind::Body);
     let border_width = (r * 0.105).clamp(1.4, 3.5);
-    let color = branch_color.unwrap_or(match node.view.color {
-        SemanticColor::Neutral => ColorToken::Inactive,
-        SemanticColor::Success => ColorToken::Pending,
-        other => ColorToken::from_semantic(other),
+    let color = branch_color.unwrap_or(match node.view.kind {
+        RoleKind::Follower => ColorToken::Inactive,
+        RoleKind::Voted => ColorToken::Pending,
+        other => ColorToken::from_semantic(other.color()),
     });
     let panel = Paint::fill(ColorToken::Panel);
     let paint = match node.status {
@@ -162,7 +159,7 @@ fn hatch(center: Point, r: f64) -> Vec<(Point, Point)> {
 }
 
 /// Draws the votes that the node has collected as arcs around it.
-fn draw_votes(node: &NodeDetail, disc: Disc, tally: &Tally) -> ShapeGroup {
+fn draw_votes(node: &NodeDetail, disc: Disc, tally: &TallyView) -> ShapeGroup {
     let arcs = VoteArcs::around(disc, tally);
     let mut group = ShapeGroup::new(node.id, GroupKind::Votes);
     for (vote, arc) in arcs.arcs {
@@ -174,9 +171,11 @@ fn draw_votes(node: &NodeDetail, disc: Disc, tally: &Tally) -> ShapeGroup {
         };
         group.draw(Outline::CircularArc(arc), paint.round_caps());
     }
-    let (from, to) = arcs.notch;
-    let notch = Paint::line(ColorToken::Foreground, 2.2).round_caps();
-    group.with_shape(Outline::line(from, to), notch)
+    if let Some((from, to)) = arcs.notch {
+        let notch = Paint::line(ColorToken::Foreground, 2.2).round_caps();
+        group.draw(Outline::line(from, to), notch);
+    }
+    group
 }
 
 fn draw_caption(node: &NodeDetail, lines: &[CaptionLine], halo: f64) -> ShapeGroup {

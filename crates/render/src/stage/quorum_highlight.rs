@@ -10,7 +10,8 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::view_model::{QuorumState, QuorumVoteCount};
+use quorate_protocol_api::tally::Outcome;
+use quorate_run::view_model::{QuorumState, TallyView};
 
 use super::DrawContext;
 use crate::geometry::outline::Outline;
@@ -18,7 +19,7 @@ use crate::geometry::{Point, Rect, point};
 use crate::layout::{Arrangement, Disc, StageLayout};
 use crate::partition::hull::{RegionOutline, convex_hull};
 use crate::picture::{Anchor, ColorToken, Paint, Picture, Shape, TextStyle};
-use crate::text_metrics::text_width;
+use crate::text_metrics::{ellipsize, text_width};
 
 /// The simulated time that the region takes to extend to a new voter.
 const EXTEND_TIME: Micros = Micros::from_millis(12);
@@ -31,6 +32,10 @@ const RIPPLE_TIME: Micros = Micros::from_millis(16);
 const STRETCH_TIME: Micros = Micros::from_millis(26);
 /// The margin by which a label's background extends beyond its text.
 const LABEL_PADDING: f64 = 3.0;
+/// The height of a line of a label, relative to its font size.
+const LINE_HEIGHT: f64 = 1.25;
+/// The width to which a title is shortened if there is no room for all of it.
+const SHORT_TITLE_WIDTH: f64 = 84.0;
 
 /// The highlights at one point in time.
 #[derive(Default)]
@@ -41,29 +46,26 @@ pub(super) struct QuorumHighlights {
     pub labels: Vec<Shape>,
 }
 
-pub(super) fn draw(
-    vote_counts: &[QuorumVoteCount],
-    now: Micros,
-    context: DrawContext,
-) -> QuorumHighlights {
+pub(super) fn draw(tallies: &[TallyView], now: Micros, context: DrawContext) -> QuorumHighlights {
     let DrawContext {
         layout,
         occupied,
         lang,
         reduced_motion,
+        is_paused,
         ..
     } = context;
     let mut highlights = QuorumHighlights::default();
     (highlights.regions.width, highlights.regions.height) =
         (layout.viewport.width, layout.viewport.height);
     let mut occupied = occupied.to_vec();
-    for vote_count in vote_counts {
+    for view in tallies {
         let painter = HighlightPainter {
-            vote_count,
+            view,
             layout,
             occupied: &occupied,
             now,
-            reduced_motion,
+            is_still: reduced_motion || is_paused,
         };
         let label_bounds = painter.draw(&mut highlights, lang);
         occupied.extend(label_bounds);
@@ -71,43 +73,36 @@ pub(super) fn draw(
     highlights
 }
 
-/// Returns the vote count, such as "3 of 5".
-pub(super) fn count_label(vote_count: &QuorumVoteCount) -> LocalizedMsg {
-    msg!(
-        "area.count",
-        count = vote_count.votes,
-        total = vote_count.total
-    )
-}
-
-/// Returns the words below the count if the vote has decided a value or failed.
-pub(super) fn outcome_label(vote_count: &QuorumVoteCount) -> Option<LocalizedMsg> {
+/// Returns the words below the count, if the vote has come to a result.
+pub(super) fn outcome_label(view: &TallyView) -> Option<LocalizedMsg> {
     match (
-        vote_count.state,
-        vote_count.quorum_size.saturating_sub(vote_count.votes),
+        view.tally.outcome,
+        view.state(),
+        view.tally.count().missing(),
     ) {
-        (QuorumState::Decided, _) => vote_count.decision_verb.map(LocalizedMsg::from),
-        (QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),
-        (QuorumState::Unreachable, missing) => Some(msg!("area.short", n = missing)),
-        (QuorumState::Collecting | QuorumState::Reached, _) => None,
+        (Outcome::Elected, ..) => Some(msg!("area.elected")),
+        (Outcome::Stored, ..) => Some(msg!("area.stored")),
+        (_, QuorumState::Decided, _) => Some(view.decision_verb.into()),
+        (_, QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),
+        (_, QuorumState::Unreachable, missing @ 2..) => Some(msg!("area.short", n = missing)),
+        _ => None,
     }
 }
 
 struct HighlightPainter<'a> {
-    vote_count: &'a QuorumVoteCount,
+    view: &'a TallyView,
     layout: &'a StageLayout,
     /// Areas that the label must avoid.
     occupied: &'a [Rect],
     now: Micros,
-    reduced_motion: bool,
+    /// Draws the end state of every animation.
+    is_still: bool,
 }
 
 impl HighlightPainter<'_> {
     /// Draws the highlight and returns the bounds of its label, if it has one.
     fn draw(&self, highlights: &mut QuorumHighlights, lang: Lang) -> Option<Rect> {
-        let QuorumVoteCount {
-            state, collector, ..
-        } = *self.vote_count;
+        let (state, collector) = (self.view.state(), self.view.tally.collector);
         let disc = self.layout.node(collector)?;
         let padding = disc.r * 1.4;
         let (color, soft_color) = match state {
@@ -123,8 +118,8 @@ impl HighlightPainter<'_> {
             let paint = Paint::fill(soft_color).with_stroke(color, border_width);
             picture.draw(Outline::Path(outline), paint);
         }
-        let ripple_progress = elapsed_fraction(self.now, self.vote_count.since, RIPPLE_TIME);
-        if has_quorum && !self.reduced_motion && ripple_progress < 1.0 {
+        let ripple_progress = elapsed_fraction(self.now, self.view.since, RIPPLE_TIME);
+        if has_quorum && !self.is_still && ripple_progress < 1.0 {
             // Quadratic ease-out.
             let eased = 1.0 - (1.0 - ripple_progress) * (1.0 - ripple_progress);
             let distance = padding + disc.r * (0.25 + 1.9 * eased);
@@ -158,11 +153,10 @@ impl HighlightPainter<'_> {
     /// Returns the points that the region must cover: the voters' centers, or points on the way to
     /// the most recent voters.
     fn points(&self) -> Vec<Point> {
-        let vote_count = self.vote_count;
         let position = |node: NodeId| Some(self.layout.node(node)?.center);
-        let has_quorum = vote_count.votes >= vote_count.quorum_size;
+        let has_quorum = self.view.tally.outcome.is_success();
         let extension_progress = |node: NodeId| {
-            let mut recent_votes = vote_count.recent_votes.iter();
+            let mut recent_votes = self.view.recent_votes.iter();
             let (_, counted_at) = recent_votes.find(|(voter, _)| *voter == node)?;
             let time = if has_quorum {
                 FINAL_VOTE_TIME
@@ -174,15 +168,17 @@ impl HighlightPainter<'_> {
                 *counted_at,
                 time,
             )))
-            .filter(|progress| *progress < 1.0 && !self.reduced_motion)
+            .filter(|progress| *progress < 1.0 && !self.is_still)
         };
-        let (settled, recent): (Vec<_>, Vec<_>) = vote_count
-            .members
+        let (settled, recent): (Vec<_>, Vec<_>) = self
+            .view
+            .tally
+            .counted_voters()
             .iter()
             .partition(|node| extension_progress(*node).is_none());
         let mut points: Vec<Point> = settled.into_iter().filter_map(position).collect();
         if points.is_empty() {
-            points.extend(position(vote_count.collector));
+            points.extend(position(self.view.tally.collector));
         }
         let nearest = |to: Point, from: &[Point]| {
             let mut from = from.iter().copied();
@@ -201,8 +197,7 @@ impl HighlightPainter<'_> {
         });
         let extending: Vec<Point> = extending.collect();
         points.extend(extending);
-        if vote_count.state == QuorumState::Unreachable && !self.reduced_motion && self.uses_hull()
-        {
+        if self.view.state() == QuorumState::Unreachable && !self.is_still && self.uses_hull() {
             points.extend(self.stretch_point(&points));
         }
         points
@@ -211,11 +206,11 @@ impl HighlightPainter<'_> {
     /// Returns the point to which a failed quorum currently stretches, on the way to the nearest
     /// non-member.
     fn stretch_point(&self, from: &[Point]) -> Option<Point> {
-        let progress = elapsed_fraction(self.now, self.vote_count.since, STRETCH_TIME);
+        let progress = elapsed_fraction(self.now, self.view.since, STRETCH_TIME);
         if progress >= 1.0 {
             return None;
         }
-        let members = self.vote_count.members;
+        let members = self.view.tally.counted_voters();
         let non_members = (0..self.layout.nodes.len() as u8).map(NodeId);
         let non_members = non_members.filter(|node| !members.contains(*node));
         let non_members = non_members.filter_map(|node| Some(self.layout.node(node)?.center));
@@ -228,28 +223,38 @@ impl HighlightPainter<'_> {
         Some(origin.lerp(target, 0.45 * extension + vibration))
     }
 
-    /// Draws a label such as "3 of 5" inside the region or next to it.
+    /// Draws what is counted, the count and the outcome inside the region or next to it.
     fn draw_label(
         &self,
         shapes: &mut Vec<Shape>,
         (color, soft_color): (ColorToken, ColorToken),
         lang: Lang,
     ) -> Option<Rect> {
-        let QuorumVoteCount { state, since, .. } = *self.vote_count;
+        let (state, since) = (self.view.state(), self.view.since);
         // Show the label only once the region has almost finished moving.
         let duration = match state {
             QuorumState::Unreachable => STRETCH_TIME,
             QuorumState::Reached | QuorumState::Decided => FINAL_VOTE_TIME,
             QuorumState::Collecting => EXTEND_TIME,
         };
-        let is_settled = self.reduced_motion || elapsed_fraction(self.now, since, duration) >= 0.6;
+        let is_settled = self.is_still || elapsed_fraction(self.now, since, duration) >= 0.6;
         if !is_settled || !self.uses_hull() {
             return None;
         }
-        let count = render(&count_label(self.vote_count), lang);
-        let status = outcome_label(self.vote_count).map(|status| render(&status, lang));
-        let (rect, size) = self.place_label(&count, status.as_deref().unwrap_or_default())?;
-        let center = point(rect.x + rect.w / 2.0, rect.y + size);
+        let label = Label {
+            // The intro has a single kind of vote.
+            title: (self.layout.arrangement != Arrangement::Intro)
+                .then(|| render(&self.view.title, lang)),
+            counts: self
+                .view
+                .tally
+                .count_labels()
+                .iter()
+                .map(|count| render(count, lang))
+                .collect(),
+            outcome: outcome_label(self.view).map(|outcome| render(&outcome, lang)),
+        };
+        let (rect, lines) = self.place_label(&label)?;
         let color = match state {
             QuorumState::Unreachable => ColorToken::Danger,
             _ => color,
@@ -257,30 +262,23 @@ impl HighlightPainter<'_> {
         // Hide the links behind the label.
         let backing = Outline::Rect(rect.inflate(LABEL_PADDING), 6.0);
         shapes.push(Shape::Path(backing, Paint::fill(soft_color)));
-        let mut push_text = |position, text, size| {
-            let style = TextStyle::new(size, Anchor::Middle, color).bold().halo(0.0);
+        let mut top = rect.y;
+        for (text, size) in lines {
             shapes.push(Shape::Text {
-                position,
+                position: point(rect.center().x, top + size),
                 text,
-                style,
+                style: TextStyle::new(size, Anchor::Middle, color).bold().halo(0.0),
             });
-        };
-        push_text(center, count, size);
-        if let Some(status) = status {
-            let status_size = status_font_size(size);
-            push_text(center + point(0.0, status_size * 1.3), status, status_size);
+            top += size * LINE_HEIGHT;
         }
         Some(rect)
     }
 
-    /// Returns the bounds and font size of the label, as close to the region's center as nodes and
+    /// Returns the bounds and lines of the label, as close to the region's center as nodes and
     /// other text allow.
-    fn place_label(&self, count: &str, status: &str) -> Option<(Rect, f64)> {
-        let members = self
-            .vote_count
-            .members
-            .with(self.vote_count.collector)
-            .iter();
+    fn place_label(&self, label: &Label) -> Option<(Rect, Vec<(String, f64)>)> {
+        let tally = &self.view.tally;
+        let members = tally.counted_voters().with(tally.collector).iter();
         let discs: Vec<_> = members.filter_map(|node| self.layout.node(node)).collect();
         let r = discs.first()?.r;
         let sum = discs
@@ -298,7 +296,7 @@ impl HighlightPainter<'_> {
         });
         // In the intro, the center is taken by the committed value.
         let is_intro = self.layout.arrangement == Arrangement::Intro;
-        let lacks_quorum = self.vote_count.state == QuorumState::Unreachable;
+        let lacks_quorum = self.view.state() == QuorumState::Unreachable;
         if is_intro && (!lacks_quorum || center.distance(self.layout.center) < r * 1.8) {
             return None;
         }
@@ -309,34 +307,29 @@ impl HighlightPainter<'_> {
             corners,
             padding: r,
         };
-        // Relax the constraints step by step: allow the caption areas, shrink the font, and finally
-        // leave a region that is too small.
+        // Relax the constraints step by step: allow the caption areas, shrink the font, leave a
+        // region that is too small, and finally shorten the title.
         let attempts = [
-            (default_size, true, true),
-            (default_size, false, true),
-            (15.0, false, true),
-            (17.0, true, false),
-            (15.0, false, false),
+            (default_size, true, true, f64::INFINITY),
+            (default_size, false, true, f64::INFINITY),
+            (15.0, false, true, f64::INFINITY),
+            (17.0, true, false, f64::INFINITY),
+            (15.0, false, false, f64::INFINITY),
+            (15.0, false, false, SHORT_TITLE_WIDTH),
         ];
-        for (size, avoid_captions, stay_inside) in attempts {
-            let (w, status_size) = (text_width(count, size), status_font_size(size));
-            let status_lines = if status.is_empty() { 0.2 } else { 1.5 };
-            let label_bounds = |center: Point| {
-                let w = w.max(text_width(status, status_size));
-                Rect {
-                    x: center.x - w / 2.0,
-                    y: center.y - size,
-                    w,
-                    h: size + status_size * status_lines,
-                }
-            };
+        for (size, avoid_captions, stay_inside, title_width) in attempts {
+            let lines = label.lines(size, title_width);
+            let widths = lines.iter().map(|(text, size)| text_width(text, *size));
+            let w = widths.fold(0.0, f64::max);
+            let h: f64 = lines.iter().map(|(_, size)| size * LINE_HEIGHT).sum();
+            let label_bounds = |center: Point| Rect::from_center(center, w, h);
             let is_free = |rect: &Rect| {
                 (!stay_inside || hull.distance(rect.center()) == 0.0)
                     && self.is_free(*rect, avoid_captions)
             };
             let mut candidates = offsets.iter().map(|offset| label_bounds(center + *offset));
             if let Some(rect) = candidates.find(is_free) {
-                return Some((rect, size));
+                return Some((rect, lines));
             }
         }
         None
@@ -366,9 +359,28 @@ impl HighlightPainter<'_> {
     }
 }
 
-/// Returns the font size of the status text below a count.
-fn status_font_size(size: f64) -> f64 {
-    (size * 0.5).max(13.0)
+/// The text of a highlight.
+struct Label {
+    title: Option<String>,
+    /// One count per threshold.
+    counts: Vec<String>,
+    outcome: Option<String>,
+}
+
+impl Label {
+    /// Returns each line with its font size, given that of a single count.
+    fn lines(&self, count_size: f64, max_title_width: f64) -> Vec<(String, f64)> {
+        let small_size = (count_size * 0.5).max(13.0);
+        let count_size = (count_size / self.counts.len() as f64).max(15.0);
+        let title = self.title.iter();
+        let title = title.map(|title| (ellipsize(title, small_size, max_title_width), small_size));
+        let counts = self.counts.iter().map(|count| (count.clone(), count_size));
+        let outcome = self
+            .outcome
+            .iter()
+            .map(|outcome| (outcome.clone(), small_size));
+        title.chain(counts).chain(outcome).collect()
+    }
 }
 
 /// Returns the elapsed fraction of an animation, from 0 to 1.

@@ -4,7 +4,8 @@
 use std::f64::consts::TAU;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocol_api::view_model::Tally;
+use quorate_protocol_api::tally::Count;
+use quorate_protocol_api::view_model::TallyView;
 
 use crate::geometry::Point;
 use crate::geometry::outline::CircularArc;
@@ -23,8 +24,8 @@ pub(crate) enum VoteState {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct VoteArcs {
     pub arcs: Vec<(VoteState, CircularArc)>,
-    /// The ends of the tick that marks the quorum size.
-    pub notch: (Point, Point),
+    /// The ends of the tick that marks the quorum size, if that is known.
+    pub notch: Option<(Point, Point)>,
     pub width: f64,
 }
 
@@ -35,8 +36,11 @@ const TOP_ANGLE: f64 = -TAU / 4.0;
 const NOTCH_OVERHANG: f64 = 1.4;
 
 impl VoteArcs {
-    pub(crate) fn around(disc: Disc, tally: &Tally) -> VoteArcs {
-        let votes = ordered_votes(tally);
+    pub(crate) fn around(disc: Disc, view: &TallyView) -> VoteArcs {
+        let Count {
+            voters, required, ..
+        } = view.tally.count();
+        let votes = ordered_votes(view, voters);
         let count = votes.len().max(1) as f64;
         let (radius, width) = ring_size(disc);
         let angle = |index: usize| TOP_ANGLE + TAU * index as f64 / count;
@@ -62,15 +66,14 @@ impl VoteArcs {
                 first = index + 1;
             }
         }
-        let notch = angle(usize::from(tally.quorum_size));
-        VoteArcs {
-            arcs,
-            notch: (
-                Point::polar(disc.center, notch, radius - width),
-                Point::polar(disc.center, notch, radius + width * NOTCH_OVERHANG),
-            ),
-            width,
-        }
+        let notch = required.map(|required| {
+            let angle = angle(usize::from(required));
+            (
+                Point::polar(disc.center, angle, radius - width),
+                Point::polar(disc.center, angle, radius + width * NOTCH_OVERHANG),
+            )
+        });
+        VoteArcs { arcs, notch, width }
     }
 }
 
@@ -91,16 +94,17 @@ fn ring_size(disc: Disc) -> (f64, f64) {
 
 /// Returns the votes in drawing order: yes, pending, unavailable, no. A weighted node appears once per
 /// vote.
-fn ordered_votes(tally: &Tally) -> Vec<(NodeId, VoteState)> {
-    let yes = tally.yes.intersection(tally.members);
-    let no = tally.no.intersection(tally.members).difference(yes);
-    let unanswered = tally.members.difference(yes).difference(no);
-    let pending = unanswered.intersection(tally.possible);
-    let weighted = tally.weighted_voter;
+fn ordered_votes(view: &TallyView, voters: NodeSet) -> Vec<(NodeId, VoteState)> {
+    let tally = &view.tally;
+    let (yes, no) = (
+        tally.yes.intersection(voters),
+        tally.no.intersection(voters),
+    );
+    let unanswered = voters.difference(yes).difference(no);
+    let pending = unanswered.intersection(view.possible);
     let votes_of = |set: NodeSet, vote| {
         set.iter().flat_map(move |node| {
-            let weight = weighted.filter(|(weighted_node, _)| *weighted_node == node);
-            let weight = weight.map_or(1, |(_, weight)| weight.max(1));
+            let weight = tally.weight_of(NodeSet::EMPTY.with(node));
             std::iter::repeat_n((node, vote), weight.into())
         })
     };
@@ -116,6 +120,8 @@ fn ordered_votes(tally: &Tally) -> Vec<(NodeId, VoteState)> {
 
 #[cfg(test)]
 mod tests {
+    use quorate_core::ids::Micros;
+    use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
 
     use super::*;
     use crate::geometry::point;
@@ -125,17 +131,28 @@ mod tests {
             center: point(100.0, 100.0),
             r: 30.0,
         };
+        let voters = NodeSet::all(nodes);
         let tally = Tally {
-            title: quorate_core::msg!("common.none"),
-            members: NodeSet::all(nodes),
+            subject: Subject::Election { term: 1 },
+            request: None,
+            collector: NodeId(0),
+            phase: 0,
+            voters,
             yes: (0..yes).map(NodeId).collect(),
             no: NodeSet::EMPTY,
-            possible: NodeSet::all(nodes),
-            quorum_size: nodes / 2 + 1,
-            weighted_voter: None,
-            counts_blocks: false,
+            requirement: Requirement::majority_of(voters),
+            outcome: Outcome::Open,
         };
-        VoteArcs::around(disc, &tally)
+        let view = TallyView {
+            title: tally.title(),
+            tally,
+            decision_verb: quorate_core::key!("decided_name.committed"),
+            possible: voters,
+            recent_votes: Vec::new(),
+            since: Micros::ZERO,
+            step: 0,
+        };
+        VoteArcs::around(disc, &view)
     }
 
     #[test]
@@ -147,7 +164,7 @@ mod tests {
 
     #[test]
     fn notch_is_on_top_when_all_votes_are_required() {
-        let notch = arcs(2, 0).notch;
+        let notch = arcs(2, 0).notch.expect("the quorum size is known");
         assert!((notch.0.x - 100.0).abs() < 1e-6 && notch.1.y < notch.0.y);
     }
 }

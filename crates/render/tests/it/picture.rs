@@ -7,6 +7,7 @@ use quorate_core::i18n::{Lang, format_command};
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_render::export::stage::STAGE_VIEWPORT;
 use quorate_render::export::{ExportFormat, RenderOptions, export_picture};
 use quorate_render::layout::{Arrangement, StageLayout};
@@ -93,7 +94,7 @@ impl DrawnStage<'_> {
             let has = |kind| self.group(owner, kind).is_some();
             require(self.has_text(owner, &id.to_string()), format!("node {id}"));
 
-            let is_leader = self.cluster.has_leader && node.view.color.is_leader_or_coordinator();
+            let is_leader = node.view.kind == RoleKind::Leader;
             let badge = match node.status {
                 NodeStatus::Down => Some(Badge::Down),
                 NodeStatus::Paused => Some(Badge::Paused),

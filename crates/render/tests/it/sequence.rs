@@ -119,7 +119,12 @@ fn write_with_two_crashed_nodes_shows_crosses_votes_and_quorum() {
     assert_eq!(rows[2].arrow_states, [Delivered, Delivered, Lost, Lost]);
     for (row, votes) in rows[3..].iter().zip([2, 3]) {
         let group = messages(row).expect("the row has a vote");
-        let tally = group.tally.expect("the vote is counted");
+        let tally = group
+            .votes
+            .as_ref()
+            .expect("the vote is counted")
+            .tally
+            .count();
         assert_eq!((group.is_reply, tally.votes, tally.total), (true, votes, 5));
     }
     assert!(
@@ -152,18 +157,18 @@ fn vote_counts_match_the_stage() {
         advance_ms(&mut run, 500);
         let mut compared = 0;
         for row in all_rows(&run) {
-            let tally = messages(&row).and_then(|group| group.tally);
-            let Some(tally) = tally.filter(|_| row.row.position.step > start) else {
+            let votes = messages(&row).and_then(|group| group.votes.clone());
+            let Some(votes) = votes.filter(|_| row.row.position.step > start) else {
                 continue;
             };
             run.seek_to_step(row.row.position.step);
-            let on_stage = &run.cluster_view().vote_counts[0];
-            // Right after a quorum is reached, the stage still shows that quorum instead of the
-            // next phase.
-            if on_stage.since == run.position().at {
-                assert_eq!((tally.votes, tally.total), (on_stage.votes, on_stage.total));
-                compared += 1;
-            }
+            let on_stage = &run.cluster_view().tallies[0];
+            assert_eq!(
+                (&votes.title, &*votes.tally),
+                (&on_stage.title, &on_stage.tally),
+                "{protocol}"
+            );
+            compared += 1;
         }
         assert!(compared >= 3, "{protocol}: {compared} votes");
     }

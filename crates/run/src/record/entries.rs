@@ -5,9 +5,9 @@
 use std::cell::Cell;
 
 use quorate_check::history::ClientOperation;
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_protocol_api::{MessageBody, ProtocolEvent};
 use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
@@ -43,8 +43,8 @@ pub(crate) struct RecordedMessage {
     /// The cached position of this message's label in the run's label table. It is valid only until
     /// the table is next cleared, which starts a new generation.
     pub label: Cell<(u16, u16)>,
-    /// Cached color and whether this is background traffic.
-    pub color: Cell<Option<(SemanticColor, bool)>>,
+    /// Cached kind and whether this is background traffic.
+    pub kind: Cell<Option<(MessageKind, bool)>>,
 }
 
 impl RecordedMessage {
@@ -134,29 +134,4 @@ pub(crate) enum MarkerEvent {
     Action(Action),
     Invoked(RequestId, Command),
     Completed(RequestId),
-}
-
-/// An affirmative vote counted by a node.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Vote {
-    pub step: u64,
-    pub at: Micros,
-    /// The node that counts the votes.
-    pub collector: NodeId,
-    pub voter: NodeId,
-    /// All affirmative voters so far, including this one.
-    pub yes_voters: NodeSet,
-    /// The total weight of `yes_voters`.
-    pub yes_weight: u8,
-    /// The weight required for a quorum.
-    pub quorum_size: u8,
-    /// The total weight of all members.
-    pub total: u8,
-}
-
-impl Vote {
-    /// Returns `true` if a quorum exists once this vote is counted.
-    pub(crate) fn reaches_quorum(&self) -> bool {
-        self.yes_weight >= self.quorum_size
-    }
 }

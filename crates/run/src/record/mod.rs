@@ -7,26 +7,28 @@
 mod blocks;
 mod entries;
 mod recorder;
+mod tallies;
 
 use std::collections::VecDeque;
 
 use quorate_check::consistency::ConsistencyMonitor;
-use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_protocol_api::inspect::VoteCount;
+use quorate_core::ids::Micros;
 use quorate_sim::observer::DeliveryStatus;
 use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;
+use crate::view_model::RunPosition;
 
 pub(crate) use blocks::BlockHistory;
 pub use entries::Operation;
-pub(crate) use entries::{MarkerEvent, RecordedEvent, RecordedMessage, TraceMarker, Vote};
+pub(crate) use entries::{MarkerEvent, RecordedEvent, RecordedMessage, TraceMarker};
 pub(crate) use recorder::Recorder;
+pub(crate) use tallies::{TallyHistory, TallyRecord};
 
 /// Limit on the events retained per branch. A tenth is discarded when it is reached.
 pub(crate) const MAX_EVENTS: usize = 120_000;
 
-/// Limit on the length of each auxiliary list: operations, markers, votes and blocks.
+/// Limit on the length of each auxiliary list: operations, markers, tallies and blocks.
 const MAX_AUXILIARY_ENTRIES: usize = 40_000;
 
 /// The number of consecutive messages that share one element of `Trace::chunk_end_times`.
@@ -52,8 +54,7 @@ pub(crate) struct Trace {
     pub consistency: Option<ConsistencyMonitor>,
     /// An index of notable events, such as faults, elections and decisions.
     pub markers: VecDeque<TraceMarker>,
-    /// The yes votes that nodes have counted, in order.
-    pub votes: VecDeque<Vote>,
+    pub tallies: TallyHistory,
     /// The mined blocks and each node's chain tip. Empty unless the protocol is a blockchain.
     pub blocks: BlockHistory,
     /// The time of the event being recorded.
@@ -72,7 +73,7 @@ impl Default for Trace {
             operations_truncated: false,
             consistency: None,
             markers: VecDeque::new(),
-            votes: VecDeque::new(),
+            tallies: TallyHistory::default(),
             blocks: BlockHistory::default(),
             now: Micros::ZERO,
         }
@@ -200,7 +201,7 @@ impl Trace {
             trace.consistency = Some(trace.replay_operations(ConsistencyMonitor::default()));
         }
         trace.markers.retain(|marker| marker.step < steps);
-        trace.votes.retain(|vote| vote.step < steps);
+        trace.tallies.rewind_to(steps);
         trace.now = at;
         trace
     }
@@ -236,7 +237,7 @@ impl Trace {
             + self.messages.capacity() * size_of::<RecordedMessage>()
             + self.operations.capacity() * size_of::<Operation>()
             + self.markers.capacity() * size_of::<TraceMarker>()
-            + self.votes.capacity() * size_of::<Vote>()
+            + self.tallies.bytes()
             + self.blocks.bytes()
     }
 
@@ -254,39 +255,12 @@ impl Trace {
             .get_mut(number.checked_sub(self.first_message)? as usize)
     }
 
-    /// Records a vote. `groups` lists the quorums if the protocol defines them as explicit sets of
-    /// nodes. Progress is then measured against the set that is closest to complete.
-    fn push_vote<Q>(
-        &mut self,
-        collector: NodeId,
-        voter: NodeId,
-        count: &VoteCount<Q>,
-        groups: &[NodeSet],
-    ) {
-        let yes = count.yes.with(voter);
-        let nearest = groups
-            .iter()
-            .min_by_key(|group| group.difference(yes).len());
-        let members = nearest.copied().unwrap_or(count.members);
-        let weight = |nodes: NodeSet| match count.weighted_voter {
-            Some((weighted_node, weight)) if nodes.contains(weighted_node) => {
-                nodes.len() + weight.saturating_sub(1)
-            }
-            _ => nodes.len(),
-        };
-        if self.votes.len() >= MAX_AUXILIARY_ENTRIES {
-            self.votes.pop_front();
-        }
-        self.votes.push_back(Vote {
+    /// Returns the step number and time of the event being recorded.
+    fn current_event(&self) -> RunPosition {
+        RunPosition {
             step: self.steps() - 1,
             at: self.now,
-            collector,
-            voter,
-            yes_voters: yes.intersection(members),
-            yes_weight: weight(yes.intersection(members)),
-            quorum_size: nearest.map_or(count.quorum_size, |group| group.len()),
-            total: weight(count.members),
-        });
+        }
     }
 
     fn push_marker(&mut self, event: MarkerEvent) {

@@ -5,8 +5,8 @@ use std::cell::Cell;
 use quorate_check::monitor::MonitorEvent;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::{Input, Protocol, ProtocolEvent};
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::tally::TallyReport;
 use quorate_sim::action::Action;
 use quorate_sim::observer::{DeliveryStatus, Observer, SentMessage, SimEvent};
 
@@ -14,7 +14,7 @@ use super::{
     MAX_AUXILIARY_ENTRIES, MAX_EVENTS, MarkerEvent, Operation, RecordedEvent, RecordedMessage,
     Trace,
 };
-use crate::any::{AnyDurable, AnyProtocol, AnyVolatile};
+use crate::any::AnyProtocol;
 
 /// Appends new events to the trace and collects input for the property monitor.
 pub(crate) struct Recorder<'a> {
@@ -46,6 +46,9 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         if let SimEvent::Action(action) = event {
             trace.push_marker(MarkerEvent::Action(action));
         }
+        if let SimEvent::Action(Action::Kill(node) | Action::LoseDisk(node)) = event {
+            self.on_tally(node, TallyReport::AllAbandoned);
+        }
     }
 
     fn on_send(&mut self, message: SentMessage<'_, AnyProtocol>) {
@@ -76,7 +79,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
             deferred_at: None,
             send_step,
             label: Cell::new((0, 0)),
-            color: Cell::new(None),
+            kind: Cell::new(None),
         });
         trace.update_chunk_end(message.id, message.due);
     }
@@ -109,36 +112,20 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         trace.update_chunk_end(number, due);
     }
 
-    fn on_input(
-        &mut self,
-        protocol: &AnyProtocol,
-        node: NodeId,
-        (durable, volatile): (&AnyDurable, &AnyVolatile),
-        input: &Input<AnyProtocol>,
-    ) {
-        let Some(trace) = &mut self.trace else {
-            return;
-        };
-        let Input::Message { from, message } = input else {
-            return;
-        };
-        // Block confirmations are not votes.
-        if protocol.capabilities().confirmation_depth.is_some() {
-            return;
-        }
-        let counts = protocol.describe_node(node, durable, volatile).counts;
-        let mut counts = counts.into_iter();
-        let answered = counts.find(|count| {
-            let is_new = !count.yes.contains(*from) && count.members.contains(*from);
-            is_new && protocol.vote_in(message, &count.subject) == Some(true)
-        });
-        if let Some(count) = answered {
-            let groups = protocol.explicit_quorums(&count.subject);
-            trace.push_vote(node, *from, &count, &groups);
+    fn wants_tallies(&self) -> bool {
+        self.trace.is_some()
+    }
+
+    fn on_tally(&mut self, node: NodeId, report: TallyReport) {
+        if let Some(trace) = &mut self.trace {
+            trace.tallies.on_report(trace.current_event(), node, report);
         }
     }
 
     fn on_protocol_event(&mut self, node: NodeId, event: ProtocolEvent) {
+        if let Some(trace) = &mut self.trace {
+            trace.tallies.on_event(trace.current_event(), node, event);
+        }
         self.monitor_events
             .push(MonitorEvent::Protocol(node, event));
         let is_routine = matches!(

@@ -34,6 +34,8 @@ pub struct Sweep {
 
 /// Blocks this close to the tip may still be reverted, or be known only to an attacker.
 const UNSETTLED_BLOCKS: usize = 10;
+/// The number of settled blocks from which the attacker's share is computed.
+const SAMPLED_BLOCKS: usize = 22;
 
 /// The result of one seed.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -110,15 +112,10 @@ impl Sweep {
             state.property.id == PropertyId::PaymentFinality && state.violated_at.is_some()
         };
         let leader_terms = run.timeline(Micros::ZERO, self.until).leader_terms;
-        let view = run.cluster_view();
-        let chain = view.nodes[0].view.log.as_ref();
-        let blocks = chain.filter(|_| view.blocktree.is_some());
-        let blocks = blocks.map_or(&[][..], |log| {
-            &log.entries[..log.entries.len().saturating_sub(UNSETTLED_BLOCKS)]
-        });
-        // A block's `term` is the one-based number of its miner.
-        let attacker = view.nodes.len() as u32;
-        let mined = blocks.iter().filter(|block| block.term == attacker);
+        let chain = run.chain_of(NodeId(0)).into_iter().skip(UNSETTLED_BLOCKS);
+        let blocks: Vec<_> = chain.take(SAMPLED_BLOCKS).collect();
+        let attacker = NodeId(run.protocol.size() - 1);
+        let mined = blocks.iter().filter(|block| block.miner == attacker);
         let reads = history.iter().filter(|op| op.is_successful_read());
         let stale_reads = reads.clone().filter_map(|read| read.missed_write(&history));
         Ok(SeedResult {

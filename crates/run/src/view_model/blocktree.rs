@@ -2,8 +2,9 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
+use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip, PendingPayment};
 
 use crate::tree::Run;
 
@@ -69,6 +70,29 @@ impl Blocktree {
 }
 
 impl Run {
+    /// Returns the payments that running nodes have yet to confirm to their clients. Empty unless
+    /// the protocol is a blockchain.
+    pub fn pending_payments(&self) -> Vec<(NodeId, PendingPayment)> {
+        let nodes = (0u8..).map(NodeId).zip(&self.cursor.world.nodes);
+        let running = nodes.filter(|(_, node)| node.status == NodeStatus::Up);
+        let payments = running.flat_map(|(id, node)| {
+            let chain = self.protocol.chain_view(id, &node.durable, &node.volatile);
+            let payments = chain.map_or_else(Vec::new, |chain| chain.pending_payments());
+            payments.into_iter().map(move |payment| (id, payment))
+        });
+        payments.collect()
+    }
+
+    /// Returns the chain that a node follows, newest block first. Empty unless the protocol is a
+    /// blockchain.
+    pub(crate) fn chain_of(&self, id: NodeId) -> Vec<BlockView> {
+        let node = &self.cursor.world.nodes[id.index()];
+        let chain = self.protocol.chain_view(id, &node.durable, &node.volatile);
+        let mut blocks = chain.map_or_else(Vec::new, |chain| chain.new_blocks(&|_| false));
+        blocks.retain(|block| block.parent.is_some());
+        blocks
+    }
+
     pub(crate) fn blocktree(&self, components: &[NodeSet]) -> Option<Blocktree> {
         let world = &self.cursor.world;
         let chains: Vec<_> = (0u8..)

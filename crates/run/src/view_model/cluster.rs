@@ -5,13 +5,15 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::input::{ClusterSnapshot, InFlight, NodeSnapshot, Payload};
 use quorate_protocol_api::view_model::{
-    MessageViewModel, NodeViewModel, SemanticColor, node, summary,
+    MessageKind, MessageViewModel, NodeViewModel, TallyView, node, summary,
 };
 use quorate_protocol_api::{LastDecision, MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_sim::world::World;
 
+use super::status_line::open_tallies;
+use super::tallies::Tallies;
 use super::{
     ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, MessageId, NodeDetail, timeline,
 };
@@ -40,17 +42,19 @@ impl Run {
             is_decision_fresh: self.is_decision_latest(),
             ..cluster_snapshot(world, self.cursor.monitor.last_decision(world))
         };
+        let tallies = Tallies::new(self, &cluster);
         let nodes = (0..self.protocol.size()).map(NodeId);
-        let nodes: Vec<_> = nodes.map(|id| self.node_detail(id, &cluster)).collect();
-        let components = if world.network.is_healthy() {
-            vec![NodeSet::all(self.protocol.size())]
-        } else {
-            world.network.components()
-        };
+        let nodes: Vec<_> = nodes
+            .map(|id| self.node_detail(id, &cluster, tallies.open_at(id)))
+            .collect();
+        let components = self.components();
         let info = self.protocol.info();
-        let summary = summary::summarize(&*self.protocol, &cluster);
+        let shown = tallies.shown(&components);
+        let open = open_tallies(&shown, &nodes, &components);
+        let summary =
+            summary::summarize(&*self.protocol, &cluster, &open, &self.pending_payments());
         let mut view = ClusterView {
-            vote_counts: self.vote_counts(&nodes, &components, &summary),
+            tallies: shown,
             received_values: self.received_values(&nodes),
             blocktree: self.blocktree(&components),
             nodes,
@@ -87,6 +91,16 @@ impl Run {
         view
     }
 
+    /// Returns the groups of nodes that can reach each other, largest first.
+    pub(super) fn components(&self) -> Vec<NodeSet> {
+        let network = &self.cursor.world.network;
+        if network.is_healthy() {
+            vec![NodeSet::all(self.protocol.size())]
+        } else {
+            network.components()
+        }
+    }
+
     /// Returns the client's last request and its response, unless that request is still pending.
     fn last_result(&self, id: ClientId) -> Option<(Command, Response)> {
         let steps = self.cursor.world.steps();
@@ -108,7 +122,12 @@ impl Run {
             .unwrap_or_else(|| self.protocol.default_node(id))
     }
 
-    fn node_detail(&self, id: NodeId, cluster: &ClusterSnapshot<'_, AnyProtocol>) -> NodeDetail {
+    fn node_detail(
+        &self,
+        id: NodeId,
+        cluster: &ClusterSnapshot<'_, AnyProtocol>,
+        tally: Option<TallyView>,
+    ) -> NodeDetail {
         let sim_node = &self.cursor.world.nodes[id.index()];
         NodeDetail {
             id,
@@ -116,6 +135,7 @@ impl Run {
             disk_lost: sim_node.disk_lost,
             is_service: self.protocol.is_external_service(id),
             view: node::node_view(&*self.protocol, id, cluster),
+            tally,
             timers: {
                 let mut timers: Vec<_> = sim_node
                     .timers
@@ -196,13 +216,13 @@ impl Run {
             if message.status == DeliveryStatus::InFlight && message.due < at && !queued {
                 continue;
             }
-            let (color, background) = self.message_color(message);
+            let (kind, background) = self.message_kind(message);
             messages.push(InFlightMessage {
                 message: MessageId(number),
                 from: message.key.from,
                 to: message.key.to,
                 progress: message.progress(if lost.is_some() { end } else { at }),
-                color,
+                color: kind.color(),
                 label: self.label_index(message),
                 lost,
                 queued,
@@ -229,14 +249,14 @@ impl Run {
         }
     }
 
-    /// Returns a message's color and whether it is background traffic, such as a heartbeat. An
+    /// Returns a message's kind and whether it is background traffic, such as a heartbeat. An
     /// ordinary reply to a background message also counts as background traffic.
-    pub(crate) fn message_color(&self, message: &RecordedMessage) -> (SemanticColor, bool) {
-        if let Some(cached) = message.color.get() {
+    pub(crate) fn message_kind(&self, message: &RecordedMessage) -> (MessageKind, bool) {
+        if let Some(cached) = message.kind.get() {
             return cached;
         }
         let MessageViewModel {
-            color,
+            kind,
             is_background,
             ..
         } = self.message_view(message);
@@ -246,7 +266,7 @@ impl Run {
             _ => None,
         };
         let is_plain_reply = matches!(message.body, MessageBody::Protocol(_))
-            && matches!(color, SemanticColor::Success | SemanticColor::Neutral);
+            && matches!(kind, MessageKind::Ack | MessageKind::Notice);
         // A new leader may repeat responses that were delivered long ago.
         let answered = match message.body {
             MessageBody::Response { id, .. } => self.operation(id).and_then(|op| op.answered),
@@ -258,8 +278,8 @@ impl Run {
                 && trigger().is_some_and(|trigger_message| {
                     self.message_view(trigger_message).is_background
                 });
-        message.color.set(Some((color, background)));
-        (color, background)
+        message.kind.set(Some((kind, background)));
+        (kind, background)
     }
 
     /// Returns the index of a message's label in the label table, inserting it if necessary.

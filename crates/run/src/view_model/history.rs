@@ -171,7 +171,7 @@ impl Run {
         messages
             .filter(|(id, _)| id.is_multiple_of(stride))
             .map(|(id, message)| {
-                let (color, background) = self.message_color(message);
+                let (kind, background) = self.message_kind(message);
                 let lost = matches!(message.status, DeliveryStatus::Lost(..));
                 let end = match message.status {
                     DeliveryStatus::Deferred => message.deferred_at.unwrap_or(message.due),
@@ -185,7 +185,7 @@ impl Run {
                     end,
                     progress: if lost { message.progress(end) } else { 1.0 },
                     lost,
-                    color,
+                    color: kind.color(),
                     background,
                 }
             })

@@ -18,13 +18,12 @@ pub mod rules;
 pub mod sequence;
 pub mod spacetime;
 pub mod status_line;
+mod tallies;
 mod timed_out;
 pub(crate) mod timeline;
 pub mod violations;
-mod vote_count;
 
 pub use quorate_check::fate::{Fate, WriteFate};
-use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Response};
@@ -32,6 +31,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{
     ClusterSummary, MessageViewModel, NodeViewModel, PropertyInfo, SemanticColor,
 };
+pub use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_sim::action::{Action, MessageKey};
 pub use quorate_sim::network::LinkFault;
 pub use quorate_sim::observer::{DeliveryStatus, LossReason};
@@ -125,6 +125,8 @@ pub struct NodeDetail {
     /// The node models an external service that never fails.
     pub is_service: bool,
     pub view: NodeViewModel,
+    /// The most promising of the node's open tallies.
+    pub tally: Option<TallyView>,
     /// The name and due time of each pending timer.
     pub timers: Vec<(LocalizedMsg, Micros)>,
     /// How much slower (positive) or faster (negative) the node's clock runs, in thousandths.
@@ -159,30 +161,6 @@ pub struct ClientDetail {
     pub reachable: NodeSet,
 }
 
-/// The votes collected by one node toward a quorum.
-#[derive(Clone, PartialEq, Debug)]
-pub struct QuorumVoteCount {
-    /// The node that counts the votes.
-    pub collector: NodeId,
-    /// The nodes whose votes have been counted, including the collector.
-    pub members: NodeSet,
-    /// Recently counted votes and their times.
-    pub recent_votes: Vec<(NodeId, Micros)>,
-    /// The total weight of the votes so far.
-    pub votes: u8,
-    /// The weight required for a quorum.
-    pub quorum_size: u8,
-    /// The total weight of all voters.
-    pub total: u8,
-    pub state: QuorumState,
-    /// The command that the quorum decided, if any.
-    pub command: Option<Command>,
-    /// The protocol's word for a decision, such as "chosen", if the quorum decided a value.
-    pub decision_verb: Option<TextKey>,
-    /// The time of the vote that led to this state.
-    pub since: Micros,
-}
-
 /// The values that one node has received from the other nodes. The UI shows it as one row of a
 /// matrix, which reveals a Byzantine node that tells other nodes different things.
 #[derive(Clone, PartialEq, Debug)]
@@ -196,20 +174,6 @@ pub struct ReceivedValues {
     pub is_quorum: bool,
 }
 
-/// How far a vote has progressed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
-pub enum QuorumState {
-    /// More votes may arrive.
-    Collecting,
-    /// Too few votes, and no further voter is reachable.
-    Unreachable,
-    /// A quorum was reached for something other than a decision, such as an election, a Paxos
-    /// promise or a read.
-    Reached,
-    /// A quorum was reached, and it decided a value.
-    Decided,
-}
-
 /// The display state of the whole cluster, except for messages in flight.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ClusterView {
@@ -219,9 +183,9 @@ pub struct ClusterView {
     pub faults: Vec<LinkFault>,
     /// The connected components of the network, largest first.
     pub components: Vec<NodeSet>,
-    /// The vote counts to draw. To avoid clutter, there is at most one for each side of a
+    /// The tallies to draw. To avoid clutter, there is at most one for each side of a
     /// partition, plus any quorum that made a conflicting decision.
-    pub vote_counts: Vec<QuorumVoteCount>,
+    pub tallies: Vec<TallyView>,
     /// One row per honest node. Empty if no node is Byzantine.
     pub received_values: Vec<ReceivedValues>,
     /// Present for blockchain protocols.

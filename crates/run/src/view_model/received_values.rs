@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{Endpoint, NodeId};
-use quorate_core::localized::MsgArg;
 use quorate_core::op::Command;
 use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::observer::DeliveryStatus;
 
 use super::{NodeDetail, ReceivedValues};
@@ -36,8 +36,10 @@ impl Run {
             else {
                 continue;
             };
-            let (MessageBody::Protocol(_), Some(value)) = (&message.body, self.value_in(message))
-            else {
+            let MessageBody::Protocol(body) = &message.body else {
+                continue;
+            };
+            let Some(Command::Write { value, .. }) = self.protocol.command_in(body) else {
                 continue;
             };
             // A node knows its own value without sending it to itself.
@@ -59,10 +61,9 @@ impl Run {
                 matching.count() as u8
             });
             let max_matching = matching.max().unwrap_or_default();
-            let quorum_size = self
-                .recent_votes()
-                .find(|vote| vote.collector == node)
-                .map(|vote| vote.quorum_size);
+            let tallies = &self.branch().trace.tallies;
+            let latest = tallies.of_collector(node, self.cursor.world.steps()).next();
+            let quorum_size = latest.and_then(|record| record.tally.count().required);
             let is_quorum = quorum_size.is_some_and(|quorum_size| max_matching >= quorum_size);
             ReceivedValues {
                 node,
@@ -72,14 +73,5 @@ impl Run {
             }
         };
         honest.into_iter().map(row).collect()
-    }
-
-    /// Returns the written value mentioned in a message's label, if any.
-    fn value_in(&self, message: &crate::record::RecordedMessage) -> Option<u32> {
-        let label = self.message_view(message).label;
-        label.args.iter().find_map(|(_, arg)| match arg {
-            MsgArg::Command(Command::Write { value, .. }) => Some(*value),
-            _ => None,
-        })
     }
 }

@@ -3,11 +3,14 @@
 //! A probe simulates copies of the current state to find out whether requests would be answered,
 //! and which repairs or further failures would change that.
 
+use quorate_core::ids::NodeSet;
 use quorate_core::msg;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{ClusterSummary, StatusKind, StatusLine};
 
-use super::{PropertyState, PropertyStatus};
+use super::{ClusterView, NodeDetail, PropertyState, PropertyStatus, TallyView};
 use crate::probe::Diagnosis;
+use crate::tree::Run;
 
 /// Returns the cluster summary adjusted for a diagnosis and for violated invariants.
 ///
@@ -78,4 +81,71 @@ fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> Cl
         _ => {}
     }
     summary
+}
+
+/// Returns the open tallies that the summary may describe: in each component, the one shown, or
+/// else those of its nodes.
+pub(super) fn open_tallies<'a>(
+    shown: &'a [TallyView],
+    nodes: &'a [NodeDetail],
+    components: &[NodeSet],
+) -> Vec<&'a TallyView> {
+    let mut open = Vec::new();
+    for component in components {
+        let is_open_here = |view: &&TallyView| {
+            view.tally.outcome.is_open() && component.contains(view.tally.collector)
+        };
+        match shown.iter().find(is_open_here) {
+            Some(view) => open.push(view),
+            None => {
+                let running = nodes.iter().filter(|node| node.status == NodeStatus::Up);
+                open.extend(
+                    running
+                        .filter_map(|node| node.tally.as_ref())
+                        .filter(is_open_here),
+                );
+            }
+        }
+    }
+    open
+}
+
+impl Run {
+    /// Returns `true` if there has been a decision and no request since.
+    pub(super) fn is_decision_latest(&self) -> bool {
+        let (trace, steps) = (&self.branch().trace, self.cursor.world.steps());
+        let mut operations = trace.operations.iter().rev();
+        let last = operations.find(|operation| operation.is_invoked_by(steps));
+        let mut attempts = trace
+            .tallies
+            .attempts_since(last.map_or(0, |last| last.invoke_step), steps);
+        attempts.any(|record| record.tally.is_decision())
+    }
+}
+
+impl ClusterView {
+    /// Makes the status line report a completed quorum for as long as the cluster drawing shows it.
+    pub(super) fn match_status_to_quorum(&mut self) {
+        let shown = self.current_tally().map(|view| view.tally.clone());
+        let Some(quorum) = shown.filter(|tally| tally.outcome.is_success()) else {
+            return;
+        };
+        let members = quorum.counted_voters();
+        if self.summary.tally.is_some() && self.summary.status.kind == StatusKind::Working {
+            self.summary.status.body = msg!("status.quorum_reached", count = quorum.count_label());
+            self.summary.tally = None;
+        } else if let Some((command, holders)) = self.summary.stored
+            && quorum.is_decision()
+            && quorum.subject.command() == Some(command)
+            && members != holders
+            && members.difference(holders).is_empty()
+        {
+            self.summary.status.body = msg!(
+                "status.committed.beyond_quorum",
+                members = members,
+                command = command,
+                others = holders.difference(members).len()
+            );
+        }
+    }
 }

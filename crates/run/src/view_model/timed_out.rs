@@ -151,12 +151,12 @@ impl Run {
                 .iter()
                 .any(|(_, command)| *command == operation.command)
         });
-        let counts = self.protocol.describe_node(node, durable, volatile).counts;
+        let counts = self.tallies_of(node);
         is_in_log
             || self.has_written_value(node, operation.command)
-            || counts
-                .iter()
-                .any(|count| count.request == Some(operation.id))
+            || counts.iter().any(|view| {
+                view.tally.outcome.is_open() && view.tally.request == Some(operation.id)
+            })
     }
 
     fn has_written_value(&self, node: NodeId, command: Command) -> bool {

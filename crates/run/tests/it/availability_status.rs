@@ -166,18 +166,18 @@ fn committed_status_names_the_nodes_of_the_highlighted_quorum() {
             advance_ms(&mut run, 3);
             let cluster = run.cluster_view();
             let status = &cluster.summary.status;
-            let quorum = cluster.current_vote_count();
+            let quorum = cluster.current_tally().map(|view| &view.tally);
             let Some(quorum) = quorum
-                .filter(|quorum| quorum.command.is_some() && status.kind == StatusKind::Committed)
+                .filter(|quorum| quorum.is_decision() && status.kind == StatusKind::Committed)
             else {
                 continue;
             };
             let mut args = status.body.args.iter().map(|(_, arg)| arg);
             assert!(
-                args.any(|arg| *arg == MsgArg::Nodes(quorum.members)),
+                args.any(|arg| *arg == MsgArg::Nodes(quorum.counted_voters())),
                 "{}: {:?} is highlighted, but the status is “{}”",
                 scenario.protocol,
-                quorum.members,
+                quorum.counted_voters(),
                 render(&status.body, Lang::En)
             );
             checked += 1;

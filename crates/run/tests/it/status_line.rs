@@ -20,8 +20,8 @@ fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChar
         chart.push(cluster.summary.progress);
         counts.extend(
             cluster
-                .current_vote_count()
-                .map(|quorum| (quorum.collector, quorum.votes)),
+                .current_tally()
+                .map(|view| (view.tally.collector, view.tally.count().votes)),
         );
     }
     (counts, chart)
@@ -80,22 +80,13 @@ fn status_line_and_stage_show_the_same_count() {
             run.seek_to_step(step);
             let cluster = run.cluster_view();
             let context = format!("{} at step {step}", entry.id);
-            if let Some(tally) = cluster
-                .summary
-                .tally
-                .as_ref()
-                .filter(|tally| !tally.counts_blocks)
-                && let Some(quorum) = cluster.current_vote_count()
-            {
-                assert_eq!(quorum.votes, tally.yes_weight(), "{context}");
+            if let Some(described) = &cluster.summary.tally {
+                assert!(cluster.tallies.contains(described), "{context}");
                 counts_checked += 1;
             }
-            for quorum in &cluster.vote_counts {
-                let arcs = cluster.open_tally(quorum.collector);
-                assert!(
-                    arcs.is_none_or(|tally| tally.yes_weight() == quorum.votes),
-                    "{context}"
-                );
+            for shown in &cluster.tallies {
+                let arcs = cluster.open_tally(shown.tally.collector);
+                assert!(arcs.is_none_or(|arcs| arcs == shown), "{context}");
             }
         }
     }

@@ -6,7 +6,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{
-    NodeViewModel, ProtocolInfo, SemanticColor, StatusKind, StatusLine,
+    NodeViewModel, ProtocolInfo, RoleKind, StatusKind, StatusLine,
 };
 use quorate_render::status_line;
 use quorate_run::Run;
@@ -83,16 +83,15 @@ impl PanelData {
     fn restrict_to(&mut self, viewpoint: NodeId) {
         let cluster = Rc::make_mut(&mut self.cluster);
         for node in &mut cluster.nodes {
-            node.view.tally = None;
+            node.tally = None;
             if node.id != viewpoint {
                 node.status = NodeStatus::Up;
                 node.skew_permille = 0;
                 node.twins.clear();
                 node.view = NodeViewModel {
                     role: msg!("play.unknown_state"),
-                    color: SemanticColor::Neutral,
+                    kind: RoleKind::Follower,
                     caption: Some(msg!("play.unknown_state")),
-                    tally: None,
                     log: None,
                 };
             }
@@ -102,7 +101,7 @@ impl PanelData {
         }
         cluster.components = vec![NodeSet::all(cluster.nodes.len() as u8)];
         cluster.faults.clear();
-        cluster.vote_counts.clear();
+        cluster.tallies.clear();
         cluster.received_values.clear();
         let summary = &mut cluster.summary;
         summary.tally = None;

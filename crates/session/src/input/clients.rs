@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{ClientId, MAX_CLIENTS, NodeId, NodeSet};
 use quorate_core::op::Command;
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::view_model::{ClientDetail, ClusterView};
 use quorate_sim::action::Action;
 
@@ -35,13 +36,7 @@ pub(crate) fn request(
         Selection::Node(node) => Some(node),
         _ => None,
     };
-    let is_leader = |node: &NodeId| {
-        cluster.has_leader
-            && cluster.nodes[node.index()]
-                .view
-                .color
-                .is_leader_or_coordinator()
-    };
+    let is_leader = |node: &NodeId| cluster.nodes[node.index()].view.kind == RoleKind::Leader;
     // A deposed leader may still believe that it leads, so prefer the leader that the status line
     // reports.
     let leaders = cluster

@@ -86,11 +86,13 @@ impl ExampleRun {
             }
             _ => {
                 let cluster = run.cluster_view();
-                let (yes, quorum_size) = cluster
-                    .current_vote_count()
-                    .map_or((NodeSet::EMPTY, 0), |quorum| {
-                        (quorum.members, quorum.quorum_size)
-                    });
+                let view = cluster.current_tally();
+                let (yes, quorum_size) = view.map_or((NodeSet::EMPTY, 0), |view| {
+                    (
+                        view.tally.yes,
+                        view.tally.count().required.unwrap_or_default(),
+                    )
+                });
                 ExampleOutcome::Votes { yes, quorum_size }
             }
         };

@@ -8,7 +8,7 @@ pub mod speed;
 
 use quorate_core::ids::Micros;
 use quorate_protocol_api::view_model::StatusKind;
-use quorate_run::view_model::{QuorumState, RunPosition};
+use quorate_run::view_model::RunPosition;
 use quorate_run::{Deadline, first_new_violation};
 
 use crate::{ActiveRun, Clock, PanelData};
@@ -128,10 +128,9 @@ impl Playback {
             StatusKind::Committed | StatusKind::Blocked | StatusKind::Violated
         );
         let status_changed = is_notable && kind != before.cluster.summary.status.kind;
-        let mut quorums = panels.cluster.vote_counts.iter();
-        let decided = quorums.any(|quorum| {
-            quorum.state == QuorumState::Decided && quorum.since > before.position.at
-        });
+        let mut quorums = panels.cluster.tallies.iter();
+        let decided =
+            quorums.any(|quorum| quorum.tally.is_decision() && quorum.since > before.position.at);
         // Skip the slow motion if clients send requests continuously, because decisions are then
         // frequent.
         let is_under_load = active.initial_scenario.clients.request_interval.is_some();

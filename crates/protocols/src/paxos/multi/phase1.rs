@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
 use super::{Message, MultiPaxos, StepContext, Timer, Volatile};
@@ -31,6 +32,7 @@ impl StepContext<'_, MultiPaxos> {
         let from_slot = self.durable.log.applied_end();
         let entries = self.durable.log.entries_from(from_slot);
         let reported = entries.map(|(slot, entry)| (slot, (entry.ballot, entry.log_command)));
+        self.out.abandon_tallies();
         *self.volatile = Volatile::Candidate {
             ballot,
             promised_by: NodeSet::EMPTY.with(self.me),
@@ -117,9 +119,10 @@ impl StepContext<'_, MultiPaxos> {
             return;
         };
         if !rules::has_promise_quorum(self.out, &self.config.0, *promised_by) {
-            return;
+            return self.report_promises(Outcome::Open);
         }
         let (ballot, reported) = (*ballot, std::mem::take(highest_accepted));
+        self.report_promises(Outcome::Elected);
         let applied = self.durable.log.applied_end();
         *self.volatile = Volatile::Leader {
             ballot,
@@ -145,6 +148,21 @@ impl StepContext<'_, MultiPaxos> {
                 .get(&slot)
                 .map_or(LogCommand::NOOP, |&(_, log_command)| log_command);
             self.propose(slot, log_command);
+        }
+    }
+
+    /// Reports the promises of a candidate.
+    fn report_promises(&mut self, outcome: Outcome) {
+        if let Volatile::Candidate {
+            ballot,
+            promised_by,
+            rejected_by,
+            ..
+        } = *self.volatile
+        {
+            let (config, votes) = (&self.config.0, (promised_by, rejected_by));
+            self.out
+                .report_tally(|| config.promise_tally(ballot, None, votes, outcome));
         }
     }
 
@@ -180,6 +198,7 @@ impl StepContext<'_, MultiPaxos> {
             Volatile::Leader { ballot, .. } => *ballot == reply_ballot,
             _ => false,
         };
+        self.report_promises(Outcome::Rejected.when(is_preempted));
         if !is_preempted {
             return;
         }
@@ -204,6 +223,7 @@ impl StepContext<'_, MultiPaxos> {
     }
 
     fn become_follower(&mut self) {
+        self.out.abandon_tallies();
         *self.volatile = Volatile::Follower { leader: None };
         self.out.cancel_timer(Timer::Heartbeat);
         self.out.cancel_timer(Timer::Retransmit);

@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
 use super::{Message, MultiPaxos, Proposal, StepContext, Timer, Volatile};
@@ -144,7 +145,19 @@ impl StepContext<'_, MultiPaxos> {
         let ballot = *ballot;
         let proposal = proposals.get_mut(&slot).expect("the slot is in phase 2");
         proposal.accepted_by.insert(acceptor);
-        if !rules::has_accept_quorum(self.out, &self.config.0, proposal.accepted_by) {
+        let config = &self.config.0;
+        let has_quorum = rules::has_accept_quorum(self.out, config, proposal.accepted_by);
+        self.out.report_tallies(|| {
+            let (value, votes) = (
+                (ballot, proposal.log_command),
+                (proposal.accepted_by, NodeSet::EMPTY),
+            );
+            let outcome = Outcome::Committed.when(has_quorum);
+            // The leader may have learned the slot's value by catching up.
+            let is_open = self.durable.log.is_open(slot);
+            is_open.then(|| config.accept_tally(value, slot, votes, outcome))
+        });
+        if !has_quorum {
             return;
         }
         proposals.remove(&slot);

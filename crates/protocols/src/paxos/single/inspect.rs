@@ -1,22 +1,21 @@
 //! Introspection of single-decree Paxos for the UI.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Key;
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::DecisionLabels;
 use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, Slot, message_report, phase};
 
 use super::{Durable, Message, ProposerPhase, SinglePaxos, Timer, Volatile};
 use crate::paxos::Ballot;
-use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, PaxosVote, accepted_label, property_text};
+use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, accepted_label, property_text, tally_title};
 
 impl Inspect for SinglePaxos {
-    type VoteSubject = PaxosVote;
-
     fn info(&self) -> ProtocolInfo {
         ProtocolInfo {
             simplifications: &[
@@ -46,24 +45,9 @@ impl Inspect for SinglePaxos {
         property_text(id)
     }
 
-    fn describe_node(
-        &self,
-        _: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<PaxosVote> {
-        let counts = volatile.proposals.iter().filter_map(|(key, proposal)| {
-            let (phase, log_command) = match proposal.phase {
-                ProposerPhase::Prepare { .. } => (PREPARE, None),
-                ProposerPhase::Accept { log_command } => (ACCEPT, Some(log_command)),
-                ProposerPhase::BackOff => return None,
-            };
-            let subject = PaxosVote::new(phase, proposal.ballot, key.0.into());
-            let request = proposal.pending.first().map(|pending| pending.id);
-            let votes = (proposal.acks, proposal.rejections);
-            Some(self.0.vote_count(subject, log_command, request, votes))
-        });
-        let counts: Vec<_> = counts.collect();
+    fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
+        let mut proposals = volatile.proposals.values();
+        let is_proposing = proposals.any(|proposal| proposal.phase != ProposerPhase::BackOff);
         // Decided keys need no caption, because the default caption shows the stored value.
         let undecided = durable
             .instances
@@ -77,26 +61,25 @@ impl Inspect for SinglePaxos {
             Some(accepted) => accepted_label(accepted),
             None => msg!("paxos.caption.promised", ballot = instance.promised.label()),
         });
-        let (role, color) = match accepted {
-            _ if !counts.is_empty() => (msg!("role.proposer"), SemanticColor::Accent),
+        let (role, kind) = match accepted {
+            _ if is_proposing => (msg!("role.proposer"), RoleKind::Coordinator),
             _ if !volatile.proposals.is_empty() => {
-                (msg!("paxos.role.backing_off"), SemanticColor::Pending)
+                (msg!("paxos.role.backing_off"), RoleKind::Waiting)
             }
-            Some(_) => (msg!("paxos.role.acceptor"), SemanticColor::Success),
-            None => (msg!("paxos.role.acceptor"), SemanticColor::Neutral),
+            Some(_) => (msg!("paxos.role.acceptor"), RoleKind::Voted),
+            None => (msg!("paxos.role.acceptor"), RoleKind::Follower),
         };
         NodeReport {
             role,
-            color,
+            kind,
             caption,
-            counts,
         }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         match *message {
             Message::Prepare { ballot, .. } => message_report!(
-                Pending,
+                Poll,
                 PREPARE,
                 "paxos.message.prepare",
                 ballot = ballot.label()
@@ -105,13 +88,13 @@ impl Inspect for SinglePaxos {
                 ballot, accepted, ..
             } => match accepted {
                 None => message_report!(
-                    Success,
+                    Ack,
                     PREPARE,
                     "paxos.message.promise",
                     ballot = ballot.label()
                 ),
                 Some(accepted) => message_report!(
-                    Success,
+                    Ack,
                     PREPARE,
                     "paxos.message.promise_with_value",
                     ballot = ballot.label(),
@@ -124,22 +107,27 @@ impl Inspect for SinglePaxos {
                 ..
             } => {
                 let proposal = accepted_label((ballot, log_command));
-                message_report!(Accent, ACCEPT, "paxos.message.accept", proposal = proposal)
+                message_report!(
+                    Proposal,
+                    ACCEPT,
+                    "paxos.message.accept",
+                    proposal = proposal
+                )
             }
             Message::Accepted { ballot, .. } => message_report!(
-                Success,
+                Ack,
                 ACCEPT,
                 "paxos.message.accepted",
                 ballot = ballot.label()
             ),
             Message::Rejected { promised, .. } => message_report!(
-                Danger,
+                Rejection,
                 PREPARE,
                 "paxos.message.rejected",
                 promised = promised.label()
             ),
             Message::Chosen { log_command, .. } => message_report!(
-                Neutral,
+                Notice,
                 CHOSEN,
                 "paxos.message.chosen",
                 command = log_command.command
@@ -147,23 +135,8 @@ impl Inspect for SinglePaxos {
         }
     }
 
-    fn vote_in(&self, message: &Message, subject: &PaxosVote) -> Option<bool> {
-        let is_subject =
-            |phase, key: Key, ballot| *subject == PaxosVote::new(phase, ballot, key.0.into());
-        match *message {
-            Message::Promise { key, ballot, .. } => {
-                is_subject(PREPARE, key, ballot).then_some(true)
-            }
-            Message::Accepted { key, ballot } => is_subject(ACCEPT, key, ballot).then_some(true),
-            Message::Rejected { key, ballot, .. } => {
-                is_subject(subject.phase, key, ballot).then_some(false)
-            }
-            _ => None,
-        }
-    }
-
-    fn explicit_quorums(&self, subject: &PaxosVote) -> Vec<NodeSet> {
-        self.0.explicit_quorums(subject)
+    fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
+        tally_title(tally)
     }
 
     fn timer_label(&self, _: Timer) -> LocalizedMsg {

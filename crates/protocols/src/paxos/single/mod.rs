@@ -22,6 +22,7 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::tally::{Outcome, Tally};
 use quorate_protocol_api::{
     Input, Outbox, Property, Protocol, Slot, SlotContent, State, TimerDuration,
 };
@@ -262,7 +263,7 @@ impl StepContext<'_, SinglePaxos> {
                 queue.retain(|queued| queued.id.client != id.client);
                 queue.push(request);
             }
-            return;
+            return self.report_replies(key, Outcome::Open);
         }
         let proposal = Proposal {
             ballot: Ballot::NONE,
@@ -308,6 +309,25 @@ impl StepContext<'_, SinglePaxos> {
             _ if !proposal.rejections.is_empty() => self.retry(key),
             _ => self.send_phase_requests(key),
         }
+    }
+
+    /// Reports the replies to the current phase of the proposal for `key`.
+    fn report_replies(&mut self, key: Key, outcome: Outcome) {
+        self.out.report_tallies(|| {
+            let (config, proposal) = (&self.config.0, self.volatile.proposals.get(&key)?);
+            let (ballot, slot) = (proposal.ballot, key.0.into());
+            let votes = (proposal.acks, proposal.rejections);
+            match proposal.phase {
+                ProposerPhase::Prepare { .. } => Some(Tally {
+                    request: proposal.pending.first().map(|pending| pending.id),
+                    ..config.promise_tally(ballot, Some(slot), votes, outcome)
+                }),
+                ProposerPhase::Accept { log_command } => {
+                    Some(config.accept_tally((ballot, log_command), slot, votes, outcome))
+                }
+                ProposerPhase::BackOff => None,
+            }
+        });
     }
 
     fn instance(&mut self, key: Key) -> &mut Instance {

@@ -3,6 +3,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
 use super::{Message, PendingRequest, ProposerPhase, SinglePaxos, StepContext, Timer};
@@ -75,7 +76,9 @@ impl StepContext<'_, SinglePaxos> {
         let proposal = self.volatile.proposals.get_mut(&key);
         let proposal = proposal.expect("the key has an active proposal");
         proposal.acks.insert(acceptor);
-        if rules::has_accept_quorum(self.out, &self.config.0, proposal.acks) {
+        let has_quorum = rules::has_accept_quorum(self.out, &self.config.0, proposal.acks);
+        self.report_replies(key, Outcome::Committed.when(has_quorum));
+        if has_quorum {
             let message = Message::Chosen { key, log_command };
             self.out.broadcast(self.me, self.config.0.nodes(), &message);
             self.learn(key, log_command);
@@ -152,6 +155,7 @@ impl StepContext<'_, SinglePaxos> {
             ProposerPhase::Accept { .. } => !self.config.0.is_phase2_quorum(remaining),
             ProposerPhase::BackOff => false,
         };
+        self.report_replies(key, Outcome::Rejected.when(is_preempted));
         if is_preempted {
             self.retry(key);
         }
@@ -160,6 +164,7 @@ impl StepContext<'_, SinglePaxos> {
     /// Retries with a higher ballot, either immediately or after a randomized exponential backoff
     /// that lets a rival finish.
     pub(super) fn retry(&mut self, key: Key) {
+        self.report_replies(key, Outcome::Abandoned);
         if !self.config.0.back_off {
             return self.prepare(key);
         }

@@ -11,9 +11,10 @@
 //! If the proposer crashes first, nobody answers, and the client does not learn the outcome.
 
 use quorate_core::op::{RequestId, Response};
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
-use super::{BallotlessVote, Timer};
+use super::{BallotlessVote, Proposal, Timer};
 use crate::StepContext;
 
 impl StepContext<'_, BallotlessVote> {
@@ -46,7 +47,16 @@ impl StepContext<'_, BallotlessVote> {
         else {
             return;
         };
-        let log_command = self.volatile.proposals.remove(index).log_command;
+        let Proposal {
+            slot, log_command, ..
+        } = self.volatile.proposals[index];
+        self.report_votes(
+            slot,
+            log_command,
+            self.config.0.quorum_size(),
+            Outcome::Abandoned,
+        );
+        self.volatile.proposals.remove(index);
         self.durable.record_give_up(id);
         self.out.persist();
         self.out.emit(ProtocolEvent::GaveUp { log_command });

@@ -1,33 +1,25 @@
 //! Introspection of all-to-all and leaderless voting for the UI.
 
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::LogCommand;
+use quorate_core::op::Command;
 use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport};
-use quorate_protocol_api::view_model::{ProtocolInfo, SemanticColor};
-use quorate_protocol_api::{Slot, message_report};
+use quorate_protocol_api::message_report;
+use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::view_model::{ProtocolInfo, RoleKind};
 
 use super::{BallotlessVote, Durable, Message, Timer, Volatile};
 use crate::vote::inspect::{
-    BUILD_QUORUM, COLLECT, COMMIT, CONFIRM, EXECUTE, JOIN, SEND, shared_info, vote_count,
-    voter_report,
+    COLLECT, COMMIT, CONFIRM, EXECUTE, JOIN, SEND, shared_info, tally_title, voter_report,
 };
 
 impl Inspect for BallotlessVote {
-    /// A slot and the value proposed for it.
-    type VoteSubject = (Slot, LogCommand);
-
     fn info(&self) -> ProtocolInfo {
         shared_info(self, &self.0)
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        vote_log: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<(Slot, LogCommand)> {
+    fn describe_node(&self, _: NodeId, vote_log: &Durable, volatile: &Volatile) -> NodeReport {
         let last = vote_log.entries_from(vote_log.first_slot()).last();
         let undecided = last.filter(|(_, entry)| !entry.decided);
         let mut report = voter_report(
@@ -35,49 +27,12 @@ impl Inspect for BallotlessVote {
             undecided.map(|(_, entry)| entry.log_command),
         );
         if !volatile.proposals.is_empty() {
-            report.color = SemanticColor::Accent;
+            report.kind = RoleKind::Coordinator;
             report.role = if self.broadcasts_votes() {
                 msg!("role.proposer")
             } else {
                 msg!("role.coordinator")
             };
-        }
-        let mut add_count = |slot, log_command, voters: (NodeSet, NodeSet)| {
-            let phase = match self.broadcasts_votes() {
-                true if voters.0 == NodeSet::EMPTY.with(me) => SEND,
-                true => BUILD_QUORUM,
-                false => COLLECT,
-            };
-            report.counts.push(vote_count(
-                &self.0,
-                (slot, log_command),
-                log_command,
-                phase,
-                voters,
-            ));
-        };
-        for proposal in &volatile.proposals {
-            add_count(
-                proposal.slot,
-                proposal.log_command,
-                (proposal.votes_for, proposal.votes_against),
-            );
-        }
-        // In all-to-all mode, a node also counts votes for other nodes' proposals.
-        let is_own = |log_command| {
-            volatile
-                .proposals
-                .iter()
-                .any(|proposal| proposal.log_command == log_command)
-        };
-        for tally in volatile.tallies.iter().rev() {
-            if !is_own(tally.log_command) {
-                add_count(
-                    tally.slot,
-                    tally.log_command,
-                    (tally.voters, NodeSet::EMPTY),
-                );
-            }
         }
         report
     }
@@ -89,51 +44,52 @@ impl Inspect for BallotlessVote {
             [COLLECT, COLLECT, COMMIT]
         };
         match message {
-            Message::Join => message_report!(Neutral, JOIN, "vote.message.join"),
+            Message::Join => message_report!(Notice, JOIN, "vote.message.join"),
             Message::Propose { log_command, .. } => message_report!(
-                Accent,
+                Proposal,
                 propose_phase,
                 "vote.message.propose",
                 command = log_command.command
             ),
             Message::Vote { .. } if !self.broadcasts_votes() => {
-                message_report!(Success, vote_phase, "vote.message.yes")
+                message_report!(Ack, vote_phase, "vote.message.yes")
             }
             Message::VotedOtherwise { .. } => {
-                message_report!(Danger, vote_phase, "vote.message.voted_otherwise")
+                message_report!(Rejection, vote_phase, "vote.message.voted_otherwise")
             }
             Message::Vote { log_command, .. } => message_report!(
-                Success,
+                Ack,
                 vote_phase,
                 "vote.message.vote",
                 command = log_command.command
             ),
             Message::SlotCompacted { .. } => {
-                message_report!(Danger, vote_phase, "vote.message.slot_compacted")
+                message_report!(Rejection, vote_phase, "vote.message.slot_compacted")
             }
             Message::Decided { log_command, .. } => message_report!(
-                Neutral,
+                Notice,
                 decide_phase,
                 "vote.message.commit_value",
                 command = log_command.command
             ),
-            Message::SyncRequest(_) => message_report!(Neutral, BACKGROUND, "vote.message.sync"),
+            Message::SyncRequest(_) => message_report!(Notice, BACKGROUND, "vote.message.sync"),
             Message::SyncResponse(_) => {
-                message_report!(Neutral, BACKGROUND, "vote.message.sync_reply")
+                message_report!(Notice, BACKGROUND, "vote.message.sync_reply")
             }
         }
     }
 
-    fn vote_in(&self, message: &Message, subject: &(Slot, LogCommand)) -> Option<bool> {
+    fn command_in(&self, message: &Message) -> Option<Command> {
         match message {
-            // A proposal implies the proposer's own vote.
-            Message::Propose { slot, log_command }
-            | Message::Vote { slot, log_command }
-            | Message::VotedOtherwise { slot, log_command } => {
-                (*slot == subject.0).then_some(*log_command == subject.1)
-            }
+            Message::Propose { log_command, .. }
+            | Message::Vote { log_command, .. }
+            | Message::VotedOtherwise { log_command, .. } => Some(log_command.command),
             _ => None,
         }
+    }
+
+    fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
+        tally_title(&self.0, tally)
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {

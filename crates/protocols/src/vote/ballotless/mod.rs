@@ -23,6 +23,7 @@ mod fields;
 mod give_up;
 mod inspect;
 mod steps;
+mod tally;
 mod vote_log;
 mod writes;
 

@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::vote_log::DecisionSet;
@@ -171,7 +172,15 @@ impl StepContext<'_, BallotlessVote> {
         });
         tallies[index].voters.insert(voter);
         let (config, votes) = (&self.config.0, tallies[index].voters);
-        if rules::has_commit_quorum(self.out, config, votes, config.quorum_size()) {
+        let quorum_size = config.quorum_size();
+        let has_quorum = rules::has_commit_quorum(self.out, config, votes, quorum_size);
+        self.report_votes(
+            slot,
+            log_command,
+            quorum_size,
+            Outcome::Committed.when(has_quorum),
+        );
+        if has_quorum {
             self.decide(slot, log_command);
         }
     }
@@ -192,7 +201,14 @@ impl StepContext<'_, BallotlessVote> {
         if self.config.gives_up() && self.durable.is_decided(slot) {
             return;
         }
-        if !rules::has_commit_quorum(self.out, &self.config.0, votes_for, quorum_size) {
+        let has_quorum = rules::has_commit_quorum(self.out, &self.config.0, votes_for, quorum_size);
+        self.report_votes(
+            slot,
+            log_command,
+            quorum_size,
+            Outcome::Committed.when(has_quorum),
+        );
+        if !has_quorum {
             return;
         }
         self.decide(slot, log_command);
@@ -253,15 +269,15 @@ impl StepContext<'_, BallotlessVote> {
     /// becomes impossible.
     fn count_opposing_vote(&mut self, from: NodeId, slot: Slot) {
         let (nodes, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
-        let proposal = self
-            .volatile
-            .proposals
-            .iter_mut()
-            .find(|proposal| proposal.slot == slot);
-        if proposal.is_some_and(|proposal| {
-            proposal.votes_against.insert(from)
-                && nodes - proposal.votes_against.len() + 1 == quorum_size
-        }) {
+        let mut proposals = self.volatile.proposals.iter_mut();
+        let Some(proposal) = proposals.find(|proposal| proposal.slot == slot) else {
+            return;
+        };
+        let has_just_lost = proposal.votes_against.insert(from)
+            && nodes - proposal.votes_against.len() + 1 == quorum_size;
+        let log_command = proposal.log_command;
+        self.report_votes(slot, log_command, quorum_size, Outcome::Open);
+        if has_just_lost {
             self.abandon_slot(slot);
         }
     }
@@ -291,8 +307,16 @@ impl StepContext<'_, BallotlessVote> {
                 || self.durable.is_decided(proposal.slot) && has_other_value
                 || proposal.is_contested()
         };
-        let proposals = std::mem::take(&mut self.volatile.proposals);
-        let (losing, kept) = proposals.into_iter().partition::<Vec<_>, _>(has_lost);
+        let proposals = self.volatile.proposals.iter().cloned();
+        let (losing, kept) = proposals.partition::<Vec<_>, _>(has_lost);
+        for proposal in &losing {
+            self.report_votes(
+                proposal.slot,
+                proposal.log_command,
+                quorum_size,
+                Outcome::Abandoned,
+            );
+        }
         self.volatile.proposals = kept;
         for proposal in losing {
             match proposal.log_command.request {

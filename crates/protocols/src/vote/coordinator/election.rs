@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{CoordinatorVote, Message, Timer, Volatile};
@@ -37,6 +38,7 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     fn become_backup(&mut self, coordinator: Option<NodeId>) {
+        self.out.abandon_tallies();
         *self.volatile = Volatile::Backup { coordinator };
         for timer in [Timer::Heartbeat, Timer::Retransmit, Timer::CoordinatorQuery] {
             self.out.cancel_timer(timer);
@@ -55,6 +57,7 @@ impl StepContext<'_, CoordinatorVote> {
 
     /// Starts the next term with this node voting for itself.
     fn begin_term(&mut self) {
+        self.out.abandon_tallies();
         self.durable.current_term += 1;
         self.durable.voted_for = Some(self.me);
         self.out.persist();
@@ -135,27 +138,32 @@ impl StepContext<'_, CoordinatorVote> {
             self.advance_term(term);
         } else if let Volatile::Candidate { rejected_by, .. } = self.volatile {
             rejected_by.insert(from);
+            self.report_election(Outcome::Open);
         }
     }
 
     fn maybe_become_coordinator(&mut self) {
-        if let Volatile::Candidate {
+        let Volatile::Candidate {
             votes_granted,
             reported,
             ..
         } = self.volatile
-            && rules::has_election_quorum(self.out, &self.config.0, *votes_granted)
-        {
-            let mut reported = std::mem::take(reported);
-            reported.retain(|(slot, _)| !self.durable.log.is_decided(*slot));
-            if rules::are_slots_free(self.out, &reported) {
-                return self.become_coordinator(&[]);
-            }
-            self.become_coordinator(&reported);
-            if reported.is_empty() {
-                // After an override, the node recovers a slot in which nothing was reported.
-                self.propose(self.durable.log.end(), LogCommand::NOOP);
-            }
+        else {
+            return;
+        };
+        if !rules::has_election_quorum(self.out, &self.config.0, *votes_granted) {
+            return self.report_election(Outcome::Open);
+        }
+        let mut reported = std::mem::take(reported);
+        self.report_election(Outcome::Elected);
+        reported.retain(|(slot, _)| !self.durable.log.is_decided(*slot));
+        if rules::are_slots_free(self.out, &reported) {
+            return self.become_coordinator(&[]);
+        }
+        self.become_coordinator(&reported);
+        if reported.is_empty() {
+            // After an override, the node recovers a slot in which nothing was reported.
+            self.propose(self.durable.log.end(), LogCommand::NOOP);
         }
     }
 

@@ -1,42 +1,24 @@
 //! Introspection of coordinator voting for the UI.
 
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::LogCommand;
-use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
-};
-use quorate_protocol_api::quorum::majority;
-use quorate_protocol_api::view_model::{ProtocolInfo, SemanticColor};
-use quorate_protocol_api::{Slot, message_report};
+use quorate_core::op::Command;
+use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::message_report;
+use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::view_model::{ProtocolInfo, RoleKind};
 
 use super::{CoordinatorVote, Durable, Message, Timer, Volatile};
 use crate::vote::MAX_ELECTION_PERCENT;
-use crate::vote::inspect::{COLLECT, COMMIT, shared_info, vote_count, voter_report};
-
-/// The subject of a vote.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub enum CoordinatorSubject {
-    /// The value proposed for this slot.
-    Proposal(Slot),
-    /// The node's own election in this term.
-    Election(u32),
-}
+use crate::vote::inspect::{COLLECT, COMMIT, shared_info, tally_title, voter_report};
 
 impl Inspect for CoordinatorVote {
-    type VoteSubject = CoordinatorSubject;
-
     fn info(&self) -> ProtocolInfo {
         shared_info(self, &self.0)
     }
 
-    fn describe_node(
-        &self,
-        me: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<CoordinatorSubject> {
+    fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
         let (term, log) = (durable.current_term, &durable.log);
         let last = log.entries_from(log.first_slot()).last();
         let undecided = last.filter(|(_, entry)| !entry.decided);
@@ -46,39 +28,15 @@ impl Inspect for CoordinatorVote {
         );
         match volatile {
             Volatile::Backup { .. } => {}
-            Volatile::Coordinator { proposals } => {
-                (report.role, report.color) = (msg!("role.coordinator"), SemanticColor::Accent);
-                for proposal in proposals {
-                    let (slot, yes) = (proposal.slot, proposal.voters);
-                    let log_command = log
-                        .get(slot)
-                        .map_or(LogCommand::NOOP, |entry| entry.log_command);
-                    let subject = CoordinatorSubject::Proposal(slot);
-                    let voters = (yes, NodeSet::EMPTY);
-                    report.counts.push(VoteCount {
-                        term: term.into(),
-                        ..vote_count(&self.0, subject, log_command, COLLECT, voters)
-                    });
-                }
+            Volatile::Coordinator { .. } => {
+                (report.role, report.kind) = (msg!("role.coordinator"), RoleKind::Leader);
             }
-            Volatile::Candidate {
-                votes_granted,
-                rejected_by,
-                ..
-            } => {
-                (report.role, report.color) = (msg!("role.candidate"), SemanticColor::Pending);
+            Volatile::Candidate { .. } => {
+                (report.role, report.kind) = (msg!("role.candidate"), RoleKind::Candidate);
                 report.caption = Some(msg!("caption.candidate", term = term));
-                let subject = CoordinatorSubject::Election(term);
-                let voters = (*votes_granted, *rejected_by);
-                report.counts.push(VoteCount {
-                    title: msg!("raft.counts.votes", node = me, term = term),
-                    term: term.into(),
-                    quorum_size: majority(self.0.nodes),
-                    ..vote_count(&self.0, subject, LogCommand::NOOP, COLLECT, voters)
-                });
             }
             Volatile::FindingCoordinator { .. } => {
-                (report.role, report.color) = (msg!("role.polling"), SemanticColor::Pending);
+                (report.role, report.kind) = (msg!("role.polling"), RoleKind::Candidate);
             }
         }
         report
@@ -95,40 +53,41 @@ impl Inspect for CoordinatorVote {
     fn describe_message(&self, message: &Message) -> MessageReport {
         match message {
             Message::Propose { log_command, .. } => message_report!(
-                Accent,
+                Proposal,
                 COLLECT,
                 "vote.message.propose",
                 command = log_command.command
             ),
-            Message::Vote { .. } => message_report!(Success, COLLECT, "vote.message.yes"),
-            Message::Reject { .. } => message_report!(Danger, COLLECT, "vote.message.no"),
-            Message::Commit { .. } => message_report!(Neutral, COMMIT, "vote.message.commit"),
-            Message::Heartbeat { .. } => message_report!(Neutral, BACKGROUND, "message.heartbeat"),
-            Message::CatchUp { .. } => message_report!(Neutral, BACKGROUND, "message.catch_up"),
-            Message::Decided { .. } => message_report!(Neutral, COMMIT, "message.catch_up_reply"),
+            Message::Vote { .. } => message_report!(Ack, COLLECT, "vote.message.yes"),
+            Message::Reject { .. } => message_report!(Rejection, COLLECT, "vote.message.no"),
+            Message::Commit { .. } => message_report!(Notice, COMMIT, "vote.message.commit"),
+            Message::Heartbeat { .. } => message_report!(Notice, BACKGROUND, "message.heartbeat"),
+            Message::CatchUp { .. } => message_report!(Notice, BACKGROUND, "message.catch_up"),
+            Message::Decided { .. } => message_report!(Notice, COMMIT, "message.catch_up_reply"),
             Message::RequestVote { term, .. } => {
-                message_report!(Pending, COLLECT, "message.request_vote", term = *term)
+                message_report!(Poll, COLLECT, "message.request_vote", term = *term)
             }
             Message::VoteGranted { .. } => {
-                message_report!(Success, COLLECT, "vote.message.vote_granted")
+                message_report!(Ack, COLLECT, "vote.message.vote_granted")
             }
             Message::CoordinatorQuery => {
-                message_report!(Pending, COLLECT, "vote.message.leader_query")
+                message_report!(Poll, COLLECT, "vote.message.leader_query")
             }
             Message::CoordinatorClaim { .. } => {
-                message_report!(Pending, COLLECT, "vote.message.leader_claim")
+                message_report!(Poll, COLLECT, "vote.message.leader_claim")
             }
         }
     }
 
-    fn vote_in(&self, message: &Message, subject: &CoordinatorSubject) -> Option<bool> {
-        let (voted_on, is_yes) = match *message {
-            Message::Vote { slot, .. } => (CoordinatorSubject::Proposal(slot), true),
-            Message::VoteGranted { term, .. } => (CoordinatorSubject::Election(term), true),
-            Message::Reject { term } => (CoordinatorSubject::Election(term), false),
-            _ => return None,
-        };
-        (voted_on == *subject).then_some(is_yes)
+    fn command_in(&self, message: &Message) -> Option<Command> {
+        match message {
+            Message::Propose { log_command, .. } => Some(log_command.command),
+            _ => None,
+        }
+    }
+
+    fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
+        tally_title(&self.0, tally)
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {

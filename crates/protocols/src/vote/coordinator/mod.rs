@@ -22,6 +22,7 @@ mod election;
 pub(super) mod fields;
 mod inspect;
 mod normal;
+mod tally;
 mod writes;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};

@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
@@ -107,12 +108,13 @@ impl StepContext<'_, CoordinatorVote> {
         };
         let votes = proposals[index].voters;
         if !rules::has_commit_quorum(self.out, &self.config.0, votes, quorum_size) {
-            return;
+            return self.report_proposal(slot, votes, quorum_size, Outcome::Open);
         }
         proposals.remove(index);
         if proposals.is_empty() {
             self.out.cancel_timer(Timer::Retransmit);
         }
+        self.report_proposal(slot, votes, quorum_size, Outcome::Committed);
         self.decide(slot);
         let term = self.durable.current_term;
         let commit = Message::Commit { term, slot };

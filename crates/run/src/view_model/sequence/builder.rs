@@ -6,9 +6,10 @@
 use std::rc::Rc;
 
 use quorate_protocol_api::Protocol;
+use quorate_sim::observer::SimEvent;
 
 use super::{FoldedMessages, Folding, RowContent, SequenceRow};
-use crate::record::{RecordedEvent, Vote};
+use crate::record::{RecordedEvent, TallyRecord, Trace};
 use crate::tree::Run;
 use crate::view_model::{MessageId, RunPosition};
 
@@ -53,8 +54,8 @@ pub(super) struct EventContext<'a> {
     pub run: &'a Run,
     pub step: u64,
     pub event: &'a RecordedEvent,
-    /// The vote that a node counted in this event.
-    pub vote: Option<&'a Vote>,
+    /// The tally in which the message that arrived in this event counted as a yes vote.
+    pub vote: Option<&'a TallyRecord>,
 }
 
 impl EventContext<'_> {
@@ -120,12 +121,11 @@ impl RowBuilder {
         let Some(event) = trace.event(step) else {
             return;
         };
-        let next_vote = trace.votes.partition_point(|vote| vote.step < step);
         let context = EventContext {
             run,
             step,
             event,
-            vote: trace.votes.get(next_vote).filter(|vote| vote.step == step),
+            vote: counted_vote(trace, step, event),
         };
         let folded_before = self.folded;
         self.add_arrival(context);
@@ -174,4 +174,16 @@ impl RowBuilder {
         self.rows.pop();
         self.rows.push(Rc::new(SequenceRow { position, content }));
     }
+}
+
+/// Returns the tally in which an event counted the sender of its message. One acknowledgment can
+/// count for several log entries; a tally that it completes is preferred, and then the last.
+fn counted_vote<'a>(trace: &'a Trace, step: u64, event: &RecordedEvent) -> Option<&'a TallyRecord> {
+    let SimEvent::Arrived(number) = event.kind else {
+        return None;
+    };
+    let sender = trace.message(number)?.key.from.node()?;
+    let records = trace.tallies.at_step(step);
+    let counted = records.filter(|record| record.new_votes.contains(sender));
+    counted.min_by_key(|record| !record.tally.outcome.is_success())
 }

@@ -2,14 +2,15 @@
 //! repetitive messages, which replaces their arrows with a count.
 
 use quorate_core::msg;
-use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_sim::observer::SimEvent;
 
 use super::builder::{AwaitedMessage, EventContext, RowBuilder};
 use super::{
-    ArrowState, Folding, MAX_NODES_FOR_SEPARATE_ARROWS, MessageGroup, NoteKind, RowContent,
-    RunningTally, SequenceArrow,
+    ArrowState, CountedVotes, Folding, MAX_NODES_FOR_SEPARATE_ARROWS, MessageGroup, NoteKind,
+    RowContent, SequenceArrow,
 };
 use crate::record::RecordedMessage;
 use crate::tree::Run;
@@ -76,16 +77,16 @@ impl RowBuilder {
         let vote = context.vote.filter(|_| !is_lost(message));
         let group = MessageGroup {
             is_reply,
-            tally: vote.map(|vote| RunningTally {
-                votes: vote.yes_weight,
-                total: vote.total,
+            votes: vote.map(|vote| CountedVotes {
+                title: context.run.protocol.tally_title(&vote.tally),
+                tally: Box::new(vote.tally.clone()),
             }),
             ..single_message(context.run, awaited.id(), message)
         };
         let is_large = context.run.protocol.size() > MAX_NODES_FOR_SEPARATE_ARROWS;
         match self.last_content() {
             Some(RowContent::Messages(last))
-                if is_same_reply(last, &group) && (is_large || group.tally.is_none()) =>
+                if is_same_reply(last, &group) && (is_large || group.votes.is_none()) =>
             {
                 let arrows = [&last.arrows[..], &group.arrows].concat();
                 let merged = MessageGroup { arrows, ..group };
@@ -151,7 +152,7 @@ impl RowBuilder {
     }
 
     fn is_folded(&self, run: &Run, message: &RecordedMessage) -> bool {
-        let (_, is_background) = run.message_color(message);
+        let (_, is_background) = run.message_kind(message);
         is_background && self.folding == Folding::Fold
     }
 
@@ -181,14 +182,14 @@ fn single_message(run: &Run, id: MessageId, message: &RecordedMessage) -> Messag
     let view = run.message_view(message);
     MessageGroup {
         label: view.label,
-        color: view.color,
+        kind: view.kind,
         is_reply: false,
         arrows: vec![SequenceArrow {
             message: id,
             from: message.key.from,
             to: message.key.to,
         }],
-        tally: None,
+        votes: None,
     }
 }
 
@@ -196,8 +197,7 @@ fn single_message(run: &Run, id: MessageId, message: &RecordedMessage) -> Messag
 /// event.
 ///
 /// Protocols do not mark messages as replies, so this uses a heuristic. A message back to the
-/// sender is a reply unless it is a proposal (`Accent` color) or was triggered by a yes vote
-/// (`Success` color).
+/// sender is a reply unless it is a proposal or was triggered by a yes vote.
 fn is_reply(context: EventContext<'_>, group: &MessageGroup) -> bool {
     let trace = &context.run.branch().trace;
     let first = trace.message(group.arrows[0].message.0);
@@ -208,11 +208,11 @@ fn is_reply(context: EventContext<'_>, group: &MessageGroup) -> bool {
         return false;
     };
     trace.message(number).is_some_and(|received| {
-        let (received_color, _) = context.run.message_color(received);
+        let (received_kind, _) = context.run.message_kind(received);
         let mut arrows = group.arrows.iter();
         arrows.all(|arrow| arrow.to == received.key.from)
-            && !group.color.is_leader_or_coordinator()
-            && received_color != SemanticColor::Success
+            && group.kind != MessageKind::Proposal
+            && received_kind != MessageKind::Ack
     })
 }
 
@@ -223,7 +223,7 @@ fn is_same_reply(first: &MessageGroup, second: &MessageGroup) -> bool {
         && second.is_reply
         && first.label == second.label
         && first.arrows[0].to == second.arrows[0].to
-        && first.tally.is_some() == second.tally.is_some()
+        && first.votes.is_some() == second.votes.is_some()
 }
 
 fn is_lost(message: &RecordedMessage) -> bool {

@@ -16,7 +16,8 @@ mod notes;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::view_model::MessageKind;
 
 use super::{DeliveryStatus, MessageId, RunPosition};
 use crate::tree::Run;
@@ -47,12 +48,12 @@ pub enum RowContent {
 #[derive(Clone, PartialEq, Debug)]
 pub struct MessageGroup {
     pub label: LocalizedMsg,
-    pub color: SemanticColor,
+    pub kind: MessageKind,
     pub is_reply: bool,
     /// One arrow per message. Never empty.
     pub arrows: Vec<SequenceArrow>,
     /// The recipient's tally after the last of these messages, if it counted them as votes.
-    pub tally: Option<RunningTally>,
+    pub votes: Option<CountedVotes>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -62,12 +63,21 @@ pub struct SequenceArrow {
     pub to: Endpoint,
 }
 
-/// The number of yes votes counted so far and the total number of votes. The cluster drawing shows
-/// the same numbers.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct RunningTally {
-    pub votes: u8,
-    pub total: u8,
+/// A tally as it was when a vote arrived.
+#[derive(Clone, PartialEq, Debug)]
+pub struct CountedVotes {
+    /// Names the subject, as on the stage.
+    pub title: LocalizedMsg,
+    pub tally: Box<Tally>,
+}
+
+impl CountedVotes {
+    /// Formats the counts compactly, such as "3/5", or "2/3, 1/3" in a joint configuration.
+    pub fn fractions(&self) -> String {
+        let counts = self.tally.counts().into_iter();
+        let fractions = counts.map(|count| format!("{}/{}", count.votes, count.total));
+        fractions.collect::<Vec<_>>().join(", ")
+    }
 }
 
 /// The delivery status of a message at a given time.

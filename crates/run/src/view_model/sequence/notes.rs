@@ -7,23 +7,27 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::tally::{Outcome, Requirement};
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_protocol_api::{Protocol, ProtocolEvent};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
 use super::builder::{EventContext, RowBuilder};
 use super::{MessageGroup, Note, NoteAnchor, NoteKind, RowContent};
-use crate::record::{MarkerEvent, TraceMarker, Vote};
+use crate::record::{MarkerEvent, TraceMarker};
 use crate::view_model::{MarkerKind, timeline};
 
-/// The number of earlier markers or votes to search when checking whether a decision or quorum has
-/// already been noted.
+/// The number of earlier markers to search when checking whether a decision has already been
+/// noted.
 const MAX_ENTRIES_SEARCHED: usize = 256;
 
 impl RowBuilder {
     /// Adds the notes for the actions, protocol events and completed quorum of this event.
     pub(super) fn add_notes(&mut self, context: EventContext<'_>) {
-        let quorum = context.vote.filter(|vote| completes_quorum(context, vote));
+        let quorum = context.vote.map(|record| &record.tally).filter(|tally| {
+            tally.outcome.is_success() && tally.requirement != Requirement::Unknown
+        });
         let mut is_quorum_noted = false;
         for (index, marker) in markers_of(context) {
             let decided_value = match marker.event {
@@ -47,13 +51,9 @@ impl RowBuilder {
                 self.add_note(context, note.kind, note.anchor, note.text);
             }
         }
-        if let Some(vote) = quorum.filter(|_| !is_quorum_noted) {
-            let text = msg!(
-                "sequence.quorum",
-                count = vote.yes_weight,
-                total = vote.total
-            );
-            self.add_note(context, NoteKind::Quorum, over_node(vote.collector), text);
+        if let Some(tally) = quorum.filter(|_| !is_quorum_noted) {
+            let text = msg!("sequence.quorum", count = tally.count_label());
+            self.add_note(context, NoteKind::Quorum, over_node(tally.collector), text);
         }
     }
 
@@ -74,8 +74,8 @@ impl RowBuilder {
                 let is_election = context.run.protocol.max_election_timeout(timer).is_some();
                 if is_election {
                     (over_node(node), msg!("sequence.election_timeout"))
-                } else if sent.iter().any(|group| group.color.is_round_in_progress()) {
-                    (over_node(node), msg!("sequence.timeout"))
+                } else if sent.iter().any(|group| group.kind == MessageKind::Poll) {
+                    (over_node(node), timeout_text(context))
                 } else {
                     return;
                 }
@@ -102,6 +102,20 @@ impl RowBuilder {
             Some(merged) => self.replace_last(context, RowContent::Note(merged)),
             None => self.push(context, RowContent::Note(note)),
         }
+    }
+}
+
+/// Describes a node's timeout. If the node drops a tally that had votes from others and starts
+/// another, the text says so, because the count on the stage then falls below the last one shown
+/// in the diagram.
+fn timeout_text(context: EventContext<'_>) -> LocalizedMsg {
+    let history = &context.run.branch().trace.tallies;
+    let tallies = || history.at_step(context.step).map(|record| &record.tally);
+    let has_dropped_votes =
+        tallies().any(|tally| tally.outcome == Outcome::Abandoned && tally.yes.len() > 1);
+    match tallies().find(|tally| tally.outcome.is_open()) {
+        Some(tally) if has_dropped_votes => msg!("sequence.new_count", count = tally.count_label()),
+        _ => msg!("sequence.timeout"),
     }
 }
 
@@ -219,22 +233,4 @@ fn was_decided_before(context: EventContext<'_>, index: usize) -> bool {
     };
     let mut earlier = markers.range(..index).rev().take(MAX_ENTRIES_SEARCHED);
     earlier.any(|marker| decision(marker) == Some(current))
-}
-
-/// Returns whether `vote` is the one that makes a quorum, and not a surplus vote.
-fn completes_quorum(context: EventContext<'_>, vote: &Vote) -> bool {
-    if vote.yes_weight <= vote.quorum_size {
-        return vote.reaches_quorum();
-    }
-    // A weighted vote can take the tally from below the quorum size to above it.
-    let votes = &context.run.branch().trace.votes;
-    let index = votes.partition_point(|earlier| earlier.step < vote.step);
-    let mut earlier = votes.range(..index).rev().take(MAX_ENTRIES_SEARCHED);
-    let previous = earlier.find(|earlier| {
-        earlier.collector == vote.collector
-            && earlier.yes_voters == vote.yes_voters.without(vote.voter)
-    });
-    previous.map_or(vote.yes_weight > vote.yes_voters.len(), |previous| {
-        !previous.reaches_quorum()
-    })
 }

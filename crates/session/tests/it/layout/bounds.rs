@@ -90,8 +90,14 @@ impl RenderedScreen {
             .as_ref()
             .filter(|_| !session.active_run().hidden().includes_outcome());
         let available = diagnosis.map(|diagnosis| diagnosis.serving_nodes(cluster.running_nodes()));
-        let StageFrame { groups, moving } =
-            StageFrame::draw(active.run(), cluster, &layout, available, lang);
+        let StageFrame { groups, moving } = StageFrame::draw(
+            active.run(),
+            cluster,
+            &layout,
+            available,
+            lang,
+            !active.playing,
+        );
 
         let owned_shapes = groups.iter();
         let owned_shapes =

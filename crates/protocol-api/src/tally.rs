@@ -1,0 +1,377 @@
+//! The votes that nodes count, as the protocols themselves report them.
+//!
+//! A handler that counts a vote reports the resulting [`Tally`] to its [`Outbox`]. Only a host that
+//! records the run asks for these reports. For any other host, such as the model checker, a tally
+//! is never built.
+//!
+//! The node that counts is the *collector*. An *attempt* is the series of tallies that one
+//! collector reports on one subject, up to the first that is not open.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::{Command, RequestId};
+
+use crate::quorum::{Quorum, majority};
+use crate::{Outbox, Protocol, Slot};
+
+/// The votes that one node has counted on one subject.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Tally {
+    pub subject: Subject,
+    /// The client request that the vote is for.
+    pub request: Option<RequestId>,
+    pub collector: NodeId,
+    /// Index into [`ProtocolInfo::phases`](crate::view_model::ProtocolInfo::phases).
+    pub phase: usize,
+    /// The nodes that may vote. Once reported, `yes` and `no` are disjoint subsets of them.
+    pub voters: NodeSet,
+    pub yes: NodeSet,
+    pub no: NodeSet,
+    pub requirement: Requirement,
+    pub outcome: Outcome,
+}
+
+/// What is being voted on.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Subject {
+    /// Whether the collector could win an election in this term.
+    PreVote { term: u32 },
+    /// The collector's election.
+    Election { term: u32 },
+    /// The new epoch that a prospective leader proposes.
+    Epoch { epoch: u32 },
+    /// The history that a new leader has sent to its followers.
+    History { epoch: u32 },
+    /// The change to a view with another primary.
+    ViewChange { view: u32 },
+    /// Promises for the collector's ballot in this round. Without a slot, they cover the whole log
+    /// and so elect a leader.
+    Promises { round: u32, slot: Option<Slot> },
+    /// A command in a slot. `term` is the collector's term, or 0 if the protocol has none.
+    Value {
+        kind: VoteKind,
+        term: u32,
+        slot: Slot,
+        command: Command,
+    },
+    /// The replicas' versions of a key, for a read or before a write.
+    Query { command: Command },
+    /// The acknowledgments of a write that has no slot.
+    Store { command: Command },
+    /// The acknowledgments of a value that a read writes back.
+    WriteBack { command: Command },
+    /// The replies to a call in a user-written program, which assigns both numbers.
+    Replies { call: u32, method: u16 },
+}
+
+/// What a vote for a value consists of.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum VoteKind {
+    Vote,
+    /// The voter has the entry in its log.
+    Copy,
+    Accept,
+    Prepare,
+    Commit,
+    Echo,
+    Ready,
+}
+
+/// The yes votes that a tally needs.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Requirement {
+    Quorum(Quorum),
+    /// A majority of each of two configurations.
+    Joint {
+        old: NodeSet,
+        new: NodeSet,
+    },
+    /// A user-written program does not declare how many replies it waits for.
+    Unknown,
+}
+
+/// The state of a vote, as the collector judges it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Outcome {
+    Open,
+    /// A quorum stores the value, but the protocol does not commit it yet. The tally is still open.
+    Stored,
+    /// The collector has enough votes to go on, but they decide nothing.
+    Reached,
+    Elected,
+    /// The value is committed, chosen or delivered.
+    Committed,
+    /// Too many nodes have voted no.
+    Rejected,
+    /// The collector gave up, stepped down or crashed.
+    Abandoned,
+    /// The collector learned the result in another way and no longer needs the votes.
+    Superseded,
+}
+
+/// The progress toward one threshold, in votes. A weighted node has several.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Count {
+    pub voters: NodeSet,
+    pub votes: u8,
+    pub required: Option<u8>,
+    pub total: u8,
+}
+
+/// What a step reports about its node's tallies.
+#[derive(Clone, PartialEq, Debug)]
+pub enum TallyReport {
+    Counted(Tally),
+    /// The node has abandoned all of its open tallies.
+    AllAbandoned,
+}
+
+impl Tally {
+    /// Returns whether both tallies have the same collector and subject. Different requests can
+    /// have equal commands.
+    pub fn is_same_attempt(&self, other: &Tally) -> bool {
+        (self.collector, self.subject) == (other.collector, other.subject)
+            && (self.subject.command().is_none() || self.request == other.request)
+    }
+
+    /// Returns whether the votes have decided a command other than a new leader's no-op.
+    pub fn is_decision(&self) -> bool {
+        self.outcome == Outcome::Committed && self.subject.command() != Some(Command::Noop)
+    }
+
+    /// Returns whether the votes of `nodes` meet the requirement. An unknown one is never met.
+    pub fn is_quorum(&self, nodes: NodeSet) -> bool {
+        let has_majority = |set: NodeSet| nodes.intersection(set).len() >= majority(set.len());
+        match &self.requirement {
+            Requirement::Quorum(quorum) => quorum.is_met(nodes.intersection(self.voters)),
+            Requirement::Joint { old, new } => has_majority(*old) && has_majority(*new),
+            Requirement::Unknown => false,
+        }
+    }
+
+    /// Returns the number of votes that `nodes` have together.
+    pub fn weight_of(&self, nodes: NodeSet) -> u8 {
+        match &self.requirement {
+            Requirement::Quorum(quorum) => quorum.weight_of(nodes),
+            Requirement::Joint { .. } | Requirement::Unknown => nodes.len(),
+        }
+    }
+
+    /// Returns one count per threshold: two in a joint configuration, the old one first, and
+    /// otherwise one. If the quorums are explicit sets, it is for the set closest to completion.
+    pub fn counts(&self) -> Vec<Count> {
+        let count = |voters: NodeSet, required| Count {
+            voters,
+            votes: self.weight_of(self.yes.intersection(voters)),
+            required,
+            total: self.weight_of(voters),
+        };
+        match &self.requirement {
+            Requirement::Quorum(Quorum::Votes { required, .. }) => {
+                vec![count(self.voters, Some(*required))]
+            }
+            Requirement::Quorum(Quorum::Sets(sets)) => {
+                let distance = |set: &&NodeSet| {
+                    let is_refused = !set.intersection(self.no).is_empty();
+                    (is_refused, set.difference(self.yes).len())
+                };
+                let closest = sets.iter().min_by_key(distance);
+                let closest = *closest.expect("there is at least one quorum");
+                vec![count(closest, Some(closest.len()))]
+            }
+            Requirement::Joint { old, new } => [*old, *new]
+                .map(|voters| count(voters, Some(majority(voters.len()))))
+                .to_vec(),
+            Requirement::Unknown => vec![count(self.voters, None)],
+        }
+    }
+
+    /// Returns the count that lacks the most votes.
+    pub fn count(&self) -> Count {
+        let furthest = self.counts().into_iter().max_by_key(Count::missing);
+        furthest.expect("a tally has at least one count")
+    }
+
+    /// Returns the nodes whose yes votes appear in the counts.
+    pub fn counted_voters(&self) -> NodeSet {
+        let voters = self.counts().into_iter().map(|count| count.voters);
+        voters
+            .fold(NodeSet::EMPTY, NodeSet::union)
+            .intersection(self.yes)
+    }
+
+    /// Formats each of the counts, such as "3 of 5".
+    pub fn count_labels(&self) -> Vec<LocalizedMsg> {
+        let label = |count: &Count| msg!("area.count", count = count.votes, total = count.total);
+        match &self.counts()[..] {
+            [old, new] => vec![
+                msg!("tally.old_voters", count = label(old)),
+                msg!("tally.new_voters", count = label(new)),
+            ],
+            counts => counts.iter().map(label).collect(),
+        }
+    }
+
+    /// Formats all counts as one phrase.
+    pub fn count_label(&self) -> LocalizedMsg {
+        let join = |first, second| msg!("tally.both", first = first, second = second);
+        let label = self.count_labels().into_iter().reduce(join);
+        label.expect("a tally has at least one count")
+    }
+
+    /// Names the subject, such as "Votes for x = 3".
+    pub fn title(&self) -> LocalizedMsg {
+        let node = self.collector;
+        let ballot = |round| msg!("paxos.ballot", round = round, node = node);
+        match self.subject {
+            Subject::PreVote { term } => msg!("tally.pre_vote", node = node, term = term),
+            Subject::Election { term } => msg!("tally.election", node = node, term = term),
+            Subject::Epoch { epoch } => msg!("tally.epoch", node = node, epoch = epoch),
+            Subject::History { .. } => msg!("tally.history", node = node),
+            Subject::ViewChange { view } => msg!("tally.view_change", view = view),
+            Subject::Promises { round, .. } => msg!("tally.promises", ballot = ballot(round)),
+            Subject::Value {
+                kind,
+                term,
+                command,
+                ..
+            } => match kind {
+                VoteKind::Vote => msg!("tally.votes", command = command),
+                VoteKind::Copy => msg!("tally.copies", command = command),
+                VoteKind::Accept => {
+                    msg!("tally.accepted", command = command, ballot = ballot(term))
+                }
+                VoteKind::Prepare => msg!("tally.prepares", command = command),
+                VoteKind::Commit => msg!("tally.commits", command = command),
+                VoteKind::Echo => msg!("tally.echoes", command = command),
+                VoteKind::Ready => msg!("tally.readies", command = command),
+            },
+            Subject::Query {
+                command: command @ Command::Read { .. },
+            } => msg!("tally.read", command = command),
+            Subject::Query { command } => msg!("tally.versions", command = command),
+            Subject::Store { command } => msg!("tally.store", command = command),
+            Subject::WriteBack { command } => msg!("tally.write_back", command = command),
+            Subject::Replies { .. } => msg!("tally.call"),
+        }
+    }
+}
+
+impl Subject {
+    /// Returns whether the vote is a step toward a new leader.
+    pub fn is_election(self) -> bool {
+        matches!(
+            self,
+            Subject::PreVote { .. }
+                | Subject::Election { .. }
+                | Subject::Epoch { .. }
+                | Subject::History { .. }
+                | Subject::ViewChange { .. }
+                | Subject::Promises { slot: None, .. }
+        )
+    }
+
+    /// Returns the term, epoch, view or round of the vote, or 0 if it has none.
+    pub fn term(self) -> u32 {
+        match self {
+            Subject::PreVote { term }
+            | Subject::Election { term }
+            | Subject::Epoch { epoch: term }
+            | Subject::History { epoch: term }
+            | Subject::ViewChange { view: term }
+            | Subject::Promises { round: term, .. }
+            | Subject::Value { term, .. } => term,
+            Subject::Query { .. }
+            | Subject::Store { .. }
+            | Subject::WriteBack { .. }
+            | Subject::Replies { .. } => 0,
+        }
+    }
+
+    pub fn slot(self) -> Option<Slot> {
+        match self {
+            Subject::Promises { slot, .. } => slot,
+            Subject::Value { slot, .. } => Some(slot),
+            _ => None,
+        }
+    }
+
+    pub fn command(self) -> Option<Command> {
+        match self {
+            Subject::Value { command, .. }
+            | Subject::Query { command }
+            | Subject::Store { command }
+            | Subject::WriteBack { command } => Some(command),
+            _ => None,
+        }
+    }
+}
+
+impl Requirement {
+    /// Requires the votes of any `required` nodes.
+    pub fn at_least(required: u8) -> Requirement {
+        Requirement::Quorum(Quorum::of_size(required))
+    }
+
+    pub fn majority_of(voters: NodeSet) -> Requirement {
+        Requirement::at_least(majority(voters.len()))
+    }
+}
+
+impl Outcome {
+    /// Returns this outcome if `condition` holds, and otherwise [`Outcome::Open`].
+    #[must_use]
+    pub fn when(self, condition: bool) -> Outcome {
+        if condition { self } else { Outcome::Open }
+    }
+
+    /// Returns whether the collector is still counting.
+    pub fn is_open(self) -> bool {
+        matches!(self, Outcome::Open | Outcome::Stored)
+    }
+
+    pub fn is_success(self) -> bool {
+        matches!(
+            self,
+            Outcome::Reached | Outcome::Elected | Outcome::Committed
+        )
+    }
+}
+
+impl Count {
+    /// Returns the number of further votes required, or 0 if that is unknown.
+    pub fn missing(&self) -> u8 {
+        self.required
+            .map_or(0, |required| required.saturating_sub(self.votes))
+    }
+}
+
+impl<P: Protocol> Outbox<P> {
+    /// Reports the current state of an attempt. `build` runs only if the host records tallies.
+    ///
+    /// The host ignores a tally that has not changed, and the failure of an attempt that is not
+    /// open. It also closes a node's tallies for a slot once the node has decided that slot.
+    pub fn report_tally(&mut self, build: impl FnOnce() -> Tally) {
+        self.report_tallies(|| [build()]);
+    }
+
+    /// Like [`Outbox::report_tally`], for any number of tallies.
+    pub fn report_tallies<I: IntoIterator<Item = Tally>>(&mut self, build: impl FnOnce() -> I) {
+        let Some(reports) = &mut self.tallies else {
+            return;
+        };
+        for mut tally in build() {
+            tally.yes = tally.yes.intersection(tally.voters);
+            tally.no = tally.no.intersection(tally.voters).difference(tally.yes);
+            reports.push(TallyReport::Counted(tally));
+        }
+    }
+
+    /// Reports that the node has stopped counting for all of its open tallies.
+    pub fn abandon_tallies(&mut self) {
+        if let Some(reports) = &mut self.tallies {
+            reports.push(TallyReport::AllAbandoned);
+        }
+    }
+}

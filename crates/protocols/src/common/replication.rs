@@ -1,0 +1,60 @@
+//! The tallies of a leader that replicates a log: one per uncommitted entry.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+
+use super::log::Entry;
+
+/// What a leader knows about the copies of its log.
+pub(crate) struct Replication {
+    pub leader: NodeId,
+    pub term: u32,
+    /// Index into the phase chart.
+    pub phase: usize,
+    pub voters: NodeSet,
+    pub requirement: Requirement,
+    /// For each node, the end of the log prefix that is known to match the leader's log.
+    pub match_indices: Vec<Slot>,
+}
+
+impl Replication {
+    /// Returns the tallies of `uncommitted`, the entries from `commit_index` on. The leader is
+    /// about to commit those below `new_commit_index`.
+    pub(crate) fn tallies<'a, Extra: 'a>(
+        self,
+        uncommitted: impl Iterator<Item = &'a Entry<Extra>>,
+        commit_index: Slot,
+        new_commit_index: Slot,
+    ) -> impl Iterator<Item = Tally> {
+        (commit_index..).zip(uncommitted).map(move |(slot, entry)| {
+            let mut tally = Tally {
+                subject: Subject::Value {
+                    kind: VoteKind::Copy,
+                    term: self.term,
+                    slot,
+                    command: entry.log_command.command,
+                },
+                request: entry.log_command.request,
+                collector: self.leader,
+                phase: self.phase,
+                voters: self.voters,
+                yes: self.replicas_of(slot),
+                no: NodeSet::EMPTY,
+                requirement: self.requirement.clone(),
+                outcome: Outcome::Committed,
+            };
+            if slot >= new_commit_index {
+                tally.outcome = Outcome::Stored.when(tally.is_quorum(tally.yes));
+            }
+            tally
+        })
+    }
+
+    fn replicas_of(&self, slot: Slot) -> NodeSet {
+        let progress = (0u8..).map(NodeId).zip(&self.match_indices);
+        let replicas = progress.filter(|(_, end)| **end > slot);
+        let replicas: NodeSet = replicas.map(|(node, _)| node).collect();
+        replicas.with(self.leader)
+    }
+}

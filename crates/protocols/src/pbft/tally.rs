@@ -1,0 +1,70 @@
+//! The tallies that a PBFT replica reports: prepares, commits and view-change messages.
+
+use quorate_core::ids::NodeSet;
+use quorate_core::op::LogCommand;
+use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::{Protocol as _, Slot};
+
+use super::Pbft;
+use super::inspect::{COMMIT, PREPARE, VIEW};
+use super::normal_case::voters_for;
+use crate::StepContext;
+
+impl StepContext<'_, Pbft> {
+    /// Reports the prepares or commits for a value. Votes for other values in the same view count
+    /// against it.
+    pub(super) fn report_votes(
+        &mut self,
+        kind: VoteKind,
+        slot: Slot,
+        (view, log_command): (u32, LogCommand),
+        outcome: Outcome,
+    ) {
+        self.out.report_tallies(|| {
+            let slot_votes = self.durable.slot_votes.get(&slot)?;
+            let (votes, phase) = match kind {
+                VoteKind::Prepare => (&slot_votes.prepares, PREPARE),
+                _ => (&slot_votes.commits, COMMIT),
+            };
+            let conflicting = votes
+                .iter()
+                .filter(|(_, vote)| vote.0 == view && vote.1 != log_command);
+            Some(Tally {
+                subject: Subject::Value {
+                    kind,
+                    term: view,
+                    slot,
+                    command: log_command.command,
+                },
+                request: log_command.request,
+                collector: self.me,
+                phase,
+                voters: NodeSet::all(self.config.size()),
+                yes: voters_for(votes, (view, log_command)),
+                no: conflicting.map(|(node, _)| *node).collect(),
+                requirement: Requirement::at_least(self.config.quorum()),
+                outcome,
+            })
+        });
+    }
+
+    /// Reports the view-change messages for the view that this replica is waiting to enter.
+    pub(super) fn report_view_change(&mut self, outcome: Outcome) {
+        self.out.report_tally(|| {
+            let view = self.durable.view;
+            let received = self.volatile.view_changes.iter();
+            let matching = received.filter(|(_, view_change)| view_change.view == view);
+            Tally {
+                subject: Subject::ViewChange { view },
+                request: None,
+                collector: self.me,
+                phase: VIEW,
+                voters: NodeSet::all(self.config.size()),
+                yes: matching.map(|(node, _)| *node).collect(),
+                no: NodeSet::EMPTY,
+                requirement: Requirement::at_least(self.config.quorum()),
+                outcome,
+            }
+        });
+    }
+}

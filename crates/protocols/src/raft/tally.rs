@@ -1,0 +1,71 @@
+//! The tallies that Raft reports: pre-votes, votes, and the copies of uncommitted entries.
+
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+
+use super::inspect::{ELECT, REPLICATE};
+use super::membership::Membership;
+use super::{Raft, Role, StepContext};
+use crate::common::replication::Replication;
+
+impl StepContext<'_, Raft> {
+    /// Reports the votes of a candidate or pre-candidate.
+    pub(super) fn report_election(&mut self, outcome: Outcome) {
+        let term = self.durable.current_term;
+        let (subject, votes) = match self.volatile.role {
+            Role::PreCandidate(votes) => (Subject::PreVote { term: term + 1 }, votes),
+            Role::Candidate(votes) => (Subject::Election { term }, votes),
+            Role::Follower | Role::Leader(_) => return,
+        };
+        self.out.report_tally(|| {
+            let members = self.durable.log.members();
+            Tally {
+                subject,
+                request: None,
+                collector: self.me,
+                phase: ELECT,
+                voters: members.all_voters(),
+                yes: votes.granted,
+                no: votes.rejected,
+                requirement: requirement(members),
+                outcome,
+            }
+        });
+    }
+
+    /// Reports the copies of a leader's uncommitted entries, before it commits those below
+    /// `new_commit_index`.
+    pub(super) fn report_replication(&mut self, new_commit_index: Slot) {
+        let Role::Leader(leader) = &self.volatile.role else {
+            return;
+        };
+        let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
+        self.out.report_tallies(|| {
+            let followers = leader.progress.iter();
+            let replication = Replication {
+                leader: self.me,
+                term: self.durable.current_term,
+                phase: REPLICATE,
+                voters: log.members().all_voters(),
+                requirement: requirement(log.members()),
+                match_indices: followers.map(|progress| progress.match_index).collect(),
+            };
+            replication.tallies(
+                log.entries_from(commit_index),
+                commit_index,
+                new_commit_index,
+            )
+        });
+    }
+}
+
+fn requirement(members: &Membership) -> Requirement {
+    if members.is_joint() {
+        Requirement::Joint {
+            old: members.voters,
+            new: members.new_voters,
+        }
+    } else {
+        Requirement::majority_of(members.voters)
+    }
+}

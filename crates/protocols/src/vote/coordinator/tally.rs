@@ -1,0 +1,66 @@
+//! The tallies that coordinator voting reports: elections and proposals.
+
+use quorate_core::ids::NodeSet;
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+
+use super::{CoordinatorVote, Volatile};
+use crate::StepContext;
+use crate::vote::inspect::COLLECT;
+
+impl StepContext<'_, CoordinatorVote> {
+    /// Reports the votes of a candidate.
+    pub(super) fn report_election(&mut self, outcome: Outcome) {
+        let Volatile::Candidate {
+            votes_granted,
+            rejected_by,
+            ..
+        } = *self.volatile
+        else {
+            return;
+        };
+        self.out.report_tally(|| {
+            let (term, voters) = (self.durable.current_term, NodeSet::all(self.config.0.nodes));
+            Tally {
+                subject: Subject::Election { term },
+                request: None,
+                collector: self.me,
+                phase: COLLECT,
+                voters,
+                yes: votes_granted,
+                no: rejected_by,
+                requirement: Requirement::majority_of(voters),
+                outcome,
+            }
+        });
+    }
+
+    /// Reports the votes for the coordinator's proposal in `slot`, unless the slot is decided.
+    pub(super) fn report_proposal(
+        &mut self,
+        slot: Slot,
+        yes: NodeSet,
+        quorum_size: u8,
+        outcome: Outcome,
+    ) {
+        self.out.report_tallies(|| {
+            let entry = self.durable.log.get(slot).filter(|entry| !entry.decided)?;
+            Some(Tally {
+                subject: Subject::Value {
+                    kind: VoteKind::Vote,
+                    term: self.durable.current_term,
+                    slot,
+                    command: entry.log_command.command,
+                },
+                request: entry.log_command.request,
+                collector: self.me,
+                phase: COLLECT,
+                voters: NodeSet::all(self.config.0.nodes),
+                yes,
+                no: NodeSet::EMPTY,
+                requirement: Requirement::at_least(quorum_size),
+                outcome,
+            })
+        });
+    }
+}

@@ -1,0 +1,68 @@
+//! The tallies of a user-written protocol: the replies to each of its calls. A program does not
+//! declare which replies it counts or how many it needs, so these tallies have no threshold.
+
+use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
+use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+
+use super::StepContext;
+use super::inspect::CALL_PHASE;
+use crate::value::{Obj, Replies};
+use crate::vm::{Vm, VolatileState};
+
+impl StepContext<'_> {
+    /// Returns the calls that `vm` knows of, or nothing if the host does not record tallies.
+    pub(super) fn calls_to_report(&self, vm: &Vm<'_>) -> Vec<Replies> {
+        match self.out.tallies {
+            Some(_) => vm.calls().cloned().collect(),
+            None => Vec::new(),
+        }
+    }
+
+    /// Reports the replies to `calls`, except those that were already complete among `earlier`, the
+    /// calls before this step.
+    pub(super) fn report_calls(&mut self, earlier: &[Replies], calls: &[Replies]) {
+        let was_complete = |id| {
+            earlier
+                .iter()
+                .any(|call| call.call_id == id && call.pending == 0)
+        };
+        for call in calls.iter().filter(|call| !was_complete(call.call_id)) {
+            let mut awaited = awaited_calls(&self.state.volatile.memory);
+            let has_timed_out = call.pending == 0 && call.replied != call.called;
+            let outcome = if awaited.any(|id| id == call.call_id) {
+                Outcome::Open
+            } else if has_timed_out || call.replied == 0 {
+                Outcome::Abandoned
+            } else {
+                Outcome::Reached
+            };
+            self.out.report_tally(|| Tally {
+                subject: Subject::Replies {
+                    call: call.call_id,
+                    method: call.method.0,
+                },
+                request: None,
+                collector: self.me,
+                phase: CALL_PHASE,
+                voters: node_set(call.called),
+                yes: node_set(call.replied),
+                no: NodeSet::EMPTY,
+                requirement: Requirement::Unknown,
+                outcome,
+            });
+        }
+    }
+}
+
+/// Returns the ids of the calls whose replies the program can still receive.
+pub(super) fn awaited_calls(memory: &VolatileState) -> impl Iterator<Item = u32> {
+    memory.heap.iter().filter_map(|obj| match obj {
+        Obj::Replies(replies) if replies.pending != 0 => Some(replies.call_id),
+        _ => None,
+    })
+}
+
+fn node_set(bits: u128) -> NodeSet {
+    let is_in = |node: &u8| bits >> node & 1 == 1;
+    (0..MAX_NODES).filter(is_in).map(NodeId).collect()
+}
