@@ -182,8 +182,11 @@ impl FateTracker {
     /// Returns the write that was lost most recently, among those that are lost in `world`.
     pub fn last_lost<P: LocateWrites>(&self, world: &World<P>) -> Option<RequestId> {
         let indices = self.writes.indices();
-        let acknowledged = indices.filter(|&index| self.writes[index].is_acknowledged());
-        let lost = acknowledged.filter(|&index| self.judge(world, index).fate == Fate::Lost);
+        let suspects = indices.filter(|&index| {
+            let write = &self.writes[index];
+            write.is_acknowledged() && !write.placements.iter().any(Placement::is_intact)
+        });
+        let lost = suspects.filter(|&index| self.judge(world, index).fate == Fate::Lost);
         let last = lost.max_by_key(|&index| self.writes[index].changed.step)?;
         Some(self.writes[last].id)
     }

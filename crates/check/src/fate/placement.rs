@@ -24,6 +24,13 @@ pub(super) struct Placement {
     pub is_superseded: bool,
 }
 
+impl Placement {
+    /// Returns whether a node that has decided the write still stores it, with effect.
+    pub(super) fn is_intact(&self) -> bool {
+        !self.deciders.is_empty() && !self.is_stranded && !self.is_superseded
+    }
+}
+
 impl TrackedWrite {
     pub(super) fn remove_holder(&mut self, position: usize, node: NodeId, now: Moment) {
         let placement = &mut self.placements[position];

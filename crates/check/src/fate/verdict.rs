@@ -11,6 +11,7 @@ use super::placement::Placement;
 use super::versions::{Standing, VersionState};
 use super::{Fate, FateTracker, TrackedWrite, WriteFate, all_nodes};
 use crate::monitor::durable_content;
+use crate::predicates::preserves;
 
 /// What the stored copies of a write amount to.
 enum Copies {
@@ -73,9 +74,14 @@ impl FateTracker {
 
         let decided = || usable().filter(|placement| placement.is_decided);
         let surviving = decided().filter(|placement| {
-            !placement.deciders.is_empty() || is_recoverable(placement.slot, placement.holders)
+            placement.is_intact() || is_recoverable(placement.slot, placement.holders)
         });
-        let holders = surviving.map(|placement| placement.holders);
+        // A node can hand a decided write on and keep nothing of it, as a queue's broker does.
+        let holders = surviving.map(|placement| {
+            let keeps =
+                |node: &NodeId| preserves(durable_content(world, *node, placement.slot), value);
+            placement.holders.iter().filter(keeps).collect()
+        });
         if let Some(holders) = holders.reduce(NodeSet::union) {
             return Copies::Committed(holders);
         }
