@@ -32,6 +32,8 @@ struct DecidedSlot {
     decided_by: NodeId,
     /// The nodes that store the value durably.
     holders: NodeSet,
+    /// The nodes that have stored the value at any time since it was decided.
+    ever_held_by: NodeSet,
 }
 
 /// The state of all monitored properties. It is cloned with every snapshot.
@@ -284,6 +286,7 @@ impl Monitor {
                 value,
                 decided_by: node,
                 holders,
+                ever_held_by: holders,
             },
         );
         self.check_durability(world, slot);
@@ -303,6 +306,7 @@ impl Monitor {
         let previous_holders = decision.holders;
         if preserves(content, decision.value) {
             decision.holders.insert(node);
+            decision.ever_held_by.insert(node);
         } else {
             decision.holders.remove(node);
         }
@@ -391,6 +395,7 @@ impl Monitor {
             slot,
             command: decision.value.command,
             holders,
+            dropped_by: decision.ever_held_by.difference(holders),
             quorum,
         });
     }

@@ -29,6 +29,8 @@ pub enum ViolationKind {
         command: Command,
         /// The nodes that still store the command. May be empty.
         holders: NodeSet,
+        /// The nodes that stored the command when or after it was decided, and no longer do.
+        dropped_by: NodeSet,
         quorum: NodeSet,
     },
     /// Two nodes were leader in the same term.

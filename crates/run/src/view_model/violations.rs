@@ -38,7 +38,21 @@ pub fn describe_violation(protocol: &impl Inspect, violation: &ViolationKind) ->
             slot,
             command,
             holders,
+            dropped_by,
+            ..
+        } if !dropped_by.is_empty() => msg!(
+            "violation.durability.dropped",
+            command = command,
+            position = labels.slot_label(slot),
+            nodes = holders.union(dropped_by),
+            dropped_by = dropped_by,
+        ),
+        ViolationKind::NotDurable {
+            slot,
+            command,
+            holders,
             quorum,
+            ..
         } => msg!(
             "violation.durability",
             command = command,
