@@ -94,8 +94,9 @@ fn describe_faults(cluster: &ClusterView) -> Vec<LocalizedMsg> {
     };
     let (down, paused) = (nodes_with(NodeStatus::Down), nodes_with(NodeStatus::Paused));
     // Crashed nodes are not also reported as partitioned.
-    let partitioned = cut_off_components(&cluster.components).iter();
-    let partitioned = partitioned
+    let cut_off = cut_off_components(&cluster.components);
+    let partitioned = cut_off
+        .iter()
         .fold(NodeSet::EMPTY, |all, side| all.union(*side))
         .difference(down);
     let mut messages = Vec::new();
@@ -106,6 +107,8 @@ fn describe_faults(cluster: &ClusterView) -> Vec<LocalizedMsg> {
         messages.push(msg!("faults.paused", nodes = paused));
     }
     match first_faulty_link(cluster) {
+        // Without a largest side, there is no rest to be partitioned from.
+        _ if cut_off.len() == cluster.components.len() => messages.push(describe_sides(cut_off)),
         _ if !partitioned.is_empty() => {
             messages.push(msg!("faults.partitioned", nodes = partitioned));
         }
@@ -118,6 +121,14 @@ fn describe_faults(cluster: &ClusterView) -> Vec<LocalizedMsg> {
     messages
 }
 
+/// Lists the sides of a partition, or counts them if there are more than two.
+fn describe_sides(sides: &[NodeSet]) -> LocalizedMsg {
+    match *sides {
+        [first, second] => msg!("faults.two_sides", nodes = first, others = second),
+        _ => msg!("faults.many_sides", count = sides.len() as u32),
+    }
+}
+
 /// Returns the endpoints of the first faulty link between two nodes.
 fn first_faulty_link(cluster: &ClusterView) -> Option<(NodeId, NodeId)> {
     cluster
@@ -127,4 +138,27 @@ fn first_faulty_link(cluster: &ClusterView) -> Option<(NodeId, NodeId)> {
             (Endpoint::Node(from), Endpoint::Node(to)) => Some((from.min(to), from.max(to))),
             _ => None,
         })
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_run::{catalog, open};
+    use quorate_sim::action::Action;
+
+    use super::*;
+
+    #[test]
+    fn partitioned_nodes_always_leave_a_rest() {
+        let side = |nodes: &[u8]| Action::Partition(nodes.iter().copied().map(NodeId).collect());
+        for (actions, expected) in [
+            (vec![side(&[3])], "Node 4 is partitioned from the rest."),
+            (vec![side(&[2, 3])], "Nodes 1 and 2 are partitioned from nodes 3 and 4."),
+            (vec![side(&[2, 3]), side(&[1, 2])], "The network is partitioned into 4 sides."),
+        ] {
+            let mut run = open(&catalog::vote("leaderless", 4)).expect("the scenario is valid");
+            run.act_as_group(&actions).expect("the actions are valid");
+            let faults = describe_faults(&run.cluster_view());
+            assert_eq!(render(&faults[0], quorate_core::i18n::Lang::En), expected);
+        }
+    }
 }

@@ -4,6 +4,7 @@
 //! that together simulate a Byzantine node; each talks to different endpoints.
 
 use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_protocol_api::view_model::RoleKind;
@@ -38,8 +39,8 @@ pub struct NetworkView {
     twin_links: Vec<Vec<LinkEnds>>,
     /// The nodes that can still make progress, if that is known and should be shown.
     pub(super) available: Option<NodeSet>,
-    /// Whether a quorum is needed only to elect a leader, which can then commit alone.
-    pub(super) leader_commits_alone: bool,
+    /// See [`ClusterView::lone_leader_role`].
+    pub(super) lone_leader_role: Option<TextKey>,
     /// The nodes that believe they are the leader.
     pub(super) leaders: NodeSet,
 }
@@ -88,7 +89,7 @@ impl NetworkView {
         NetworkView {
             faulty_links: merge_faults(&cluster.faults),
             running: cluster.running_nodes(),
-            leader_commits_alone: cluster.leader_commits_alone,
+            lone_leader_role: cluster.lone_leader_role,
             leaders: leaders.map(|node| node.id).collect(),
             components: cluster.components.clone(),
             pending_requests: pending_requests

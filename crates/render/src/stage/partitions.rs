@@ -204,14 +204,14 @@ fn draw_availability_label(
         ColorToken::Danger
     };
     let has_leader = !side.intersection(network.leaders).is_empty();
-    let status = match (is_available, network.leader_commits_alone) {
-        (true, true) if has_leader => key!("stage.side.accepts_writes"),
-        (true, false) => key!("stage.side.can_commit"),
-        (false, false) => key!("stage.side.cannot_commit"),
-        (true, true) => key!("stage.side.can_elect"),
-        (false, true) => key!("stage.side.cannot_elect"),
+    let status = match (is_available, network.lone_leader_role) {
+        (true, Some(_)) if has_leader => msg!("stage.side.accepts_writes"),
+        (true, None) => msg!("stage.side.can_commit"),
+        (false, None) => msg!("stage.side.cannot_commit"),
+        (true, Some(role)) => msg!("stage.side.can_elect", role = role),
+        (false, Some(role)) => msg!("stage.side.cannot_elect", role = role),
     };
-    let status = t(lang, status);
+    let status = &render(&status, lang);
     let label_width = text_width(&count, 20.0).max(text_width(status, 14.0));
     let is_left = center.x < layout.center.x;
     let edges = discs.iter().map(|disc| {

@@ -81,7 +81,7 @@ impl Run {
             components,
             summary,
             has_leader: info.has_leader,
-            leader_commits_alone: info.leader_can_commit_alone(),
+            lone_leader_role: info.leader_can_commit_alone().then_some(info.leader_name),
         };
         view.match_status_to_quorum();
         if let Some(status) = self.timed_out_status() {

@@ -193,9 +193,9 @@ pub struct ClusterView {
     pub summary: ClusterSummary,
     /// Whether the node that collects votes is a leader.
     pub has_leader: bool,
-    /// Whether a leader may acknowledge writes alone, so that other nodes are needed only to elect
-    /// it.
-    pub leader_commits_alone: bool,
+    /// The protocol's word for its leader, if that may acknowledge writes alone, so that other
+    /// nodes are needed only to elect it.
+    pub lone_leader_role: Option<TextKey>,
 }
 
 impl ClusterView {
