@@ -6,7 +6,7 @@
 use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::{Object, Reflect};
-use quorate_core::i18n::{render, render_capitalized, t};
+use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_run::view_model::RunPosition;
 use quorate_session::LearnIntent;
@@ -251,13 +251,13 @@ impl App {
             return;
         }
         parent.last_posted.revision = Some(self.session.active_run().panels.revision);
-        let status = &self.session.active_run().panels.cluster.summary.status;
+        let status = self.session.active_run().status();
         let properties = self.session.active_run().panels.properties.iter();
         let labels = properties
             .clone()
             .map(|state| format!("{} {}", state.property.id, state.status.as_str()));
         let statuses: Vec<String> = labels.collect();
-        let signature = format!("{} {}", status_kind_id(status.kind), statuses.join(" "));
+        let signature = format!("{} {}", status_kind_id(status.kind()), statuses.join(" "));
         if parent.last_posted.status == signature {
             return;
         }
@@ -270,10 +270,13 @@ impl App {
         parent.post_event(
             "status",
             &[
-                ("kind", status_kind_id(status.kind).into()),
+                ("kind", status_kind_id(status.kind()).into()),
                 (
                     "text",
-                    render_capitalized(&status.headline, self.session.lang()).into(),
+                    status.text(self.session.lang()).lines[0]
+                        .headline
+                        .as_str()
+                        .into(),
                 ),
                 ("properties", by_property.into()),
             ],

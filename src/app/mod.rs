@@ -21,8 +21,6 @@ use std::collections::BTreeMap;
 use gloo::events::EventListener;
 use gloo::render::AnimationFrame;
 use gloo::utils::document;
-use quorate_core::i18n::t;
-use quorate_core::key;
 use quorate_render::export::options::ExportOptions;
 use quorate_session::download::DownloadIntent;
 use quorate_session::jobs::{JobId, JobOutput, JobResult};
@@ -228,11 +226,7 @@ impl Component for App {
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let (session, lang) = (&self.session, self.session.lang());
         let active = session.active_run();
-        self.live_status.pending = if active.activity.is_lesson() && active.is_asking() {
-            t(lang, key!("status.quiz")).to_owned()
-        } else {
-            shell::status_announcement(&active.panels.cluster.summary, lang)
-        };
+        self.live_status.pending = shell::status_announcement(&active.status(), lang);
         let title = session.document_title();
         if document().title() != title {
             document().set_title(&title);

@@ -2,7 +2,6 @@
 
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, msg};
-use quorate_protocol_api::view_model::StatusKind;
 use quorate_session::{Hidden, Intent, PanelData, View};
 use yew::prelude::*;
 
@@ -27,17 +26,9 @@ impl App {
         });
         let hide_spoilers = matches!(hidden, Hidden::Answer(_) | Hidden::Outcome);
         let line = |panels: &PanelData, toast, controls: Html| {
-            let kind = panels.cluster.summary.status.kind;
-            let awaiting_answer = match hidden {
-                // A blocked or violated status would give away the answer to most questions.
-                Hidden::Answer(_) => {
-                    is_asking || matches!(kind, StatusKind::Blocked | StatusKind::Violated)
-                }
-                Hidden::UnknownTo(_) => audience_prompt.is_some(),
-                _ => false,
-            };
+            let status = hidden.conceal(&panels.status, active.run().position().at);
             html! {
-                <StatusLineView summary={panels.cluster.summary.clone()} protocol={panels.protocol.clone()} {awaiting_answer}
+                <StatusLineView {status} protocol={panels.protocol.clone()}
                     exploring={session.view() == View::Explore} {audience_prompt} {hide_spoilers} {toast}>
                     { controls }
                 </StatusLineView>

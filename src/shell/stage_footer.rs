@@ -152,8 +152,14 @@ mod tests {
         let side = |nodes: &[u8]| Action::Partition(nodes.iter().copied().map(NodeId).collect());
         for (actions, expected) in [
             (vec![side(&[3])], "Node 4 is partitioned from the rest."),
-            (vec![side(&[2, 3])], "Nodes 1 and 2 are partitioned from nodes 3 and 4."),
-            (vec![side(&[2, 3]), side(&[1, 2])], "The network is partitioned into 4 sides."),
+            (
+                vec![side(&[2, 3])],
+                "Nodes 1 and 2 are partitioned from nodes 3 and 4.",
+            ),
+            (
+                vec![side(&[2, 3]), side(&[1, 2])],
+                "The network is partitioned into 4 sides.",
+            ),
         ] {
             let mut run = open(&catalog::vote("leaderless", 4)).expect("the scenario is valid");
             run.act_as_group(&actions).expect("the actions are valid");

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::key;
-use quorate_core::localized::LocalizedMsg;
-use quorate_protocol_api::view_model::{ClusterSummary, ProtocolInfo, StatusKind};
+use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_run::status::{LineText, Status, StatusKind, StatusLine};
 use quorate_session::Intent;
 use quorate_session::toast::{Toast, ToastKind};
 use yew::prelude::*;
@@ -17,21 +17,18 @@ use crate::widgets::{non_breaking, status_kind_id};
 
 #[derive(Properties, PartialEq)]
 pub struct StatusLineProps {
-    pub summary: ClusterSummary,
+    pub status: Status,
     pub protocol: Rc<ProtocolInfo>,
-    /// Show a quiz prompt instead of the status, which could give away the answer.
-    #[prop_or_default]
-    pub awaiting_answer: bool,
     /// Show the quorum intersection button, as in the Explore view.
     #[prop_or_default]
     pub exploring: bool,
-    /// Replaces the quiz prompt in presentation mode.
+    /// In presentation mode, replaces a status that is hidden for a question.
     #[prop_or_default]
     pub audience_prompt: Option<TextKey>,
-    /// Hide the second line, which could give away the answer to an upcoming question.
+    /// A lesson's question is open, so a phone gives the space to its card.
     #[prop_or_default]
     pub hide_spoilers: bool,
-    /// A toast. It replaces the second line, so that it covers nothing else.
+    /// A toast. It replaces the advice, so that it covers nothing else.
     #[prop_or_default]
     pub toast: Option<Toast>,
     #[prop_or_default]
@@ -42,33 +39,26 @@ pub struct StatusLineProps {
 pub fn StatusLineView(props: &StatusLineProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
-    let status = &props.summary.status;
-    let kind = if props.awaiting_answer {
+    let mut text = props.status.text(lang);
+    let first = &props.status.lines[0];
+    let prompt = props
+        .audience_prompt
+        .filter(|_| matches!(first, StatusLine::Quiz | StatusLine::YourMove(_)));
+    if let Some(prompt) = prompt {
+        text.lines[0].headline = context.t(prompt).to_owned();
+        text.lines[0].body.clear();
+    }
+    let kind = if prompt.is_some() || *first == StatusLine::Quiz {
         "quiz"
     } else {
-        status_kind_id(status.kind)
+        status_kind_id(first.kind())
     };
-    let format = |message: &LocalizedMsg| non_breaking(&render(message, lang));
-    let (heading, body) = match (props.awaiting_answer, props.audience_prompt) {
-        (true, Some(prompt)) => (context.t(prompt).to_owned(), String::new()),
-        (true, None) => (
-            context.t(key!("status.quiz")).to_owned(),
-            context.t(key!("status.quiz.body")).to_owned(),
-        ),
-        (false, _) => (format(&status.headline), format(&status.body)),
-    };
-    let detail = status
-        .detail
-        .as_ref()
-        .filter(|_| !props.awaiting_answer && !props.hide_spoilers);
-    let detail = detail.map(format).unwrap_or_default();
+    let detail = non_breaking(&text.advice.unwrap_or_default());
+    let lines = text.lines.iter().zip(LINE_TEST_IDS);
     html! {
         <div class={classes!("status-line", kind, props.hide_spoilers.then_some("no-spoilers"))} data-testid="status-line" data-kind={kind}>
-            <div class="status-text">
-                <p class="status-main">
-                    <b data-testid="status-headline">{ heading }</b>{ sentence_separator(lang) }
-                    <span data-testid="status-body">{ body }</span>
-                </p>
+            <div class={classes!("status-text", (text.lines.len() > 1).then_some("two-lines"))}>
+                { for lines.map(|(line, test_ids)| line_view(line, test_ids, lang)) }
                 <div class="status-detail">
                     <p hidden={props.toast.is_some()} data-testid="status-detail">{ detail }</p>
                     { toast_view(props.toast.as_ref(), &context) }
@@ -77,6 +67,21 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
             { if props.exploring { intersection_summary(&props.protocol, lang) } else { Html::default() } }
             { props.children.clone() }
         </div>
+    }
+}
+
+/// The test ids of the headline and the body of each line.
+const LINE_TEST_IDS: [[&str; 2]; 2] = [
+    ["status-headline", "status-body"],
+    ["second-headline", "second-body"],
+];
+
+fn line_view(line: &LineText, [headline_id, body_id]: [&'static str; 2], lang: Lang) -> Html {
+    html! {
+        <p class={classes!("status-main", status_kind_id(line.kind))}>
+            <b data-testid={headline_id}>{ non_breaking(&line.headline) }</b>{ sentence_separator(lang) }
+            <span data-testid={body_id}>{ non_breaking(&line.body) }</span>
+        </p>
     }
 }
 
@@ -108,16 +113,16 @@ pub(crate) fn toast_view(toast: Option<&Toast>, context: &AppContext) -> Html {
     }
 }
 
-/// Returns the status for screen readers. The second line is omitted while votes arrive, because it
-/// changes with each one.
-pub(crate) fn status_announcement(summary: &ClusterSummary, lang: Lang) -> String {
-    let status = &summary.status;
-    let detail = status.detail.as_ref();
-    let detail = detail.filter(|_| status.kind != StatusKind::Working);
-    let sentences = [Some(&status.headline), Some(&status.body), detail];
-    let sentences = sentences.into_iter().flatten();
-    let sentences: Vec<String> = sentences.map(|message| render(message, lang)).collect();
-    sentences.join(sentence_separator(lang))
+/// Returns the status for screen readers. The advice is omitted while votes arrive, because the
+/// status is then announced again with each one.
+pub(crate) fn status_announcement(status: &Status, lang: Lang) -> String {
+    let text = status.text(lang);
+    let advice = text.advice.filter(|_| status.kind() != StatusKind::Working);
+    let lines = text.lines.into_iter();
+    let sentences = lines
+        .flat_map(|line| [line.headline, line.body])
+        .chain(advice);
+    sentences.collect::<Vec<_>>().join(sentence_separator(lang))
 }
 
 /// Returns the sentence separator. Chinese full stops include their own spacing.

@@ -80,7 +80,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
     let layout_kind = if props.is_intro {
         Arrangement::Intro
     } else {
-        Arrangement::from_layout(props.layout, cluster.summary.coordinator)
+        Arrangement::from_layout(props.layout, cluster.coordinator)
     };
     let (nodes, clients) = (cluster.nodes.len(), cluster.default_nodes());
     let settled = props.reduced_motion || props.paused;

@@ -7,7 +7,8 @@ pub mod number_field;
 use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Endpoint;
 use quorate_core::msg;
-use quorate_protocol_api::view_model::{SemanticColor, StatusKind};
+use quorate_protocol_api::view_model::SemanticColor;
+use quorate_run::status::StatusKind;
 use yew::prelude::*;
 
 /// Renders text in which `**` delimits bold spans and backticks delimit code. HTML is escaped.
@@ -106,6 +107,7 @@ pub(crate) fn status_kind_id(kind: StatusKind) -> &'static str {
         StatusKind::Committed => "committed",
         StatusKind::Blocked | StatusKind::TimedOut => "blocked",
         StatusKind::Violated => "broken",
+        StatusKind::Lost => "lost",
     }
 }
 

@@ -166,12 +166,15 @@ async fn majority_commits_minority_blocks_and_nodes_converge() {
     click("partition-confirm").await;
     write('A', 2, ": ok").await;
     write('B', 3, ": failed").await;
+    expect_text("status-body", "4 of 7").await;
+    expect_text("second-body", "3 of 7: no majority").await;
 
     click("heal").await;
     for node in 1..=7 {
         let label = format!("[data-testid=node-{node}][aria-label*='x = 2']");
         select(&label).await;
     }
+    expect_text("second-headline", "Discarded").await;
     write('B', 4, ": ok").await;
 }
 
@@ -188,11 +191,14 @@ async fn write_blocks_once_a_majority_is_killed() {
     click_node(3).await;
     select("[data-testid=node-3][data-status=down]").await;
     write('A', 2, ": failed").await;
+    expect_text("status-body", "2 of 5: no majority").await;
+    expect_text("status-detail", "then write again").await;
 
     // A restart rescues a write that its proposer has not given up on yet.
     click("write-A").await;
     expect_text("client-A", "x = 3").await;
     select("[data-testid=status-line][data-kind=blocked]").await;
+    expect_text("status-detail", "To commit x = 3, restart node").await;
     click_node(3).await;
     expect_text("client-A", ": ok").await;
 }

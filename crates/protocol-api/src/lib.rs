@@ -164,16 +164,6 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
 /// A zero-based position in the sequence of decisions, such as a log index.
 pub type Slot = u32;
 
-/// The most recent decision and the nodes that store it durably.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct LastDecision {
-    /// `None` if the protocol does not order its decisions.
-    pub slot: Option<Slot>,
-    pub log_command: LogCommand,
-    /// The nodes that store the decision durably.
-    pub holders: NodeSet,
-}
-
 /// The content of one slot in a node's durable state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SlotContent {

@@ -28,6 +28,5 @@ pub mod plot;
 pub mod qr;
 pub mod sequence;
 pub mod stage;
-pub mod status_line;
 pub mod text_metrics;
 pub mod viewport;

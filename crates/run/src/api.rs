@@ -16,7 +16,6 @@ use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 
 use crate::branch::retention::MAX_TOTAL_EVENTS;
-use crate::cursor::Cursor;
 use crate::open::protocol_info;
 use crate::probe::{Probe, ProbeCacheKey};
 use crate::tree::Run;
@@ -164,12 +163,7 @@ impl Run {
     /// Starts a probe, which diagnoses the cluster's availability by simulating copies of the state
     /// at the cursor.
     pub fn probe(&self) -> Probe {
-        let Cursor { world, monitor, .. } = &self.cursor;
-        Probe::new(
-            world.clone(),
-            monitor.clone(),
-            self.oldest_pending_request(),
-        )
+        Probe::new(&self.cursor, self.probe_cache_key())
     }
 
     /// Returns a key that changes whenever a new probe could give a different result.
@@ -181,6 +175,8 @@ impl Run {
             next_action_index: self.cursor.next_action_index,
             stable_since,
             oldest_pending: self.oldest_pending_request(),
+            pending_writes: self.reported_pending_writes(),
+            voters: self.cursor.monitor.voters(&*self.protocol),
             leader_count: self.cursor.monitor.terms_with_leader,
             refreshes_due: ProbeCacheKey::refreshes_due(
                 self.cursor.at.saturating_sub(stable_since),

@@ -11,8 +11,6 @@ use quorate_sim::scenario::parse::sanitize;
 use serde::Serialize;
 
 use crate::Run;
-use crate::probe::diagnose;
-use crate::view_model::status_line::merge_status;
 use crate::view_model::{ClientOp, PropertyState, PropertyStatus};
 
 /// Runs to `expect.until` and returns a message for every failed expectation.
@@ -87,10 +85,7 @@ pub fn check_assertions(run: &Run, assertions: &Assertions) -> Vec<LocalizedMsg>
     let mut failures = Vec::new();
     let properties = run.properties();
     if let Some(expected) = assertions.status {
-        let diagnosis = diagnose(run);
-        let found = merge_status(&run.cluster_view().summary, Some(&diagnosis), &properties)
-            .status
-            .kind;
+        let found = run.diagnosed_status().kind();
         if found != expected {
             failures.push(mismatch(
                 "status",

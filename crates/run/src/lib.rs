@@ -9,6 +9,7 @@
 //! scenarios. The other modules build on runs:
 //!
 //! - `view_model` derives display data from the recorded trace.
+//! - `status` says what became of the latest requests.
 //! - `probe` diagnoses availability by simulating what-if continuations.
 //! - `search` drives the model checker to find replayable counterexamples.
 //! - `sweep` runs a scenario with many seeds and aggregates the results.
@@ -32,6 +33,7 @@ pub mod record;
 pub mod registry;
 mod replay;
 pub mod search;
+pub mod status;
 pub mod sweep;
 mod tree;
 pub mod view_model;

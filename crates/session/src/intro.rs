@@ -245,7 +245,7 @@ impl Intro {
         let passes =
             |threshold_ms: f64| before < threshold_ms && threshold_ms <= now && !reduced_motion;
         if passes(DEMO_CRASH_MS) {
-            let is_follower = |node: &NodeId| cluster.summary.coordinator != Some(*node);
+            let is_follower = |node: &NodeId| cluster.coordinator != Some(*node);
             self.demo_crashed_node = (0..NODE_COUNT).rev().map(NodeId).find(is_follower);
             return self.demo_crashed_node.map(Action::Kill);
         }

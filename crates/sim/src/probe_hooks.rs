@@ -18,6 +18,12 @@ const MAX_RETRY_TIMEOUT: Micros = Micros::from_millis(500);
 const MIN_GIVE_UP_TIMEOUT: Micros = Micros::from_millis(5_000);
 
 impl<P: Protocol> World<P> {
+    /// Stops the generated workload. Clients treat their pending requests as before.
+    pub fn stop_workload(&mut self) {
+        self.client_settings.request_interval = None;
+        self.discard_or_requeue_stale_events();
+    }
+
     /// Stops the generated workload, enables retries and adjusts the client timeout, so that a
     /// probe measures the cluster and not the clients' settings.
     pub fn prepare_clients_for_probe(&mut self) {

@@ -9,18 +9,16 @@
 
 mod events;
 mod monitored_run;
-mod unordered_write;
 mod violation;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Key, LogCommand};
+use quorate_core::op::{Key, LogCommand};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::{LastDecision, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent};
+use quorate_protocol_api::{PropertyId, Protocol, ProtocolEvent, Slot, SlotContent};
 use quorate_sim::world::World;
 
 pub use self::events::{MonitorEvent, MonitorEvents};
 pub use self::monitored_run::MonitoredRun;
-use self::unordered_write::locate_write;
 pub use self::violation::{Decision, Violation, ViolationKind};
 use crate::bounded_map::BoundedMap;
 use crate::predicates::{Membership, divergent_replicas, durability_violation, preserves};
@@ -55,8 +53,6 @@ pub struct Monitor {
     pub decided_writes: u64,
     /// The number of completed writes, for protocols without log slots.
     pub writes: u64,
-    /// The most recent of the writes counted in `writes`.
-    last_write: Option<Command>,
     /// The time and node of each disk loss.
     lost_disks: Vec<(Micros, NodeId)>,
     /// The time of the last action applied to the cluster.
@@ -120,10 +116,7 @@ impl Monitor {
                 MonitorEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
                     self.on_leader_elected(node, term);
                 }
-                MonitorEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
-                    self.writes += 1;
-                    self.last_write = Some(command);
-                }
+                MonitorEvent::Protocol(_, ProtocolEvent::WriteCommitted { .. }) => self.writes += 1,
                 MonitorEvent::Protocol(
                     _,
                     ProtocolEvent::VersionAssigned { .. }
@@ -326,28 +319,19 @@ impl Monitor {
         slots.zip(self.decided.iter().map(|decision| decision.value))
     }
 
-    /// Returns the most recently decided client command and the nodes that store it.
-    pub fn last_decision<P: Protocol>(&self, world: &World<P>) -> Option<LastDecision> {
-        if let Some(Command::Write { key, value }) = self.last_write {
-            return Some(locate_write(world, key, value));
-        }
-        let mut latest = self.decided.keys_from(0).into_iter().rev();
-        latest.find_map(|slot| {
-            let decision = self.decided.get(slot)?;
-            decision.value.request?;
-            Some(LastDecision {
-                slot: Some(slot),
-                log_command: decision.value,
-                holders: decision.holders,
-            })
-        })
-    }
-
     /// Returns whether `group`, running and fully connected, can answer every request.
     pub fn can_serve<P: Protocol>(&self, protocol: &P, group: NodeSet) -> bool {
         match self.membership {
             Some(membership) => membership.is_quorum(group),
             None => protocol.can_serve(group),
+        }
+    }
+
+    /// Returns the nodes that may vote according to the latest committed configuration.
+    pub fn voters<P: Protocol>(&self, protocol: &P) -> NodeSet {
+        match self.membership {
+            Some(membership) => membership.voters.union(membership.new_voters),
+            None => NodeSet::all(protocol.size()),
         }
     }
 

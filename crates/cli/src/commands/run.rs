@@ -6,7 +6,6 @@ use anyhow::{Context, Result};
 use quorate_core::i18n::{Lang, render, with_fallback};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
-use quorate_render::status_line::merge_status;
 use quorate_run::Run;
 use quorate_run::expect::check_expectations;
 use quorate_run::probe::diagnose;
@@ -90,11 +89,14 @@ struct Report {
     unmet: Option<Vec<String>>,
 }
 
-/// The status line that the web app would show at the end of the run.
+/// The status that the web app would show at the end of the run.
 #[derive(Serialize)]
 struct Verdict {
+    /// The kind of the first line.
     kind: String,
+    /// One or two lines.
     text: String,
+    /// The advice.
     detail: Option<String>,
 }
 
@@ -140,8 +142,7 @@ impl Report {
         let end = run.position();
         let diagnosis = diagnose(run);
         let properties = run.properties();
-        let verdict =
-            merge_status(&run.cluster_view().summary, Some(&diagnosis), &properties).status;
+        let status = run.status(&run.cluster_view(), &properties, Some(&diagnosis));
         let properties = properties.iter().map(|state| Property {
             id: state.property.id.to_string(),
             status: state.status.as_str(),
@@ -177,13 +178,9 @@ impl Report {
             at_us: end.at.0,
             events: end.step,
             verdict: Verdict {
-                kind: format!("{:?}", verdict.kind).to_lowercase(),
-                text: format!(
-                    "{} {}",
-                    localize(&verdict.headline),
-                    localize(&verdict.body)
-                ),
-                detail: verdict.detail.as_ref().map(localize),
+                kind: format!("{:?}", status.kind()).to_lowercase(),
+                text: status.to_plain_text(lang),
+                detail: status.text(lang).advice,
             },
             diagnosis: json!(diagnosis),
             properties: properties.collect(),

@@ -40,6 +40,35 @@ fn each_write_has_a_fate_unless_a_program_handles_it() {
 }
 
 #[test]
+fn lost_write_is_the_verdict_even_if_no_guarantee_is_violated() {
+    let request = |client, node, value| json!({"request_once": {"client": client, "node": node, "command": {"write": {"key": "x", "value": value}}}});
+    let file = json!({
+        "version": 2,
+        "protocol": "primary_backup",
+        "params": {"nodes": 5},
+        "clients": {"count": 2},
+        "plan": [
+            {"at": "1s", "action": {"partition": [1, 2]}},
+            {"at": "1.5s", "action": request("A", 1, 3)},
+            {"at": "8s", "action": request("B", 3, 4)},
+            {"at": "10s", "action": "heal_all"},
+        ],
+    });
+    let mut command = quorate(&["run", "-", "--json"]);
+    let report = command
+        .write_stdin(file.to_string())
+        .assert()
+        .success()
+        .json();
+    assert_eq!(report["verdict"]["kind"], "lost");
+    let text = report["verdict"]["text"].as_str().unwrap();
+    assert!(
+        text.starts_with("Lost. x = 3") && text.contains("\nCommitted."),
+        "{text}"
+    );
+}
+
+#[test]
 fn check_flag_compares_run_with_expectations() {
     let check = |text: String| {
         let mut command = quorate(&["run", "-", "--check"]);

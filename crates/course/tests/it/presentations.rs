@@ -122,10 +122,8 @@ fn kafka_write_is_not_shown_as_committed_after_the_unclean_election() {
     while now < until {
         now = now.saturating_add(Micros::from_millis(5));
         run.advance_to(now);
-        headlines.push(render(
-            &run.cluster_view().summary.status.headline,
-            Lang::En,
-        ));
+        let status = run.status(&run.cluster_view(), &[], None);
+        headlines.push(status.text(Lang::En).lines.swap_remove(0).headline);
     }
     let first = |text: &str| {
         let position = headlines.iter().position(|headline| headline == text);

@@ -1,10 +1,10 @@
 //! A borrowed snapshot of the cluster, from which the view models are built.
 
-use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 
+use crate::Protocol;
 use crate::host::NodeStatus;
-use crate::{LastDecision, Protocol};
 
 /// The node states, connectivity and in-flight messages at one point in time.
 pub struct ClusterSnapshot<'a, P: Protocol> {
@@ -16,9 +16,6 @@ pub struct ClusterSnapshot<'a, P: Protocol> {
     pub in_flight: Vec<InFlight<'a, P>>,
     /// The outstanding client requests, oldest first.
     pub pending_requests: Vec<(RequestId, Command)>,
-    pub last_decision: Option<LastDecision>,
-    /// No request has been made since the last decision.
-    pub is_decision_fresh: bool,
 }
 
 /// The borrowed state of one node.
@@ -54,31 +51,6 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
         self.connected_to(node).union(senders.collect())
     }
 
-    /// Returns whether a final response is in flight to any client.
-    pub(crate) fn has_response_in_flight(&self) -> bool {
-        let is_final_response = |payload: &Payload<'_, P>| {
-            matches!(
-                payload,
-                Payload::Response(
-                    Response::Done { .. } | Response::Swapped { .. } | Response::Failed
-                )
-            )
-        };
-        self.in_flight
-            .iter()
-            .any(|message| is_final_response(&message.payload))
-    }
-
-    /// Returns whether a request from `client`, or a redirect to it, is in flight.
-    pub(crate) fn has_request_in_flight(&self, client: ClientId) -> bool {
-        let client = Endpoint::Client(client);
-        self.in_flight.iter().any(|message| match message.payload {
-            Payload::Request => message.from == client,
-            Payload::Response(Response::Redirect(_)) => message.to == client,
-            _ => false,
-        })
-    }
-
     /// Returns whether a client is waiting for the response to `id`.
     pub fn is_pending(&self, id: RequestId) -> bool {
         self.pending_requests
@@ -100,12 +72,6 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
             .iter()
             .filter(|&other| self.are_connected(node, other))
             .collect()
-    }
-
-    /// Returns the nodes that are up and whose set of connected nodes satisfies `is_quorum`.
-    pub(crate) fn quorum_connected_nodes(&self, is_quorum: impl Fn(NodeSet) -> bool) -> NodeSet {
-        let has_quorum = |node: &NodeId| is_quorum(self.connected_to(*node));
-        self.running_nodes().iter().filter(has_quorum).collect()
     }
 
     /// Returns whether the link between `a` and `b` works in both directions.

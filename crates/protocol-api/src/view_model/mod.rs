@@ -3,28 +3,24 @@
 
 pub mod blocktree;
 pub mod details;
-mod idle_summary;
 pub mod input;
 mod kinds;
 pub mod node;
 pub mod phases;
 mod property;
-pub mod summary;
 mod tally;
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
-use serde::{Deserialize, Serialize};
 
 use crate::budget::BudgetKind;
 use crate::intersection::QuorumIntersection;
 use crate::params::{ParamSpec, Params};
 use crate::{PropertyId, Slot};
 pub use kinds::{MessageKind, RoleKind};
-use phases::PhaseChartState;
 pub use property::PropertyInfo;
 pub use tally::{QuorumState, TallyView};
 
@@ -97,47 +93,6 @@ pub struct MessageViewModel {
     pub kind: MessageKind,
     /// The message is periodic, like a heartbeat, and may be hidden or collapsed.
     pub is_background: bool,
-}
-
-/// The state of the cluster, as the status line shows it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-pub enum StatusKind {
-    Idle,
-    Working,
-    Committed,
-    Blocked,
-    Violated,
-    /// A request that is not retried got no response, so its outcome is unknown.
-    TimedOut,
-}
-
-/// A short explanation of what the cluster is doing and why.
-#[derive(Clone, PartialEq, Debug)]
-pub struct StatusLine {
-    pub kind: StatusKind,
-    /// A few words that name the state of the cluster.
-    pub headline: LocalizedMsg,
-    /// The sentence that explains the headline.
-    pub body: LocalizedMsg,
-    /// An optional additional sentence.
-    pub detail: Option<LocalizedMsg>,
-}
-
-/// The display data of the cluster as a whole.
-#[derive(Clone, PartialEq, Debug)]
-pub struct ClusterSummary {
-    /// The current position in [`ProtocolInfo::phases`].
-    pub progress: PhaseChartState,
-    pub status: StatusLine,
-    /// The committed command and the nodes that store it, if the protocol's status lists them.
-    pub stored: Option<(Command, NodeSet)>,
-    /// The vote in progress that the status line describes.
-    pub tally: Option<TallyView>,
-    /// The node that collects the votes in `tally`. The flowchart layout draws it as the
-    /// coordinator.
-    pub coordinator: Option<NodeId>,
 }
 
 /// One box in a protocol's phase chart.
@@ -237,7 +192,7 @@ impl ProtocolInfo {
     }
 
     /// Returns whether a committed value can be lost with the current parameters.
-    pub(crate) fn may_lose_commits(&self) -> bool {
+    pub fn may_lose_commits(&self) -> bool {
         let mut properties = self.properties.iter();
         properties
             .any(|property| property.id == PropertyId::DecisionDurability && !property.guaranteed)

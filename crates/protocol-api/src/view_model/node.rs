@@ -1,5 +1,4 @@
-//! Builds the view models of nodes and messages from a protocol's [`Inspect`] reports. See
-//! `summary` for the cluster as a whole.
+//! Builds the view models of nodes and messages from a protocol's [`Inspect`] reports.
 
 use quorate_core::ids::NodeId;
 use quorate_core::msg;

@@ -5,7 +5,7 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::quorum::majority;
-use quorate_protocol_api::view_model::StatusKind;
+use quorate_run::status::StatusKind;
 use quorate_run::view_model::PropertyStatus;
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
@@ -89,8 +89,8 @@ fn every_size_commits_iff_majority_is_up() {
                     PropertyStatus::Blocked,
                     "{name}"
                 );
-                let status = run.cluster_view().summary.status;
-                assert_eq!(status.kind, StatusKind::Blocked, "{name}");
+                let status = run.status(&run.cluster_view(), &[], None);
+                assert_eq!(status.kind(), StatusKind::Blocked, "{name}");
             }
         }
     }

@@ -102,7 +102,7 @@ fn note_statement(anchor: NoteAnchor, text: &LocalizedMsg, lang: Lang) -> String
 /// highlighted.
 pub(crate) fn phase_flowchart(run: &Run, lang: Lang) -> String {
     let spec = run.protocol_info();
-    let progress = run.cluster_view().summary.progress;
+    let progress = run.cluster_view().progress;
     let mut out = String::from("flowchart LR\n");
     for (index, phase) in spec.phases.iter().enumerate() {
         let name = escape(t(lang, phase.name));

@@ -1,18 +1,17 @@
 //! Exports the stage at the cursor, with the status line below it.
 
-use quorate_core::i18n::{Lang, format_duration, render};
+use quorate_core::i18n::{Lang, format_duration};
 use quorate_core::ids::Micros;
-use quorate_core::msg;
-use quorate_protocol_api::view_model::{ClusterSummary, StatusKind};
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
+use quorate_run::status::{StatusKind, StatusText};
 use quorate_sim::scenario::file::LayoutName;
 
 use crate::geometry::point;
 use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Anchor, ColorToken, Picture, TextStyle};
 use crate::stage::StageFrame;
-use crate::status_line::{merge_status, status_symbol};
+use crate::text_metrics::text_width;
 use crate::viewport::Viewport;
 
 /// Chosen so that all text is at least 20 pixels high on a slide 1,200 pixels wide.
@@ -20,6 +19,7 @@ const WIDTH: f64 = 780.0;
 const HEIGHT: f64 = 335.0;
 /// Height of the status area below the stage.
 const STATUS_HEIGHT: f64 = 104.0;
+const HEADLINE_SIZE: f64 = 17.0;
 
 /// The viewport of the stage, excluding the status area.
 pub const STAGE_VIEWPORT: Viewport = Viewport {
@@ -52,15 +52,13 @@ pub fn picture(
     kind: FrameKind,
     pending_quiz_at: Option<Micros>,
 ) -> Picture {
-    let mut cluster = run.cluster_view();
-    cluster.summary = merge_status(&cluster.summary, Some(diagnosis), &run.properties());
+    let cluster = run.cluster_view();
+    let mut status = run.status(&cluster, &run.properties(), Some(diagnosis));
     if let Some(quiz_time) = pending_quiz_at {
-        hide_answer(&mut cluster.summary, run.position().at >= quiz_time);
+        status = status.before_answer(run.position().at >= quiz_time);
     }
-    let status = &cluster.summary.status;
-    let (headline, body) = (render(&status.headline, lang), render(&status.body, lang));
-    let mut picture = Picture::new(WIDTH, HEIGHT + STATUS_HEIGHT, &format!("{headline} {body}"));
-    let arrangement = Arrangement::from_layout(layout, cluster.summary.coordinator);
+    let mut picture = Picture::new(WIDTH, HEIGHT + STATUS_HEIGHT, &status.to_plain_text(lang));
+    let arrangement = Arrangement::from_layout(layout, cluster.coordinator);
     let mut viewport = STAGE_VIEWPORT;
     if let FrameKind::Captioned(text) = kind {
         viewport.height -= CAPTION_HEIGHT;
@@ -90,35 +88,44 @@ pub fn picture(
         &now,
         TextStyle::new(14.0, Anchor::End, ColorToken::Muted),
     );
-    let text_origin = point(24.0, HEIGHT + 38.0);
-    let max_width = WIDTH - text_origin.x - 110.0;
-    let color = match status.kind {
-        StatusKind::Violated | StatusKind::Blocked | StatusKind::TimedOut => ColorToken::Danger,
-        StatusKind::Committed => ColorToken::Success,
-        StatusKind::Working => ColorToken::Pending,
-        StatusKind::Idle => ColorToken::Foreground,
-    };
-    let heading = TextStyle::new(17.0, Anchor::Start, color).bold();
-    let headline = format!("{} {headline}", status_symbol(status.kind));
-    let next_line = picture.wrapped_text(text_origin, &headline, heading, max_width);
-    let plain = TextStyle::new(14.0, Anchor::Start, ColorToken::Foreground);
-    let next_line = picture.wrapped_text(next_line, &body, plain, max_width);
-    if let Some(details) = &status.detail {
-        let details = render(details, lang);
-        let small = TextStyle::new(13.0, Anchor::Start, ColorToken::Muted);
-        picture.wrapped_text(next_line, &details, small, max_width);
-    }
+    draw_status(&mut picture, &status.text(lang));
     picture
 }
 
-/// Replaces the status with a prompt to guess, as the page does. A blocked or violated status is
-/// hidden even before the question is asked, since it would answer most questions.
-fn hide_answer(summary: &mut ClusterSummary, is_asked: bool) {
-    let status = &mut summary.status;
-    status.detail = None;
-    if is_asked || matches!(status.kind, StatusKind::Blocked | StatusKind::Violated) {
-        status.kind = StatusKind::Idle;
-        status.headline = msg!("status.quiz");
-        status.body = msg!("status.quiz.body");
+/// Draws each line's headline above its body, or beside it if there are two lines.
+fn draw_status(picture: &mut Picture, status: &StatusText) {
+    let has_two_lines = status.lines.len() > 1;
+    let mut origin = point(24.0, HEIGHT + if has_two_lines { 28.0 } else { 38.0 });
+    let max_width = WIDTH - origin.x - 110.0;
+    for line in &status.lines {
+        let (symbol, color) = status_mark(line.kind);
+        let headline = format!("{symbol} {}", line.headline);
+        let heading = TextStyle::new(HEADLINE_SIZE, Anchor::Start, color).bold();
+        let below = picture.wrapped_text(origin, &headline, heading, max_width);
+        let (start, indent) = if has_two_lines {
+            let indent = text_width(&headline, HEADLINE_SIZE) + 16.0;
+            (origin + point(indent, 0.0), indent)
+        } else {
+            (below, 0.0)
+        };
+        let plain = TextStyle::new(14.0, Anchor::Start, ColorToken::Foreground);
+        let end = picture.wrapped_text(start, &line.body, plain, max_width - indent);
+        origin.y = end.y.max(below.y);
+    }
+    if let Some(advice) = &status.advice {
+        let small = TextStyle::new(13.0, Anchor::Start, ColorToken::Muted);
+        picture.wrapped_text(origin, advice, small, max_width);
+    }
+}
+
+/// Returns a symbol with the color, so that the status is not conveyed by color alone.
+fn status_mark(kind: StatusKind) -> (&'static str, ColorToken) {
+    match kind {
+        StatusKind::Idle => ("○", ColorToken::Foreground),
+        StatusKind::Working => ("◔", ColorToken::Pending),
+        StatusKind::Committed => ("✓", ColorToken::Success),
+        StatusKind::Blocked => ("■", ColorToken::Danger),
+        StatusKind::TimedOut => ("?", ColorToken::Danger),
+        StatusKind::Violated | StatusKind::Lost => ("✕", ColorToken::Danger),
     }
 }

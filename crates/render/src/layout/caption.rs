@@ -64,7 +64,7 @@ pub(crate) fn captions(
     }
     let mut captions = vec![Vec::new(); cluster.nodes.len()];
     // The coordinator's caption is placed first, so it has priority.
-    let is_coordinator = |node: &&NodeDetail| cluster.summary.coordinator == Some(node.id);
+    let is_coordinator = |node: &&NodeDetail| cluster.coordinator == Some(node.id);
     let coordinator = cluster.nodes.iter().filter(is_coordinator);
     let other_nodes = cluster.nodes.iter().filter(|node| !is_coordinator(node));
     for node in coordinator.chain(other_nodes) {

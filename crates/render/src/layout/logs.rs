@@ -281,10 +281,7 @@ pub fn log_table(cluster: &ClusterView, columns: usize) -> LogTable {
         .max()
         .unwrap_or_default();
     // Compare only with an elected leader, since a candidate overwrites nothing.
-    let leader = cluster
-        .summary
-        .coordinator
-        .map(|node| &cluster.nodes[node.index()]);
+    let leader = cluster.coordinator.map(|node| &cluster.nodes[node.index()]);
     let leader = leader.filter(|node| node.view.kind.drives_requests());
     let leader_log = leader.and_then(|node| node.view.log.as_ref());
     let committed_entry = |slot| {

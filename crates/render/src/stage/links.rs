@@ -3,8 +3,8 @@
 //! A *component* is a set of nodes that can reach each other. A *twin* is one of the honest copies
 //! that together simulate a Byzantine node; each talks to different endpoints.
 
-use quorate_core::i18n::{Lang, render};
 use quorate_core::i18n::TextKey;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_protocol_api::view_model::RoleKind;

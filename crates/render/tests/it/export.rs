@@ -235,7 +235,7 @@ fn stage_export_shows_property_violation() {
 fn flowchart_highlights_current_phase() {
     let run = run_until(&default_scenario(), 150);
     let text = export(&run, ExportFormat::Phases, default_options(&run));
-    let progress = run.cluster_view().summary.progress;
+    let progress = run.cluster_view().progress;
     let active = (0..run.protocol_info().phases.len()).find(|index| progress.is_active(*index));
     let phase = active.expect("a vote is in progress");
     assert!(text.contains(&format!("class p{phase} now")), "{text}");

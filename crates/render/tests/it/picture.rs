@@ -16,7 +16,6 @@ use quorate_render::stage::{Badge, GroupKind, GroupOwner, NetworkView, ShapeGrou
 use quorate_run::catalog::{self, BUILT_IN_SCENARIOS};
 use quorate_run::probe::diagnose;
 use quorate_run::view_model::ClusterView;
-use quorate_run::view_model::status_line::merge_status;
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_sim::scenario::file::LayoutName;
@@ -183,15 +182,14 @@ impl DrawnStage<'_> {
 /// Checks the stage in every layout, and returns the debug names of the group kinds that were
 /// drawn.
 fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
-    let mut cluster = run.cluster_view();
-    cluster.summary = merge_status(&cluster.summary, Some(&diagnose(run)), &run.properties());
+    let cluster = run.cluster_view();
     let network = NetworkView::new(
         &cluster,
         Some(diagnose(run).serving_nodes(cluster.running_nodes())),
     );
     let mut kinds = BTreeSet::new();
     for layout in LAYOUTS {
-        let arrangement = Arrangement::from_layout(layout, cluster.summary.coordinator);
+        let arrangement = Arrangement::from_layout(layout, cluster.coordinator);
         let skip_transitions = true;
         let stage_layout =
             StageLayout::for_cluster(STAGE_VIEWPORT, arrangement, &cluster, skip_transitions);

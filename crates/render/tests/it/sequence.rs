@@ -56,7 +56,7 @@ fn advance_ms(run: &mut Run, millis: u64) {
 fn write(run: &mut Run) {
     let request = Action::Request {
         client: ClientId(0),
-        node: run.cluster_view().summary.coordinator,
+        node: run.cluster_view().coordinator,
         command: Command::Write {
             key: Key(0),
             value: 1,
@@ -66,7 +66,7 @@ fn write(run: &mut Run) {
 }
 
 fn kill_two_followers(run: &mut Run) {
-    let leader = run.cluster_view().summary.coordinator;
+    let leader = run.cluster_view().coordinator;
     let followers = (0..5)
         .rev()
         .map(NodeId)

@@ -3,10 +3,10 @@
 
 use proptest::prelude::*;
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
+use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::{PropertyId, Protocol, SlotContent};
 use quorate_render::layout::logs::{LogCell, SlotState};
 use quorate_run::probe::diagnose;
 use quorate_run::view_model::{
@@ -68,27 +68,6 @@ fn inconsistent_log_cells(cluster: &ClusterView) -> Vec<LogCell> {
     cells.filter(is_inconsistent).collect()
 }
 
-/// Returns the nodes that store the latest decision, first according to the monitor and then
-/// according to their durable state.
-fn reported_and_actual_holders(run: &Run) -> Option<(NodeSet, NodeSet)> {
-    let state = run.cursor();
-    let last = state.monitor.last_decision(&state.world)?;
-    let slot = last.slot?;
-    let holds = |(_, node): &(NodeId, &_)| {
-        let node: &quorate_sim::world::SimNode<_> = node;
-        match state.world.protocol.slot_content(&node.durable, slot) {
-            SlotContent::Empty => false,
-            SlotContent::Value(command) => command == last.log_command,
-            SlotContent::Compacted => true,
-        }
-    };
-    let nodes = (0..).map(NodeId).zip(&state.world.nodes);
-    Some((
-        last.holders,
-        nodes.filter(holds).map(|(id, _)| id).collect(),
-    ))
-}
-
 proptest! {
     #![proptest_config(tier::proptest_config(100, 600))]
 
@@ -117,9 +96,6 @@ proptest! {
         let agreement_holds = |state: &PropertyState| state.property.id == PropertyId::Agreement && state.status == PropertyStatus::Holds;
         if run.properties().iter().any(agreement_holds) && cluster.blocktree.is_none() {
             prop_assert_eq!(inconsistent_log_cells(&cluster), []);
-        }
-        if let Some((reported, actual)) = reported_and_actual_holders(&run) {
-            prop_assert_eq!(reported, actual);
         }
         // A message shown as in flight can be dropped.
         let ids = (0..run.messages_sent()).map(MessageId);

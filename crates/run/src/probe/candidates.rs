@@ -121,7 +121,7 @@ impl Probe {
 
     /// Builds the repair that restarts or resumes `nodes`. The diagnosis describes it as reviving
     /// any `nodes.len()` members of `candidates`.
-    fn combined_repair(
+    pub(super) fn combined_repair(
         &self,
         heal_links: bool,
         nodes: NodeSet,

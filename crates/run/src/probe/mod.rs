@@ -7,6 +7,8 @@
 //! A probe samples a few continuations, so its result is evidence, not proof. See `search`
 //! for model checking.
 //!
+//! For the pending writes that the status reports, `outlook` simulates their fates instead.
+//!
 //! A *what-if* asks whether a request is answered after a list of actions, and a *rollout* is the
 //! simulation that answers it. A node is *critical* if its failure alone makes the cluster
 //! unavailable.
@@ -14,8 +16,11 @@
 mod candidates;
 mod connectivity;
 mod diagnosis;
+mod outlook;
 mod rollout;
+mod tolerance;
 
+use quorate_check::fate::FateTracker;
 use quorate_check::monitor::Monitor;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::RequestId;
@@ -24,12 +29,13 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::world::World;
 
-use crate::Run;
 use crate::any::AnyProtocol;
 use crate::view_model::BranchId;
-use candidates::{SMALL_CLUSTER_SIZE, chunks, cyclic_windows};
+use crate::{Cursor, Run};
 use connectivity::Connectivity;
-pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, Repair};
+pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, Remedy, Repair, WriteOutlook};
+use outlook::FateRollouts;
+pub use outlook::PendingWrite;
 use rollout::{Rollout, WhatIf};
 
 /// Runs a probe of the state at the cursor to completion.
@@ -55,6 +61,10 @@ pub struct ProbeCacheKey {
     pub stable_since: Micros,
     /// The oldest pending request.
     pub oldest_pending: Option<RequestId>,
+    /// The pending writes that the status reports.
+    pub pending_writes: [Option<PendingWrite>; 2],
+    /// The nodes that may vote, which a membership change alters without any action.
+    pub voters: NodeSet,
     /// The number of leaders so far.
     pub leader_count: u64,
     /// How many of the `REFRESH_DELAYS` have elapsed since `stable_since`.
@@ -106,10 +116,6 @@ pub(crate) enum PredictedOutcome {
     Partitioned,
 }
 
-/// In a large cluster, once this many nodes prove critical, other nodes needed for a quorum are
-/// assumed critical without a what-if.
-const CRITICAL_SAMPLE_SIZE: u8 = 3;
-
 /// Limits the simulation that predicts a request's outcome. The limit on events is this number
 /// divided by the number of nodes, because events cost more in a large cluster.
 const MAX_PREDICTION_WORK: u64 = 400_000;
@@ -125,8 +131,12 @@ struct OutOfBudget;
 pub struct Probe {
     world: World<AnyProtocol>,
     monitor: Monitor,
+    fates: FateTracker,
     /// The client with the oldest pending request.
     oldest_client: Option<ClientId>,
+    /// The writes whose fates are simulated.
+    pending_writes: Vec<PendingWrite>,
+    fate_rollouts: FateRollouts,
     /// Completed what-ifs, and whether each was answered.
     results: Vec<(WhatIf, bool)>,
     /// The suspended rollout of the first incomplete what-if.
@@ -136,15 +146,14 @@ pub struct Probe {
 }
 
 impl Probe {
-    pub(crate) fn new(
-        world: World<AnyProtocol>,
-        monitor: Monitor,
-        oldest: Option<RequestId>,
-    ) -> Probe {
+    pub(crate) fn new(cursor: &Cursor, key: ProbeCacheKey) -> Probe {
         Probe {
-            world,
-            monitor,
-            oldest_client: oldest.map(|id| id.client),
+            world: cursor.world.clone(),
+            monitor: cursor.monitor.clone(),
+            fates: cursor.fates.clone(),
+            oldest_client: key.oldest_pending.map(|id| id.client),
+            pending_writes: key.pending_writes.into_iter().flatten().collect(),
+            fate_rollouts: FateRollouts::default(),
             results: Vec::new(),
             suspended: None,
             budget: 0,
@@ -186,8 +195,17 @@ impl Probe {
         diagnosis.blocked = !is_available;
         diagnosis.stranded = !is_answered && is_available && self.oldest_client.is_some();
         if diagnosis.blocked || diagnosis.stranded {
-            self.find_repairs(&mut diagnosis)?;
-        } else {
+            match self.find_remedy(Probe::recovers_after)? {
+                Some(Remedy::AnyOf(repairs)) => diagnosis.repairs = repairs,
+                Some(Remedy::Combined(repair)) => diagnosis.combined_repair = Some(repair),
+                None => {}
+            }
+            diagnosis.blocker = self.find_blocker()?;
+        }
+        for write in self.pending_writes.clone() {
+            diagnosis.outlooks.push(self.outlook(write)?);
+        }
+        if !diagnosis.blocked {
             self.find_fault_tolerance(&mut diagnosis)?;
             diagnosis.any_node_suffices =
                 diagnosis.tolerated_failures + 1 == self.fallible_nodes().len();
@@ -195,8 +213,7 @@ impl Probe {
         let running = Connectivity::of(&self.world).running;
         if self.client_facing(diagnosis.serving) != self.client_facing(running) {
             diagnosis.accepting = self.client_facing(diagnosis.serving);
-            let info = self.world.protocol.info();
-            diagnosis.leader_role = info.leader_can_commit_alone().then(|| info.leader_name());
+            diagnosis.only_elects = self.world.protocol.info().leader_can_commit_alone();
         }
         diagnosis.all_up = running.len() == self.world.protocol.size();
         if diagnosis.serving == running {
@@ -219,24 +236,26 @@ impl Probe {
         Ok(serving)
     }
 
-    /// Finds every single repair that restores service or, failing that, one combination that does.
-    fn find_repairs(&mut self, diagnosis: &mut Diagnosis) -> Result<(), OutOfBudget> {
+    /// Finds every single repair that `helps` or, failing that, one combination that does.
+    fn find_remedy(
+        &mut self,
+        helps: impl Fn(&mut Probe, &[Action]) -> Result<bool, OutOfBudget>,
+    ) -> Result<Option<Remedy>, OutOfBudget> {
+        let mut repairs = Vec::new();
         for (repair, actions) in self.single_repairs() {
-            if self.recovers_after(&actions)? {
-                diagnosis.repairs.push(repair);
+            if helps(self, &actions)? {
+                repairs.push(repair);
             }
         }
-        diagnosis.blocker = self.find_blocker()?;
-        if !diagnosis.repairs.is_empty() {
-            return Ok(());
+        if !repairs.is_empty() {
+            return Ok(Some(Remedy::AnyOf(repairs)));
         }
         for (combined, actions) in self.combined_repairs() {
-            if self.recovers_after(&actions)? {
-                diagnosis.combined_repair = Some(combined);
-                break;
+            if helps(self, &actions)? {
+                return Ok(Some(Remedy::Combined(combined)));
             }
         }
-        Ok(())
+        Ok(None)
     }
 
     /// Finds a node that cannot reach a quorum and whose removal lets the others proceed. If
@@ -304,62 +323,6 @@ impl Probe {
         } else {
             PredictedOutcome::Answered
         })
-    }
-
-    /// Finds the critical nodes or, if there are none, how many arbitrary failures are tolerated.
-    fn find_fault_tolerance(&mut self, diagnosis: &mut Diagnosis) -> Result<(), OutOfBudget> {
-        let running = self.fallible_nodes();
-        let failure_sets = self.failure_sets();
-        let mut harmless = NodeSet::EMPTY;
-        if self.world.network.is_healthy() {
-            // If the cluster tolerates the failure of a whole group, it tolerates the failure of
-            // each member. Testing groups first saves many what-ifs.
-            let group_size = failure_sets.first().map_or(0, |failed| failed.len() - 1);
-            for nodes in chunks(running, group_size) {
-                if self.survives(nodes)? {
-                    harmless = harmless.union(nodes);
-                }
-            }
-        }
-        let needed = self.quorum_critical_nodes();
-        for node in running.difference(harmless).iter() {
-            let assume_critical =
-                needed.contains(node) && diagnosis.critical.len() >= CRITICAL_SAMPLE_SIZE;
-            if assume_critical || !self.survives(NodeSet::EMPTY.with(node))? {
-                diagnosis.critical.insert(node);
-            }
-        }
-        if !diagnosis.critical.is_empty() {
-            return Ok(());
-        }
-        let mut failed = NodeSet::EMPTY;
-        for nodes in failure_sets {
-            if !self.survives(nodes)? {
-                diagnosis.tolerated_failures = nodes.len() - 1;
-                return Ok(());
-            }
-            failed = nodes;
-        }
-        // The cluster tolerated every candidate set of failures, so try larger sets. Use
-        // consecutive nodes, because they may replicate the same keys.
-        let rotations = if running.len() <= SMALL_CLUSTER_SIZE {
-            running.len()
-        } else {
-            1
-        };
-        for count in failed.len() + 1..=running.len() {
-            for nodes in cyclic_windows(running, count)
-                .into_iter()
-                .take(rotations.into())
-            {
-                if !self.survives(nodes)? {
-                    diagnosis.tolerated_failures = count - 1;
-                    return Ok(());
-                }
-            }
-        }
-        diagnosis.tolerated_failures = running.len().saturating_sub(1);
-        Ok(())
     }
 
     /// Returns whether the oldest pending request, or a new one if none is pending, is answered

@@ -24,7 +24,32 @@ const TIMEOUT_FACTOR: u64 = 10;
 const DETECTION_FACTOR: u64 = 4;
 
 /// A rollout that reaches this many events counts as unanswered.
-const MAX_EVENTS: u64 = 300_000;
+pub(super) const MAX_EVENTS: u64 = 300_000;
+
+/// How long a rollout waits, which depends on the protocol's timers.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TimeScale {
+    /// The time allowed for a request.
+    pub timeout: Micros,
+    /// The time that nodes take to notice failures and recoveries.
+    pub detection: Micros,
+}
+
+impl TimeScale {
+    /// Takes the world before and after a what-if's actions, because the timers of nodes that were
+    /// just killed count too.
+    pub(super) fn of(before: &World<AnyProtocol>, after: &World<AnyProtocol>) -> TimeScale {
+        let nodes = before.nodes.iter().chain(&after.nodes);
+        let timers = nodes.flat_map(|node| &node.timers);
+        let remaining = timers.map(|timer| timer.due.saturating_sub(after.now()).0);
+        let longest = remaining.max().unwrap_or_default();
+        let timeout = MIN_TIMEOUT.max(Micros(longest * TIMEOUT_FACTOR));
+        TimeScale {
+            timeout: timeout.max(before.protocol.capabilities().max_response_time),
+            detection: Micros(longest * DETECTION_FACTOR),
+        }
+    }
+}
 
 /// A question for the simulator: is a request answered after these actions?
 #[derive(Clone, PartialEq, Debug)]
@@ -99,15 +124,7 @@ impl Rollout {
             // Inapplicable actions are skipped, as in a schedule.
             let _ = world.apply_action(*action, &mut NoopObserver);
         }
-        // Timers of nodes that were just killed also indicate the protocol's time scale.
-        let nodes = initial.nodes.iter().chain(&world.nodes);
-        let timers = nodes.flat_map(|node| &node.timers);
-        let longest = timers
-            .map(|timer| timer.due.saturating_sub(world.now()).0)
-            .max();
-        let longest = longest.unwrap_or_default();
-        let timeout = MIN_TIMEOUT.max(Micros(longest * TIMEOUT_FACTOR));
-        let timeout = timeout.max(initial.protocol.capabilities().max_response_time);
+        let TimeScale { timeout, detection } = TimeScale::of(initial, &world);
         let mut rollout = Rollout {
             deadline: world.now().saturating_add(timeout),
             client: what_if.client.unwrap_or_else(|| world.add_client()),
@@ -121,7 +138,8 @@ impl Rollout {
         };
         match what_if.client {
             Some(client) => {
-                let nodes = rollout.nodes_likely_to_answer(rollout.all_nodes(), monitor);
+                let nodes =
+                    nodes_likely_to_answer(&rollout.world, monitor, client, rollout.all_nodes());
                 rollout
                     .world
                     .restrict_client(client, nodes, &mut NoopObserver);
@@ -134,10 +152,7 @@ impl Rollout {
                 } else {
                     honest
                 };
-                let detected_at = rollout
-                    .world
-                    .now()
-                    .saturating_add(Micros(longest * DETECTION_FACTOR));
+                let detected_at = rollout.world.now().saturating_add(detection);
                 rollout.deadline = detected_at.saturating_add(timeout);
                 rollout.delayed_start = Some((detected_at, targets));
             }
@@ -231,7 +246,7 @@ impl Rollout {
             self.world.network.set_cut(client, node.into(), true);
             self.world.network.set_cut(node.into(), client, true);
         }
-        let nodes = self.nodes_likely_to_answer(nodes, monitor);
+        let nodes = nodes_likely_to_answer(&self.world, monitor, self.client, nodes);
         self.world
             .restrict_client(self.client, nodes, &mut NoopObserver);
         self.keys = keys(&self.world);
@@ -250,31 +265,36 @@ impl Rollout {
         assert!(result.is_ok(), "client requests are always applicable");
     }
 
-    /// Narrows `nodes` to those likely to answer, so that the client does not spend its time on
-    /// unreachable ones.
-    fn nodes_likely_to_answer(&self, nodes: NodeSet, monitor: &Monitor) -> NodeSet {
-        let client = Endpoint::Client(self.client);
-        let protocol = &*self.world.protocol;
-        let is_linked = |node: &NodeId| {
-            let is_linked = self.world.network.is_connected(client, (*node).into());
-            is_linked && protocol.accepts_requests(*node)
-        };
-        let linked: NodeSet = nodes.iter().filter(is_linked).collect();
-        let connectivity = Connectivity::of(&self.world);
-        let with_quorum = connectivity.nodes_with_quorum(connectivity.running, |group| {
-            monitor.can_serve(protocol, group)
-        });
-        let mut choices = [with_quorum, connectivity.running]
-            .map(|candidates| candidates.intersection(linked))
-            .into_iter();
-        choices
-            .find(|candidates| !candidates.is_empty())
-            .unwrap_or(nodes)
-    }
-
     fn all_nodes(&self) -> NodeSet {
         NodeSet::all(self.world.protocol.size())
     }
+}
+
+/// Narrows `nodes` to those likely to answer, so that the client does not spend its time on
+/// unreachable ones.
+pub(super) fn nodes_likely_to_answer(
+    world: &World<AnyProtocol>,
+    monitor: &Monitor,
+    client: ClientId,
+    nodes: NodeSet,
+) -> NodeSet {
+    let client = Endpoint::Client(client);
+    let protocol = &*world.protocol;
+    let is_linked = |node: &NodeId| {
+        let is_linked = world.network.is_connected(client, (*node).into());
+        is_linked && protocol.accepts_requests(*node)
+    };
+    let linked: NodeSet = nodes.iter().filter(is_linked).collect();
+    let connectivity = Connectivity::of(world);
+    let with_quorum = connectivity.nodes_with_quorum(connectivity.running, |group| {
+        monitor.can_serve(protocol, group)
+    });
+    let mut choices = [with_quorum, connectivity.running]
+        .map(|candidates| candidates.intersection(linked))
+        .into_iter();
+    choices
+        .find(|candidates| !candidates.is_empty())
+        .unwrap_or(nodes)
 }
 
 fn write(key: Key) -> Command {

@@ -5,14 +5,13 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::input::{ClusterSnapshot, InFlight, NodeSnapshot, Payload};
 use quorate_protocol_api::view_model::{
-    MessageKind, MessageViewModel, NodeViewModel, TallyView, node, summary,
+    MessageKind, MessageViewModel, NodeViewModel, TallyView, node,
 };
-use quorate_protocol_api::{LastDecision, MessageBody, Protocol};
+use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_sim::world::World;
 
-use super::status_line::open_tallies;
 use super::tallies::Tallies;
 use super::{
     ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, MessageId, NodeDetail, timeline,
@@ -38,10 +37,7 @@ impl Run {
 
     pub fn cluster_view(&self) -> ClusterView {
         let world = &self.cursor.world;
-        let cluster = ClusterSnapshot {
-            is_decision_fresh: self.is_decision_latest(),
-            ..cluster_snapshot(world, self.cursor.monitor.last_decision(world))
-        };
+        let cluster = cluster_snapshot(world);
         let tallies = Tallies::new(self, &cluster);
         let nodes = (0..self.protocol.size()).map(NodeId);
         let nodes: Vec<_> = nodes
@@ -50,10 +46,8 @@ impl Run {
         let components = self.components();
         let info = self.protocol.info();
         let shown = tallies.shown(&components);
-        let open = open_tallies(&shown, &nodes, &components);
-        let summary =
-            summary::summarize(&*self.protocol, &cluster, &open, &self.pending_payments());
-        let mut view = ClusterView {
+        let (coordinator, progress) = self.focus(&cluster, &nodes, &shown);
+        ClusterView {
             tallies: shown,
             received_values: self.received_values(&nodes),
             blocktree: self.blocktree(&components),
@@ -79,20 +73,15 @@ impl Run {
                 .collect(),
             faults: world.network.faults(),
             components,
-            summary,
+            coordinator,
+            progress,
             has_leader: info.has_leader,
             lone_leader_role: info.leader_can_commit_alone().then_some(info.leader_name),
-        };
-        view.match_status_to_quorum();
-        if let Some(status) = self.timed_out_status() {
-            view.summary.status = status;
-            view.summary.tally = None;
         }
-        view
     }
 
     /// Returns the groups of nodes that can reach each other, largest first.
-    pub(super) fn components(&self) -> Vec<NodeSet> {
+    pub(crate) fn components(&self) -> Vec<NodeSet> {
         let network = &self.cursor.world.network;
         if network.is_healthy() {
             vec![NodeSet::all(self.protocol.size())]
@@ -176,7 +165,7 @@ impl Run {
             .map(|sim_client| Endpoint::Client(sim_client.client.id));
         let endpoints: Vec<Endpoint> = others.map(Endpoint::Node).chain(clients).collect();
         let twin_view = |twin: usize| {
-            let mut snapshot = cluster_snapshot(world, None);
+            let mut snapshot = cluster_snapshot(world);
             let view = &mut snapshot.nodes[id.index()];
             (view.durable, view.volatile) =
                 (&sim_node.twin(twin).durable, &sim_node.twin(twin).volatile);
@@ -307,10 +296,7 @@ impl Run {
 }
 
 /// Borrows the state of a world in the form that protocols use to describe it.
-pub(crate) fn cluster_snapshot(
-    world: &World<AnyProtocol>,
-    last_decision: Option<LastDecision>,
-) -> ClusterSnapshot<'_, AnyProtocol> {
+pub(crate) fn cluster_snapshot(world: &World<AnyProtocol>) -> ClusterSnapshot<'_, AnyProtocol> {
     let mut pending_requests: Vec<_> = world
         .clients
         .iter()
@@ -346,7 +332,5 @@ pub(crate) fn cluster_snapshot(
         reachable: world.network.reachable_sets(),
         in_flight,
         pending_requests,
-        last_decision,
-        is_decision_fresh: false,
     }
 }

@@ -10,6 +10,7 @@ pub mod blocktree;
 mod cluster;
 pub mod details;
 mod fault_intervals;
+mod focus;
 mod history;
 pub(crate) mod property_status;
 mod received_values;
@@ -17,19 +18,19 @@ mod requests;
 pub mod rules;
 pub mod sequence;
 pub mod spacetime;
-pub mod status_line;
 mod tallies;
-mod timed_out;
 pub(crate) mod timeline;
 pub mod violations;
 
 pub use quorate_check::fate::{Fate, WriteFate};
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Response};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::phases::PhaseChartState;
 use quorate_protocol_api::view_model::{
-    ClusterSummary, MessageViewModel, NodeViewModel, PropertyInfo, SemanticColor,
+    MessageViewModel, NodeViewModel, PropertyInfo, SemanticColor,
 };
 pub use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_sim::action::{Action, MessageKey};
@@ -190,7 +191,11 @@ pub struct ClusterView {
     pub received_values: Vec<ReceivedValues>,
     /// Present for blockchain protocols.
     pub blocktree: Option<Blocktree>,
-    pub summary: ClusterSummary,
+    /// The node that collects the votes in progress, or else the leader. The flowchart layout draws
+    /// it as the coordinator.
+    pub coordinator: Option<NodeId>,
+    /// The current position in the protocol's phase chart.
+    pub progress: PhaseChartState,
     /// Whether the node that collects votes is a leader.
     pub has_leader: bool,
     /// The protocol's word for its leader, if that may acknowledge writes alone, so that other

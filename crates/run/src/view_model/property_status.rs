@@ -15,7 +15,7 @@ use quorate_protocol_api::{PropertyId, Protocol};
 use super::violations::{describe_anomaly, describe_value, describe_violation};
 use super::{PropertyState, PropertyStatus, RunPosition};
 use crate::cursor::Cursor;
-use crate::probe::{PredictedOutcome, Probe};
+use crate::probe::PredictedOutcome;
 use crate::tree::Run;
 
 /// A status, its explanation, and the position of the violation if there is one.
@@ -345,9 +345,7 @@ impl Run {
         {
             return predicted_outcome;
         }
-        let Cursor { world, monitor, .. } = &self.cursor;
-        let probe = Probe::new(world.clone(), monitor.clone(), key.oldest_pending);
-        let predicted_outcome = probe.predicted_outcome();
+        let predicted_outcome = self.probe().predicted_outcome();
         self.predicted_outcome_cache
             .set(Some((key, predicted_outcome)));
         predicted_outcome

@@ -33,7 +33,7 @@ const MAX_RECENT_ATTEMPTS: usize = 16;
 impl Run {
     /// Returns the latest state of a node's recent attempts, newest first.
     pub fn tallies_of(&self, collector: NodeId) -> Vec<TallyView> {
-        let cluster = cluster_snapshot(&self.cursor.world, None);
+        let cluster = cluster_snapshot(&self.cursor.world);
         let tallies = Tallies::new(self, &cluster);
         let attempts = tallies.attempts(collector);
         attempts.map(|record| tallies.view(record)).collect()
@@ -62,13 +62,13 @@ impl Run {
             (progress, record.step)
         });
         let record = committed.last().copied().or(most_advanced)?;
-        let cluster = cluster_snapshot(&self.cursor.world, None);
+        let cluster = cluster_snapshot(&self.cursor.world);
         Some(Tallies::new(self, &cluster).view(record))
     }
 
     /// Returns the tallies that the stage shows. See [`ClusterView::tallies`].
     pub fn shown_tallies(&self) -> Vec<TallyView> {
-        let cluster = cluster_snapshot(&self.cursor.world, None);
+        let cluster = cluster_snapshot(&self.cursor.world);
         Tallies::new(self, &cluster).shown(&self.components())
     }
 

@@ -160,7 +160,7 @@ pub fn describe_anomaly(violation: &ConsistencyViolation) -> LocalizedMsg {
 }
 
 /// Describes the content of a key, such as "x = 7" or "an empty x".
-pub(super) fn describe_value(key: Key, value: Option<u32>) -> LocalizedMsg {
+pub(crate) fn describe_value(key: Key, value: Option<u32>) -> LocalizedMsg {
     match value {
         Some(value) => msg!("anomaly.value", value = Command::Write { key, value }),
         None => msg!("anomaly.no_value", key = &*key.letter().to_string()),

@@ -9,6 +9,7 @@ use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::probe::{Repair, diagnose};
+use quorate_run::status::StatusKind;
 use quorate_run::view_model::{PropertyState, PropertyStatus};
 use quorate_run::{Run, catalog, open, registry};
 use quorate_sim::action::Action;
@@ -66,7 +67,6 @@ fn elect_leader(run: &mut Run) -> NodeId {
     advance_secs(run, 10);
     assert_eq!(liveness(run).status, PropertyStatus::Holds);
     run.cluster_view()
-        .summary
         .coordinator
         .expect("a leader was elected")
 }
@@ -252,7 +252,7 @@ fn cuts_before_first_election_do_not_block() {
         cut(&mut run, NodeId(follower), NodeId(0));
     }
     submit_write(&mut run, 2);
-    while run.cluster_view().summary.status.headline.key != key!("status.committed") {
+    while run.status(&run.cluster_view(), &[], None).kind() != StatusKind::Committed {
         assert_ne!(liveness(&run).status, PropertyStatus::Blocked);
         advance_secs(&mut run, 1);
         assert!(run.position().at < Micros::from_millis(60_000));

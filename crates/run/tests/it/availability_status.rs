@@ -1,14 +1,12 @@
 //! Tests of the status line, the phase chart and the availability diagnosis.
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::key;
-use quorate_core::localized::MsgArg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::view_model::phases::PhaseChartState;
-use quorate_protocol_api::view_model::{ClusterSummary, StatusKind};
 use quorate_run::probe::diagnose;
+use quorate_run::status::{Commit, Progress, Status, StatusKind, StatusLine};
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
@@ -50,6 +48,24 @@ fn kill(run: &mut Run, node: u8) {
     run.act(Action::Kill(NodeId(node))).expect("the node is up");
 }
 
+/// Returns the status without a diagnosis.
+fn status(run: &Run) -> Status {
+    run.status(&run.cluster_view(), &[], None)
+}
+
+/// Returns the progress of the request in the first line of the status, if there is one.
+fn progress(run: &Run) -> Option<Progress> {
+    match status(run).lines.swap_remove(0) {
+        StatusLine::Request { progress, .. } => Some(progress),
+        _ => None,
+    }
+}
+
+fn advice(run: &Run) -> String {
+    let advice = run.diagnosed_status().text(Lang::En).advice;
+    advice.unwrap_or_default()
+}
+
 #[test]
 fn ack_for_abandoned_proposal_is_not_shown_as_decided() {
     let mut undecided_samples = 0;
@@ -60,10 +76,8 @@ fn ack_for_abandoned_proposal_is_not_shown_as_decided() {
         kill(&mut run, 0);
         for _ in 0..40 {
             advance_ms(&mut run, 3);
-            let ClusterSummary {
-                progress, status, ..
-            } = run.cluster_view().summary;
-            if status.kind != StatusKind::Committed {
+            if status(&run).kind() != StatusKind::Committed {
+                let progress = run.cluster_view().progress;
                 assert!(!progress.is_active(2), "{crash_delay}: nothing is decided");
                 undecided_samples += 1;
             }
@@ -78,11 +92,7 @@ fn phase_chart_is_unfinished_while_request_is_pending() {
         let mut run = run_until_ms(&vote(mode, "majority"), 1_000);
         submit_write(&mut run);
         advance_ms(&mut run, 2_000);
-        assert_eq!(
-            run.cluster_view().summary.progress,
-            PhaseChartState::END,
-            "{mode}"
-        );
+        assert_eq!(run.cluster_view().progress, PhaseChartState::END, "{mode}");
         kill(&mut run, 0);
         advance_ms(&mut run, 3_000);
         submit_write(&mut run);
@@ -94,11 +104,7 @@ fn phase_chart_is_unfinished_while_request_is_pending() {
             if request.answered.is_some() {
                 break;
             }
-            assert_ne!(
-                run.cluster_view().summary.progress,
-                PhaseChartState::END,
-                "{mode}"
-            );
+            assert_ne!(run.cluster_view().progress, PhaseChartState::END, "{mode}");
             waited += 1;
         }
         assert!(waited > 5, "{mode}");
@@ -110,23 +116,16 @@ fn stalled_request_is_reported() {
     let mut run = run_until_ms(&vote("coordinator", "majority"), 1_000);
     submit_write(&mut run);
     advance_ms(&mut run, 1);
-    assert_eq!(
-        run.cluster_view().summary.status.headline.key,
-        key!("status.request_sent")
-    );
+    assert_eq!(progress(&run), Some(Progress::Sent));
     advance_ms(&mut run, 1_000);
-    assert_eq!(
-        run.cluster_view().summary.status.kind,
-        StatusKind::Committed
-    );
+    assert_eq!(status(&run).kind(), StatusKind::Committed);
     kill(&mut run, 0);
     advance_ms(&mut run, 4_000);
     submit_write(&mut run);
     let mut waited = false;
     for _ in 0..300 {
         advance_ms(&mut run, 5);
-        let ClusterSummary { status, .. } = run.cluster_view().summary;
-        waited |= status.headline.key == key!("status.waiting");
+        waited |= progress(&run) == Some(Progress::Waiting { node: None });
     }
     assert!(
         waited,
@@ -139,18 +138,18 @@ fn stalled_request_is_reported() {
 fn request_in_progress_is_reported() {
     let mut run = idle_cluster("lock", "", 3);
     submit_write(&mut run);
-    let mut status_keys = Vec::new();
+    let mut stages = Vec::new();
     for _ in 0..100 {
         advance_ms(&mut run, 10);
-        status_keys.push(run.cluster_view().summary.status.body.key);
+        stages.push(match progress(&run) {
+            Some(Progress::Sent) => "sent",
+            Some(Progress::Waiting { node: Some(_) }) => "processing",
+            Some(Progress::Committed(_)) => "committed",
+            other => panic!("{other:?}"),
+        });
     }
-    status_keys.dedup();
-    let expected = [
-        key!("status.request_sent.body"),
-        key!("status.waiting.on_node"),
-        key!("status.committed.body"),
-    ];
-    assert_eq!(status_keys, expected);
+    stages.dedup();
+    assert_eq!(stages, ["sent", "processing", "committed"]);
 }
 
 #[test]
@@ -164,22 +163,14 @@ fn committed_status_names_the_nodes_of_the_highlighted_quorum() {
         let mut checked = 0;
         for _ in 0..200 {
             advance_ms(&mut run, 3);
-            let cluster = run.cluster_view();
-            let status = &cluster.summary.status;
-            let quorum = cluster.current_tally().map(|view| &view.tally);
-            let Some(quorum) = quorum
-                .filter(|quorum| quorum.is_decision() && status.kind == StatusKind::Committed)
-            else {
+            let Some(Progress::Committed(Commit::Quorum(named))) = progress(&run) else {
                 continue;
             };
-            let mut args = status.body.args.iter().map(|(_, arg)| arg);
-            assert!(
-                args.any(|arg| *arg == MsgArg::Nodes(quorum.counted_voters())),
-                "{}: {:?} is highlighted, but the status is “{}”",
-                scenario.protocol,
-                quorum.counted_voters(),
-                render(&status.body, Lang::En)
-            );
+            let cluster = run.cluster_view();
+            let shown = cluster
+                .current_tally()
+                .expect("the quorum stays on the stage");
+            assert_eq!(named.tally.yes, shown.tally.yes, "{}", scenario.protocol);
             checked += 1;
         }
         assert!(checked > 0, "{} commits nothing", scenario.protocol);
@@ -207,8 +198,8 @@ fn replica_count_is_monotonic_with_delayed_messages() {
                     .expect("the message is in flight");
                 delayed = true;
             }
-            let stored = run.cluster_view().summary.stored;
-            let count = stored.map_or(previous, |(_, holders)| holders.len());
+            let write = run.requests().next_back().and_then(|request| request.fate);
+            let count = write.expect("the write has a fate").holders.len();
             assert!(count >= previous, "{mode}: from {previous} to {count}");
             previous = count;
         }
@@ -244,12 +235,12 @@ fn idle_cluster(protocol: &str, mode: &str, nodes: u8) -> Run {
     run
 }
 
-/// Applies the actions, sends a write, and returns the diagnosis in English two seconds later.
+/// Applies the actions, sends a write, and returns the advice in English two seconds later.
 fn diagnosis_after(run: &mut Run, actions: &[Action]) -> String {
     run.act_as_group(actions).expect("the actions are valid");
     submit_write(run);
     advance_ms(run, 2_000);
-    render(&diagnose(run).to_message(), Lang::En)
+    advice(run)
 }
 
 fn nodes(labels: std::ops::RangeInclusive<u8>) -> impl Iterator<Item = NodeId> {
@@ -260,10 +251,10 @@ fn nodes(labels: std::ops::RangeInclusive<u8>) -> impl Iterator<Item = NodeId> {
 fn deposed_primary_does_not_count_as_available() {
     // The deposed primary still responds, but must not count toward fault tolerance.
     let scenario = catalog::by_id("redis-sentinel").expect("the scenario exists");
-    let text = diagnose(&run_until_ms(&scenario, 2_600)).to_message();
+    let diagnosis = diagnose(&run_until_ms(&scenario, 2_600));
     assert_eq!(
-        render(&text, Lang::En),
-        "The cluster can survive 2 failures."
+        (diagnosis.tolerated_failures, diagnosis.critical.len()),
+        (2, 0)
     );
 }
 
@@ -275,36 +266,24 @@ fn majority_protocols_get_the_same_diagnosis() {
     let table = [
         (5, vec![], "The cluster can survive 2 failures."),
         (5, kill(4..=5), "If node 1, 2 or 3 fails, writes stop."),
-        (
-            5,
-            kill(3..=5),
-            "The write x = 9 can't commit yet. To fix this, restart node 3, 4 or 5.",
-        ),
+        (5, kill(3..=5), "To commit x = 9, restart node 3, 4 or 5."),
         (
             5,
             kill(2..=5),
-            "The write x = 9 can't commit yet. To fix this, restart any 2 of nodes 2, 3, 4 and 5.",
+            "To commit x = 9, restart any 2 of nodes 2, 3, 4 and 5.",
         ),
-        (
-            5,
-            pause(3..=5),
-            "The write x = 9 can't commit yet. To fix this, resume node 3, 4 or 5.",
-        ),
+        (5, pause(3..=5), "To commit x = 9, resume node 3, 4 or 5."),
         (
             5,
             partition(4..=5),
             "Only nodes 1, 2 and 3 can still accept writes. If node 1, 2 or 3 fails, writes stop.",
         ),
-        (
-            4,
-            partition(3..=4),
-            "The write x = 9 can't commit yet. To fix this, heal the network.",
-        ),
+        (4, partition(3..=4), "To commit x = 9, heal the network."),
         (31, vec![], "The cluster can survive 15 failures."),
         (
             31,
             kill(12..=31),
-            "The write x = 9 can't commit yet. To fix this, restart any 5 of nodes 12–31.",
+            "To commit x = 9, restart any 5 of nodes 12–31.",
         ),
     ];
     let protocols = [
@@ -334,9 +313,8 @@ fn leader_is_critical_when_election_quorum_is_larger() {
         (false, 2)
     );
     let kill_followers = nodes(2..=4).map(Action::Kill).collect::<Vec<_>>();
-    let text = diagnosis_after(&mut run, &kill_followers);
-    let expected = "If node 1 fails, writes stop.";
-    assert_eq!(text, expected);
+    diagnosis_after(&mut run, &kill_followers);
+    assert_eq!(diagnose(&run).critical, nodes(1..=1).collect());
 }
 
 /// Returns an idle cluster with the given parameters.
@@ -362,7 +340,13 @@ fn repair_includes_replicas_that_primary_requires() {
     let kill_all: Vec<Action> = nodes(1..=3).map(Action::Kill).collect();
     assert_eq!(
         diagnosis_after(&mut run, &kill_all),
-        "The write x = 9 can't commit yet. To fix this, restart nodes 1 and 2."
+        "To commit x = 9, restart node 1."
+    );
+    let repair = diagnose(&run).combined_repair;
+    let repair = repair.expect("new writes need more than one restart");
+    assert_eq!(
+        (repair.count, repair.candidates),
+        (2, nodes(1..=2).collect())
     );
 }
 
@@ -377,10 +361,9 @@ fn diagnosis_is_refreshed_when_followers_rejoin() {
     advance_ms(&mut run, 5_000);
     let restart: Vec<Action> = followers().map(Action::Restart).collect();
     run.act_as_group(&restart).expect("the followers are down");
-    let diagnosis = |run: &Run| render(&diagnose(run).to_message(), Lang::En);
     let before = run.probe_cache_key();
-    assert_eq!(diagnosis(&run), "If node 1 fails, writes stop.");
+    assert_eq!(advice(&run), "If node 1 fails, writes stop.");
     advance_ms(&mut run, 2_000);
-    assert_eq!(diagnosis(&run), "Any single node can accept writes.");
+    assert_eq!(advice(&run), "The cluster can survive 2 failures.");
     assert_ne!(run.probe_cache_key(), before);
 }

@@ -4,9 +4,9 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_protocol_api::PropertyId;
-use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::catalog::BUILT_IN_SCENARIOS;
 use quorate_run::expect::check_expectations;
+use quorate_run::status::StatusKind;
 use quorate_run::view_model::{MarkerKind, PropertyStatus};
 use quorate_run::{Run, open};
 use quorate_sim::scenario::{Scenario, parse};
@@ -101,7 +101,7 @@ fn enabling_all_rules_removes_violations() {
         let run = run_to_end(&scenario);
         assert_eq!(violated_properties(&run), [], "{id}");
         let answered = run.history(9).iter().any(|op| op.answered.is_some());
-        let blocked = run.cluster_view().summary.status.kind == StatusKind::Blocked;
+        let blocked = run.diagnosed_status().kind() == StatusKind::Blocked;
         assert!(
             answered || blocked,
             "{id}: neither answered nor reported as blocked"

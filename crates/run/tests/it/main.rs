@@ -23,3 +23,4 @@ mod search;
 mod status_line;
 mod stepper;
 mod undo_redo;
+mod write_status;

@@ -5,7 +5,6 @@
 //! blocked, a suggested repair must unblock it, and a failure reported as tolerable must be
 //! tolerated.
 
-use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol;
@@ -262,7 +261,7 @@ fn assert_accurate(name: &str, seeds: u64, scenario: impl Fn(u64, &mut SplitMix6
             let (kind, is_correct) = verify_diagnosis(&run, &diagnosis, &mut rng);
             kinds.push(kind);
             if !is_correct {
-                let text = render(&diagnosis.to_message(), Lang::En);
+                let text = format!("{diagnosis:?}");
                 let (at, schedule) = (run.position().at, run.scenario().schedule);
                 let params = &scenario.params;
                 let description = format!("{params:?}\n  {schedule:?}");

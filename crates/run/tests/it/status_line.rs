@@ -2,7 +2,9 @@
 //! chart advance one step at a time.
 
 use quorate_core::ids::{Micros, NodeId};
+use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::phases::PhaseChartState;
+use quorate_run::status::{Commit, Progress, StatusLine};
 use quorate_run::{catalog, open, registry};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::tier;
@@ -17,7 +19,7 @@ fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChar
     for step in 0..=end {
         run.seek_to_step(step);
         let cluster = run.cluster_view();
-        chart.push(cluster.summary.progress);
+        chart.push(cluster.progress);
         counts.extend(
             cluster
                 .current_tally()
@@ -80,9 +82,29 @@ fn status_line_and_stage_show_the_same_count() {
             run.seek_to_step(step);
             let cluster = run.cluster_view();
             let context = format!("{} at step {step}", entry.id);
-            if let Some(described) = &cluster.summary.tally {
-                assert!(cluster.tallies.contains(described), "{context}");
-                counts_checked += 1;
+            for line in run.status(&cluster, &[], None).lines {
+                let (StatusLine::Vote(described)
+                | StatusLine::Request {
+                    progress:
+                        Progress::Voting(described) | Progress::Committed(Commit::Quorum(described)),
+                    ..
+                }) = line
+                else {
+                    continue;
+                };
+                // The stage may show another vote, but never another count for the same one.
+                let mut shown = cluster.tallies.iter().map(|view| &view.tally);
+                let described = &described.tally;
+                let is_same_vote = |tally: &&Tally| {
+                    (tally.subject, tally.request) == (described.subject, described.request)
+                };
+                if shown.clone().any(|tally| is_same_vote(&tally)) && !cluster.is_partitioned() {
+                    assert!(
+                        shown.any(|tally| tally.count() == described.count()),
+                        "{context}"
+                    );
+                    counts_checked += 1;
+                }
             }
             for shown in &cluster.tallies {
                 let arcs = cluster.open_tally(shown.tally.collector);

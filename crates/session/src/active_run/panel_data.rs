@@ -5,12 +5,10 @@ use std::rc::Rc;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::view_model::{
-    NodeViewModel, ProtocolInfo, RoleKind, StatusKind, StatusLine,
-};
-use quorate_render::status_line;
+use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
+use quorate_run::status::Status;
 use quorate_run::view_model::{
     BranchId, BranchSummary, ClientOp, ClusterView, EventSummary, PropertyState, RunPosition,
 };
@@ -34,6 +32,8 @@ pub struct PanelData {
     pub properties: Rc<Vec<PropertyState>>,
     /// An acknowledged write has been lost by this position.
     pub has_lost_write: bool,
+    /// The complete status. Show it only through [`Hidden::conceal`].
+    pub status: Rc<Status>,
     /// Whether the cluster can serve requests, and why. `None` until the background simulation that
     /// determines this has finished.
     pub diagnosis: Option<Rc<Diagnosis>>,
@@ -48,9 +48,8 @@ pub struct PanelData {
 impl PanelData {
     pub fn capture(run: &Run, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
         let properties = run.properties();
-        let mut cluster = run.cluster_view();
-        cluster.summary =
-            status_line::merge_status(&cluster.summary, diagnosis.as_deref(), &properties);
+        let cluster = run.cluster_view();
+        let status = run.status(&cluster, &properties, diagnosis.as_deref());
         PanelData {
             revision: run.revision(),
             position: run.position(),
@@ -60,6 +59,7 @@ impl PanelData {
             cluster: Rc::new(cluster),
             properties: Rc::new(properties),
             has_lost_write: run.last_lost_write().is_some(),
+            status: Rc::new(status),
             diagnosis,
             history: Rc::new(run.history(MAX_HISTORY)),
             branches: Rc::new(run.branch_summaries()),
@@ -71,15 +71,13 @@ impl PanelData {
     /// Removes what is hidden from all panels. Other cases affect single components.
     pub(super) fn hide(&mut self, hidden: Hidden) {
         self.hidden = hidden;
-        match hidden {
-            Hidden::UnknownTo(node) => self.restrict_to(node),
-            Hidden::FaultTolerance => self.hide_fault_tolerance(),
-            Hidden::Nothing | Hidden::Answer(_) | Hidden::Outcome | Hidden::Success => {}
+        if let Hidden::UnknownTo(node) = hidden {
+            self.restrict_to(node);
         }
     }
 
     /// Hides what `viewpoint` cannot know: the state of the other nodes, the clients and the
-    /// network. Also hides the vote counts and the status, which would give away its next decision.
+    /// network. Also hides the tallies, which would give away its next decision.
     fn restrict_to(&mut self, viewpoint: NodeId) {
         let cluster = Rc::make_mut(&mut self.cluster);
         for node in &mut cluster.nodes {
@@ -103,22 +101,6 @@ impl PanelData {
         cluster.faults.clear();
         cluster.tallies.clear();
         cluster.received_values.clear();
-        let summary = &mut cluster.summary;
-        summary.tally = None;
-        summary.coordinator = summary.coordinator.filter(|node| *node == viewpoint);
-        summary.status = StatusLine {
-            kind: StatusKind::Idle,
-            headline: msg!("play.status"),
-            body: msg!("play.status.body", node = viewpoint),
-            detail: None,
-        };
-    }
-
-    /// Advice on how to repair a blocked cluster is still shown.
-    fn hide_fault_tolerance(&mut self) {
-        let status = &mut Rc::make_mut(&mut self.cluster).summary.status;
-        if !matches!(status.kind, StatusKind::Blocked | StatusKind::Violated) {
-            status.detail = None;
-        }
+        cluster.coordinator = cluster.coordinator.filter(|node| *node == viewpoint);
     }
 }

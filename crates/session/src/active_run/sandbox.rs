@@ -8,7 +8,7 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_protocol_api::definition::parse_params;
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::view_model::StatusKind;
+use quorate_run::status::StatusKind;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::scenario::Scenario;
 
@@ -99,8 +99,8 @@ pub(crate) fn advance_until_ready(run: &mut Run) {
     while run.position().at < MAX_STARTUP_TIME && run.position().step < MAX_STARTUP_EVENTS {
         run.in_flight_messages(&mut in_flight);
         if in_flight.iter().all(|message| message.background) {
-            let status = run.cluster_view().summary.status;
-            if matches!(status.kind, StatusKind::Idle | StatusKind::Committed) {
+            let status = run.status(&run.cluster_view(), &[], None);
+            if matches!(status.kind(), StatusKind::Idle | StatusKind::Committed) {
                 return;
             }
         }

@@ -1,6 +1,7 @@
 //! What each activity hides, so that the screen does not give away an answer.
 
 use quorate_core::ids::{Micros, NodeId};
+use quorate_run::status::{Advice, Status, StatusLine};
 
 use super::Activity;
 use crate::ActiveRun;
@@ -31,6 +32,23 @@ impl Hidden {
         )
     }
 
+    /// Returns the part of `status` that may be shown at the time `now`.
+    pub fn conceal(self, status: &Status, now: Micros) -> Status {
+        let mut status = status.clone();
+        match self {
+            Hidden::Answer(ask_at) => return status.before_answer(now >= ask_at),
+            Hidden::UnknownTo(node) => return status.replaced_by(StatusLine::YourMove(node)),
+            Hidden::Outcome => status.advice = None,
+            Hidden::FaultTolerance => {
+                status
+                    .advice
+                    .take_if(|advice| matches!(advice, Advice::Available { .. }));
+            }
+            Hidden::Nothing | Hidden::Success => {}
+        }
+        status
+    }
+
     /// Returns the time of a lesson's unanswered question. Exports must not show anything after it.
     pub fn question_time(self) -> Option<Micros> {
         match self {
@@ -41,6 +59,11 @@ impl Hidden {
 }
 
 impl ActiveRun {
+    /// Returns the status, without what the activity hides.
+    pub fn status(&self) -> Status {
+        self.hidden().conceal(&self.panels.status, self.now())
+    }
+
     pub fn hidden(&self) -> Hidden {
         match &self.activity {
             Activity::Lesson => match self.unresolved_step().filter(|step| step.has_question()) {

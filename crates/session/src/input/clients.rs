@@ -39,11 +39,7 @@ pub(crate) fn request(
     let is_leader = |node: &NodeId| cluster.nodes[node.index()].view.kind == RoleKind::Leader;
     // A deposed leader may still believe that it leads, so prefer the leader that the status line
     // reports.
-    let leaders = cluster
-        .summary
-        .coordinator
-        .into_iter()
-        .chain(reachable.iter());
+    let leaders = cluster.coordinator.into_iter().chain(reachable.iter());
     let mut candidates = selected.into_iter().chain(leaders.filter(is_leader));
     Action::Request {
         client,

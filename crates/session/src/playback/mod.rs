@@ -7,7 +7,7 @@ pub(crate) mod probe_driver;
 pub mod speed;
 
 use quorate_core::ids::Micros;
-use quorate_protocol_api::view_model::StatusKind;
+use quorate_run::status::{Status, StatusKind, StatusLine};
 use quorate_run::view_model::RunPosition;
 use quorate_run::{Deadline, first_new_violation};
 
@@ -122,12 +122,24 @@ impl Playback {
     /// Starts a short period of slow motion if something was decided since `before`.
     pub(crate) fn highlight_decision(&mut self, active: &ActiveRun, before: &PanelData) {
         let panels = &active.panels;
-        let kind = panels.cluster.summary.status.kind;
-        let is_notable = matches!(
-            kind,
-            StatusKind::Committed | StatusKind::Blocked | StatusKind::Violated
-        );
-        let status_changed = is_notable && kind != before.cluster.summary.status.kind;
+        let kinds = |status: &Status| {
+            status
+                .lines
+                .iter()
+                .map(StatusLine::kind)
+                .collect::<Vec<_>>()
+        };
+        let earlier_kinds = kinds(&before.status);
+        let status_changed = kinds(&panels.status).into_iter().any(|kind| {
+            let is_notable = matches!(
+                kind,
+                StatusKind::Committed
+                    | StatusKind::Blocked
+                    | StatusKind::Violated
+                    | StatusKind::Lost
+            );
+            is_notable && !earlier_kinds.contains(&kind)
+        });
         let mut quorums = panels.cluster.tallies.iter();
         let decided =
             quorums.any(|quorum| quorum.tally.is_decision() && quorum.since > before.position.at);

@@ -38,8 +38,6 @@ pub struct Client {
     pub id: ClientId,
     pub pending: Option<PendingRequest>,
     pub queued: VecDeque<QueuedRequest>,
-    /// The last request with [`RetryPolicy::Never`] that ended with an unknown outcome.
-    pub timed_out: Option<RequestId>,
     /// The number of matching responses that complete a request.
     replies_needed: u8,
     /// The responses to the pending request, if more than one is needed.
@@ -102,7 +100,6 @@ impl Client {
             id,
             pending: None,
             queued: VecDeque::new(),
-            timed_out: None,
             replies_needed: 1,
             replies: Vec::new(),
             preferred_node,
@@ -212,9 +209,6 @@ impl Client {
     pub fn give_up(&mut self, nodes: u8) -> ClientAction {
         match self.pending.take() {
             Some(pending) => {
-                if pending.retry_policy == RetryPolicy::Never {
-                    self.timed_out = Some(pending.id);
-                }
                 // The node may be down, so send the next request elsewhere.
                 self.preferred_node = NodeId((pending.node.0 + 1) % nodes);
                 ClientAction::Complete(pending.id, Response::Indeterminate)
@@ -261,10 +255,6 @@ impl Client {
                 ClientAction::Complete(id, response)
             }
             Response::Failed | Response::Indeterminate => {
-                if response == Response::Indeterminate && pending.retry_policy == RetryPolicy::Never
-                {
-                    self.timed_out = Some(id);
-                }
                 self.pending = None;
                 ClientAction::Complete(id, response)
             }

@@ -7,7 +7,6 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Key;
-use quorate_protocol_api::view_model::StatusKind;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]
@@ -46,6 +45,22 @@ pub struct Assertions {
     pub stored: Vec<StoredValue>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent: Option<MessageCount>,
+}
+
+/// The state of the cluster, as the status line shows it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum StatusKind {
+    Idle,
+    Working,
+    Committed,
+    Blocked,
+    Violated,
+    /// A request that is not retried got no response, so its outcome is unknown.
+    TimedOut,
+    /// An acknowledged write has been destroyed.
+    Lost,
 }
 
 /// Whether a safety, liveness or reachability property is satisfied.

@@ -1,11 +1,11 @@
 //! Tests of the partition demo: choose a cluster size, write, partition the network, write on both
 //! sides, and heal.
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol;
-use quorate_protocol_api::view_model::StatusKind;
+use quorate_run::status::StatusKind;
 use quorate_run::view_model::{ClientDetail, ClusterView, PropertyStatus};
 use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, PendingTool, Selection, Session, View};
@@ -51,10 +51,7 @@ fn values(session: &Session) -> Vec<Option<u32>> {
 }
 
 fn status_text(session: &Session) -> String {
-    let status = &cluster(session).summary.status;
-    [&status.headline, &status.body]
-        .map(|text| render(text, Lang::En))
-        .join(" ")
+    session.active_run().status().to_plain_text(Lang::En)
 }
 
 impl Presenter {
@@ -87,7 +84,7 @@ impl Presenter {
 
     fn leader(&self) -> Option<NodeId> {
         let cluster = self.cluster();
-        cluster.summary.coordinator.filter(|_| cluster.has_leader)
+        cluster.coordinator.filter(|_| cluster.has_leader)
     }
 
     fn client_on(&self, side: NodeSet) -> ClientId {
@@ -131,12 +128,12 @@ impl Presenter {
         self.click(Intent::ApplyActions(heal_all(self.cluster())));
     }
 
-    /// Watches until all nodes store `value` and the status line starts with `headline`.
-    fn watch_convergence(&mut self, value: u32, headline: &str) {
-        let description = format!("x = {value} and {headline:?}: {}", self.context());
+    /// Watches until all nodes store `value` and the status contains `text`.
+    fn watch_convergence(&mut self, value: u32, text: &str) {
+        let description = format!("x = {value} and {text:?}: {}", self.context());
         self.watch(&description, |session| {
             values(session).iter().all(|stored| *stored == Some(value))
-                && status_text(session).starts_with(headline)
+                && status_text(session).contains(text)
         });
         let properties = self.user.session.active_run().panels.properties.iter();
         let mut statuses = properties.map(|state| state.status);
@@ -197,33 +194,31 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
                 MAX_OUTCOME_MS
             };
             committed = presenter.write(presenter.client_on(majority), OK, limit_ms);
-            let status = &presenter.cluster().summary.status;
-            assert_eq!(
-                status.kind,
-                StatusKind::Committed,
-                "{status:?}: {}",
-                presenter.context()
-            );
         } else {
             blocked = presenter.write_without_majority(presenter.client_on(minority));
-            let status = status_text(&presenter.user.session);
-            assert!(
-                status.starts_with("Outcome unknown.") == (protocol != "vote"),
-                "{protocol}: {status}"
-            );
         }
     }
+    let status = status_text(&presenter.user.session);
+    let lines: Vec<&str> = status.lines().collect();
+    assert!(
+        matches!(lines[..], [first, second]
+            if first.contains(&format!("x = {committed} got 4 of 7"))
+                && second.contains(&format!("x = {blocked} "))
+                && second.contains("3 of 7: no majority")),
+        "{status}: {}",
+        presenter.context()
+    );
     presenter.heal();
     presenter.watch("the fate of the blocked write", |session| {
-        cluster(session).summary.status.kind != StatusKind::TimedOut
+        let lines = session.active_run().status().lines;
+        lines.iter().all(|line| line.kind() != StatusKind::TimedOut)
     });
     // In the register protocol, the coordinating node keeps trying briefly after its client has
     // timed out, so the write can still succeed. In the other protocols, a write that is not in the
-    // new leader's log is lost.
-    if protocol == "register" && presenter.cluster().summary.status.kind == StatusKind::Committed {
-        presenter.watch_convergence(blocked, "Committed. Client");
-    } else if protocol == "vote" {
-        presenter.watch_convergence(committed, "");
+    // new leader's log is discarded.
+    let took_effect = format!("x = {blocked} took effect");
+    if protocol == "register" && status_text(&presenter.user.session).contains(&took_effect) {
+        presenter.watch_convergence(blocked, &took_effect);
     } else {
         presenter.watch_convergence(committed, "Discarded.");
     }
@@ -314,17 +309,18 @@ fn write_blocks_once_a_majority_is_killed() {
         presenter.click(Intent::Select(Selection::Node(followers[2])));
         let blocked = presenter.write_without_majority(ClientId(0));
         assert_eq!(presenter.cluster().running_nodes().len(), 2);
-        assert_eq!(
-            presenter.cluster().summary.status.kind == StatusKind::TimedOut,
-            protocol != "vote"
+        let status = status_text(&presenter.user.session);
+        assert!(
+            status.contains("2 of 5: no majority"),
+            "{protocol}: {status}"
         );
 
         // A leader keeps the write and commits it as soon as it has a quorum again.
         if presenter.cluster().has_leader {
             presenter.heal();
-            presenter.watch_convergence(blocked, "Committed. Client A timed out");
+            presenter.watch_convergence(blocked, "Client A gave up, but");
             presenter.write(ClientId(0), OK, MAX_OUTCOME_MS);
-            assert!(!status_text(&presenter.user.session).contains("timed out"));
+            assert!(!status_text(&presenter.user.session).contains("gave up"));
         }
     }
 }
@@ -356,7 +352,7 @@ fn failed_votes_neither_take_effect_nor_block_later_writes() {
             presenter.write_without_majority(presenter.client_on(minority));
         }
         presenter.heal();
-        presenter.watch_convergence(committed, "");
+        presenter.watch_convergence(committed, "Discarded.");
 
         // The rest of the former majority now needs a vote from the former minority.
         let last = NodeId(NODE_COUNT - 1);

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::key;
 use quorate_course::exercise::challenge::ChallengeStatus;
 use quorate_course::lesson;
-use quorate_protocol_api::view_model::StatusKind;
+use quorate_run::status::StatusKind;
 use quorate_session::course::challenge::ChallengeAttempt;
 use quorate_session::course::position::Answer;
 use quorate_session::share::embed::EmbedCommand;
@@ -77,7 +77,7 @@ fn answering_plays_to_the_result_and_pauses() {
         session.active_run().position.answer_shown
     });
     assert!(!user.session.active_run().playing);
-    let kind = user.session.active_run().panels.cluster.summary.status.kind;
+    let kind = user.session.active_run().status().kind();
     assert_ne!(kind, StatusKind::Idle);
 }
 

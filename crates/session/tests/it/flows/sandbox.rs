@@ -5,9 +5,9 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_course::lesson::StepIndex;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::PROTOCOLS;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
+use quorate_run::status::StatusKind;
 use quorate_run::view_model::ClusterView;
 use quorate_session::{Intent, LearnIntent, PendingTool, PointerMode, Selection, View};
 use quorate_sim::action::Action;
@@ -38,17 +38,9 @@ fn await_response(user: &mut TestUser, request: Intent) -> Option<Response> {
 
 fn assert_ready(user: &TestUser, name: &str) {
     let cluster = cluster(user);
-    assert_eq!(
-        cluster.summary.status.kind,
-        StatusKind::Idle,
-        "{name}: {:?}",
-        cluster.summary.status
-    );
-    assert_eq!(
-        cluster.summary.coordinator.is_some(),
-        cluster.has_leader,
-        "{name}"
-    );
+    let status = user.session.active_run().status();
+    assert_eq!(status.kind(), StatusKind::Idle, "{name}: {status:?}");
+    assert_eq!(cluster.coordinator.is_some(), cluster.has_leader, "{name}");
     assert!(
         user.session.active_run().run().schedule().is_empty(),
         "{name}"
@@ -126,7 +118,7 @@ fn first_election_can_be_rewound_to() {
     user.dispatch(Intent::OpenSandbox("raft"));
     assert!(user.now() > Micros::ZERO);
     user.dispatch(Intent::GoToStart);
-    assert_eq!(cluster(&user).summary.coordinator, None);
+    assert_eq!(cluster(&user).coordinator, None);
 }
 
 #[test]

@@ -78,7 +78,7 @@ impl RenderedScreen {
             };
             viewport = viewport.with_client_buttons(button_height, cluster.clients.len());
         }
-        let layout_kind = Arrangement::from_layout(active.layout, cluster.summary.coordinator);
+        let layout_kind = Arrangement::from_layout(active.layout, cluster.coordinator);
         let layout = StageLayout::new(
             viewport,
             layout_kind,

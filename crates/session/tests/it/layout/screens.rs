@@ -5,7 +5,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_course::lesson::{self, LessonStep};
 use quorate_course::real_systems::{DemoRef, SYSTEMS, USE_CASES};
@@ -188,10 +188,9 @@ impl Screen<'_> {
         if self.session.view() == View::Explore {
             return None;
         }
-        let status = &self.session.active_run().panels.cluster.summary.status;
-        let parts = [&status.headline, &status.body].map(|message| render(message, lang));
+        let status = self.session.active_run().status().to_plain_text(lang);
         let (headline, card) = (
-            parse_assignments(&parts.join(" ")),
+            parse_assignments(&status),
             parse_assignments(&card_text(step, lang)),
         );
         let mismatch = |(key, headline_values): (&char, &BTreeSet<u32>)| {

@@ -1,0 +1,245 @@
+//! Simulates the fate of a pending write, with and without repairs.
+//!
+//! A repair that restores the cluster need not help the write: healing a partition discards what
+//! a deposed leader has stored, and nothing revives a proposal that its proposer has given up.
+
+use quorate_check::fate::FateTracker;
+use quorate_check::monitor::{Monitor, MonitorEvents};
+use quorate_core::ids::{Micros, NodeSet};
+use quorate_core::op::{Command, RequestId};
+use quorate_protocol_api::Protocol;
+use quorate_sim::action::Action;
+use quorate_sim::client::RetryPolicy;
+use quorate_sim::world::World;
+
+use super::candidates::{SMALL_CLUSTER_SIZE, cyclic_windows};
+use super::connectivity::Connectivity;
+use super::rollout::{MAX_EVENTS, TimeScale, nodes_likely_to_answer};
+use super::{CombinedRepair, OutOfBudget, Probe, Remedy, WriteOutlook};
+use crate::Run;
+use crate::any::AnyProtocol;
+use crate::view_model::Fate;
+
+/// Judging a fate searches the nodes and the network, so a rollout does it once in this many events.
+const EVENTS_PER_JUDGMENT: u64 = 32;
+
+/// A write whose fate is pending. Its outlook must be simulated again when any field changes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct PendingWrite {
+    id: RequestId,
+    command: Command,
+    is_client_waiting: bool,
+    /// A node has stopped counting votes for the write.
+    is_abandoned: bool,
+}
+
+impl Run {
+    pub(crate) fn reported_pending_writes(&self) -> [Option<PendingWrite>; 2] {
+        let requests = self.reported_requests().into_iter();
+        let mut writes = requests
+            .filter(|request| {
+                request
+                    .fate
+                    .is_some_and(|write| write.fate == Fate::Pending)
+            })
+            .map(|request| PendingWrite {
+                id: request.id,
+                command: request.command,
+                is_client_waiting: request.answered.is_none(),
+                is_abandoned: request.answered.is_some()
+                    && self
+                        .tally_for(request.id)
+                        .is_some_and(|view| !view.tally.outcome.is_open()),
+            });
+        [writes.next(), writes.next()]
+    }
+}
+
+/// The memoized rollouts of a probe's writes.
+#[derive(Debug, Default)]
+pub(super) struct FateRollouts {
+    /// The fate of a write after a list of actions.
+    results: Vec<(RequestId, Vec<Action>, Fate)>,
+    /// The rollout that the last slice could not finish.
+    suspended: Option<FateRollout>,
+}
+
+impl Probe {
+    pub(super) fn outlook(&mut self, write: PendingWrite) -> Result<WriteOutlook, OutOfBudget> {
+        let PendingWrite { id, command, .. } = write;
+        let mut outlook = WriteOutlook {
+            id,
+            command,
+            unaided: self.fate_after(id, &[])?,
+            rescue: None,
+            is_doomed: false,
+        };
+        let all_nodes = NodeSet::all(self.world.protocol.size());
+        let stopped = all_nodes.difference(Connectivity::of(&self.world).running);
+        let has_faults = !stopped.is_empty() || !self.world.network.is_healthy();
+        if !has_faults || matches!(outlook.unaided, Fate::Committed | Fate::Lost) {
+            return Ok(outlook);
+        }
+        let commits = |probe: &mut Probe, actions: &[Action]| {
+            Ok(probe.fate_after(id, actions)? == Fate::Committed)
+        };
+        outlook.rescue = match self.find_remedy(commits)? {
+            Some(Remedy::Combined(repair)) => self.narrow(id, repair)?.map(Remedy::Combined),
+            remedy => remedy,
+        };
+        if outlook.rescue.is_none() {
+            let (_, repair_all) = self.combined_repair(true, stopped, stopped);
+            outlook.is_doomed = self.fate_after(id, &repair_all)? == Fate::Discarded;
+        }
+        Ok(outlook)
+    }
+
+    /// Checks that a write does not depend on which of a repair's candidates are revived, as it
+    /// does if one of them has its only copy. Otherwise, tries reviving all of them.
+    fn narrow(
+        &mut self,
+        id: RequestId,
+        repair: CombinedRepair,
+    ) -> Result<Option<CombinedRepair>, OutOfBudget> {
+        let CombinedRepair {
+            heal,
+            count,
+            candidates,
+            ..
+        } = repair;
+        let stride = if candidates.len() <= SMALL_CLUSTER_SIZE {
+            1
+        } else {
+            count.max(1)
+        };
+        for nodes in cyclic_windows(candidates, count)
+            .into_iter()
+            .step_by(stride.into())
+        {
+            let (_, actions) = self.combined_repair(heal, nodes, candidates);
+            if self.fate_after(id, &actions)? != Fate::Committed {
+                let (all, actions) = self.combined_repair(heal, candidates, candidates);
+                return Ok((self.fate_after(id, &actions)? == Fate::Committed).then_some(all));
+            }
+        }
+        Ok(Some(repair))
+    }
+
+    /// Returns a write's fate after `actions`, running or resuming its rollout unless the result is
+    /// cached.
+    fn fate_after(&mut self, id: RequestId, actions: &[Action]) -> Result<Fate, OutOfBudget> {
+        let mut cached = self.fate_rollouts.results.iter();
+        if let Some((.., fate)) = cached.find(|(write, after, _)| *write == id && after == actions)
+        {
+            return Ok(*fate);
+        }
+        let suspended = self.fate_rollouts.suspended.take();
+        let mut rollout = suspended.unwrap_or_else(|| FateRollout::new(self, id, actions));
+        let fate = rollout.run(&mut self.budget);
+        match fate {
+            Some(fate) => self
+                .fate_rollouts
+                .results
+                .push((id, actions.to_vec(), fate)),
+            None => self.fate_rollouts.suspended = Some(rollout),
+        }
+        fate.ok_or(OutOfBudget)
+    }
+}
+
+/// A simulation that watches one write.
+#[derive(Debug)]
+struct FateRollout {
+    id: RequestId,
+    world: World<AnyProtocol>,
+    monitor: Monitor,
+    fates: FateTracker,
+    deadline: Micros,
+    /// How long a committed write is watched, in case a new leader destroys it.
+    detection: Micros,
+    /// The number of events simulated so far.
+    events: u64,
+}
+
+impl FateRollout {
+    fn new(probe: &Probe, id: RequestId, actions: &[Action]) -> FateRollout {
+        let mut rollout = FateRollout {
+            id,
+            world: probe.world.clone(),
+            monitor: probe.monitor.clone(),
+            fates: probe.fates.clone(),
+            deadline: Micros::ZERO,
+            detection: Micros::ZERO,
+            events: 0,
+        };
+        let pending = probe.world.clients[id.client.index()].client.pending;
+        let is_retried = pending.is_some_and(|pending| {
+            pending.id == id
+                && pending.retry_policy == RetryPolicy::UntilAnswered
+                && probe.world.protocol.is_retryable(pending.command)
+        });
+        // A client that retries forever gets the same result sooner if it is steered.
+        if is_retried {
+            rollout.world.prepare_clients_for_probe();
+        } else {
+            rollout.world.stop_workload();
+        }
+        for action in actions {
+            // Inapplicable actions are skipped, as in a schedule.
+            let _ = rollout.observed(|world, events| world.apply_action(*action, events));
+        }
+        if is_retried {
+            let all_nodes = NodeSet::all(probe.world.protocol.size());
+            let nodes =
+                nodes_likely_to_answer(&rollout.world, &probe.monitor, id.client, all_nodes);
+            rollout.observed(|world, events| world.restrict_client(id.client, nodes, events));
+        }
+        let TimeScale { timeout, detection } = TimeScale::of(&probe.world, &rollout.world);
+        rollout.deadline = rollout.world.now().saturating_add(timeout);
+        rollout.detection = detection;
+        rollout
+    }
+
+    /// Simulates while `budget` is positive, decrementing it. Returns the write's fate at the end
+    /// of the rollout, or `None` if that is not yet known.
+    fn run(&mut self, budget: &mut u64) -> Option<Fate> {
+        loop {
+            let next = self.world.next_event_time();
+            if next.is_none_or(|next| next > self.deadline) || self.events == MAX_EVENTS {
+                return Some(self.fate());
+            }
+            *budget = budget.checked_sub(1)?;
+            self.observed(|world, events| world.step(events));
+            self.events += 1;
+            if self.events.is_multiple_of(EVENTS_PER_JUDGMENT) {
+                match self.fate() {
+                    Fate::Pending => {}
+                    Fate::Committed => {
+                        let settled_at = self.world.now().saturating_add(self.detection);
+                        self.deadline = self.deadline.min(settled_at);
+                    }
+                    fate @ (Fate::Discarded | Fate::Lost) => return Some(fate),
+                }
+            }
+        }
+    }
+
+    fn fate(&self) -> Fate {
+        let write = self.fates.fate(&self.world, self.id);
+        write.map_or(Fate::Pending, |write| write.fate)
+    }
+
+    /// Changes the world, and passes the resulting events to the monitor and the fate tracker.
+    fn observed<T>(
+        &mut self,
+        change: impl FnOnce(&mut World<AnyProtocol>, &mut MonitorEvents) -> T,
+    ) -> T {
+        let mut events = MonitorEvents::default();
+        let result = change(&mut self.world, &mut events);
+        if !events.is_empty() {
+            self.monitor.observe(&self.world, &events);
+            self.fates.observe(&self.world, &self.monitor, &events);
+        }
+        result
+    }
+}

@@ -1,0 +1,86 @@
+//! Finds out how many more crashes the cluster survives.
+
+use quorate_core::ids::NodeSet;
+
+use super::candidates::{SMALL_CLUSTER_SIZE, chunks, cyclic_windows};
+use super::{Diagnosis, OutOfBudget, Probe};
+
+/// In a large cluster, once this many nodes prove critical, other nodes needed for a quorum are
+/// assumed critical without a what-if.
+const CRITICAL_SAMPLE_SIZE: u8 = 3;
+
+impl Probe {
+    /// Finds the critical nodes or, if there are none, how many arbitrary failures are tolerated.
+    pub(super) fn find_fault_tolerance(
+        &mut self,
+        diagnosis: &mut Diagnosis,
+    ) -> Result<(), OutOfBudget> {
+        let running = self.fallible_nodes();
+        let failure_sets = self.failure_sets();
+        let mut harmless = NodeSet::EMPTY;
+        if self.world.network.is_healthy() {
+            // If the cluster tolerates the failure of a whole group, it tolerates the failure of
+            // each member. Testing groups first saves many what-ifs.
+            let group_size = failure_sets.first().map_or(0, |failed| failed.len() - 1);
+            for nodes in chunks(running, group_size) {
+                if self.survives(nodes)? {
+                    harmless = harmless.union(nodes);
+                }
+            }
+        }
+        let needed = self.quorum_critical_nodes();
+        for node in running.difference(harmless).iter() {
+            let assume_critical =
+                needed.contains(node) && diagnosis.critical.len() >= CRITICAL_SAMPLE_SIZE;
+            if assume_critical || !self.survives(NodeSet::EMPTY.with(node))? {
+                diagnosis.critical.insert(node);
+            }
+        }
+        if !diagnosis.critical.is_empty() {
+            return Ok(());
+        }
+        let mut failed = NodeSet::EMPTY;
+        for nodes in failure_sets {
+            if !self.survives(nodes)? {
+                diagnosis.tolerated_failures = self.shrink_fatal(nodes)?.len() - 1;
+                return Ok(());
+            }
+            failed = nodes;
+        }
+        // The cluster tolerated every candidate set of failures, so try larger sets. Use
+        // consecutive nodes, because they may replicate the same keys.
+        let rotations = if running.len() <= SMALL_CLUSTER_SIZE {
+            running.len()
+        } else {
+            1
+        };
+        for count in failed.len() + 1..=running.len() {
+            for nodes in cyclic_windows(running, count)
+                .into_iter()
+                .take(rotations.into())
+            {
+                if !self.survives(nodes)? {
+                    diagnosis.tolerated_failures = count - 1;
+                    return Ok(());
+                }
+            }
+        }
+        diagnosis.tolerated_failures = running.len().saturating_sub(1);
+        Ok(())
+    }
+
+    /// Removes the nodes from a fatal set of failures that need not be in it. The quorum rule that
+    /// suggested the set is out of date while a membership change is under way.
+    fn shrink_fatal(&mut self, mut fatal: NodeSet) -> Result<NodeSet, OutOfBudget> {
+        if self.fallible_nodes().len() > SMALL_CLUSTER_SIZE {
+            return Ok(fatal);
+        }
+        for node in fatal.iter() {
+            // No single node is critical.
+            if fatal.len() > 2 && !self.survives(fatal.without(node))? {
+                fatal.remove(node);
+            }
+        }
+        Ok(fatal)
+    }
+}

@@ -1,0 +1,176 @@
+//! Collects the facts at the cursor that the status is derived from.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::view_model::blocktree::Confirmation;
+use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_protocol_api::{MessageBody, Protocol};
+
+use super::{Obstacle, Vocabulary};
+use crate::Run;
+use crate::view_model::{ClusterView, RequestState};
+
+pub(super) struct StatusFacts {
+    pub vocabulary: Vocabulary,
+    pub running: NodeSet,
+    pub has_leader: bool,
+    /// The most recently elected of the running nodes that believe that they lead.
+    pub leader: Option<NodeId>,
+    /// A vote that belongs to no request and can still succeed, such as an election.
+    pub internal_vote: Option<TallyView>,
+    /// The latest request first.
+    pub requests: Vec<RequestFacts>,
+    /// A write that has been lost since the latest request was made.
+    pub lost: Option<RequestState>,
+    /// The protocol's explanation for a vote that opposing votes have made impossible.
+    pub rejection_reason: Option<LocalizedMsg>,
+}
+
+pub(super) struct RequestFacts {
+    pub state: RequestState,
+    /// The index of the network component in which the request is or was handled.
+    pub side: usize,
+    /// Present if the running nodes on that side are no quorum.
+    pub missing_quorum: Option<Obstacle>,
+    pub tally: Option<TallyView>,
+    pub confirmation: Option<Confirmation>,
+    pub is_in_flight: bool,
+    /// A node that is working on the request without counting votes.
+    pub processing_node: Option<NodeId>,
+    /// The nodes that store the write durably.
+    pub holders: NodeSet,
+    pub risk: Option<Risk>,
+}
+
+/// How a write could be lost although it is committed.
+#[derive(Clone, Copy)]
+pub(super) enum Risk {
+    /// It is in a block that has this many confirmations.
+    Reorganization(Option<u32>),
+    /// Some quorum has no copy of it.
+    Failover,
+    MissingFromLeader(NodeId),
+}
+
+impl Run {
+    pub(super) fn status_facts(&self, cluster: &ClusterView) -> StatusFacts {
+        let info = self.protocol.info();
+        let running = cluster.running_nodes();
+        let leader = self.newest_leader(&cluster.nodes);
+        let internal_vote = cluster.tallies.iter().find(|view| {
+            view.tally.request.is_none() && view.tally.outcome.is_open() && view.is_reachable()
+        });
+        let requests = self.reported_requests().into_iter();
+        let requests = requests.map(|state| self.request_facts(state, cluster, &info, leader));
+        StatusFacts {
+            vocabulary: Vocabulary {
+                leader: info.leader_name,
+                decided: self.protocol.labels().decision_headline(),
+                phases: info.phases.iter().map(|phase| phase.name).collect(),
+            },
+            running,
+            has_leader: info.has_leader,
+            leader,
+            internal_vote: internal_vote.cloned(),
+            requests: requests.collect(),
+            lost: self.newly_lost_write(),
+            rejection_reason: self.protocol.rejection_reason(),
+        }
+    }
+
+    fn request_facts(
+        &self,
+        state: RequestState,
+        cluster: &ClusterView,
+        info: &ProtocolInfo,
+        leader: Option<NodeId>,
+    ) -> RequestFacts {
+        let world = &self.cursor.world;
+        let running = cluster.running_nodes();
+        let side = self.side_of(&state, &cluster.components);
+        let is_processing = |node: &NodeId| {
+            let volatile = &world.nodes[node.index()].volatile;
+            self.protocol.is_processing(volatile, state.id)
+        };
+        let mut payments = self.pending_payments().into_iter();
+        let payment = payments.find(|(node, payment)| {
+            payment.request == state.id && cluster.components[side].contains(*node)
+        });
+        let holders = state.fate.map_or(NodeSet::EMPTY, |write| write.holders);
+        RequestFacts {
+            state,
+            side,
+            missing_quorum: self.missing_quorum(cluster.components[side].intersection(running)),
+            tally: self.tally_for(state.id),
+            confirmation: payment.map(|(_, payment)| payment.confirmation),
+            is_in_flight: world.in_flight().any(
+                |message| matches!(message.body, MessageBody::Request { id, .. } if id == state.id),
+            ),
+            processing_node: running.iter().find(is_processing),
+            holders,
+            risk: self.risk_of_loss(&state, holders, info, leader),
+        }
+    }
+
+    /// Returns the obstacle for requests that reach only `nodes`, if those are too few. Counting
+    /// nodes explains nothing if the protocol relies on an external service.
+    fn missing_quorum(&self, nodes: NodeSet) -> Option<Obstacle> {
+        let (protocol, monitor) = (&*self.protocol, &self.cursor.monitor);
+        let voters = monitor.voters(protocol);
+        let has_service = voters.iter().any(|node| protocol.is_external_service(node));
+        if has_service || nodes.is_empty() || monitor.can_serve(protocol, nodes) {
+            return None;
+        }
+        let serves =
+            |count: u8| monitor.can_serve(protocol, voters.iter().take(count.into()).collect());
+        let (reachable, majority) = (nodes.intersection(voters), majority(voters.len()));
+        Some(Obstacle::TooFewNodes {
+            reachable,
+            members: voters,
+            needs_majority: reachable.len() < majority && serves(majority) && !serves(majority - 1),
+        })
+    }
+
+    fn risk_of_loss(
+        &self,
+        state: &RequestState,
+        holders: NodeSet,
+        info: &ProtocolInfo,
+        leader: Option<NodeId>,
+    ) -> Option<Risk> {
+        if self.protocol.capabilities().confirmation_depth.is_some() {
+            return Some(Risk::Reorganization(self.confirmations(state)));
+        }
+        if holders.is_empty() {
+            return None;
+        }
+        let recovers_writes = self.protocol.write_storage() != WriteStorage::Log;
+        match leader.filter(|leader| Some(*leader) == self.cursor.monitor.last_leader()) {
+            Some(leader) if !recovers_writes && !holders.contains(leader) => {
+                Some(Risk::MissingFromLeader(leader))
+            }
+            _ if info.may_lose_commits() => {
+                let quorum = self.protocol.quorum_disjoint_from(holders);
+                quorum.map(|_| Risk::Failover)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the greatest depth of a payment's block in the chain of any node that has it.
+    fn confirmations(&self, payment: &RequestState) -> Option<u32> {
+        let depths = payment.fate?.holders.iter().filter_map(|node| {
+            let sim_node = &self.cursor.world.nodes[node.index()];
+            let log = self
+                .protocol
+                .log_view(&sim_node.durable, &sim_node.volatile)?;
+            let mut newest_first = log.entries.iter().rev();
+            let above = newest_first.position(|(_, command)| *command == payment.command)?;
+            Some(above as u32 + 1)
+        });
+        depths.max()
+    }
+}

@@ -1,0 +1,306 @@
+//! Tests of what the status says about writes that are blocked, discarded or lost.
+
+use quorate_core::i18n::Lang;
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::op::{AdminCommand, Command, Key};
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
+use quorate_run::status::{Advice, StatusKind, StatusLine, Tolerance};
+use quorate_run::{Run, catalog, open};
+use quorate_sim::action::Action;
+use quorate_sim::scenario::Scenario;
+
+const A: ClientId = ClientId(0);
+const B: ClientId = ClientId(1);
+
+/// A protocol's id and parameters.
+type Setup = (&'static str, &'static [(&'static str, &'static str)]);
+
+const MAJORITY_PROTOCOLS: [Setup; 5] = [
+    ("vote", &[("mode", "leaderless"), ("give_up_ms", "2000")]),
+    ("vote", &[("mode", "coordinator")]),
+    ("raft", &[]),
+    ("paxos", &[("mode", "multi")]),
+    ("zab", &[]),
+];
+
+/// Returns a cluster that has committed x = 1. Its clients wait for three seconds.
+fn cluster((protocol, params): Setup, nodes: u8) -> Run {
+    let mut scenario = Scenario {
+        schedule: Vec::new(),
+        ..catalog::default_for_protocol(protocol)
+    };
+    scenario.clients.count = 2;
+    scenario.clients.timeout = Micros::from_millis(3_000);
+    let params = params.iter();
+    let params = params.map(|(name, value)| ((*name).to_owned(), ParamValue::from_input(value)));
+    scenario.params.extend(params);
+    let nodes = ParamValue::Number(nodes.into());
+    scenario.params.insert("nodes".to_owned(), nodes);
+    let mut run = open(&scenario).expect("the scenario is valid");
+    wait(&mut run, 5_000);
+    write(&mut run, A, 1);
+    wait(&mut run, 2_000);
+    run
+}
+
+fn wait(run: &mut Run, millis: u64) {
+    let now = run.position().at;
+    run.advance_to(now.saturating_add(Micros::from_millis(millis)));
+}
+
+fn act(run: &mut Run, action: Action) {
+    run.act(action).expect("the action is valid");
+}
+
+fn write(run: &mut Run, client: ClientId, value: u32) {
+    let (node, command) = (None, Command::Write { key: Key(0), value });
+    act(
+        run,
+        Action::RequestOnce {
+            client,
+            node,
+            command,
+        },
+    );
+}
+
+/// Returns the leader, or else the first node, followed by the other nodes.
+fn nodes_from_leader(run: &Run) -> Vec<NodeId> {
+    let cluster = run.cluster_view();
+    let leader = cluster.coordinator.filter(|_| cluster.has_leader);
+    let replicas = cluster.nodes.iter().filter(|node| !node.is_service);
+    let mut nodes: Vec<NodeId> = replicas.map(|node| node.id).collect();
+    nodes.sort_by_key(|node| Some(*node) != leader);
+    nodes
+}
+
+/// Partitions client B and `count` nodes, including the leader, from client A and the rest.
+fn cut_off_leader(run: &mut Run, count: usize) {
+    let nodes = nodes_from_leader(run);
+    act(
+        run,
+        Action::Partition(nodes[..count].iter().copied().collect()),
+    );
+    for (client, node) in [(A, nodes[count]), (B, nodes[0])] {
+        act(run, Action::PlaceClient { client, node });
+    }
+}
+
+fn lines(run: &Run) -> Vec<String> {
+    let text = run.diagnosed_status().to_plain_text(Lang::En);
+    text.lines().map(str::to_owned).collect()
+}
+
+#[test]
+fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
+    for setup in MAJORITY_PROTOCOLS {
+        let mut run = cluster(setup, 7);
+        cut_off_leader(&mut run, 3);
+        write(&mut run, B, 3);
+        wait(&mut run, 8_000);
+        write(&mut run, A, 2);
+        wait(&mut run, 30_000);
+        let during = lines(&run);
+        assert!(
+            during[0].contains("x = 2 got 4 of 7"),
+            "{setup:?}: {during:?}"
+        );
+        assert!(
+            during[1].contains("x = 3 got only 3 of 7: no majority"),
+            "{setup:?}: {during:?}"
+        );
+
+        act(&mut run, Action::HealAll);
+        wait(&mut run, 20_000);
+        let after = lines(&run);
+        assert_eq!(after[0], during[0], "{setup:?}");
+        assert!(
+            after[1].starts_with("Discarded. x = 3"),
+            "{setup:?}: {after:?}"
+        );
+    }
+}
+
+#[test]
+fn blocked_write_keeps_its_reason_after_its_client_gives_up() {
+    for setup in MAJORITY_PROTOCOLS
+        .into_iter()
+        .chain([("register", &[("read", "3"), ("write", "3")][..])])
+    {
+        let mut run = cluster(setup, 5);
+        for node in nodes_from_leader(&run).split_off(2) {
+            act(&mut run, Action::Kill(node));
+        }
+        write(&mut run, A, 2);
+        for millis in [500, 30_000] {
+            wait(&mut run, millis);
+            let lines = lines(&run);
+            assert!(
+                lines[0].contains("2 of 5: no majority"),
+                "{setup:?}: {lines:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn advice_changes_once_the_proposer_has_given_up() {
+    let mut run = cluster(MAJORITY_PROTOCOLS[0], 5);
+    for node in 2..5 {
+        act(&mut run, Action::Kill(NodeId(node)));
+    }
+    write(&mut run, A, 2);
+    let mut advice_after = |millis| {
+        wait(&mut run, millis);
+        let advice = run.diagnosed_status().text(Lang::En).advice;
+        (advice.expect("a repair helps"), run.probe_cache_key())
+    };
+    let (before, key_before) = advice_after(500);
+    assert_eq!(before, "To commit x = 2, restart node 3, 4 or 5.");
+    let (after, key_after) = advice_after(2_000);
+    assert_eq!(after, "First restart node 3, 4 or 5, then write again.");
+    assert_ne!(key_before.pending_writes, key_after.pending_writes);
+}
+
+/// Healing rescues a deposed leader's write only until the other side has replaced that leader.
+#[test]
+fn healing_is_advised_only_while_it_rescues_the_write() {
+    for (setup, nodes, minority) in [(("raft", &[][..]), 5, 2), (("kafka_isr", &[][..]), 3, 1)] {
+        let mut was_advised = Vec::new();
+        for millis in [200, 2_900, 10_000] {
+            let mut run = cluster(setup, nodes);
+            cut_off_leader(&mut run, minority);
+            write(&mut run, B, 2);
+            wait(&mut run, millis);
+            let is_advised = matches!(run.diagnosed_status().advice, Some(Advice::Rescue { .. }));
+            act(&mut run, Action::HealAll);
+            wait(&mut run, 20_000);
+            let status = run.diagnosed_status();
+            let is_committed = status.kind() == StatusKind::Committed;
+            assert_eq!(
+                is_advised, is_committed,
+                "{setup:?} after {millis} ms: {status:?}"
+            );
+            was_advised.push(is_advised);
+        }
+        assert!(
+            was_advised[0] && !was_advised[2],
+            "{setup:?}: {was_advised:?}"
+        );
+    }
+}
+
+#[test]
+fn lost_write_comes_first_until_the_next_request() {
+    let mut run = cluster(("primary_backup", &[]), 5);
+    cut_off_leader(&mut run, 2);
+    write(&mut run, B, 3);
+    wait(&mut run, 10_000);
+    write(&mut run, A, 2);
+    wait(&mut run, 2_000);
+    let during = lines(&run);
+    assert!(during[1].starts_with("Write at risk."), "{during:?}");
+
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 20_000);
+    let after = lines(&run);
+    assert!(
+        after[0].starts_with("Lost. x = 3 was acknowledged"),
+        "{after:?}"
+    );
+    assert_eq!(run.diagnosed_status().kind(), StatusKind::Lost);
+
+    write(&mut run, A, 4);
+    wait(&mut run, 2_000);
+    assert_eq!(run.diagnosed_status().kind(), StatusKind::Committed);
+}
+
+#[test]
+fn figure_8_says_that_a_majority_stored_the_entry() {
+    let scenario = catalog::by_id("raft-figure-8").expect("the scenario exists");
+    let mut run = open(&scenario).expect("the scenario is valid");
+    wait(&mut run, 12_000);
+    let mut properties = run.properties().into_iter();
+    let durability = properties.find(|state| state.property.id == PropertyId::DecisionDurability);
+    let reason = durability.expect("Raft guarantees durability").reason;
+    assert_eq!(
+        quorate_core::i18n::render(&reason, Lang::En),
+        "x = 4 was committed at log index 1 and stored on nodes 1 and 3, but then node 3 lost it."
+    );
+}
+
+#[test]
+fn tolerated_failures_follow_a_membership_change() {
+    for mode in [
+        &[("membership_change", "single")],
+        &[("membership_change", "joint")],
+    ] {
+        let mut run = cluster(("raft", mode), 5);
+        let nodes = nodes_from_leader(&run);
+        let (node, command) = (nodes[0], AdminCommand::Remove(nodes[4]));
+        act(&mut run, Action::Admin { node, command });
+        let key = run.probe_cache_key();
+        for millis in [10, 1_000] {
+            wait(&mut run, millis);
+            let Some(Advice::Available { tolerance, .. }) = run.diagnosed_status().advice else {
+                panic!("{mode:?}: the cluster is available");
+            };
+            let (count, all_up) = (1, true);
+            assert_eq!(
+                tolerance,
+                Some(Tolerance::Failures { count, all_up }),
+                "{mode:?}"
+            );
+        }
+        assert_ne!(run.probe_cache_key(), key, "{mode:?}");
+    }
+}
+
+#[test]
+fn no_tolerance_is_claimed_when_no_node_is_left_to_fail() {
+    let mut run = cluster(("queue", &[]), 3);
+    assert!(run.diagnosed_status().advice.is_some());
+    for node in NodeSet::all(3).iter() {
+        act(&mut run, Action::Kill(node));
+    }
+    assert_eq!(run.diagnosed_status().advice, None);
+}
+
+#[test]
+fn leader_is_called_by_the_name_that_the_stage_uses() {
+    for (setup, role) in [
+        (("vote", &[("mode", "coordinator")][..]), "coordinator"),
+        (("primary_backup", &[][..]), "primary"),
+    ] {
+        let mut run = cluster(setup, 5);
+        let leader = nodes_from_leader(&run)[0];
+        act(&mut run, Action::Kill(leader));
+        let text = run.diagnosed_status().to_plain_text(Lang::En);
+        assert!(text.contains(role) && !text.contains("leader"), "{text}");
+    }
+}
+
+#[test]
+fn failure_on_either_side_is_hidden_before_a_question() {
+    let mut run = cluster(("raft", &[]), 5);
+    cut_off_leader(&mut run, 3);
+    write(&mut run, B, 2);
+    wait(&mut run, 500);
+    let committed = run.diagnosed_status();
+    assert_eq!(
+        committed.clone().before_answer(false).lines,
+        committed.lines
+    );
+    assert_eq!(committed.before_answer(true).lines, [StatusLine::Quiz]);
+
+    write(&mut run, A, 3);
+    wait(&mut run, 100);
+    let status = run.diagnosed_status();
+    assert_eq!(status.lines[1].kind(), StatusKind::Blocked, "{status:?}");
+    let hidden = status.before_answer(false);
+    assert_eq!(
+        (hidden.lines, hidden.advice),
+        (vec![StatusLine::Quiz], None)
+    );
+}
