@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::view_model::details::NodeState;
+use quorate_run::view_model::contents::NodeState;
 use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
 use quorate_session::practice::PracticeIntent;

@@ -1,12 +1,8 @@
-//! Protocol-independent display data for nodes, messages, the cluster and protocol metadata. The UI
+//! Protocol-independent display data for nodes, messages, tallies and protocol metadata. The UI
 //! renders these types without any protocol-specific code.
 
 pub mod blocktree;
-pub mod details;
-pub mod input;
 mod kinds;
-pub mod node;
-pub mod phases;
 mod property;
 mod tally;
 

@@ -1,12 +1,10 @@
 //! Builds the view of the cluster at the cursor: nodes, clients, faults and messages in flight.
 
+use super::snapshot::{ClusterSnapshot, InFlight, NodeSnapshot, Payload};
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::input::{ClusterSnapshot, InFlight, NodeSnapshot, Payload};
-use quorate_protocol_api::view_model::{
-    MessageKind, MessageViewModel, NodeViewModel, TallyView, node,
-};
+use quorate_protocol_api::view_model::{MessageKind, MessageViewModel, NodeViewModel, TallyView};
 use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
@@ -14,7 +12,8 @@ use quorate_sim::world::World;
 
 use super::tallies::Tallies;
 use super::{
-    ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, MessageId, NodeDetail, timeline,
+    ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, MessageId, NodeDetail, node,
+    timeline,
 };
 use crate::any::AnyProtocol;
 use crate::record::RecordedMessage;

@@ -1,8 +1,8 @@
 //! The variables of the selected node and the fields of the selected message.
 
+use super::contents::{MessageContents, NodeState};
+use super::snapshot::NodeSnapshot;
 use quorate_core::ids::NodeId;
-use quorate_protocol_api::view_model::details::{MessageContents, NodeState};
-use quorate_protocol_api::view_model::input::NodeSnapshot;
 
 use super::MessageId;
 use crate::tree::Run;

@@ -1,11 +1,11 @@
 //! Finds the node that drives the cluster at the cursor, and the phase that it is in.
 
+use super::phases::PhaseChartState;
+use super::snapshot::{ClusterSnapshot, Payload};
 use quorate_core::ids::NodeId;
 use quorate_core::op::Response;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::input::{ClusterSnapshot, Payload};
-use quorate_protocol_api::view_model::phases::PhaseChartState;
 use quorate_protocol_api::view_model::{RoleKind, TallyView};
 
 use super::{Fate, NodeDetail};

@@ -8,27 +8,31 @@
 
 pub mod blocktree;
 mod cluster;
+pub mod contents;
 pub mod details;
 mod fault_intervals;
 mod focus;
 mod history;
+mod node;
+pub mod phases;
 pub(crate) mod property_status;
 mod received_values;
 mod requests;
 pub mod rules;
 pub mod sequence;
+mod snapshot;
 pub mod spacetime;
 mod tallies;
 pub(crate) mod timeline;
 pub mod violations;
 
+use phases::PhaseChartState;
 pub use quorate_check::fate::{Fate, WriteFate};
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Response};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::view_model::phases::PhaseChartState;
 use quorate_protocol_api::view_model::{
     MessageViewModel, NodeViewModel, PropertyInfo, SemanticColor,
 };

@@ -4,14 +4,14 @@
 //! execute that step with recording turned on, so they work for past and future steps alike. See
 //! [`quorate_protocol_api::rules`] for rules, decision points and overrides.
 
+use super::contents::MessageContents;
+use super::node::message_view;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::rules::{DecisionRecord, RuleOverride};
-use quorate_protocol_api::view_model::details::MessageContents;
-use quorate_protocol_api::view_model::node::message_view;
 use quorate_protocol_api::{Input, MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::{DeliveryStatus, SimEvent};

@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use super::snapshot::ClusterSnapshot;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::RequestId;
@@ -14,7 +15,6 @@ use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::{Outcome, Tally};
 use quorate_protocol_api::view_model::TallyView;
-use quorate_protocol_api::view_model::input::ClusterSnapshot;
 use quorate_sim::action::Action;
 
 use super::ClusterView;

@@ -3,8 +3,8 @@
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::tally::Tally;
-use quorate_protocol_api::view_model::phases::PhaseChartState;
 use quorate_run::status::{Commit, Progress, StatusLine};
+use quorate_run::view_model::phases::PhaseChartState;
 use quorate_run::{catalog, open, registry};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::tier;

@@ -4,12 +4,12 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::op::Command;
 
-use super::input::NodeSnapshot;
 use super::node::describe_body;
-use crate::MessageBody;
-use crate::fields::{InspectorField, ListFields};
-use crate::host::NodeStatus;
-use crate::inspect::Inspect;
+use super::snapshot::NodeSnapshot;
+use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::fields::{InspectorField, ListFields};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect;
 
 /// The variables of a node.
 #[derive(Clone, PartialEq, Debug)]
@@ -20,7 +20,11 @@ pub struct NodeState {
 }
 
 impl NodeState {
-    pub fn new<P: ListFields>(protocol: &P, me: NodeId, node: &NodeSnapshot<'_, P>) -> NodeState {
+    pub(super) fn new<P: ListFields>(
+        protocol: &P,
+        me: NodeId,
+        node: &NodeSnapshot<'_, P>,
+    ) -> NodeState {
         let has_crashed = node.status == NodeStatus::Down;
         NodeState {
             durable: protocol.durable_fields(me, node.durable),
@@ -40,7 +44,7 @@ pub struct MessageContents {
 
 impl MessageContents {
     /// Describes a message. For a response, `request_command` is the original command, if known.
-    pub fn new<P: Inspect + ListFields>(
+    pub(super) fn new<P: Inspect + ListFields>(
         protocol: &P,
         from: Endpoint,
         body: &MessageBody<P>,

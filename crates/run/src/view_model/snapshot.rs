@@ -3,11 +3,11 @@
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 
-use crate::Protocol;
-use crate::host::NodeStatus;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
 
 /// The node states, connectivity and in-flight messages at one point in time.
-pub struct ClusterSnapshot<'a, P: Protocol> {
+pub(crate) struct ClusterSnapshot<'a, P: Protocol> {
     pub nodes: Vec<NodeSnapshot<'a, P>>,
     /// `reachable[i]` contains the nodes that node `i` has a working link to, including itself,
     /// regardless of whether they are up.
@@ -19,21 +19,21 @@ pub struct ClusterSnapshot<'a, P: Protocol> {
 }
 
 /// The borrowed state of one node.
-pub struct NodeSnapshot<'a, P: Protocol> {
+pub(crate) struct NodeSnapshot<'a, P: Protocol> {
     pub status: NodeStatus,
     pub durable: &'a P::Durable,
     pub volatile: &'a P::Volatile,
 }
 
 /// An in-flight message that will be delivered unless a new fault intervenes.
-pub struct InFlight<'a, P: Protocol> {
+pub(crate) struct InFlight<'a, P: Protocol> {
     pub from: Endpoint,
     pub to: Endpoint,
     pub payload: Payload<'a, P>,
 }
 
 /// The content of an in-flight message.
-pub enum Payload<'a, P: Protocol> {
+pub(crate) enum Payload<'a, P: Protocol> {
     Protocol(&'a P::Message),
     Request,
     Response(Response),

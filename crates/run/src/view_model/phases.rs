@@ -3,9 +3,9 @@
 
 use quorate_core::op::Response;
 
-use super::input::{ClusterSnapshot, Payload};
-use super::{MessageKind, Phase};
-use crate::inspect::Inspect;
+use super::snapshot::{ClusterSnapshot, Payload};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::{MessageKind, Phase};
 
 /// The active and completed phases, as bit sets. Several phases can be active at once, for example
 /// while a decision is broadcast and the client is answered.
@@ -39,14 +39,14 @@ impl PhaseChartState {
 
     /// Also marks `phase` as active. Only phases before the first active one stay completed.
     #[must_use]
-    pub const fn with_active(mut self, phase: usize) -> PhaseChartState {
+    pub(super) const fn with_active(mut self, phase: usize) -> PhaseChartState {
         self.active |= 1 << phase;
         self.completed &= (1 << phase) - 1;
         self
     }
 
     /// Returns the state in which all of `phases` are active.
-    pub fn from_active(mut phases: impl Iterator<Item = usize>) -> PhaseChartState {
+    pub(super) fn from_active(mut phases: impl Iterator<Item = usize>) -> PhaseChartState {
         let first = phases.next().map(PhaseChartState::at);
         first.map_or(PhaseChartState::NONE, |first| {
             phases.fold(first, PhaseChartState::with_active)
@@ -56,14 +56,14 @@ impl PhaseChartState {
     /// Marks all inactive phases as completed. Used when a request is decided but announcements are
     /// still in flight.
     #[must_use]
-    pub const fn complete_inactive(mut self) -> PhaseChartState {
+    pub(super) const fn complete_inactive(mut self) -> PhaseChartState {
         self.completed = !self.active;
         self
     }
 
     /// Derives the state from in-flight messages, for use when no node is collecting votes. Late
     /// votes are ignored. If no message has a phase, a pending request activates the request phase.
-    pub fn from_messages<P: Inspect>(
+    pub(super) fn from_messages<P: Inspect>(
         protocol: &P,
         phases: &[Phase],
         cluster: &ClusterSnapshot<'_, P>,

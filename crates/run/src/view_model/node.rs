@@ -4,17 +4,19 @@ use quorate_core::ids::NodeId;
 use quorate_core::msg;
 use quorate_core::op::{AdminCommand, Command, Key, Response};
 
-use super::input::ClusterSnapshot;
-use super::{LogEntryView, LogViewModel, MessageViewModel, NodeViewModel, RoleKind};
-use crate::host::NodeStatus;
-use crate::inspect::{Inspect, LogView, MessageReport};
-use crate::{MessageBody, Slot, message_report};
+use super::snapshot::ClusterSnapshot;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport};
+use quorate_protocol_api::view_model::{
+    LogEntryView, LogViewModel, MessageViewModel, NodeViewModel, RoleKind,
+};
+use quorate_protocol_api::{MessageBody, Slot, message_report};
 
 /// The number of log slots that fit in the widest layout.
 const MAX_VISIBLE_SLOTS: usize = 32;
 
 /// Builds the view model of a node.
-pub fn node_view<P: Inspect>(
+pub(crate) fn node_view<P: Inspect>(
     protocol: &P,
     node: NodeId,
     cluster: &ClusterSnapshot<'_, P>,
@@ -62,7 +64,7 @@ pub fn node_view<P: Inspect>(
 }
 
 /// Returns the admin commands to offer for a node.
-pub fn admin_commands<P: Inspect>(
+pub(crate) fn admin_commands<P: Inspect>(
     protocol: &P,
     node: NodeId,
     cluster: &ClusterSnapshot<'_, P>,
@@ -78,7 +80,7 @@ pub fn admin_commands<P: Inspect>(
 
 /// Builds the view model of a message. For a response, `request_command` is the original command,
 /// if known.
-pub fn message_view<P: Inspect>(
+pub(crate) fn message_view<P: Inspect>(
     protocol: &P,
     body: &MessageBody<P>,
     request_command: Option<Command>,
