@@ -26,10 +26,10 @@ const DEFAULT_MAX_STATES: u32 = 1_000_000;
 /// Default memory limit.
 const DEFAULT_MAX_BYTES: u64 = 600 * MEGABYTE;
 
-/// State limit per pass of the default workload, which has many passes.
-const DEFAULT_WORKLOAD_MAX_STATES: u32 = 200_000;
+/// The range of the state limit per pass of the default workload, which has many passes.
+const DEFAULT_WORKLOAD_STATES: (u32, u32) = (1_000, 200_000);
 
-/// A state of a larger cluster takes longer to expand, so the default workload visits fewer.
+/// The size of the largest cluster that gets the full limit.
 const MAX_NODES_AT_FULL_LIMIT: u32 = 5;
 
 /// A request for a counterexample search.
@@ -112,11 +112,10 @@ impl SearchJob {
     }
 
     fn into_default_workload(self, scenario: &Scenario) -> Result<SearchJob, LocalizedMsg> {
-        let nodes = u32::from(build_protocol(scenario)?.size()).max(MAX_NODES_AT_FULL_LIMIT);
         Ok(SearchJob {
             workload: Workload::Default,
             budgets: self.budgets.raised_to(default_workload_budgets()),
-            max_states: DEFAULT_WORKLOAD_MAX_STATES * MAX_NODES_AT_FULL_LIMIT.pow(2) / nodes.pow(2),
+            max_states: default_workload_max_states(&build_protocol(scenario)?),
             ..self
         })
     }
@@ -149,6 +148,20 @@ impl SearchJob {
     pub fn scenario(&self) -> Result<Scenario, LocalizedMsg> {
         permalink::decode(&self.link)
     }
+}
+
+/// Returns a state limit with which a search takes about equally long in any cluster. The cost of a
+/// state grows with the number of nodes and of messages in flight.
+fn default_workload_max_states(protocol: &AnyProtocol) -> u32 {
+    // To tolerate Byzantine nodes, every node sends its votes to every other.
+    let weight = if protocol.capabilities().max_byzantine > 0 {
+        2
+    } else {
+        1
+    };
+    let size = weight * u32::from(protocol.size());
+    let (min, max) = DEFAULT_WORKLOAD_STATES;
+    (max * MAX_NODES_AT_FULL_LIMIT.pow(2) / size.pow(2)).clamp(min, max)
 }
 
 /// Returns the actions that are scheduled after `start_time`.

@@ -43,8 +43,9 @@ const LIVENESS_COST_FACTOR: u32 = 60;
 /// that is easy to find in the last case then does not wait for the others to reach the full limit.
 const ROUND_DIVISORS: [u32; 3] = [25, 5, 1];
 
-/// The passes that start in a library scenario run once, and divide the state limit by this.
-const LIBRARY_DIVISOR: u32 = 2;
+/// The state limit of the passes that start in a library scenario. They run once, after the first
+/// round. The job's limit depends on the size of its own cluster, so it does not apply.
+const LIBRARY_MAX_STATES: u32 = 100_000;
 
 impl PropertyGroup {
     /// Returns the group of a property, or `None` if a search does not check it.
@@ -111,14 +112,15 @@ pub(super) fn passes(job: &SearchJob, info: &ProtocolInfo, cases: &[Case]) -> Ve
     let (library, own): (Vec<_>, Vec<_>) =
         (0..cases.len()).partition(|&index| matches!(cases[index].goal, Goal::Library(_)));
     let mut rounds = match own.len() {
-        1 => vec![(&own, 1)],
-        _ => ROUND_DIVISORS.map(|divisor| (&own, divisor)).to_vec(),
+        1 => vec![(&own, job.max_states)],
+        _ => ROUND_DIVISORS
+            .map(|divisor| (&own, job.max_states / divisor))
+            .to_vec(),
     };
-    rounds.insert(1, (&library, LIBRARY_DIVISOR));
+    rounds.insert(1, (&library, LIBRARY_MAX_STATES));
     let mut passes = Vec::new();
-    for (indices, divisor) in rounds {
+    for (indices, max_states) in rounds {
         for &index in indices {
-            let max_states = job.max_states / divisor;
             passes.extend(case_passes(job, info, index, cases[index].goal, max_states));
         }
     }

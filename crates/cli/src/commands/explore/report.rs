@@ -231,9 +231,14 @@ impl CaseBounds {
     fn requests(&self) -> Vec<String> {
         let describe = |&(client, node, command): &(ClientId, Option<NodeId>, Command)| {
             let target = node.map(|node| format!(" at node {}", node.display_number()));
+            let verb = if matches!(command, Command::Write { .. }) {
+                "write "
+            } else {
+                ""
+            };
             let command = format_command(command, Lang::En);
             format!(
-                "{}: {command}{}",
+                "{}: {verb}{command}{}",
                 client.letter(),
                 target.unwrap_or_default()
             )
