@@ -28,7 +28,7 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
     for state in &properties {
         let (id, status) = (state.property.id.as_str(), state.status);
         match expect.properties.get(id) {
-            Some(expected) if *expected != status => {
+            Some(expected) if !has_status(state, *expected) => {
                 failures.push(mismatch(id, expected.as_str(), status.as_str()));
             }
             None if status == PropertyStatus::Violated && state.property.is_invariant() => {
@@ -62,6 +62,13 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
         failures.push(mismatch("hash", expected, &hash));
     }
     failures
+}
+
+/// An expectation is about the run, so `holds` also accepts a guarantee that an unsafe setting or a
+/// disabled rule puts at risk, as long as the run has not violated it.
+fn has_status(state: &PropertyState, expected: PropertyStatus) -> bool {
+    let is_at_risk = state.status == PropertyStatus::NotGuaranteed && state.property.guaranteed;
+    state.status == expected || (is_at_risk && expected == PropertyStatus::Holds)
 }
 
 /// Checks `assertions` at the time that they specify, or at `end` if they specify none, and returns
@@ -112,7 +119,7 @@ pub fn check_assertions(run: &Run, assertions: &Assertions) -> Vec<LocalizedMsg>
             .iter()
             .find(|state| state.property.id.as_str() == id)
         {
-            Some(state) if state.status == *expected => {}
+            Some(state) if has_status(state, *expected) => {}
             Some(state) => failures.push(mismatch(id, expected.as_str(), state.status.as_str())),
             None => failures.push(unknown_property(id, &properties)),
         }
