@@ -1,14 +1,16 @@
 //! Checks the live sequence diagram: its rows, how it follows the cursor, and the work it does.
 
-use quorate_core::i18n::Lang;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::ParamValue;
-use quorate_render::export::{ExportFormat, RenderOptions, export};
+use quorate_protocol_api::view_model::RoleKind;
+use quorate_render::export::{ExportFormat, RenderOptions, export, export_picture};
 use quorate_render::geometry::Rect;
 use quorate_render::picture::Shape;
 use quorate_render::sequence::{Columns, FocusMove, PlacedRow, SequenceDiagram, SequenceViewport};
 use quorate_run::catalog::{self, BUILT_IN_SCENARIOS};
+use quorate_run::view_model::NodeDetail;
 use quorate_run::view_model::sequence::{
     ArrowState, Folding, MAX_CATCH_UP_EVENTS, MessageGroup, NoteKind, RowContent,
 };
@@ -146,6 +148,66 @@ fn arrow_is_in_flight_until_its_message_arrives() {
     assert_eq!(all_rows(&run)[index].arrow_states, [ArrowState::Delivered]);
     run.seek_to_step(sent);
     assert_eq!(all_rows(&run)[index].arrow_states, [ArrowState::InFlight]);
+}
+
+#[test]
+fn diagram_explains_a_count_that_starts_again() {
+    let mut run = settled_run("zab", 5);
+    kill_two_followers(&mut run);
+    let is_follower = |node: &&NodeDetail| node.view.kind == RoleKind::Follower;
+    let follower = run
+        .cluster_view()
+        .nodes
+        .iter()
+        .find(is_follower)
+        .map(|node| node.id);
+    run.act(Action::Kill(follower.expect("two followers are up")))
+        .expect("the node is up");
+    write(&mut run);
+    for _ in 0..20 {
+        advance_ms(&mut run, 250);
+        let Some(shown) = run.shown_tallies().pop() else {
+            continue;
+        };
+        let count = render(&shown.tally.count_label(), Lang::En);
+        let text = descriptions(&all_rows(&run));
+        let last_count = text.iter().rfind(|row| row.contains(" of 5"));
+        assert!(
+            last_count.is_some_and(|row| row.contains(&count)),
+            "{count}: {text:#?}"
+        );
+    }
+}
+
+#[test]
+fn still_picture_shows_each_vote_as_soon_as_it_is_counted() {
+    let mut run = settled_run("raft", 7);
+    let start = run.position().step;
+    write(&mut run);
+    advance_ms(&mut run, 500);
+    let mut counts = Vec::new();
+    for row in all_rows(&run)
+        .iter()
+        .filter(|row| row.row.position.step > start)
+    {
+        let Some(votes) = messages(row).and_then(|group| group.votes.as_ref()) else {
+            continue;
+        };
+        run.seek_to_step(row.row.position.step);
+        let options = RenderOptions::up_to_cursor(&run, Lang::En);
+        let picture =
+            export_picture(&run, ExportFormat::Stage, options).expect("the stage has a picture");
+        let has_text = |expected: &str| {
+            picture
+                .shapes
+                .iter()
+                .any(|shape| matches!(shape, Shape::Text { text, .. } if text == expected))
+        };
+        let count = render(&votes.tally.count_label(), Lang::En);
+        assert!(has_text("Copies of x = 1") && has_text(&count), "{count}");
+        counts.push(count);
+    }
+    assert_eq!(counts, ["2 of 7", "3 of 7", "4 of 7"]);
 }
 
 #[test]

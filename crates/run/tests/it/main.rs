@@ -22,5 +22,6 @@ mod schema_generation;
 mod search;
 mod status_line;
 mod stepper;
+mod tallies;
 mod undo_redo;
 mod write_status;
