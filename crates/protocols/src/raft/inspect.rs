@@ -3,7 +3,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::AdminCommand;
+use quorate_core::op::{AdminCommand, Command};
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
 use quorate_protocol_api::inspect::{
@@ -11,6 +11,7 @@ use quorate_protocol_api::inspect::{
 };
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, message_report, phase, protocol_info};
 
@@ -173,6 +174,14 @@ impl Inspect for Raft {
             Message::TimeoutNow { .. } => {
                 message_report!(Poll, ELECT, "raft.message.timeout_now")
             }
+        }
+    }
+
+    fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
+        match tally.subject.command() {
+            // The command only identifies the configuration, and cannot describe a joint one.
+            Some(Command::Reconfigure { .. }) => msg!("raft.counts.configuration"),
+            _ => tally.title(),
         }
     }
 
