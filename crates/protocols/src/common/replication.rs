@@ -58,3 +58,40 @@ impl Replication {
         replicas.with(self.leader)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::op::LogCommand;
+
+    use super::*;
+
+    #[test]
+    fn entry_on_a_quorum_is_only_stored_until_the_leader_commits_it() {
+        let voters = NodeSet::all(3);
+        let replication = Replication {
+            leader: NodeId(0),
+            term: 2,
+            phase: 0,
+            voters,
+            requirement: Requirement::majority_of(voters),
+            match_indices: vec![0, 2, 1],
+        };
+        let entry = Entry {
+            term: 1,
+            log_command: LogCommand::NOOP,
+            extra: (),
+        };
+        let tallies = replication.tallies([&entry; 3].into_iter(), 0, 1);
+        let states: Vec<_> = tallies
+            .map(|tally| (tally.yes.len(), tally.outcome))
+            .collect();
+        assert_eq!(
+            states,
+            [
+                (3, Outcome::Committed),
+                (2, Outcome::Stored),
+                (1, Outcome::Open)
+            ]
+        );
+    }
+}

@@ -184,12 +184,11 @@ fn joint_consensus_has_a_count_for_each_configuration() {
     let command = AdminCommand::SetVoters(new_voters);
     run.act(Action::Admin { node, command })
         .expect("the leader is up");
-    advance_ms(&mut run, 100);
+    advance_ms(&mut run, 250);
     let shown = &run.shown_tallies()[0];
-    assert!(
-        describe(shown).ends_with(": 3 of 5 old and 1 of 3 new"),
-        "{}",
-        describe(shown)
+    assert_eq!(
+        describe(shown),
+        "Copies of the configuration: 3 of 5 old and 1 of 3 new"
     );
     assert_eq!(shown.tally.outcome, Outcome::Open);
     assert!(!shown.is_reachable());
