@@ -130,10 +130,11 @@ fn kafka_write_is_not_shown_as_committed_after_the_unclean_election() {
         position.unwrap_or_else(|| panic!("the status line never says {text:?}"))
     };
     let until_lost = &headlines[first("No leader.")..first("Lost.")];
+    assert!(until_lost.iter().all(|headline| headline != "Committed."));
+    // The write is lost as soon as a replica without it leads, so it is never merely at risk.
     assert!(
         until_lost
             .iter()
-            .any(|headline| headline == "Write at risk.")
+            .all(|headline| headline != "Write at risk.")
     );
-    assert!(until_lost.iter().all(|headline| headline != "Committed."));
 }
