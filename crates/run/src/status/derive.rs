@@ -61,6 +61,8 @@ fn ordinary_lines(facts: &StatusFacts, diagnosis: Option<&Diagnosis>) -> Vec<Sta
         ([], condition) => condition.or(Some(StatusLine::Ready {
             leader: facts.leader,
         })),
+        // A failover is what destroys such a write, so the warning stays.
+        ([(_, Progress::Committed(Commit::Exposed(_)))], Some(StatusLine::Vote(_))) => None,
         // A single request that has succeeded, or that only waits, says less than the condition.
         ([(_, Progress::Sent | Progress::Waiting { .. } | Progress::Read(_))], condition) => {
             condition
@@ -232,7 +234,9 @@ fn discard_cause(request: &RequestFacts, write: WriteFate) -> DiscardCause {
 
 fn commit(request: &RequestFacts, response: Option<Response>) -> Commit {
     let tally = request.tally.as_ref();
-    let quorum = tally.filter(|view| view.tally.outcome == Outcome::Committed);
+    // A count would mislead if the collector needed no vote but its own.
+    let quorum =
+        tally.filter(|view| view.tally.outcome == Outcome::Committed && view.tally.yes.len() > 1);
     match (request.risk, quorum) {
         (Some(Risk::MissingFromLeader(leader)), _) => Commit::MissingFromLeader(leader),
         (Some(Risk::Failover), _) => Commit::Exposed(request.holders),

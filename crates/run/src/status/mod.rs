@@ -128,7 +128,7 @@ pub enum Obstacle {
 pub enum Commit {
     /// This tally committed it.
     Quorum(TallyView),
-    /// It needed no vote. These nodes store it, unless a later write has replaced it.
+    /// It needed no other node's vote. These nodes store it, unless a later write has replaced it.
     Stored(NodeSet),
     /// Its client had already given up.
     AfterTimeout,

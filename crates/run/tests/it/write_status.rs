@@ -196,10 +196,21 @@ fn lost_write_comes_first_until_the_next_request() {
     let mut run = cluster(("primary_backup", &[]), 5);
     cut_off_leader(&mut run, 2);
     write(&mut run, B, 3);
-    wait(&mut run, 10_000);
+    wait(&mut run, 300);
+    for _ in 0..200 {
+        wait(&mut run, 50);
+        let text = run
+            .status(&run.cluster_view(), &[], None)
+            .to_plain_text(Lang::En);
+        assert!(
+            text.contains("can still be lost") || text.contains("at risk"),
+            "{text}"
+        );
+    }
     write(&mut run, A, 2);
     wait(&mut run, 2_000);
     let during = lines(&run);
+    assert!(during[0].ends_with("have stored x = 2."), "{during:?}");
     assert!(during[1].starts_with("Write at risk."), "{during:?}");
 
     act(&mut run, Action::HealAll);
