@@ -122,7 +122,12 @@ fn outcomes_match_counts_and_roles_under_faults_and_after_rewinding() {
                 let is_up = |view: &TallyView| {
                     cluster.nodes[view.tally.collector.index()].status == NodeStatus::Up
                 };
-                assert!(cluster.tallies.iter().all(is_up));
+                // A decision that conflicts with another is shown even if its collector has crashed.
+                let mut shown = cluster.tallies.iter();
+                assert!(
+                    shown.all(|view| is_up(view) || view.tally.is_decision()),
+                    "{protocol}, seed {seed}, round {round}"
+                );
                 seen.push((run.position().step, tallies_by_node(&run, size)));
             }
             for (step, tallies) in seen.into_iter().step_by(10) {
