@@ -147,8 +147,11 @@ pub struct Probe {
 
 impl Probe {
     pub(crate) fn new(cursor: &Cursor, key: ProbeCacheKey) -> Probe {
+        // A repair would happen at the cursor, which may lie after the last event.
+        let mut world = cursor.world.clone();
+        world.advance_to(cursor.at);
         Probe {
-            world: cursor.world.clone(),
+            world,
             monitor: cursor.monitor.clone(),
             fates: cursor.fates.clone(),
             oldest_client: key.oldest_pending.map(|id| id.client),

@@ -157,6 +157,9 @@ struct FateRollout {
     deadline: Micros,
     /// How long a committed write is watched, in case a new leader destroys it.
     detection: Micros,
+    /// When to steer a client that retries forever, which gets the same result sooner. Until the
+    /// nodes have noticed all failures, the result depends on when the client asks.
+    steer_at: Option<Micros>,
     /// The number of events simulated so far.
     events: u64,
 }
@@ -170,6 +173,7 @@ impl FateRollout {
             fates: probe.fates.clone(),
             deadline: Micros::ZERO,
             detection: Micros::ZERO,
+            steer_at: None,
             events: 0,
         };
         let pending = probe.world.clients[id.client.index()].client.pending;
@@ -178,24 +182,15 @@ impl FateRollout {
                 && pending.retry_policy == RetryPolicy::UntilAnswered
                 && probe.world.protocol.is_retryable(pending.command)
         });
-        // A client that retries forever gets the same result sooner if it is steered.
-        if is_retried {
-            rollout.world.prepare_clients_for_probe();
-        } else {
-            rollout.world.stop_workload();
-        }
+        rollout.world.stop_workload();
         for action in actions {
             // Inapplicable actions are skipped, as in a schedule.
             let _ = rollout.observed(|world, events| world.apply_action(*action, events));
         }
-        if is_retried {
-            let all_nodes = NodeSet::all(probe.world.protocol.size());
-            let nodes =
-                nodes_likely_to_answer(&rollout.world, &probe.monitor, id.client, all_nodes);
-            rollout.observed(|world, events| world.restrict_client(id.client, nodes, events));
-        }
         let TimeScale { timeout, detection } = TimeScale::of(&probe.world, &rollout.world);
-        rollout.deadline = rollout.world.now().saturating_add(timeout);
+        let now = rollout.world.now();
+        rollout.steer_at = is_retried.then(|| now.saturating_add(detection));
+        rollout.deadline = rollout.steer_at.unwrap_or(now).saturating_add(timeout);
         rollout.detection = detection;
         rollout
     }
@@ -204,6 +199,10 @@ impl FateRollout {
     /// of the rollout, or `None` if that is not yet known.
     fn run(&mut self, budget: &mut u64) -> Option<Fate> {
         loop {
+            let now = self.world.now();
+            if self.steer_at.take_if(|at| *at <= now).is_some() {
+                self.steer_client();
+            }
             let next = self.world.next_event_time();
             if next.is_none_or(|next| next > self.deadline) || self.events == MAX_EVENTS {
                 return Some(self.fate());
@@ -221,6 +220,18 @@ impl FateRollout {
                     fate @ (Fate::Discarded | Fate::Lost) => return Some(fate),
                 }
             }
+        }
+    }
+
+    /// Sends the write's client to the nodes that are likely to answer, if it is still waiting.
+    fn steer_client(&mut self) {
+        let (id, client) = (self.id, self.id.client);
+        let pending = self.world.clients[client.index()].client.pending;
+        if pending.is_some_and(|pending| pending.id == id) {
+            self.world.prepare_clients_for_probe();
+            let all_nodes = NodeSet::all(self.world.protocol.size());
+            let nodes = nodes_likely_to_answer(&self.world, &self.monitor, client, all_nodes);
+            self.observed(|world, events| world.restrict_client(client, nodes, events));
         }
     }
 

@@ -85,6 +85,8 @@ pub(crate) struct Rollout {
     /// When the synthetic client starts and which nodes it contacts. The delay lets the cluster
     /// detect failures first.
     delayed_start: Option<(Micros, NodeSet)>,
+    /// The nodes that the synthetic client contacts, starting with the current one.
+    contacts: Vec<NodeId>,
     /// A write failed, and a read is checking whether the key already has a final value.
     is_reading_back: bool,
     /// A write had an unknown outcome and is being retried.
@@ -130,6 +132,7 @@ impl Rollout {
             client: what_if.client.unwrap_or_else(|| world.add_client()),
             keys: Vec::new(),
             delayed_start: None,
+            contacts: Vec::new(),
             is_reading_back: false,
             outcome_unknown: false,
             timeout,
@@ -218,10 +221,12 @@ impl Rollout {
                 self.is_reading_back = true;
                 self.request(Command::Read { key }, None);
             }
-            // The key is empty, so the refusal was temporary: retry.
+            // The key is empty, so the refusal was temporary, or came from a deposed leader: retry at
+            // the next node.
             Response::Done { value: None } if self.is_reading_back => {
                 self.is_reading_back = false;
-                self.request(write(key), None);
+                self.contacts.rotate_left(1);
+                self.request(write(key), self.contacts.first().copied());
             }
             _ if !is_done => return Some(false),
             _ => {
@@ -249,6 +254,7 @@ impl Rollout {
         let nodes = nodes_likely_to_answer(&self.world, monitor, self.client, nodes);
         self.world
             .restrict_client(self.client, nodes, &mut NoopObserver);
+        self.contacts = nodes.iter().collect();
         self.keys = keys(&self.world);
         if let Some(first) = self.keys.last() {
             self.request(write(*first), nodes.iter().next());

@@ -340,7 +340,7 @@ fn repair_includes_replicas_that_primary_requires() {
     let kill_all: Vec<Action> = nodes(1..=3).map(Action::Kill).collect();
     assert_eq!(
         diagnosis_after(&mut run, &kill_all),
-        "To commit x = 9, restart node 1."
+        "To commit x = 9, restart nodes 1 and 2."
     );
     let repair = diagnose(&run).combined_repair;
     let repair = repair.expect("new writes need more than one restart");
