@@ -8,4 +8,4 @@ mod busy_diagram;
 mod export;
 mod picture;
 mod sequence;
-mod status_oracle;
+mod shown_state;

@@ -181,19 +181,6 @@ fn register_write_is_lost_to_an_earlier_write_but_not_to_a_concurrent_one() {
 }
 
 #[test]
-fn register_write_is_lost_to_an_earlier_write_that_timed_out() {
-    let params = [("read_before_write", "no"), ("anti_entropy", "yes")];
-    let mut run = cluster("register", &params);
-    act(&mut run, Action::Isolate(NodeId(2)));
-    write(&mut run, 0, NodeId(2), 1);
-    wait(&mut run, millis(200));
-    write(&mut run, 1, NodeId(0), 2);
-    assert_eq!(fates_after(&mut run, 5_000), [Pending, Committed]);
-    repair_everything(&mut run);
-    assert_eq!(fates_after(&mut run, 10_000), [Committed, Lost]);
-}
-
-#[test]
 fn committed_write_is_lost_with_the_last_disk() {
     for protocol in ["raft", "register", "vote", "blockchain"] {
         let mut run = cluster(protocol, &[]);

@@ -1,5 +1,21 @@
-//! Checks what a run claims against the nodes' state, or by simulating it.
+//! Checks what a run claims against the nodes' state, or by simulating it. No check calls the code
+//! that made the claim.
 
+/// Returns an error with the formatted message unless a condition holds.
+macro_rules! ensure {
+    ($condition:expr, $($message:tt)*) => {
+        let holds: bool = $condition;
+        if !holds {
+            return Err(format!($($message)*));
+        }
+    };
+}
+
+mod advice;
+mod disk_history;
 mod fate_examples;
+mod lines;
 mod random_run;
 mod read_back;
+mod status;
+mod tallies;

@@ -1,20 +1,23 @@
 //! Random runs of the built-in protocols, with faults and requests.
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
-use quorate_run::{PROTOCOLS, Run, build_protocol, catalog};
+use quorate_run::{PROTOCOLS, Run, build_protocol, catalog, protocol_info};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
+use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{millis, open_scenario, par_map};
 
 const CLIENT_COUNT: u8 = 3;
 
 /// Returns the ids of the protocols whose writes have a fate.
-pub fn built_in_protocols() -> Vec<&'static str> {
+fn built_in_protocols() -> Vec<&'static str> {
     let has_fates = |id: &&str| {
         let protocol = build_protocol(&catalog::default_for_protocol(id));
         protocol.expect("the defaults are valid").write_storage() != WriteStorage::Opaque
@@ -40,6 +43,25 @@ pub fn check_all<T: Send>(
     results.into_iter().flatten().collect()
 }
 
+/// Returns a scenario with random parameters, in which a healthy cluster settles. The parameters in
+/// `excluded` keep their defaults.
+pub fn settling_scenario(protocol: &str, seed: u64, excluded: &[&str]) -> Scenario {
+    let excluded = [excluded, &["timers", "back_off", "attack"]].concat();
+    let mut scenario = random_scenario(protocol, seed, &excluded);
+    // Without anti-entropy, a register settles only if its quorums intersect.
+    let info = protocol_info(&scenario).expect("the scenario is valid");
+    if info.params.iter().any(|param| param.id == "anti_entropy") {
+        if seed % 3 == 1 {
+            let excluded = [&excluded[..], &["read", "write", "sloppy"]].concat();
+            scenario = random_scenario(protocol, seed, &excluded);
+        } else {
+            scenario.set_param("anti_entropy", ParamValue::switch(true));
+        }
+    }
+    scenario.network.duplicate_permille = 30;
+    scenario
+}
+
 /// A run and the source of its random actions.
 pub struct RandomRun {
     pub run: Run,
@@ -63,10 +85,10 @@ impl RandomRun {
         NodeId(self.rng.between(0, last.into()) as u8)
     }
 
-    /// Waits long enough for either a message or an election.
-    pub fn wait_randomly(&mut self) {
+    /// Returns a delay that is long enough for either a message or an election.
+    pub fn random_delay(&mut self) -> Micros {
         let longest = [60, 300, 2_500][self.rng.between(0, 2) as usize];
-        wait(&mut self.run, millis(self.rng.between(0, longest)));
+        millis(self.rng.between(0, longest))
     }
 
     /// Lets a random client issue `command`. Most requests are not retried, as in a sandbox, and some
@@ -80,7 +102,7 @@ impl RandomRun {
         let accepts_requests = self.run.cursor().world.protocol.accepts_requests(target);
         let node = accepts_requests.then_some(target);
         if let Some(node) = node.filter(|_| self.rng.bernoulli_permille(500)) {
-            self.try_act(Action::PlaceClient { client, node });
+            self.act(Action::PlaceClient { client, node });
         }
         let request = if self.rng.bernoulli_permille(700) {
             Action::RequestOnce {
@@ -95,11 +117,15 @@ impl RandomRun {
                 command,
             }
         };
-        self.try_act(request);
+        self.act(request);
     }
 
-    /// Injects or repairs a fault, unless the chosen one does not apply.
+    /// Injects or repairs a fault.
     pub fn random_fault(&mut self) {
+        while self.try_random_fault().is_err() {}
+    }
+
+    fn try_random_fault(&mut self) -> Result<(), LocalizedMsg> {
         let (node, other) = (self.random_node(), self.random_node());
         let cursor = self.run.cursor();
         let leader = cursor.monitor.last_leader().unwrap_or(node);
@@ -127,17 +153,22 @@ impl RandomRun {
             },
             _ => Action::HealAll,
         };
-        self.try_act(action);
+        self.run.act(action)
     }
 
-    /// Performs an action if it applies in the current state.
-    pub fn try_act(&mut self, action: Action) {
-        let _ = self.run.act(action);
+    /// Performs an action that must apply in the current state.
+    pub fn act(&mut self, action: Action) {
+        self.run.act(action).expect("the action applies");
     }
 }
 
 pub fn all_nodes(run: &Run) -> NodeSet {
     NodeSet::all(run.cursor().world.protocol.size())
+}
+
+pub fn nodes_with_status(run: &Run, status: NodeStatus) -> NodeSet {
+    let has_status = |node: &NodeId| run.cursor().world.nodes[node.index()].status == status;
+    all_nodes(run).iter().filter(has_status).collect()
 }
 
 pub fn wait(run: &mut Run, duration: Micros) {

@@ -3,21 +3,19 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, Response};
-use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::{PropertyId, Protocol};
+use quorate_run::Run;
 use quorate_run::view_model::{Fate, RequestState};
-use quorate_run::{Run, protocol_info};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{millis, tier};
 
-use super::random_run::{RandomRun, all_nodes, check_all, repair_everything, wait};
+use super::random_run::{
+    RandomRun, all_nodes, check_all, repair_everything, settling_scenario, wait,
+};
 
 /// The value of each checked write. No other write has it.
 const VALUE: u32 = 1_000_000;
-/// Parameters that can keep a healthy cluster from ever settling.
-const UNSETTLING_PARAMS: [&str; 3] = ["timers", "back_off", "attack"];
 
 #[test]
 fn fates_match_what_is_read_back() {
@@ -43,7 +41,8 @@ fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Fate>, String> {
             } else {
                 random.random_fault();
             }
-            random.wait_randomly();
+            let delay = random.random_delay();
+            wait(&mut random.run, delay);
             samples.push((random.run.position().step, checked_writes(&random.run)));
         }
     }
@@ -70,19 +69,7 @@ fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Fate>, String> {
 }
 
 fn scenario(protocol: &str, seed: u64) -> Scenario {
-    let mut scenario = random_scenario(protocol, seed, &UNSETTLING_PARAMS);
-    // Without anti-entropy, a register settles only if its quorums intersect.
-    let params = protocol_info(&scenario)
-        .expect("the scenario is valid")
-        .params;
-    if params.iter().any(|param| param.id == "anti_entropy") {
-        if seed % 3 == 1 {
-            scenario = random_scenario(protocol, seed, &["read", "write", "sloppy"]);
-        } else {
-            scenario.set_param("anti_entropy", ParamValue::switch(true));
-        }
-    }
-    scenario.network.duplicate_permille = 30;
+    let mut scenario = settling_scenario(protocol, seed, &[]);
     // Writes to the first key fill the logs until they are compacted.
     if seed.is_multiple_of(5) {
         scenario.clients.request_interval = Some(millis(40));

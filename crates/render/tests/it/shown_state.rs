@@ -1,5 +1,5 @@
-//! Compares the status shown for a run with a naive recomputation from node and link state, at the
-//! end of random runs of the built-in protocols.
+//! Compares the faults, log cells and messages that a run shows with node and link state, at the end
+//! of random runs of the built-in protocols.
 
 use proptest::prelude::*;
 use quorate_core::i18n::TextKey;
@@ -8,7 +8,6 @@ use quorate_core::key;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_render::layout::logs::{LogCell, SlotState};
-use quorate_run::probe::diagnose;
 use quorate_run::view_model::{
     ClusterView, DeliveryStatus, FaultInterval, MessageId, NodeDetail, PropertyState,
     PropertyStatus,
@@ -72,7 +71,7 @@ proptest! {
     #![proptest_config(tier::proptest_config(100, 600))]
 
     #[test]
-    fn status_matches_recomputation(
+    fn views_match_the_state(
         index in 0..PROTOCOLS.len() - 1,
         seed in 0u64..1_000,
         actions in proptest::collection::vec((any_action(), 0u64..400), 1..12),
@@ -102,19 +101,6 @@ proptest! {
         let in_flight = ids.filter_map(|id| run.message(id).filter(|message| message.status == DeliveryStatus::InFlight));
         if let Some(message) = in_flight.last() {
             prop_assert!(run.act(Action::Drop(message.key)).is_ok());
-        }
-    }
-}
-
-/// Random message loss must not be diagnosed as unavailability, since a retry can succeed.
-#[test]
-fn message_loss_is_not_diagnosed_as_blocking() {
-    for protocol in ["register", "broadcast"] {
-        let index = PROTOCOLS.iter().position(|known| known.id == protocol);
-        for seed in 0..30 {
-            let mut run = random_run(index.expect("the protocol is registered"), seed);
-            run.advance_to(Micros::from_millis(1_000));
-            assert!(!diagnose(&run).blocked, "{protocol}, seed {seed}");
         }
     }
 }
