@@ -2,7 +2,7 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::key;
-use quorate_core::localized::{LocalizedMsg, MsgArg};
+use quorate_core::localized::MsgArg;
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::MessageBody;
 use quorate_protocol_api::host::NodeStatus;
@@ -10,7 +10,7 @@ use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::Run;
 use quorate_run::status::{Commit, DiscardCause, Obstacle, Progress, StatusLine};
-use quorate_run::view_model::{ClientOp, ClusterView, Fate};
+use quorate_run::view_model::{ClientOp, ClusterView, Fate, PropertyState};
 
 use super::disk_history::{DiskHistory, greatest_depth};
 use super::random_run::{all_nodes, nodes_with_status};
@@ -71,7 +71,7 @@ impl Evidence<'_> {
                 ensure!(request.command == *command, "the command differs");
                 self.check_progress(*id, request, progress)?;
             }
-            StatusLine::Violated(state) => self.check_violation(&state.reason)?,
+            StatusLine::Violated(state) => self.check_violation(state)?,
             StatusLine::Unavailable | StatusLine::Quiz | StatusLine::YourMove(_) => {
                 return Err("only a diagnosis or an activity can produce this line".to_owned());
             }
@@ -253,7 +253,8 @@ impl Evidence<'_> {
     }
 
     /// Checks the nodes that a durability violation names as having had the write.
-    fn check_violation(&self, reason: &LocalizedMsg) -> Result<(), String> {
+    fn check_violation(&self, state: &PropertyState) -> Result<(), String> {
+        let reason = &state.reason;
         let argument = |name: &str| {
             let mut args = reason.args.iter();
             args.find(|(other, _)| *other == name).map(|(_, arg)| arg)
@@ -272,11 +273,9 @@ impl Evidence<'_> {
         );
         if reason.key == key!("violation.durability") {
             // "Only these had it" is false if they are what remains of a larger set.
-            let changes: Vec<_> = self.disks.changes_of(self.run, write).collect();
-            let before = changes
-                .iter()
-                .take_while(|(_, holders)| *holders != named)
-                .last();
+            let step = state.violated_at.map_or(0, |position| position.step);
+            let changes = self.disks.changes_of(self.run, write);
+            let before = changes.take_while(|(since, _)| *since < step).last();
             let has_shrunk = before.is_some_and(|(_, holders)| holders.len() > named.len());
             ensure!(!has_shrunk, "{past_holders:?} had it");
         }

@@ -6,13 +6,13 @@ use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_test_support::{open_scenario, tier};
+use quorate_test_support::{millis, open_scenario, scenario_with, tier};
 use serde_json::json;
 
 use super::advice::check_predictions;
 use super::disk_history::DiskHistory;
 use super::lines::check_lines;
-use super::random_run::{RandomRun, check_all, settling_scenario};
+use super::random_run::{RandomRun, check_all, settling_scenario, wait};
 
 /// The number of actions in a run.
 const ACTION_COUNT: u32 = 14;
@@ -33,6 +33,25 @@ fn status_is_true_in_random_runs() {
     });
 }
 
+/// Random runs seldom end with a changed membership and no fault.
+#[test]
+fn predictions_are_true_after_each_admin_command() {
+    let mut random = RandomRun::new(scenario_with("raft", &[("nodes", "5")]));
+    wait(&mut random.run, millis(3_000));
+    let actions = admin_actions(&random.run);
+    assert!(!actions.is_empty());
+    for action in actions {
+        let mut run = random.run.copy_to_cursor();
+        run.act(action).expect("the node offers the command");
+        wait(&mut run, millis(3_000));
+        assert_eq!(
+            check_predictions(&run, &mut random.rng),
+            Ok(()),
+            "{action:?}"
+        );
+    }
+}
+
 /// The library reaches moments that random runs seldom do, such as Figure 8 of the Raft paper.
 #[test]
 fn status_is_true_in_the_library_scenarios_that_break_a_rule() {
@@ -43,12 +62,14 @@ fn status_is_true_in_the_library_scenarios_that_break_a_rule() {
             continue;
         };
         while run.next_event_at().is_some_and(|at| at <= expect.until) {
+            let known = run.cursor().monitor.violations().len();
             run.step_forward();
             disks.record(&run);
+            if run.cursor().monitor.violations().len() > known {
+                assert_eq!(check_status(&run, &disks), Ok(()), "{}", entry.id);
+            }
         }
-        if let Err(error) = check_status(&run, &disks) {
-            panic!("{}: {error}", entry.id);
-        }
+        assert_eq!(check_status(&run, &disks), Ok(()), "{}", entry.id);
     }
 }
 
@@ -131,7 +152,17 @@ fn check_status(run: &Run, disks: &DiskHistory) -> Result<(), String> {
 
 /// Performs one of the admin commands that the nodes offer. Returns `false` if there is none.
 fn administer(random: &mut RandomRun) -> bool {
-    let nodes = random.run.cluster_view().nodes.into_iter();
+    let offered = admin_actions(&random.run);
+    let Some(last) = offered.len().checked_sub(1) else {
+        return false;
+    };
+    let index = random.rng.between(0, last as u64);
+    random.act(offered[index as usize]);
+    true
+}
+
+fn admin_actions(run: &Run) -> Vec<Action> {
+    let nodes = run.cluster_view().nodes.into_iter();
     let running = nodes.filter(|node| node.status == NodeStatus::Up);
     let offered = running.flat_map(|node| {
         let commands = node.admin_commands.into_iter();
@@ -140,11 +171,5 @@ fn administer(random: &mut RandomRun) -> bool {
             command,
         })
     });
-    let offered: Vec<Action> = offered.collect();
-    let Some(last) = offered.len().checked_sub(1) else {
-        return false;
-    };
-    let index = random.rng.between(0, last as u64);
-    random.act(offered[index as usize]);
-    true
+    offered.collect()
 }
