@@ -218,7 +218,7 @@ impl Picture {
 }
 
 /// Wraps text greedily, breaking at spaces and next to CJK characters.
-fn wrap_lines(text: &str, size: f64, max_width: f64) -> Vec<String> {
+pub(crate) fn wrap_lines(text: &str, size: f64, max_width: f64) -> Vec<String> {
     let mut lines = Vec::new();
     let mut line = String::new();
     let mut word = String::new();

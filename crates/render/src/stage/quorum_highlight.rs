@@ -18,8 +18,8 @@ use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::{Arrangement, Disc, StageLayout};
 use crate::partition::hull::{RegionOutline, convex_hull};
-use crate::picture::{Anchor, ColorToken, Paint, Picture, Shape, TextStyle};
-use crate::text_metrics::{ellipsize, text_width};
+use crate::picture::{Anchor, ColorToken, Paint, Picture, Shape, TextStyle, wrap_lines};
+use crate::text_metrics::text_width;
 
 /// The simulated time that the region takes to extend to a new voter.
 const EXTEND_TIME: Micros = Micros::from_millis(12);
@@ -34,8 +34,10 @@ const STRETCH_TIME: Micros = Micros::from_millis(26);
 const LABEL_PADDING: f64 = 3.0;
 /// The height of a line of a label, relative to its font size.
 const LINE_HEIGHT: f64 = 1.25;
-/// The width to which a title is shortened if there is no room for all of it.
-const SHORT_TITLE_WIDTH: f64 = 84.0;
+/// The number of positions for a label that count as near its region: the center and ten rings.
+const NEARBY_POSITIONS: usize = 3 + 10 * 12;
+/// The widths at which a title is wrapped if there is no room for it on one line.
+const WRAPPED_TITLE_WIDTHS: [f64; 2] = [110.0, 72.0];
 
 /// The highlights at one point in time.
 #[derive(Default)]
@@ -288,7 +290,7 @@ impl HighlightPainter<'_> {
         let default_size = (r * 0.85).max(17.0);
         // Try the center and slightly below it, then rings of increasing radius.
         let center_offsets = [0.0, 0.3, 0.6].map(|down| point(0.0, down * default_size));
-        let ring_offsets = (1..=10).flat_map(|ring| {
+        let ring_offsets = (1..=20).flat_map(|ring| {
             let distance = f64::from(ring) * (r * 0.4).max(12.0);
             (0..12).map(move |step| {
                 Point::polar(point(0.0, 0.0), f64::from(step) * TAU / 12.0, distance)
@@ -308,16 +310,21 @@ impl HighlightPainter<'_> {
             padding: r,
         };
         // Relax the constraints step by step: allow the caption areas, shrink the font, leave a
-        // region that is too small, and finally shorten the title.
+        // region that is too small, and finally wrap the title.
         let attempts = [
             (default_size, true, true, f64::INFINITY),
             (default_size, false, true, f64::INFINITY),
             (15.0, false, true, f64::INFINITY),
             (17.0, true, false, f64::INFINITY),
             (15.0, false, false, f64::INFINITY),
-            (15.0, false, false, SHORT_TITLE_WIDTH),
+            (15.0, false, false, WRAPPED_TITLE_WIDTHS[0]),
+            (15.0, false, false, WRAPPED_TITLE_WIDTHS[1]),
         ];
-        for (size, avoid_captions, stay_inside, title_width) in attempts {
+        // Move far from the region only if no form of the label fits near it.
+        let attempts = offsets
+            .chunks(NEARBY_POSITIONS)
+            .flat_map(|offsets| attempts.map(|attempt| (offsets, attempt)));
+        for (offsets, (size, avoid_captions, stay_inside, title_width)) in attempts {
             let lines = label.lines(size, title_width);
             let widths = lines.iter().map(|(text, size)| text_width(text, *size));
             let w = widths.fold(0.0, f64::max);
@@ -372,8 +379,18 @@ impl Label {
     fn lines(&self, count_size: f64, max_title_width: f64) -> Vec<(String, f64)> {
         let small_size = (count_size * 0.5).max(13.0);
         let count_size = (count_size / self.counts.len() as f64).max(15.0);
-        let title = self.title.iter();
-        let title = title.map(|title| (ellipsize(title, small_size, max_title_width), small_size));
+        let title = self.title.iter().flat_map(|title| {
+            if text_width(title, small_size) <= max_title_width {
+                return vec![title.clone()];
+            }
+            // No-break spaces keep a value such as "x = 3" on one line.
+            wrap_lines(
+                &title.replace(" = ", "\u{a0}=\u{a0}"),
+                small_size,
+                max_title_width,
+            )
+        });
+        let title = title.map(|line| (line, small_size));
         let counts = self.counts.iter().map(|count| (count.clone(), count_size));
         let outcome = self
             .outcome
