@@ -34,6 +34,7 @@ fn macro_keys(code: &str) -> Vec<String> {
         "choices",
         "protocol_info",
         "property",
+        "unsafe_setting",
     ] {
         for call in code.split(&format!("{name}!(")).skip(1) {
             // Only the arguments of `choices!` can contain parentheses.
@@ -53,6 +54,7 @@ fn macro_keys(code: &str) -> Vec<String> {
                     keys.extend(choices.map(|(id, _)| format!("{protocol}.{param}.{}", id.trim())));
                 }
                 (kind, [protocol, id, ..]) => {
+                    let kind = kind.trim_end_matches("_setting");
                     let key = format!("{protocol}.{kind}.{id}");
                     keys.extend([format!("{key}.hint"), key]);
                 }
