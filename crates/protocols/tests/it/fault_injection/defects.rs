@@ -64,7 +64,7 @@ fn defects() -> Vec<Defect> {
         vote(Coordinator, "forget_on_restart", &[0]),
         vote(AllToAll, "forget_on_restart", &[0]),
         vote(Leaderless, "forget_on_restart", &[0]),
-        vote(Coordinator, "unelected_leader", &[0]),
+        vote(Coordinator, "unelected_leader", &[0, 1]),
 
         register_rule("write_quorum_minus_one", &[0, 3]),
         register_rule("first_reply", &[0]),
