@@ -127,6 +127,10 @@ impl Run {
         let serves =
             |count: u8| monitor.can_serve(protocol, voters.iter().take(count.into()).collect());
         let (reachable, majority) = (nodes.intersection(voters), majority(voters.len()));
+        // Equally many other nodes may be enough, for example if some of these only observe.
+        if serves(reachable.len()) {
+            return None;
+        }
         Some(Obstacle::TooFewNodes {
             reachable,
             members: voters,

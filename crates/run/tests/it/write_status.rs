@@ -145,6 +145,18 @@ fn blocked_write_keeps_its_reason_after_its_client_gives_up() {
 }
 
 #[test]
+fn observers_are_not_counted_as_progress_toward_a_quorum() {
+    let scenario = catalog::by_id("zab-observers").expect("the scenario exists");
+    let mut run = open(&scenario).expect("the scenario is valid");
+    wait(&mut run, 20_000);
+    let lines = lines(&run);
+    assert!(
+        lines[0].starts_with("Blocked.") && !lines[0].contains("3 of 5"),
+        "{lines:?}"
+    );
+}
+
+#[test]
 fn advice_changes_once_the_proposer_has_given_up() {
     let mut run = cluster(MAJORITY_PROTOCOLS[0], 5);
     for node in 2..5 {
