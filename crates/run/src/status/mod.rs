@@ -110,6 +110,7 @@ pub enum Progress {
 
 /// Why a request has not succeeded.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::large_enum_variant, reason = "a status has only two lines")]
 pub enum Obstacle {
     /// This tally is short of its threshold.
     TooFewVotes(TallyView),
@@ -125,6 +126,7 @@ pub enum Obstacle {
 
 /// The most important fact about a committed write.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::large_enum_variant, reason = "a status has only two lines")]
 pub enum Commit {
     /// This tally committed it.
     Quorum(TallyView),
@@ -142,6 +144,7 @@ pub enum Commit {
 
 /// Why a write can no longer take effect.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::large_enum_variant, reason = "a status has only two lines")]
 pub enum DiscardCause {
     Obstacle(Obstacle),
     /// No node ever stored it.

@@ -241,7 +241,7 @@ impl StepContext<'_, MultiPaxos> {
             } => self.on_heartbeat(from, ballot, applied_end),
             Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
             Message::Decided { snapshot, entries } => {
-                self.learn(from, snapshot.as_deref(), &entries)
+                self.learn(from, snapshot.as_deref(), &entries);
             }
         }
     }

@@ -239,7 +239,7 @@ impl StepContext<'_, CoordinatorVote> {
             Message::Heartbeat { term, applied_end } => self.on_heartbeat(from, term, applied_end),
             Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
             Message::Decided { snapshot, entries } => {
-                self.learn(from, snapshot.as_deref(), &entries)
+                self.learn(from, snapshot.as_deref(), &entries);
             }
             Message::RequestVote { term, from_slot } => {
                 self.on_request_vote(from, term, from_slot);
