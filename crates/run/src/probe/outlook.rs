@@ -199,11 +199,13 @@ impl FateRollout {
     /// of the rollout, or `None` if that is not yet known.
     fn run(&mut self, budget: &mut u64) -> Option<Fate> {
         loop {
-            let now = self.world.now();
-            if self.steer_at.take_if(|at| *at <= now).is_some() {
-                self.steer_client();
-            }
             let next = self.world.next_event_time();
+            let comes_first = |at: &mut Micros| next.is_none_or(|next| *at < next);
+            if let Some(at) = self.steer_at.take_if(comes_first) {
+                self.world.advance_to(at);
+                self.steer_client();
+                continue;
+            }
             if next.is_none_or(|next| next > self.deadline) || self.events == MAX_EVENTS {
                 return Some(self.fate());
             }
