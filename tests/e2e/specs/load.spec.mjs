@@ -38,6 +38,12 @@ for (const [locale, message] of [["en-GB", "could not start"], ["zh-CN", "无法
 
 const findInDist = async (prefix) => (await readdir(DIST)).find((name) => name.startsWith(prefix));
 
+/** Removes the reports of a missing file. The service worker requests every file too, at a time of its own. */
+function ignoreMissingFile(pageErrors, file) {
+  const others = pageErrors.filter((error) => !(error.startsWith("404 for") && error.endsWith(file)));
+  pageErrors.splice(0, pageErrors.length, ...others);
+}
+
 test("a Chinese visit waits for its messages and can retry their download", async ({ newUserPage, server, pageErrors }) => {
   const messagesFile = await findInDist("chinese-");
   server.overrides.set(messagesFile, null);
@@ -50,6 +56,7 @@ test("a Chinese visit waits for its messages and can retry their download", asyn
   server.overrides.delete(messagesFile);
   await page.getByRole("button", { name: "重试" }).click();
   await expectText(page.getByTestId("library"), CHINESE_TEXT);
+  ignoreMissingFile(pageErrors, messagesFile);
 });
 
 test("the sandbox works without the scenarios, and example programs appear after a retry", async ({ page, server, pageErrors }) => {
@@ -66,6 +73,7 @@ test("the sandbox works without the scenarios, and example programs appear after
   await page.getByTestId("cluster-protocol").selectOption("python");
   await expect(page.getByTestId("program-examples").locator("option").nth(1)).toBeAttached();
   await expect(retry).toBeHidden();
+  ignoreMissingFile(pageErrors, scenariosFile);
 });
 
 test("a slow replay shows its progress and can be canceled", async ({ page }) => {
