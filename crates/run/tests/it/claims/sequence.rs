@@ -129,7 +129,8 @@ fn check_retries(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
 }
 
 /// Checks that each participant's broadcasts and requests are drawn in the order in which it sent
-/// them, and that none is drawn above the message that caused it. Repetitions are exempt.
+/// them, and that none is drawn above the message that caused it. Repetitions are exempt, and so is
+/// background traffic, which is drawn only if and when its arrival matters.
 fn check_order(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
     let (drawn, now) = (rows_of_messages(rows)?, run.position().at);
     let edges = run.spacetime(Micros::ZERO, now).edges;
@@ -137,6 +138,8 @@ fn check_order(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
         .iter()
         .filter_map(|edge| Some((edge.receive_step?, edge.arrow.message)));
     let arrivals: BTreeMap<u64, MessageId> = arrivals.collect();
+    let background = edges.iter().filter(|edge| edge.arrow.background);
+    let background: Vec<MessageId> = background.map(|edge| edge.arrow.message).collect();
     let mut last_sent: BTreeMap<Endpoint, u64> = BTreeMap::new();
     for (index, shown) in rows.iter().enumerate() {
         let Some(group) = shown.row.messages() else {
@@ -151,9 +154,11 @@ fn check_order(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
         let mut earlier = rows[..index]
             .iter()
             .filter_map(|shown| shown.row.messages());
+        let is_duplicate = sent.sent_at > sent.cause.at;
         let is_exempt = group.is_reply
+            || is_duplicate
             || group.votes.is_some()
-            || sent.view.is_background
+            || background.contains(&first.message)
             || run.arrow_state(first.message, now) == ArrowState::Lost
             || earlier.any(|other| other.label == group.label);
         if !is_exempt {
