@@ -194,7 +194,7 @@ fn retries_after_a_commit_are_told_apart() {
     write(&mut run);
     advance_ms(&mut run, 2_000);
     let texts = texts_from(&run, Detail::Summary, NoteKind::Crash);
-    assert!(texts[2].ends_with("retries after commit"), "{texts:#?}");
+    assert!(texts[2].contains(", later resent "), "{texts:#?}");
 }
 
 #[test]
