@@ -213,7 +213,13 @@ fn is_short(view: &TallyView) -> bool {
 /// Quotes the count on the stage, so that the two never differ.
 fn too_few_votes(request: &RequestFacts, view: &TallyView) -> Obstacle {
     let shown = request.shown_tally.as_ref().filter(|shown| is_short(shown));
-    Obstacle::TooFewVotes(shown.unwrap_or(view).clone())
+    let view = shown.unwrap_or(view).clone();
+    match request.deposed {
+        Some((node, successor)) if node == view.tally.collector => {
+            Obstacle::StaleLeader { view, successor }
+        }
+        _ => Obstacle::TooFewVotes(view),
+    }
 }
 
 /// Returns why a request that its client no longer waits for has not succeeded.

@@ -40,6 +40,8 @@ pub(super) struct RequestFacts {
     pub shortage: Option<QuorumShortage>,
     /// The protocol needs a leader, and none is running on that side.
     pub lacks_leader: bool,
+    /// The node that counts its votes and the newest leader, if both believe that they lead.
+    pub deposed: Option<(NodeId, NodeId)>,
     pub tally: Option<TallyView>,
     /// The same vote as the stage shows it, which may be an earlier attempt while a retry collects.
     pub shown_tally: Option<TallyView>,
@@ -112,11 +114,17 @@ impl Run {
         let shortage = self.cursor.shortage_in(cluster.components[side]);
         let mut peers = cluster.components[side].intersection(running).iter();
         let leads = |node: NodeId| cluster.nodes[node.index()].view.kind == RoleKind::Leader;
+        let collector = tally.as_ref().map(|view| view.tally.collector);
+        let elected_last = leader.filter(|node| Some(*node) == self.cursor.monitor.last_leader());
         RequestFacts {
             state,
             side,
             shortage: shortage.or_else(|| self.cursor.shortage_for(state.id.client)),
             lacks_leader: info.has_leader && !peers.any(leads),
+            deposed: collector
+                .filter(|node| running.contains(*node) && leads(*node))
+                .zip(elected_last)
+                .filter(|(node, successor)| node != successor),
             shown_tally: tally.as_ref().and_then(|view| as_shown(view, cluster)),
             tally,
             confirmation: payment.map(|(_, payment)| payment.confirmation),

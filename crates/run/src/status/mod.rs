@@ -116,6 +116,8 @@ pub enum Progress {
 pub enum Obstacle {
     /// This tally is short of its threshold.
     TooFewVotes(TallyView),
+    /// As `TooFewVotes`, and the collector acts as leader although `successor` has been elected since.
+    StaleLeader { view: TallyView, successor: NodeId },
     /// The shortage at the cursor, or at the moment when the request's client stopped waiting.
     TooFewNodes(QuorumShortage),
     /// No leader is running on the request's side.

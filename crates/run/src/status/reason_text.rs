@@ -6,7 +6,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 
-use super::text::request_name;
+use super::text::{request_name, sentences};
 use super::{DiscardCause, Obstacle, QuorumShortage, Vocabulary};
 
 /// Whether an obstacle is that of a waiting request, or may have been removed since.
@@ -50,6 +50,15 @@ pub(super) fn describe_obstacle(
 ) -> LocalizedMsg {
     match obstacle {
         Obstacle::TooFewVotes(view) => describe_short_tally(&view.tally, request),
+        Obstacle::StaleLeader { view, successor } => sentences(
+            describe_short_tally(&view.tally, request),
+            msg!(
+                "status.stale_leader",
+                node = view.tally.collector,
+                role = vocabulary.leader,
+                successor = *successor
+            ),
+        ),
         Obstacle::TooFewNodes(shortage) => describe_shortage(*shortage, request, tense),
         Obstacle::NoLeader => {
             msg!(

@@ -5,6 +5,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::status::{Advice, StatusKind, StatusLine, Tolerance};
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
@@ -107,7 +108,14 @@ fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
             "{setup:?}: {during:?}"
         );
         assert!(
-            during[1].contains("x = 3 got only 3 of 7") && during[1].ends_with(": no majority."),
+            during[1].contains("x = 3 got only 3 of 7") && during[1].contains(": no majority."),
+            "{setup:?}: {during:?}"
+        );
+        let cluster = run.cluster_view();
+        let roles = cluster.nodes.iter().map(|node| node.view.kind);
+        assert_eq!(
+            during[1].contains("still acts as"),
+            roles.filter(|role| *role == RoleKind::Leader).count() == 2,
             "{setup:?}: {during:?}"
         );
 

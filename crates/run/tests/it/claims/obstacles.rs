@@ -3,6 +3,7 @@
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::RequestId;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::Run;
 use quorate_run::status::{Obstacle, QuorumShortage};
@@ -24,6 +25,17 @@ pub fn check_obstacle(
             let mut counts = view.tally.counts().into_iter();
             let is_short = counts.any(|count| Some(count.votes) < count.required);
             ensure!(is_short, "the votes are enough");
+        }
+        Obstacle::StaleLeader { view, successor } => {
+            check_obstacle(evidence, id, &Obstacle::TooFewVotes(view.clone()))?;
+            let [stale, newer] = [view.tally.collector, *successor].map(|node| {
+                let durable = &run.cursor().world.nodes[node.index()].durable;
+                let leads = evidence.cluster.nodes[node.index()].view.kind == RoleKind::Leader;
+                leads.then(|| run.cursor().world.protocol.term(durable))
+            });
+            ensure!(stale.is_some() && newer.is_some(), "only one of them leads");
+            let is_ordered = stale < newer || stale == Some(None);
+            ensure!(is_ordered, "the terms are {stale:?} and {newer:?}");
         }
         Obstacle::TooFewNodes(shortage) => {
             let past = rewound_to_answer(run, id);
