@@ -1,7 +1,7 @@
 //! Picks the requests that the status reports.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::Response;
+use quorate_core::op::{Command, Response};
 use quorate_sim::action::Action;
 
 use crate::Run;
@@ -13,7 +13,7 @@ const MAX_CANDIDATES: usize = 32;
 impl Run {
     /// Returns the latest request and at most one more: the latest on another side of a partition,
     /// or else one that overlaps it. A read that has succeeded is reported only if there is no
-    /// write to report.
+    /// write to report, or if it has missed that write.
     pub(crate) fn reported_requests(&self) -> Vec<RequestState> {
         let newest_first = self.requests().rev().take(MAX_CANDIDATES).enumerate();
         let mut candidates = newest_first
@@ -28,6 +28,10 @@ impl Run {
         let Some(latest) = candidates.next() else {
             return self.requests().next_back().into_iter().collect();
         };
+        let newest = self.requests().next_back();
+        if let Some(read) = newest.filter(|read| has_missed(read, &latest)) {
+            return vec![read, latest];
+        }
         let earlier: Vec<RequestState> = candidates.collect();
         let overlapping = || earlier.iter().find(|request| overlaps(request, &latest));
         let other = self
@@ -116,4 +120,16 @@ fn overlaps(earlier: &RequestState, latest: &RequestState) -> bool {
         || earlier
             .fate
             .is_some_and(|write| write.since > latest.invoked_at)
+}
+
+/// Returns whether `read` began after `write` was acknowledged, but returned another value.
+fn has_missed(read: &RequestState, write: &RequestState) -> bool {
+    let (Command::Write { key, value }, Some((acknowledged_at, Response::Done { .. }))) =
+        (write.command, write.answered)
+    else {
+        return false;
+    };
+    read.command == Command::Read { key }
+        && read.invoked_at >= acknowledged_at
+        && matches!(read.answered, Some((_, Response::Done { value: seen })) if seen != Some(value))
 }

@@ -131,6 +131,28 @@ fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
 }
 
 #[test]
+fn read_is_reported_next_to_the_write_only_if_it_has_missed_it() {
+    let mut run = cluster(("raft", &[("reads", "stale")]), 5);
+    cut_off_leader(&mut run, 2);
+    wait(&mut run, 8_000);
+    write(&mut run, A, 2);
+    wait(&mut run, 2_000);
+    for (client, expected) in [(A, None), (B, Some("Answered. Client B read x = 1."))] {
+        let (node, command) = (None, Command::Read { key: Key(0) });
+        let read = Action::RequestOnce {
+            client,
+            node,
+            command,
+        };
+        act(&mut run, read);
+        wait(&mut run, 1_000);
+        let lines = lines(&run);
+        assert!(lines[0].starts_with("Committed. x = 2"), "{lines:?}");
+        assert_eq!(lines.get(1).map(String::as_str), expected);
+    }
+}
+
+#[test]
 fn blocked_write_keeps_its_reason_after_its_client_gives_up() {
     for setup in MAJORITY_PROTOCOLS
         .into_iter()
