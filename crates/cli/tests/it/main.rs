@@ -13,6 +13,7 @@ mod link;
 mod long_running;
 mod raft_logs;
 mod run;
+mod stable_formats;
 mod support;
 mod sweep;
 mod usage;

@@ -51,6 +51,19 @@ fn link_restores_position_branches_and_question() {
     assert_eq!(user.hash(), before);
 }
 
+/// These links were made by version 1.0 and must never be edited; see docs/stability.md.
+#[test]
+fn pinned_links_open_the_same_runs() {
+    for line in include_str!("../../fixtures/v1_links.txt").lines() {
+        let (hash, link) = line.split_once(' ').expect("a line has two columns");
+        let launch = Launch {
+            link: Some(link),
+            ..Launch::default()
+        };
+        assert_eq!(format!("{:016x}", launch.open().hash()), hash, "{link}");
+    }
+}
+
 #[test]
 fn reload_restores_session() {
     let mut user = Launch::default().open();
