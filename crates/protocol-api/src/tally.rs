@@ -150,6 +150,24 @@ impl Tally {
         }
     }
 
+    /// Returns whether "a majority" describes the requirement. Three of four is one, but that is
+    /// not why a Byzantine protocol needs three.
+    pub fn needs_majority(&self) -> bool {
+        let is_byzantine = matches!(
+            self.subject,
+            Subject::Value {
+                kind: VoteKind::Prepare | VoteKind::Commit | VoteKind::Echo | VoteKind::Ready,
+                ..
+            }
+        );
+        let is_grid = matches!(self.requirement, Requirement::Quorum(Quorum::Sets(_)));
+        let count = self.count();
+        !is_byzantine
+            && !is_grid
+            && count.required == Some(majority(count.total))
+            && count.total > 2
+    }
+
     /// Returns the number of votes that `nodes` have together.
     pub fn weight_of(&self, nodes: NodeSet) -> u8 {
         match &self.requirement {

@@ -4,8 +4,8 @@ use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocol_api::quorum::{Quorum, majority};
-use quorate_protocol_api::tally::{Count, Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::tally::{Count, Outcome, Requirement, Subject, Tally};
 use quorate_run::view_model::{ClusterView, Fate, QuorumState, ShownTally, TallyView};
 
 use super::marks::{Fill, Seat, SeatRow, TallyMark};
@@ -102,7 +102,7 @@ pub(super) fn verdict(shown: &ShownTally, leader_name: TextKey) -> (LocalizedMsg
         _ if tally.subject.is_election() => {
             (msg!("stage.verdict.no_leader", role = leader_name), red)
         }
-        _ if needs_majority(tally, count) => (msg!("stage.verdict.no_majority"), red),
+        _ if tally.needs_majority() => (msg!("stage.verdict.no_majority"), red),
         _ => (msg!("stage.verdict.no_quorum"), red),
     };
     // Each row of a joint configuration shows its own count.
@@ -115,21 +115,6 @@ pub(super) fn verdict(shown: &ShownTally, leader_name: TextKey) -> (LocalizedMsg
         ),
     };
     (text, fill)
-}
-
-fn needs_majority(tally: &Tally, count: Count) -> bool {
-    // Three of four is also a majority, but that is not why a Byzantine protocol needs it.
-    let is_byzantine = matches!(
-        tally.subject,
-        Subject::Value {
-            kind: VoteKind::Prepare | VoteKind::Commit | VoteKind::Echo | VoteKind::Ready,
-            ..
-        }
-    );
-    !is_byzantine
-        && grid_columns(tally).is_none()
-        && count.required == Some(majority(count.total))
-        && count.total > 2
 }
 
 fn rows(shown: &ShownTally, lang: Lang) -> Vec<SeatRow> {

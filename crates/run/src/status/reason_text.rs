@@ -3,7 +3,6 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 
 use super::text::{request_name, sentences};
@@ -91,11 +90,10 @@ pub(super) fn vote_unit(tally: &Tally) -> TextKey {
 pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
     let count = tally.count();
     match count.required {
+        _ if tally.needs_majority() => msg!("status.reason.no_majority"),
         Some(required) if required == count.total => msg!("status.reason.all_needed"),
-        Some(required) if required != majority(count.total) => {
-            msg!("status.reason.needed", count = required)
-        }
-        _ => msg!("status.reason.no_majority"),
+        Some(required) => msg!("status.reason.needed", count = required),
+        None => msg!("status.reason.no_quorum"),
     }
 }
 
