@@ -188,6 +188,23 @@ fn retries_and_failed_elections_add_no_rows() {
 }
 
 #[test]
+fn write_that_a_partition_interrupts_stays_unfolded() {
+    let mut run = settled_run("vote", 5);
+    write(&mut run);
+    let is_proposal = |text: &String| text.starts_with("Propose x = 1");
+    while !texts(&rows_of(&run, Detail::Summary))
+        .iter()
+        .any(is_proposal)
+    {
+        advance_ms(&mut run, 5);
+    }
+    act(&mut run, Action::Isolate(NodeId(4)));
+    advance_ms(&mut run, 300);
+    let texts = texts(&log_of(&run, Detail::Summary, 12).to_sequence(&run).rows);
+    assert!(texts.iter().any(is_proposal), "{texts:#?}");
+}
+
+#[test]
 fn retries_after_a_commit_are_told_apart() {
     let mut run = settled_run("raft", 5);
     kill_two_followers(&mut run);

@@ -71,8 +71,11 @@ impl Outline {
     fn first_recent(&self, builder: &StoryBuilder) -> usize {
         let sides = &builder.cast.sides;
         let current = || {
-            let stories = builder.open_stories();
-            stories.take_while(|(_, story)| Rc::ptr_eq(&story.sides, sides))
+            builder.open_stories().take_while(|(_, story)| {
+                // A request that the change interrupted shows which of its messages were cut off.
+                let is_interrupted = story.topic.request().is_some() && story.verdict.is_none();
+                Rc::ptr_eq(&story.sides, sides) || is_interrupted
+            })
         };
         let hidden_rows =
             |story: &Story| usize::from(story.can_fold(builder.detail)) * (story.rows.len() - 1);
