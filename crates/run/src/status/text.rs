@@ -280,6 +280,15 @@ fn describe_confirmation(confirmation: Confirmation, request: LocalizedMsg) -> L
             height,
             votes,
             required,
+        } if votes >= required => msg!(
+            "status.confirming.inclusion",
+            request = request,
+            height = height
+        ),
+        Confirmation::Checkpoint {
+            height,
+            votes,
+            required,
         } => msg!(
             "status.confirming.checkpoint",
             request = request,
