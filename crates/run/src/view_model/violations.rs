@@ -210,7 +210,7 @@ mod tests {
             ),
             (
                 Anomaly::NeverWritten { value: Some(5) },
-                "B read x = 5, which was never written.",
+                "B read x = 5, which was never successfully written.",
             ),
             (
                 Anomaly::NoValidOrder,
