@@ -10,7 +10,7 @@ import { LAPTOP, QUIZ_SCENARIO } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const PARTITION_QUESTION = "Which side can commit its write?";
-const CRASH_QUESTION = "Can nodes 1 and 2 commit x = 30?";
+const CRASH_QUESTION = "Can node 5 supply the missing vote?";
 const HEAL_QUESTION = "which value do the nodes end up with?";
 
 const revealedAnswer = (page) => page.locator(".present-options .correct");
@@ -24,7 +24,7 @@ async function openBuiltInLecture(page) {
   await press(page, "2", "Enter");
   await expectText(page.getByTestId("caption"), "Node 5 crashes");
   await expect(page.getByTestId("slide-question")).toHaveCount(0);
-  await press(page, ...repeat("PageDown", 3));
+  await press(page, ...repeat("PageDown", 5));
   await expectSlideQuestion(page, CRASH_QUESTION);
 }
 
@@ -45,12 +45,12 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
   await expectTimeFrozen(page);
   const { hash, step } = await readRun(page);
   await press(page, "PageDown");
-  await expectText(revealedAnswer(page), "No");
+  await expectText(revealedAnswer(page), "Yes");
 
   // Page Up undoes one press, also across slides.
-  await press(page, ...repeat("PageDown", 4));
+  await press(page, ...repeat("PageDown", 2));
   await expectText(page.getByTestId("step-counter"), "3 / 16");
-  await press(page, ...repeat("PageUp", 5));
+  await press(page, ...repeat("PageUp", 3));
   await expectRun(page, { hash, step });
   await expect(revealedAnswer(page)).toHaveCount(0);
 
@@ -96,8 +96,8 @@ test("the speaker window mirrors and controls the presentation", SOAK, async ({ 
   await expectText(slideNumber, "Slide 2 of 16");
   await expectNodeState(speaker, 3, "down");
   await speaker.getByTestId("speaker-PageDown").click();
-  await expectText(revealedAnswer(page), "No");
-  await press(speaker, ...repeat("PageDown", 4));
+  await expectText(revealedAnswer(page), "Yes");
+  await press(speaker, ...repeat("PageDown", 2));
   await expectText(slideNumber, "Slide 3 of 16");
 
   // Only navigation keys are forwarded.
