@@ -44,7 +44,7 @@ pub use branch::serialize::{RestoredRun, last_common_position, restore_run, star
 pub use cursor::Cursor;
 pub use deadline::Deadline;
 pub use forecast::Forecast;
-pub use lint_no_ops::{find_late_captions, find_no_ops};
+pub use lint_no_ops::find_no_ops;
 pub use narration::{NarrationStop, narrate};
 pub use open::{build_protocol, open, protocol_info};
 pub use registry::PROTOCOLS;

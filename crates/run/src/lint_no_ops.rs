@@ -44,7 +44,7 @@ fn no_effect(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
 }
 
 /// Returns a warning for each caption scheduled after `end`.
-pub fn find_late_captions(captions: &[Caption], end: Micros) -> Vec<LocalizedMsg> {
+fn find_late_captions(captions: &[Caption], end: Micros) -> Vec<LocalizedMsg> {
     let captions = captions.iter().enumerate();
     let late = captions.filter(|(_, caption)| caption.at > end);
     let warnings = late.map(|(index, _)| {

@@ -1,4 +1,4 @@
-//! Lints lessons and lectures for scheduled actions and captions that have no effect.
+//! Lints lessons and lectures for scheduled actions and settings that have no effect.
 
 use quorate_content::validate::prefix_path;
 use quorate_core::localized::LocalizedMsg;
@@ -32,19 +32,9 @@ impl Lecture {
     pub fn find_no_ops(&self, deadline: Deadline) -> Vec<LocalizedMsg> {
         let mut warnings = Vec::new();
         for (index, slide) in self.slides.iter().enumerate() {
-            let path = format!("/slides/{index}");
             if let SlideContent::Custom(step) = &slide.content {
-                warnings.extend(scenario_no_ops(
-                    &step.scenario,
-                    &format!("{path}/content/run"),
-                    deadline,
-                ));
-            }
-            if let Some(step) = slide.content.step() {
-                let late_captions =
-                    quorate_run::find_late_captions(&slide.captions, step.question.until)
-                        .into_iter();
-                warnings.extend(late_captions.map(|warning| prefix_path(warning, &path)));
+                let path = format!("/slides/{index}/content/run");
+                warnings.extend(scenario_no_ops(&step.scenario, &path, deadline));
             }
         }
         warnings

@@ -70,6 +70,7 @@ fn step_of(slide: &Slide) -> &LessonStep {
 fn built_in_slides_use_one_cluster_and_say_what_their_runs_do() {
     let lecture = lecture::built_in();
     assert_eq!(lecture.verify(quorate_run::Deadline::NEVER), []);
+    assert_eq!(lecture.find_no_ops(quorate_run::Deadline::NEVER), []);
     for slide in &lecture.slides {
         let step = step_of(slide);
         assert!(slide.shows_intersection || !step.assertions.is_empty());
