@@ -82,7 +82,7 @@ fn errors_identify_the_field_or_answer() {
     for (from, to, expected) in [
         (
             "\"ask_at\":620000",
-            "\"ask_at\":1000000",
+            "\"ask_at\":1200000",
             "/steps/0/question/ask_at: ",
         ),
         (

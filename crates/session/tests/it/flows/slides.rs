@@ -101,9 +101,9 @@ fn exports_hide_answer_to_open_question() {
     };
     let hidden = picture(&user, user.session.active_run().hidden().question_time());
     assert!(hidden.contains("Make your guess first."), "{hidden}");
-    assert!(!hidden.contains("Only nodes"), "{hidden}");
+    assert!(!hidden.contains("no majority"), "{hidden}");
     assert!(
-        picture(&user, None).contains("Only nodes"),
+        picture(&user, None).contains("no majority"),
         "the unrestricted export should show the answer"
     );
     // The exported animation still pauses at each caption, but the captions are blank until the
