@@ -209,8 +209,6 @@ macro_rules! protocol_info {
             term_name: quorate_core::key!("term_name.term"),
             decision_verb: quorate_core::key!("decided_name.committed"),
             refusal_reason: None,
-            commit_quorum_size: 1,
-            has_opaque_storage: false,
         }
     };
 }

@@ -36,7 +36,6 @@ pub struct ChainTip {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct PendingPayment {
     pub request: RequestId,
-    pub command: Command,
     /// Index into [`ProtocolInfo::phases`](super::ProtocolInfo::phases).
     pub phase: usize,
     pub confirmation: Confirmation,

@@ -176,11 +176,6 @@ pub struct ProtocolInfo {
     pub decision_verb: TextKey,
     /// Text key of the reason why a plain write fails, if the protocol has only one.
     pub refusal_reason: Option<TextKey>,
-    /// The number of nodes that must store a decision for it to be durable.
-    pub commit_quorum_size: u8,
-    /// Whether nodes may store a decision in a form that the monitor cannot inspect, as a
-    /// user-written Python protocol does.
-    pub has_opaque_storage: bool,
 }
 
 impl ProtocolInfo {

@@ -75,7 +75,6 @@ impl Inspect for Bracha {
                 max_byzantine: self.f,
                 ..QuorumIntersection::for_votes(self.quorum(), self.size())
             }],
-            commit_quorum_size: self.quorum(),
             ..protocol_info!(self, broadcast)
         }
     }

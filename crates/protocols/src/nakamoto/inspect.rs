@@ -106,7 +106,6 @@ impl Inspect for Nakamoto {
                 .max(self.capabilities().max_response_time),
             has_leader: false,
             intersections: self.finality.then(votes).into_iter().collect(),
-            commit_quorum_size: self.quorum(),
             ..protocol_info!(self, blockchain)
         }
     }
@@ -283,7 +282,6 @@ impl ChainView for Miner<'_> {
             let depth = height.map_or(0, |height| tip.height + 1 - height);
             PendingPayment {
                 request: payment.id,
-                command: payment.command(),
                 phase: if depth == 0 {
                     MINE_PHASE
                 } else {

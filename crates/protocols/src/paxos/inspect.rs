@@ -124,7 +124,6 @@ impl Config {
         ProtocolInfo {
             intersections: vec![self.quorums.intersection()],
             response_deadline: response_deadline(self.timeout),
-            commit_quorum_size: self.quorums.phase2().min_size(),
             term_name: key!("term_name.round"),
             decision_verb: key!("decided_name.chosen"),
             ..protocol_info!(protocol, paxos, description)

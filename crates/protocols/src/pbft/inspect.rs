@@ -94,7 +94,6 @@ impl Inspect for Pbft {
                 max_byzantine: self.f,
                 ..QuorumIntersection::for_votes(self.quorum(), self.size())
             }],
-            commit_quorum_size: self.quorum(),
             leader_name: key!("pbft.role.primary"),
             term_name: key!("term_name.view"),
             ..protocol_info!(self, pbft)

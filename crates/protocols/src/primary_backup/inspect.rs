@@ -124,7 +124,6 @@ impl Inspect for PrimaryBackup {
                 // Sentinels store no data, so election and write quorums never intersect.
                 Electorate::Sentinels | Electorate::NoFailover => Vec::new(),
             },
-            commit_quorum_size: write_quorum,
             leader_name: key!("primary_backup.role.primary"),
             refusal_reason: Some(key!("status.refusal.few_replicas")),
             ..protocol_info!(self, primary_backup)

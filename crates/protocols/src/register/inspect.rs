@@ -48,7 +48,6 @@ impl Inspect for Register {
             intersections: vec![overlap(write, read), overlap(write, write)],
             response_deadline: response_deadline(self.timeout),
             has_leader: false,
-            commit_quorum_size: self.write_quorum,
             ..protocol_info!(self, register)
         }
     }

@@ -157,7 +157,7 @@ pub(super) const EXECUTE: usize = 5;
 pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolInfo {
     let has_leader = config.mode == Mode::Coordinator;
     // If only replies are counted, the coordinator's own vote can suffice.
-    let commit_quorum_size = config.quorum_size_after_timeout(1);
+    let quorum_size = config.quorum_size_after_timeout(1);
     let description = match config.mode {
         Mode::Coordinator => key!("vote.description.coordinator"),
         Mode::AllToAll => key!("vote.description.peer"),
@@ -188,12 +188,8 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
         unsafe_settings: unsafe_settings(config),
         supports_read: false,
         has_leader,
-        intersections: vec![QuorumIntersection::for_votes(
-            commit_quorum_size,
-            config.nodes,
-        )],
+        intersections: vec![QuorumIntersection::for_votes(quorum_size, config.nodes)],
         response_deadline: response_deadline(config.timeout),
-        commit_quorum_size,
         leader_name: key!("role.coordinator"),
         ..protocol_info!(protocol, vote, description)
     }

@@ -79,7 +79,6 @@ impl Inspect for ScriptedProtocol {
             supports_swap: has_method("swap"),
             supports_append: has_method("append"),
             has_leader: false,
-            has_opaque_storage: true,
             id: PROTOCOL_ID,
             ..protocol_info!(self, scripted)
         }

@@ -86,8 +86,6 @@ pub enum CausalRelation {
 pub struct CausalCone {
     /// The step number of the selected event.
     pub step: u64,
-    /// The node or client at which the selected event occurred.
-    pub endpoint: Endpoint,
     /// The last step in the causal past, per line.
     before: Vec<(Endpoint, u64)>,
     /// The first step in the causal future, per line.
@@ -310,7 +308,6 @@ impl Run {
         }
         Some(CausalCone {
             step,
-            endpoint,
             before,
             after,
             past_count,
