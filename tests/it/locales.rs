@@ -53,6 +53,7 @@ fn macro_keys(code: &str) -> Vec<String> {
                     let choices = choices.split(',').filter_map(|item| item.split_once('='));
                     keys.extend(choices.map(|(id, _)| format!("{protocol}.{param}.{}", id.trim())));
                 }
+                ("phase", [protocol, id]) => keys.push(format!("{protocol}.phase.{id}")),
                 (kind, [protocol, id, ..]) => {
                     let kind = kind.trim_end_matches("_setting");
                     let key = format!("{protocol}.{kind}.{id}");

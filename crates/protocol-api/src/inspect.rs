@@ -228,19 +228,12 @@ macro_rules! unsafe_setting {
     }};
 }
 
-/// `phase!(raft, elect)` creates a phase with the text keys `raft.phase.elect` and
-/// `raft.phase.elect.hint`.
+/// `phase!(raft, elect)` creates a phase with the text key `raft.phase.elect`.
 #[macro_export]
 macro_rules! phase {
     ($protocol:ident, $id:ident) => {
         $crate::view_model::Phase {
             name: quorate_core::key!(concat!(stringify!($protocol), ".phase.", stringify!($id))),
-            hint: quorate_core::key!(concat!(
-                stringify!($protocol),
-                ".phase.",
-                stringify!($id),
-                ".hint"
-            )),
         }
     };
 }

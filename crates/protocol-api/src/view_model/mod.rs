@@ -95,20 +95,16 @@ pub struct MessageViewModel {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Phase {
     pub name: TextKey,
-    /// Text key of a sentence that explains the phase.
-    pub hint: TextKey,
 }
 
 impl Phase {
     /// The client's request is in flight.
     pub const REQUEST: Phase = Phase {
         name: key!("phase.request"),
-        hint: key!("phase.request.hint"),
     };
     /// The response to the client is in flight.
     pub const ANSWER: Phase = Phase {
         name: key!("phase.answer"),
-        hint: key!("phase.answer.hint"),
     };
 }
 
