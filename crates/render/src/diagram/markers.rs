@@ -14,8 +14,6 @@ use crate::picture::{ColorToken, Picture};
 const RIGHT: f64 = 0.0;
 const UP: f64 = -0.25;
 const DOWN: f64 = 0.25;
-/// Rotates an octagon so that it rests on a side, like a stop sign.
-const OCTAGON_UPRIGHT: f64 = 1.0 / 16.0;
 
 /// The size of a grid cell, in diagram units. Markers of the same kind within one cell would cover
 /// each other.
@@ -128,15 +126,6 @@ impl DiagramPainter<'_> {
             }
             MarkerKind::AdminCommand => {
                 picture.regular_polygon(position, r, 5, UP, color(ColorToken::Accent));
-            }
-            MarkerKind::Violation => {
-                picture.regular_polygon(
-                    position,
-                    r * 1.3,
-                    8,
-                    OCTAGON_UPRIGHT,
-                    color(ColorToken::Danger),
-                );
             }
             MarkerKind::Elected => picture.star(position, r * 1.35, color(ColorToken::Accent)),
         }

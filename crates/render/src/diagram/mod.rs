@@ -280,11 +280,8 @@ fn nearest(distances: impl Iterator<Item = f64>, tolerance: f64) -> Option<usize
 
 /// Returns whether this kind of marker is shown on the single-line timeline.
 fn is_key_marker(kind: MarkerKind) -> bool {
-    use MarkerKind::{Decided, Elected, Requested, RuleOverridden, Violation};
-    matches!(
-        kind,
-        Requested | Decided | Violation | Elected | RuleOverridden
-    )
+    use MarkerKind::{Decided, Elected, Requested, RuleOverridden};
+    matches!(kind, Requested | Decided | Elected | RuleOverridden)
 }
 
 impl MessageArrow {

@@ -353,8 +353,6 @@ pub enum MarkerKind {
     Decided,
     Answered,
     Elected,
-    /// A property was violated.
-    Violation,
     /// A node abandoned or rolled back an entry.
     GaveUp,
     /// A node received an admin command.
