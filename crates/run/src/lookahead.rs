@@ -1,8 +1,8 @@
 //! Simulates a copy of a world to trace the rules of a step. Nothing is recorded or monitored.
 
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::NodeId;
 use quorate_sim::action::MessageKey;
-use quorate_sim::observer::{Observer, SimEvent};
+use quorate_sim::observer::Observer;
 use quorate_sim::rule_trace::StepTrace;
 use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
@@ -10,7 +10,7 @@ use quorate_sim::world::World;
 use crate::any::AnyProtocol;
 
 /// Limit on the events simulated in search of a future step.
-pub(crate) const MAX_LOOKAHEAD_EVENTS: u64 = 20_000;
+const MAX_LOOKAHEAD_EVENTS: u64 = 20_000;
 
 /// A copy of a world, with the scheduled actions that it has not executed yet.
 pub(crate) struct Lookahead<'a> {
@@ -22,8 +22,6 @@ pub(crate) struct Lookahead<'a> {
 pub(crate) struct TracedEvent {
     /// The zero-based number of the event.
     pub step: u64,
-    /// The number of the message that the event delivered.
-    pub message_id: Option<u32>,
     pub trace: StepTrace<AnyProtocol>,
 }
 
@@ -37,17 +35,10 @@ pub(crate) enum Tracing {
 
 struct Tracer {
     tracing: Tracing,
-    message_id: Option<u32>,
     trace: Option<StepTrace<AnyProtocol>>,
 }
 
 impl Observer<AnyProtocol> for Tracer {
-    fn on_event(&mut self, _: Micros, event: SimEvent<AnyProtocol>) {
-        if let SimEvent::Arrived(id) = event {
-            self.message_id = Some(id);
-        }
-    }
-
     fn wants_trace(&self, node: NodeId) -> bool {
         match self.tracing {
             Tracing::Off => false,
@@ -63,24 +54,17 @@ impl Observer<AnyProtocol> for Tracer {
 }
 
 impl Lookahead<'_> {
-    /// Returns whether any event or scheduled action remains.
-    pub(crate) fn has_next(&self) -> bool {
-        self.stepper.next_time(&self.world).is_some()
-    }
-
     /// Executes the next event, if there is one. Returns its trace if a traced node took a step.
     pub(crate) fn execute_next(&mut self, tracing: Tracing) -> Option<TracedEvent> {
         let step = self.world.steps();
         let mut tracer = Tracer {
             tracing,
-            message_id: None,
             trace: None,
         };
         // Inapplicable actions and arrivals at a paused node do not count as events.
         while self.world.steps() == step && self.stepper.step(&mut self.world, &mut tracer) {}
         Some(TracedEvent {
             step,
-            message_id: tracer.message_id,
             trace: tracer.trace?,
         })
     }
@@ -90,7 +74,8 @@ impl Lookahead<'_> {
     pub(crate) fn find_delivery(&mut self, key: MessageKey) -> Option<TracedEvent> {
         let tracing = Tracing::Node(key.to.node()?);
         for _ in 0..MAX_LOOKAHEAD_EVENTS {
-            if !self.has_next() || self.world.in_flight().all(|message| message.key != key) {
+            let is_idle = self.stepper.next_time(&self.world).is_none();
+            if is_idle || self.world.in_flight().all(|message| message.key != key) {
                 break;
             }
             let event = self.execute_next(tracing);

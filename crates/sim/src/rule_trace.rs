@@ -26,7 +26,7 @@ pub struct StepTrace<P: Protocol> {
 
 /// Returns the latest time at which an action can override a rule of a delivery at `at`. An action
 /// scheduled for `at` itself would run after the delivery.
-pub fn override_time(at: Micros) -> Micros {
+fn override_time(at: Micros) -> Micros {
     at.saturating_sub(Micros(1))
 }
 

@@ -1,4 +1,4 @@
-//! The rules that a node checks in a step, and overriding them.
+//! The rules that a node checks in a step.
 //!
 //! The trace does not store rules. These methods simulate a copy of the world up to the step, and
 //! execute that step with recording turned on, so they work for past and future steps alike. See
@@ -11,22 +11,18 @@ use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::rules::{DecisionRecord, RuleOverride};
+use quorate_protocol_api::rules::DecisionRecord;
 use quorate_protocol_api::{Input, MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
-use quorate_sim::rule_trace::override_time;
 use quorate_sim::stepper::Stepper;
 
 use super::MessageId;
 use super::timeline::{describe_command, endpoint_label};
 use crate::any::AnyProtocol;
 use crate::cursor::Cursor;
-use crate::lookahead::{Lookahead, MAX_LOOKAHEAD_EVENTS, TracedEvent, Tracing};
+use crate::lookahead::{Lookahead, TracedEvent, Tracing};
 use crate::tree::Run;
-
-/// How far [`Run::next_decision`] looks ahead.
-const DECISION_HORIZON: Micros = Micros::from_millis(20_000);
 
 /// One step of one node, with the rules that its handler checked.
 #[derive(Clone, PartialEq, Debug)]
@@ -35,10 +31,6 @@ pub struct StepRules {
     pub step: u64,
     pub at: Micros,
     pub node: NodeId,
-    /// The message that the node handles, or `None` for a timeout or an admin command.
-    pub message: Option<MessageId>,
-    /// The sender of that message.
-    pub from: Option<Endpoint>,
     /// Names the node and its input.
     pub handler: LocalizedMsg,
     /// Text key of what this kind of message is for.
@@ -49,11 +41,7 @@ pub struct StepRules {
 
 impl StepRules {
     fn new(protocol: &AnyProtocol, event: TracedEvent) -> StepRules {
-        let TracedEvent {
-            step,
-            message_id,
-            trace,
-        } = event;
+        let TracedEvent { step, trace } = event;
         let node = trace.node;
         let describe_message = |from: Endpoint, body: MessageBody<AnyProtocol>| {
             let message = message_view(protocol, &body, None).label;
@@ -91,17 +79,10 @@ impl StepRules {
             step,
             at: trace.at,
             node,
-            message: message_id.map(MessageId),
-            from: trace.message.map(|key| key.from),
             handler,
             explanation,
             decisions: trace.decisions,
         }
-    }
-
-    fn can_override(&self, forced: &RuleOverride) -> bool {
-        let mut decisions = self.decisions.iter();
-        decisions.any(|decision| decision.can_override && decision.has_checked(forced.rule))
     }
 }
 
@@ -153,70 +134,6 @@ impl Run {
             }
             DeliveryStatus::Lost(..) => None,
         }
-    }
-
-    /// Returns the next step of `node` that has a decision to override and satisfies `accept`.
-    pub fn next_decision(
-        &self,
-        node: NodeId,
-        mut accept: impl FnMut(&StepRules) -> bool,
-    ) -> Option<StepRules> {
-        let horizon = self.cursor.at.saturating_add(DECISION_HORIZON);
-        let mut lookahead = self.lookahead_from(&self.cursor);
-        for _ in 0..MAX_LOOKAHEAD_EVENTS {
-            if !lookahead.has_next() || lookahead.world.now() > horizon {
-                break;
-            }
-            if let Some(event) = lookahead.execute_next(Tracing::Node(node))
-                && event
-                    .trace
-                    .decisions
-                    .iter()
-                    .any(|decision| decision.can_override)
-            {
-                let rules = StepRules::new(&self.protocol, event);
-                if accept(&rules) {
-                    return Some(rules);
-                }
-            }
-        }
-        None
-    }
-
-    /// Executes a past or future step of the current branch with `overrides`, and leaves the cursor
-    /// just after it. The overrides are user actions that form one undo step, so a past step forks a
-    /// branch.
-    pub fn override_step(
-        &mut self,
-        step: &StepRules,
-        overrides: &[RuleOverride],
-    ) -> Result<(), LocalizedMsg> {
-        let can_override = overrides.iter().all(|forced| step.can_override(forced));
-        let MessageId(id) = step
-            .message
-            .filter(|_| can_override)
-            .ok_or_else(|| msg!("rejected.override"))?;
-        self.seek_or_simulate(override_time(step.at));
-        let in_flight_key = |run: &Run| {
-            let mut in_flight = run.cursor.world.in_flight();
-            in_flight
-                .find(|message| message.id == id)
-                .map(|message| message.key)
-        };
-        let message = in_flight_key(self).ok_or_else(|| msg!("rejected.message_gone"))?;
-        let actions = overrides
-            .iter()
-            .map(|&RuleOverride { rule, holds }| Action::OverrideRule {
-                message,
-                rule: rule.into(),
-                holds,
-            });
-        self.act_as_group(&actions.collect::<Vec<_>>())?;
-        while in_flight_key(self).is_some() && self.next_event_at().is_some_and(|at| at <= step.at)
-        {
-            self.step_forward();
-        }
-        Ok(())
     }
 
     /// Returns the node that took a step in a recorded event.

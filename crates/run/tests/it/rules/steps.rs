@@ -4,19 +4,19 @@
 //! write and asks node 2 for its vote. Comments number nodes from 1, as the app does.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::rules::{
-    DecisionPoint, DecisionRecord, Operand, RuleOverride, RuleStatus,
+    DecisionPoint, DecisionRecord, Operand, Rule, RuleOverride, RuleStatus,
 };
 use quorate_protocols::paxos::rules as paxos;
 use quorate_protocols::pbft;
 use quorate_protocols::raft::rules as raft;
 use quorate_run::view_model::rules::StepRules;
-use quorate_run::view_model::{BranchId, PropertyStatus};
+use quorate_run::view_model::{BranchId, MessageId, PropertyStatus};
 use quorate_run::{Deadline, Run, build_protocol, catalog, find_no_ops};
-use quorate_sim::action::Action;
+use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use quorate_test_support::{millis, open_link, open_scenario, scenario_with};
 
@@ -26,16 +26,52 @@ fn bundled(id: &str) -> Scenario {
     catalog::by_id(id).expect("the scenario exists")
 }
 
+/// A step that has yet to happen, and the message that it handles.
+struct Upcoming {
+    id: MessageId,
+    key: MessageKey,
+    step: StepRules,
+}
+
+/// Advances until a message is in flight to `node` whose step satisfies `accept`.
+fn find_upcoming(run: &mut Run, node: NodeId, accept: impl Fn(&StepRules) -> bool) -> Upcoming {
+    loop {
+        let in_flight = run.cursor().world.in_flight();
+        let upcoming = in_flight.filter_map(|message| {
+            let (id, key) = (MessageId(message.id), message.key);
+            let step = run.message_rules(id)?;
+            (step.node == node && accept(&step)).then_some(Upcoming { id, key, step })
+        });
+        if let Some(first) = upcoming.min_by_key(|upcoming| upcoming.step.step) {
+            return first;
+        }
+        let next = run.next_event_at().filter(|at| *at < millis(20_000));
+        run.advance_to(next.expect("the message is sent"));
+    }
+}
+
+/// Executes the step with one rule forced to hold.
+fn override_rule(run: &mut Run, upcoming: &Upcoming, rule: Rule) {
+    run.seek_or_simulate(upcoming.step.at.saturating_sub(Micros(1)));
+    let action = Action::OverrideRule {
+        message: upcoming.key,
+        rule: rule.into(),
+        holds: true,
+    };
+    run.act(action).expect("the rule can be overridden");
+    run.advance_to(upcoming.step.at);
+}
+
 /// Returns the run just after node 3 has become a candidate, and node 2's upcoming step.
-fn before_vote() -> (Run, StepRules) {
+fn before_vote() -> (Run, Upcoming) {
     let mut scenario = bundled("raft-no-election-restriction");
     scenario.disabled_rules.clear();
     let mut run = open_scenario(&scenario);
     run.advance_to(millis(700));
-    let step = run
-        .next_decision(VOTER, |_| true)
-        .expect("the request arrives");
-    (run, step)
+    let vote = find_upcoming(&mut run, VOTER, |step| {
+        step.decisions.iter().any(|decision| decision.can_override)
+    });
+    (run, vote)
 }
 
 fn decision(step: &StepRules, point: DecisionPoint) -> &DecisionRecord {
@@ -65,7 +101,7 @@ fn has_lost_write(run: &mut Run) -> bool {
 
 #[test]
 fn step_lists_rules_with_values_from_before_the_step() {
-    let (_, step) = before_vote();
+    let (_, Upcoming { step, .. }) = before_vote();
     assert_eq!(
         render(&step.handler, Lang::En),
         "Node 2 handles “RequestVote, term 2” from node 3"
@@ -106,8 +142,8 @@ fn step_lists_rules_with_values_from_before_the_step() {
 
 #[test]
 fn preview_equals_recorded_step() {
-    let (mut run, preview) = before_vote();
-    let message = preview.message.expect("the step handles a message");
+    let (mut run, vote) = before_vote();
+    let (message, preview) = (vote.id, vote.step);
     assert_eq!(run.message_rules(message).as_ref(), Some(&preview));
     run.advance_to(preview.at);
     assert_eq!(run.latest_step_rules(Some(VOTER)).as_ref(), Some(&preview));
@@ -118,25 +154,19 @@ fn preview_equals_recorded_step() {
 
 #[test]
 fn timer_step_is_shown_but_cannot_be_overridden() {
-    let (mut run, _) = before_vote();
+    let (run, _) = before_vote();
     let step = run.latest_step_rules(None).expect("a timer has fired");
     assert!(!decision(&step, raft::BECOME_LEADER).can_override);
-    let position = run.position();
-    let forced = RuleOverride {
-        rule: raft::VOTE_QUORUM,
-        holds: true,
-    };
-    assert!(run.override_step(&step, &[forced]).is_err());
-    assert_eq!(run.position(), position);
 }
 
 #[test]
 fn override_of_past_step_forks_replays_from_link_and_can_be_undone() {
-    let (mut run, step) = before_vote();
+    let (mut run, upcoming) = before_vote();
     assert!(!has_lost_write(&mut run));
-    let overrides = decision(&step, raft::GRANT_VOTE).overrides_for_yes();
-    run.override_step(&step, &overrides)
-        .expect("the rule can be overridden");
+    let overrides = decision(&upcoming.step, raft::GRANT_VOTE).overrides_for_yes();
+    let rule = raft::LOG_UP_TO_DATE;
+    assert_eq!(overrides, [RuleOverride { rule, holds: true }]);
+    override_rule(&mut run, &upcoming, rule);
     assert_eq!(run.current_branch_id(), BranchId(1));
     let taken = run.latest_step_rules(None).expect("the step was executed");
     let vote = decision(&taken, raft::GRANT_VOTE);
@@ -166,15 +196,8 @@ fn leader_repairs_follower_that_deleted_acknowledged_entries() {
             .iter()
             .any(|decision| decision.failed_rules() == [raft::ENTRY_CONFLICTS])
     };
-    let step = run
-        .next_decision(NodeId(1), keeps_entries)
-        .expect("a heartbeat is delayed");
-    let forced = RuleOverride {
-        rule: raft::ENTRY_CONFLICTS,
-        holds: true,
-    };
-    run.override_step(&step, &[forced])
-        .expect("the rule can be overridden");
+    let heartbeat = find_upcoming(&mut run, NodeId(1), keeps_entries);
+    override_rule(&mut run, &heartbeat, raft::ENTRY_CONFLICTS);
     let command = Command::Write {
         key: Key(0),
         value: 5,
@@ -191,7 +214,7 @@ fn leader_repairs_follower_that_deleted_acknowledged_entries() {
 
 #[test]
 fn disabled_rule_is_shown_as_disabled() {
-    let (_, correct) = before_vote();
+    let correct = before_vote().1.step;
     let mut run = open_scenario(&bundled("raft-no-election-restriction"));
     run.advance_to(correct.at);
     let step = run.step_rules(correct.step).expect("the step is recorded");
@@ -211,9 +234,7 @@ fn refusal_leaves_later_decision_points_unreached() {
             .iter()
             .any(|decision| decision.failed_rules() == [raft::PREV_LOG_MATCHES])
     };
-    let step = open_scenario(&scenario)
-        .next_decision(NodeId(2), is_refusal)
-        .expect("node 3 lacks an entry");
+    let step = find_upcoming(&mut open_scenario(&scenario), NodeId(2), is_refusal).step;
     let truncation = decision(&step, raft::TRUNCATE_LOG);
     assert_eq!(statuses(truncation), [RuleStatus::NotReached]);
     assert_eq!(
@@ -249,15 +270,8 @@ fn pbft_checks_all_its_rules_and_allows_no_override() {
 
 #[test]
 fn rule_of_another_protocol_is_rejected_in_run_and_scenario() {
-    let (mut run, step) = before_vote();
-    let overrides = decision(&step, raft::GRANT_VOTE).overrides_for_yes();
-    let message = run
-        .cursor()
-        .world
-        .in_flight()
-        .next()
-        .expect("a request is in flight")
-        .key;
+    let (mut run, upcoming) = before_vote();
+    let message = upcoming.key;
     let rule = paxos::ACCEPT_QUORUM.into();
     assert!(
         run.act(Action::OverrideRule {
@@ -268,8 +282,7 @@ fn rule_of_another_protocol_is_rejected_in_run_and_scenario() {
         .is_err()
     );
 
-    run.override_step(&step, &overrides)
-        .expect("the rule can be overridden");
+    override_rule(&mut run, &upcoming, raft::LOG_UP_TO_DATE);
     let mut scenario = run.scenario();
     scenario.protocol = "paxos".to_owned();
     let error = build_protocol(&scenario).expect_err("the rule is Raft's");
