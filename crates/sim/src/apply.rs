@@ -14,7 +14,7 @@ use crate::action::{Action, LinkOverride, MessageKey};
 use crate::byzantine::MAX_TWINS;
 use crate::observer::{DeliveryStatus, LossReason, Observer, SimEvent};
 use crate::queue::PendingEvent;
-use crate::world::World;
+use crate::world::{InFlight, World};
 
 /// The largest clock skew in permille, which doubles timer durations.
 pub(crate) const MAX_SKEW: i16 = 1_000;
@@ -25,7 +25,9 @@ impl<P: Protocol> World<P> {
     /// Checks that the action is applicable in the current state.
     pub fn validate_action(&self, action: &Action) -> Result<(), LocalizedMsg> {
         let status = |node: NodeId| self.nodes[node.index()].status;
-        self.check_targets(action)?;
+        if !action.has_valid_targets(self.protocol.size(), self.clients.len()) {
+            return Err(msg!("rejected.unknown_endpoint"));
+        }
         match *action {
             Action::Kill(node)
             | Action::Pause(node)
@@ -117,14 +119,6 @@ impl<P: Protocol> World<P> {
         rule.filter(|rule| rule.can_override())
     }
 
-    fn check_targets(&self, action: &Action) -> Result<(), LocalizedMsg> {
-        if action.has_valid_targets(self.protocol.size(), self.clients.len()) {
-            Ok(())
-        } else {
-            Err(msg!("rejected.unknown_endpoint"))
-        }
-    }
-
     /// Advances the clock to `at`. No event may be due before that time.
     pub fn advance_to(&mut self, at: Micros) {
         debug_assert!(
@@ -169,12 +163,21 @@ impl<P: Protocol> World<P> {
             Action::HealAll => self.network.heal(),
             Action::Degrade { a, b, settings } => self.degrade_link(a, b, settings),
             Action::Drop(key) => {
-                let index = self.find_in_flight(key).expect("the action was validated");
+                let (index, _) = self.validated_message(key);
                 self.drop_message(index, LossReason::Dropped, observer);
             }
             Action::Duplicate(key) => self.duplicate(key, observer),
-            Action::Delay { message, by } => self.delay_message(message, by, observer),
-            Action::DeliverNow(key) => self.deliver_now(key, observer),
+            Action::Delay { message, by } => {
+                self.reschedule(
+                    message,
+                    |due| due.saturating_add(by.max(Micros(1))),
+                    observer,
+                );
+            }
+            Action::DeliverNow(key) => {
+                let now = self.now;
+                self.reschedule(key, |_| now, observer);
+            }
             Action::Request {
                 client,
                 node,
@@ -199,14 +202,10 @@ impl<P: Protocol> World<P> {
                 rule,
                 holds,
             } => {
-                let index = self
-                    .find_in_flight(message)
-                    .expect("the action was validated");
                 let rule = self
                     .overridable_rule(rule)
                     .expect("the action was validated");
-                let message = self.in_flight[index as usize].as_mut();
-                let message = message.expect("the message is in flight");
+                let (_, message) = self.validated_message(message);
                 message.overrides.push(RuleOverride { rule, holds });
             }
         }
@@ -356,6 +355,13 @@ impl<P: Protocol> World<P> {
         found.map(|index| index as u32)
     }
 
+    /// Returns the message that a validated action names, and its index.
+    fn validated_message(&mut self, key: MessageKey) -> (u32, &mut InFlight<P>) {
+        let index = self.find_in_flight(key).expect("the action was validated");
+        let message = self.in_flight[index as usize].as_mut();
+        (index, message.expect("the message is in flight"))
+    }
+
     pub(crate) fn drop_message(
         &mut self,
         index: u32,
@@ -375,18 +381,13 @@ impl<P: Protocol> World<P> {
     }
 
     fn duplicate(&mut self, key: MessageKey, observer: &mut impl Observer<P>) {
-        let index = self.find_in_flight(key).expect("the action was validated");
-        let message = self.in_flight[index as usize]
-            .as_ref()
-            .expect("the message is in flight");
+        let now = self.now;
+        let (_, message) = self.validated_message(key);
         let body = message.body.clone();
         // The duplicate arrives shortly after the original.
-        let rest = message.due.saturating_sub(self.now);
-        let due = message
-            .due
-            .max(self.now)
-            .saturating_add(Micros(rest.0 / 4 + 1));
-        let is_same_message = |message: &&crate::world::InFlight<P>| {
+        let rest = message.due.saturating_sub(now);
+        let due = message.due.max(now).saturating_add(Micros(rest.0 / 4 + 1));
+        let is_same_message = |message: &&InFlight<P>| {
             MessageKey {
                 copy: 0,
                 ..message.key
@@ -410,31 +411,20 @@ impl<P: Protocol> World<P> {
         );
     }
 
-    fn delay_message(&mut self, key: MessageKey, by: Micros, observer: &mut impl Observer<P>) {
-        let index = self.find_in_flight(key).expect("the action was validated");
-        let message = self.in_flight[index as usize]
-            .as_mut()
-            .expect("the message is in flight");
+    /// Changes the arrival time of a message. `new_due` is given the old one.
+    fn reschedule(
+        &mut self,
+        key: MessageKey,
+        new_due: impl FnOnce(Micros) -> Micros,
+        observer: &mut impl Observer<P>,
+    ) {
+        let (index, message) = self.validated_message(key);
         if message.deferred {
             return; // already arrived at a paused node
         }
-        message.due = message.due.saturating_add(Micros(by.0.max(1)));
+        message.due = new_due(message.due);
         let (message_id, due) = (message.id, message.due);
         self.queue.push(due, PendingEvent::Arrival { index });
         observer.on_reschedule(message_id, self.now, due);
-    }
-
-    fn deliver_now(&mut self, key: MessageKey, observer: &mut impl Observer<P>) {
-        let index = self.find_in_flight(key).expect("the action was validated");
-        let message = self.in_flight[index as usize]
-            .as_mut()
-            .expect("the message is in flight");
-        if message.deferred {
-            return;
-        }
-        message.due = self.now;
-        let message_id = message.id;
-        self.queue.push(self.now, PendingEvent::Arrival { index });
-        observer.on_reschedule(message_id, self.now, self.now);
     }
 }

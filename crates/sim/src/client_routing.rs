@@ -9,7 +9,7 @@ use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::{MessageBody, Protocol};
 
-use crate::client::{Client, ClientAction, RetryPolicy};
+use crate::client::{ClientAction, RetryPolicy};
 use crate::observer::{LossReason, Observer};
 use crate::world::{SimClient, World};
 
@@ -52,14 +52,7 @@ impl<P: Protocol> World<P> {
     pub fn add_client(&mut self) -> ClientId {
         let id = ClientId(self.clients.len() as u8);
         self.network.add_client();
-        self.clients.push(SimClient {
-            client: Client::new(id, self.protocol.default_node(id))
-                .with_replies_needed(self.protocol.capabilities().replies_needed),
-            retry_nodes: NodeSet::all(self.protocol.size()),
-            timeout_seq: 0,
-            rng_counter: 0,
-            requests: 0,
-        });
+        self.clients.push(SimClient::new(&*self.protocol, id));
         id
     }
 

@@ -1,13 +1,13 @@
 //! The event queue, ordered by time and then by insertion order.
 
-use std::cmp::{Ordering, Reverse};
+use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 
 /// A scheduled event. Cancellation is lazy: an entry that no longer matches the state it refers to
 /// is skipped.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum PendingEvent {
     /// The message at this index of the in-flight table arrives.
     Arrival {
@@ -27,24 +27,13 @@ pub(crate) enum PendingEvent {
     },
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// Ordered by `at` and then by `seq`, which is unique.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct QueuedEvent {
     pub at: Micros,
     /// The insertion sequence number. It breaks ties and lets a timer identify its entry.
     pub seq: u64,
     pub event: PendingEvent,
-}
-
-impl Ord for QueuedEvent {
-    fn cmp(&self, other: &Self) -> Ordering {
-        (self.at, self.seq).cmp(&(other.at, other.seq))
-    }
-}
-
-impl PartialOrd for QueuedEvent {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
 }
 
 #[derive(Clone, Debug, Default)]

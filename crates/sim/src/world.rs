@@ -101,6 +101,19 @@ pub struct SimClient {
     pub(crate) requests: u32,
 }
 
+impl SimClient {
+    pub(crate) fn new(protocol: &impl Protocol, id: ClientId) -> SimClient {
+        SimClient {
+            client: Client::new(id, protocol.default_node(id))
+                .with_replies_needed(protocol.capabilities().replies_needed),
+            retry_nodes: NodeSet::all(protocol.size()),
+            timeout_seq: 0,
+            rng_counter: 0,
+            requests: 0,
+        }
+    }
+}
+
 /// The state of a simulation: nodes, clients, network and pending events.
 #[derive(Clone, Debug)]
 pub struct World<P: Protocol> {
@@ -136,14 +149,7 @@ impl<P: Protocol> World<P> {
             network: Network::new(scenario.network, seed, node_count, client_settings.count),
             nodes: Vec::with_capacity(node_count.into()),
             clients: (0..client_settings.count)
-                .map(|index| SimClient {
-                    client: Client::new(ClientId(index), protocol.default_node(ClientId(index)))
-                        .with_replies_needed(protocol.capabilities().replies_needed),
-                    retry_nodes: NodeSet::all(node_count),
-                    timeout_seq: 0,
-                    rng_counter: 0,
-                    requests: 0,
-                })
+                .map(|index| SimClient::new(&*protocol, ClientId(index)))
                 .collect(),
             in_flight: Vec::new(),
             free_indices: Vec::new(),
