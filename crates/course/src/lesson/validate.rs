@@ -11,7 +11,7 @@ use quorate_core::msg;
 use quorate_sim::scenario::assertions::validate_assertions;
 use quorate_sim::scenario::file::{validate_captions, validate_optional_text};
 use quorate_sim::scenario::validate::{
-    MAX_TIME, ensure_field, ensure_time_in_range, validate_version,
+    MAX_TIME, ensure_at_most, ensure_field, ensure_time_in_range, validate_version,
 };
 
 use super::{Challenge, ClassifyExercise, Lesson, LessonStep};
@@ -61,12 +61,8 @@ impl Lecture {
         validate_version(self.version)?;
         validate_optional_text("/title", &self.title, MAX_LINE_LEN)?;
         ensure_field("/slides", !self.slides.is_empty(), || msg!("file.missing"))?;
-        ensure_field("/slides", self.slides.len() <= MAX_SLIDES, || {
-            msg!("error.too_many", max = MAX_SLIDES as u32)
-        })?;
-        ensure_field("/closing", self.closing.len() <= MAX_TAKEAWAYS, || {
-            msg!("error.too_many", max = MAX_TAKEAWAYS as u32)
-        })?;
+        ensure_at_most("/slides", self.slides.len(), MAX_SLIDES)?;
+        ensure_at_most("/closing", self.closing.len(), MAX_TAKEAWAYS)?;
         for (index, text) in self.closing.iter().enumerate() {
             validate_optional_text(&format!("/closing/{index}"), text, MAX_LINE_LEN)?;
         }

@@ -5,13 +5,12 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::Key;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]
 use super::schema;
-use super::validate::{ensure_field, ensure_time_in_range};
+use super::validate::{ensure_at_most, ensure_time_in_range};
 
 /// The maximum number of assertion sets for one run.
 pub(super) const MAX_ASSERTIONS: usize = 100;
@@ -198,9 +197,7 @@ pub fn validate_assertions(
     assertions: &[Assertions],
     until: Micros,
 ) -> Result<(), LocalizedMsg> {
-    ensure_field(path, assertions.len() <= MAX_ASSERTIONS, || {
-        msg!("error.too_many", max = MAX_ASSERTIONS as u32)
-    })?;
+    ensure_at_most(path, assertions.len(), MAX_ASSERTIONS)?;
     let mut numbered = assertions.iter().enumerate();
     numbered
         .try_for_each(|(index, assertions)| assertions.validate(&format!("{path}/{index}"), until))

@@ -17,7 +17,7 @@ use super::assertions::{Assertions, PropertyStatus, validate_assertions};
 use super::quiz::Quiz;
 #[cfg(feature = "schema")]
 use super::schema;
-use super::validate::{MAX_TIME, ensure_field, ensure_time_in_range};
+use super::validate::{MAX_TIME, ensure_at_most, ensure_field, ensure_time_in_range};
 use super::{ClientSettings, NetworkSettings, Scenario};
 use crate::action::TimedAction;
 
@@ -211,13 +211,8 @@ impl ScenarioFile {
                 validate_text(name, &text.en, &text.zh, max)?;
             }
         }
-        let check_count = |name, count, max| {
-            ensure_field(name, count <= max, || {
-                msg!("error.too_many", max = max as u32)
-            })
-        };
-        check_count("/params", self.params.len(), MAX_NAMES)?;
-        check_count("/disabled_rules", self.disabled_rules.len(), MAX_NAMES)?;
+        ensure_at_most("/params", self.params.len(), MAX_NAMES)?;
+        ensure_at_most("/disabled_rules", self.disabled_rules.len(), MAX_NAMES)?;
         validate_captions(&self.captions)?;
         if let Some(question) = &self.question {
             // The quiz card displays the title.
@@ -231,10 +226,7 @@ impl ScenarioFile {
 impl Expectations {
     fn validate(&self) -> Result<(), LocalizedMsg> {
         ensure_time_in_range("/expect/until", self.until, Micros::ZERO, MAX_TIME)?;
-        let within_limit = self.properties.len() <= MAX_NAMES;
-        ensure_field("/expect/properties", within_limit, || {
-            msg!("error.too_many", max = MAX_NAMES as u32)
-        })?;
+        ensure_at_most("/expect/properties", self.properties.len(), MAX_NAMES)?;
 
         validate_assertions("/expect/assertions", &self.assertions, self.until)?;
         let is_hash = |hash: &String| {
@@ -250,9 +242,7 @@ impl Expectations {
 
 /// Checks that the captions are sorted by time and have valid text.
 pub fn validate_captions(captions: &[Caption]) -> Result<(), LocalizedMsg> {
-    ensure_field("/captions", captions.len() <= MAX_CAPTIONS, || {
-        msg!("error.too_many", max = MAX_CAPTIONS as u32)
-    })?;
+    ensure_at_most("/captions", captions.len(), MAX_CAPTIONS)?;
     let unsorted = captions.windows(2).position(|pair| pair[0].at > pair[1].at);
     if let Some(unsorted) = unsorted {
         return ensure_field(&format!("/captions/{}/at", unsorted + 1), false, || {

@@ -7,7 +7,7 @@ use quorate_core::msg;
 use serde::{Deserialize, Serialize};
 
 use super::Scenario;
-use super::validate::{MAX_ACTIONS, MAX_TIME, ensure_field, ensure_time_in_range};
+use super::validate::{MAX_ACTIONS, MAX_TIME, ensure_at_most, ensure_field, ensure_time_in_range};
 use crate::action::TimedAction;
 
 /// The maximum number of branches in a run.
@@ -166,11 +166,7 @@ impl BranchTree {
             msg!("field.range", min = 0u32, max = last)
         })?;
         for (index, branch) in self.branches.iter().enumerate() {
-            ensure_field(
-                "/branches/plan",
-                branch.schedule.len() <= MAX_ACTIONS,
-                || msg!("error.too_many", max = MAX_ACTIONS as u32),
-            )?;
+            ensure_at_most("/branches/plan", branch.schedule.len(), MAX_ACTIONS)?;
             let mut previous_is_manual = false;
             for entry in &branch.schedule {
                 let is_valid = !entry.grouped_with_previous || (previous_is_manual && entry.manual);

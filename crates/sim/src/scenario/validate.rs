@@ -258,7 +258,8 @@ pub fn ensure_field(
     }
 }
 
-fn ensure_at_most(path: &str, count: usize, max: usize) -> Result<(), LocalizedMsg> {
+/// Checks that a list has at most `max` elements.
+pub fn ensure_at_most(path: &str, count: usize, max: usize) -> Result<(), LocalizedMsg> {
     ensure_field(path, count <= max, || {
         msg!("error.too_many", max = max as u32)
     })

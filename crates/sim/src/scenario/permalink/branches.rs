@@ -3,7 +3,6 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use serde::{Deserialize, Serialize};
 
 use crate::action::{Action, TimedAction};
@@ -11,7 +10,7 @@ use crate::scenario::tree::{
     BranchAction, BranchTree, ForkCause, ForkPoint, MAX_BRANCHES, RunPosition, SavedBranch,
     invalid_link_error,
 };
-use crate::scenario::validate::{MAX_ACTIONS, ensure_field};
+use crate::scenario::validate::{MAX_ACTIONS, ensure_at_most};
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct PackedBranch {
@@ -62,9 +61,7 @@ pub(super) fn pack_branches(tree: &BranchTree) -> Vec<PackedBranch> {
 /// Restores the branches. The result still has to be validated as part of a tree.
 pub(super) fn unpack_branches(packed: Vec<PackedBranch>) -> Result<Vec<SavedBranch>, LocalizedMsg> {
     // Check this before allocating, since each branch copies its parent's actions.
-    ensure_field("/branches", packed.len() <= MAX_BRANCHES, || {
-        msg!("error.too_many", max = MAX_BRANCHES as u32)
-    })?;
+    ensure_at_most("/branches", packed.len(), MAX_BRANCHES)?;
     let mut branches = Vec::new();
     for branch in packed {
         let branch = unpack_branch(branch, &branches).ok_or_else(invalid_link_error)?;
