@@ -10,13 +10,15 @@
 
 use std::collections::BTreeMap;
 
-use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
+use quorate_core::ids::Micros;
 use quorate_protocol_api::Protocol;
 use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
 use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::stepper::simulate;
 use quorate_sim::world::World;
+
+use super::schedule::degrade_all_links;
 
 /// How long after the last step the undelivered messages arrive.
 const UNDELIVERED_DELAY: Micros = Micros::from_millis(10);
@@ -54,7 +56,13 @@ pub fn retime_deliveries<P: Protocol>(
         schedule: prefix.schedule.clone(),
     };
     if scheduled.network.loss_permille > 0 {
-        retimer.disable_loss()?;
+        let lossless = LinkOverride {
+            slow_percent: None,
+            loss_permille: Some(0),
+        };
+        for action in degrade_all_links(&retimer.world, lossless) {
+            retimer.apply(action)?;
+        }
     }
     retimer.retime_new_messages()?;
     for step in steps {
@@ -97,28 +105,6 @@ impl<P: Protocol> Retimer<P> {
         let at = self.world.now();
         self.world.apply_action(action, &mut NoopObserver).ok()?;
         self.schedule.push(TimedAction { at, action });
-        Some(())
-    }
-
-    /// Disables random loss on all links.
-    fn disable_loss(&mut self) -> Option<()> {
-        let nodes = (0..self.world.protocol.size()).map(|node| Endpoint::Node(NodeId(node)));
-        let clients = (0..self.world.clients.len() as u8).map(|c| Endpoint::Client(ClientId(c)));
-        let endpoints: Vec<Endpoint> = nodes.chain(clients).collect();
-        let link_override = LinkOverride {
-            slow_percent: None,
-            loss_permille: Some(0),
-        };
-        for (index, &a) in endpoints.iter().enumerate() {
-            let others = endpoints[index + 1..].iter();
-            for &b in others.filter(|_| matches!(a, Endpoint::Node(_))) {
-                self.apply(Action::Degrade {
-                    a,
-                    b,
-                    settings: link_override,
-                })?;
-            }
-        }
         Some(())
     }
 

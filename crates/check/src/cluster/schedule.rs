@@ -161,6 +161,20 @@ struct ScheduleBuilder<P: Protocol> {
     requests_scheduled: Vec<usize>,
 }
 
+/// Returns the actions that give every link of a node these settings.
+pub(super) fn degrade_all_links<P: Protocol>(
+    world: &World<P>,
+    settings: LinkOverride,
+) -> Vec<Action> {
+    let nodes = (0..world.protocol.size()).map(|node| Endpoint::Node(NodeId(node)));
+    let clients = (0..world.clients.len() as u8).map(|c| Endpoint::Client(ClientId(c)));
+    let links = nodes.clone().enumerate().flat_map(|(index, a)| {
+        let others = nodes.clone().skip(index + 1).chain(clients.clone());
+        others.map(move |b| Action::Degrade { a, b, settings })
+    });
+    links.collect()
+}
+
 impl<P: Protocol> ScheduleBuilder<P> {
     /// Lets a skewed clock drift, unless an event is due in the meantime.
     fn let_clocks_drift(&mut self) {
@@ -172,22 +186,12 @@ impl<P: Protocol> ScheduleBuilder<P> {
 
     /// Stalls all in-flight and future messages so that they only arrive when forced.
     fn stall_network(&mut self) -> Option<()> {
-        let nodes = (0..self.world.protocol.size()).map(|node| Endpoint::Node(NodeId(node)));
-        let clients = (0..self.world.clients.len() as u8).map(|c| Endpoint::Client(ClientId(c)));
-        let endpoints: Vec<Endpoint> = nodes.chain(clients).collect();
-        let link_override = LinkOverride {
+        let settings = LinkOverride {
             slow_percent: Some(MAX_SLOW_PERCENT),
             loss_permille: Some(0),
         };
-        for (index, &a) in endpoints.iter().enumerate() {
-            let others = endpoints[index + 1..].iter();
-            for &b in others.filter(|b| matches!((a, b), (Endpoint::Node(_), _))) {
-                self.apply_now(Action::Degrade {
-                    a,
-                    b,
-                    settings: link_override,
-                })?;
-            }
+        for action in degrade_all_links(&self.world, settings) {
+            self.apply_now(action)?;
         }
         let in_flight: Vec<MessageKey> = self.world.in_flight().map(|entry| entry.key).collect();
         for message in in_flight {
