@@ -11,7 +11,7 @@
 //! Run it with `cargo run -p quorate-check --example majority_vote`.
 
 use quorate_check::cluster::budgets::Budgets;
-use quorate_check::cluster::scenario::model_for_properties;
+use quorate_check::cluster::scenario::build_model;
 use quorate_check::cluster::schedule::schedule_trace;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_check::monitor::MonitoredRun;
@@ -203,7 +203,7 @@ fn find_disagreement(protocol: MajorityVote) -> Option<Scenario> {
     let budgets = Budgets::NONE
         .with(BudgetKind::Kill, 1)
         .with(BudgetKind::Restart, 1);
-    let model = model_for_properties(protocol, &workload, budgets, &[PropertyId::Agreement]);
+    let model = build_model(protocol, &workload, budgets, &[PropertyId::Agreement], None);
     let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
     let stats = checker.run(u64::MAX);
     println!("{protocol:?}: explored {} states", stats.unique);

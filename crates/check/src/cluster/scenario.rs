@@ -38,42 +38,7 @@ pub fn model<P: Protocol>(
     scenario: &Scenario,
     budgets: Budgets,
 ) -> Cluster<P, ScriptedClients> {
-    let properties = guaranteed_properties(&protocol);
-    build_model(protocol, scenario, budgets, &properties, None)
-}
-
-/// Returns a model that checks only the given properties. The model does not track the history that
-/// other properties need, so its state space is smaller.
-pub fn model_for_properties<P: Protocol>(
-    protocol: P,
-    scenario: &Scenario,
-    budgets: Budgets,
-    requested: &[PropertyId],
-) -> Cluster<P, ScriptedClients> {
-    let properties = select_properties(&protocol, requested);
-    build_model(protocol, scenario, budgets, &properties, None)
-}
-
-/// Returns a model that starts from the scenario's state at time `from`. Later requests may be
-/// issued at any point. Without a list of properties, the protocol's guarantees are checked.
-pub fn model_from<P: Protocol>(
-    protocol: P,
-    scenario: &Scenario,
-    from: Micros,
-    budgets: Budgets,
-    requested: Option<&[PropertyId]>,
-) -> Cluster<P, ScriptedClients> {
-    let properties = match requested {
-        Some(requested) => select_properties(&protocol, requested),
-        None => guaranteed_properties(&protocol),
-    };
-    build_model(protocol, scenario, budgets, &properties, Some(from))
-}
-
-fn select_properties(protocol: &impl Protocol, requested: &[PropertyId]) -> Vec<PropertyId> {
-    let mut properties = checkable_properties(protocol);
-    properties.retain(|property| requested.contains(property));
-    properties
+    build_model(protocol, scenario, budgets, &[], None)
 }
 
 /// Returns all properties that can be checked for the protocol.
@@ -97,13 +62,24 @@ fn guaranteed_properties(protocol: &impl Protocol) -> Vec<PropertyId> {
         .collect()
 }
 
-fn build_model<P: Protocol>(
+/// Returns a model that checks the `requested` properties or, if there are none, those that the
+/// protocol guarantees. It tracks only the history that they need, so fewer properties make the
+/// state space smaller.
+///
+/// With `from`, it starts from the scenario's state at that time. Later requests may be issued at
+/// any point.
+pub fn build_model<P: Protocol>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,
-    properties: &[PropertyId],
+    requested: &[PropertyId],
     from: Option<Micros>,
 ) -> Cluster<P, ScriptedClients> {
+    let mut properties = guaranteed_properties(&protocol);
+    if !requested.is_empty() {
+        properties = checkable_properties(&protocol);
+        properties.retain(|property| requested.contains(property));
+    }
     let nodes = protocol.size();
     // A search of the whole scenario includes the clients that its schedule adds.
     let client_count = scenario.client_count_at(from.unwrap_or(Micros(u64::MAX)), nodes);
@@ -130,7 +106,7 @@ fn build_model<P: Protocol>(
         scripts: scripts(&remaining, from.is_none()),
         explicit_invocations: properties.contains(&PropertyId::Linearizable),
     };
-    let cluster = Cluster::new(protocol, clients, budgets, properties)
+    let cluster = Cluster::new(protocol, clients, budgets, &properties)
         .with_admin_commands(admin_commands(&remaining));
     match from {
         None => cluster,

@@ -1,7 +1,7 @@
 //! Model checks that a write that the leaderless vote has answered with "failed" never takes effect.
 
 use quorate_check::cluster::budgets::Budgets;
-use quorate_check::cluster::scenario::model_for_properties;
+use quorate_check::cluster::scenario::build_model;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchCoverage, SearchStrategy};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
@@ -119,11 +119,12 @@ fn can_failed_write_take_effect(defects: Defects) -> bool {
         .with(BudgetKind::Retry, 1)
         .with(BudgetKind::Kill, 1)
         .with(BudgetKind::Restart, 1);
-    let model = model_for_properties(
+    let model = build_model(
         Outcomes(BallotlessVote(config)),
         &catalog::default_for_protocol("vote"),
         budgets,
         &[PropertyId::Agreement],
+        None,
     );
     let limits = Limits {
         stop_at_first: true,

@@ -218,12 +218,12 @@ impl CounterexampleSearch {
     fn start_next_pass(&mut self) -> Option<ActivePass> {
         let pass = self.pending_passes.pop_front()?;
         let case = &self.cases[pass.case];
-        let model = scenario::model_from(
+        let model = scenario::build_model(
             build_protocol(&case.scenario).expect("the cases of a valid scenario are valid"),
             &case.scenario,
-            case.start_time,
             case.budgets,
-            Some(&pass.properties),
+            &pass.properties,
+            Some(case.start_time),
         );
         let model = match pass.group {
             PropertyGroup::Liveness => model.with_liveness_in_all_states(),

@@ -65,16 +65,9 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         .iter()
         .map(parse_property)
         .collect::<Result<_>>()?;
-    let properties = (!properties.is_empty()).then_some(&properties[..]);
 
     let budgets = args.budgets(scenario::default_budgets());
-    let mut model = match (args.from, properties) {
-        (Some(from), _) => scenario::model_from(protocol, &scenario, from, budgets, properties),
-        (None, Some(properties)) => {
-            scenario::model_for_properties(protocol, &scenario, budgets, properties)
-        }
-        (None, None) => scenario::model(protocol, &scenario, budgets),
-    };
+    let mut model = scenario::build_model(protocol, &scenario, budgets, &properties, args.from);
     if args.livelocks {
         model = model.with_liveness_in_all_states();
     }

@@ -161,16 +161,13 @@ impl CheckCase {
 
     pub fn search(&self) -> CheckResult {
         let protocol = build_protocol(&self.scenario).expect("the scenario is valid");
-        let model = match (self.start, &self.properties[..]) {
-            (Some(start), properties) => {
-                let properties = (!properties.is_empty()).then_some(properties);
-                scenario::model_from(protocol, &self.scenario, start, self.budgets, properties)
-            }
-            (None, []) => scenario::model(protocol, &self.scenario, self.budgets),
-            (None, properties) => {
-                scenario::model_for_properties(protocol, &self.scenario, self.budgets, properties)
-            }
-        };
+        let model = scenario::build_model(
+            protocol,
+            &self.scenario,
+            self.budgets,
+            &self.properties,
+            self.start,
+        );
         let model = if self.check_liveness {
             model.with_liveness_in_all_states()
         } else {

@@ -1,6 +1,6 @@
 //! Wrong answers at decision points have an effect, can do harm and never cause a panic.
 
-use quorate_check::cluster::scenario::{default_budgets, model_from};
+use quorate_check::cluster::scenario::{build_model, default_budgets};
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_core::ids::NodeId;
 use quorate_protocol_api::rules::{DecisionRecord, Rule, RuleOverride};
@@ -78,7 +78,7 @@ fn exercise_wrong_choices(variant: Variant, seed: u64) -> usize {
     }
 
     let protocol = build_protocol(scenario).expect("the scenario is valid");
-    let model = model_from(protocol, scenario, end, default_budgets(), None);
+    let model = build_model(protocol, scenario, default_budgets(), &[], Some(end));
     let limits = Limits {
         states: CHECKED_STATES,
         ..Limits::NONE
