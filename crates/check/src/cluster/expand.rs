@@ -195,15 +195,14 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         }
         let node_count = self.cache.protocol.size();
         for lagging in std::iter::once(None).chain((0..node_count).map(Some)) {
-            let faults = self.fault_states.resolve(self.current.faults).clone();
-            let Some(spent) = faults.spent.spend(BudgetKind::Tick, &self.budgets) else {
-                self.exhausted_budgets |= 1 << BudgetKind::Tick as u32;
+            let Some(ticked) = self.spend(BudgetKind::Tick) else {
                 return;
             };
-            let faults = FaultState { spent, ..faults };
             let faults = match lagging {
-                None => Some(self.fault_states.intern(faults, &self.cache.fingerprinter)),
-                Some(_) => self.spend_on(BudgetKind::Skew, faults),
+                None => Some(ticked),
+                Some(_) => {
+                    self.spend_on(BudgetKind::Skew, self.fault_states.resolve(ticked).clone())
+                }
             };
             let Some(faults) = faults else { continue };
             let mut fingerprint = self

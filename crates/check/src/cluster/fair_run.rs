@@ -74,12 +74,11 @@ pub(super) enum StopCondition {
     Never,
 }
 
-/// A scheduled event. The `u32` fields are the event's sequence number.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum FairEvent<P: Protocol> {
     Arrival(Envelope<P>),
-    Timer(NodeId, P::Timer, u32),
-    ClientTimeout(ClientId, u32),
+    Timer(NodeId, P::Timer),
+    ClientTimeout(ClientId),
 }
 
 /// A minimal discrete-event simulation of a fair execution.
@@ -226,8 +225,8 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
         let pending = live_events.map(|((time, _), event)| {
             let fingerprint = match event {
                 FairEvent::Arrival(envelope) => abstraction::fingerprint(envelope),
-                FairEvent::Timer(node, timer, _) => abstraction::fingerprint(&(node, timer)),
-                FairEvent::ClientTimeout(client, _) => abstraction::fingerprint(client),
+                FairEvent::Timer(node, timer) => abstraction::fingerprint(&(node, timer)),
+                FairEvent::ClientTimeout(client) => abstraction::fingerprint(client),
             };
             (time.saturating_sub(self.now).0, fingerprint.0)
         });
@@ -247,10 +246,10 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
     fn is_live(&self, event: &FairEvent<P>, seq: u32) -> bool {
         match event {
             FairEvent::Arrival(_) => true,
-            FairEvent::Timer(node, timer, _) => {
+            FairEvent::Timer(node, timer) => {
                 self.active_timers[node.index()].contains(&(*timer, seq))
             }
-            FairEvent::ClientTimeout(client, _) => self.client_timeout_seqs[client.index()] == seq,
+            FairEvent::ClientTimeout(client) => self.client_timeout_seqs[client.index()] == seq,
         }
     }
 
@@ -274,19 +273,18 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
                     unreachable!("clients do not message each other")
                 }
             },
-            FairEvent::Timer(node, timer, _) => {
-                self.active_timers[node.index()].retain(|(active, _)| *active != timer);
+            FairEvent::Timer(node, timer) => {
+                self.cancel(node, timer);
                 self.step_node(node, Input::Timeout(timer));
             }
-            FairEvent::ClientTimeout(client, _) => self.step_client(client, None),
+            FairEvent::ClientTimeout(client) => self.step_client(client, None),
         }
         true
     }
 
-    fn schedule(&mut self, time: Micros, event: impl FnOnce(u32) -> FairEvent<P>) -> u32 {
+    fn schedule(&mut self, time: Micros, event: FairEvent<P>) -> u32 {
         self.last_seq += 1;
-        self.queue
-            .insert((time, self.last_seq), event(self.last_seq));
+        self.queue.insert((time, self.last_seq), event);
         self.last_seq
     }
 
@@ -297,7 +295,7 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
             return;
         }
         let time = self.now.saturating_add(MESSAGE_DELAY);
-        self.schedule(time, |_| FairEvent::Arrival(envelope));
+        self.schedule(time, FairEvent::Arrival(envelope));
     }
 
     fn set_timer(&mut self, node: NodeId, timer: P::Timer, wait: TimerDuration) {
@@ -305,7 +303,7 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
         self.rng_counter += 1;
         let rng = || KeyedRng::new(0, RngPurpose::Timer, node.0.into(), self.rng_counter);
         let time = self.now.saturating_add(sample_duration(wait, rng));
-        let seq = self.schedule(time, |seq| FairEvent::Timer(node, timer, seq));
+        let seq = self.schedule(time, FairEvent::Timer(node, timer));
         self.active_timers[node.index()].push((timer, seq));
     }
 
@@ -355,7 +353,7 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
         if reply.is_none() || !output.requests.is_empty() {
             let time = self.now.saturating_add(CLIENT_TIMEOUT);
             self.client_timeout_seqs[me.index()] =
-                self.schedule(time, |seq| FairEvent::ClientTimeout(me, seq));
+                self.schedule(time, FairEvent::ClientTimeout(me));
         }
         for (node, id, command) in output.requests {
             self.send(Envelope {

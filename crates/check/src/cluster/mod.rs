@@ -217,12 +217,8 @@ impl<P: Protocol, C: ClientModel> Model for Cluster<P, C> {
     }
 
     fn initial_states(&mut self) -> Vec<(Fingerprint, Vec<u8>)> {
-        if let Some(start) = &self.initial_state {
-            let mut bytes = Vec::new();
-            start.write(&mut bytes);
-            return vec![(start.fingerprint, bytes)];
-        }
-        let start = self.default_initial_state();
+        let custom = self.initial_state.clone();
+        let start = custom.unwrap_or_else(|| self.default_initial_state());
         let mut bytes = Vec::new();
         start.write(&mut bytes);
         vec![(start.fingerprint, bytes)]
