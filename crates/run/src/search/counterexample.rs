@@ -171,30 +171,14 @@ struct ReplayContext<'a> {
     is_liveness: bool,
 }
 
-/// A schedule that has been confirmed by replay.
-struct ConfirmedSchedule {
-    /// Setup actions that precede the first step.
-    setup: Vec<TimedAction>,
-    /// The time of each step of the counterexample.
-    times: Vec<Micros>,
-    schedule: Vec<TimedAction>,
-    outcome: Outcome,
-}
-
-/// The end of a replay that violates the property. See [`Schedule`] for the fields.
-struct Outcome {
-    until: Micros,
-    hash: u64,
-    symptom: Option<Symptom>,
-}
-
 impl ReplayContext<'_> {
     /// Schedules the steps. Also returns the setup steps that precede them.
     fn schedule(&self, steps: &[Step<AnyProtocol>]) -> Option<(Vec<TraceStep>, Schedule)> {
         let trimmed = (!self.clients.explicit_invocations).then(|| self.trim_clients(steps));
         let trimmed = trimmed.and_then(|trimmed| self.schedule_for_clients(&trimmed, steps));
-        let chosen = trimmed.or_else(|| self.schedule_for_clients(self.clients, steps))?;
-        let setup = chosen.setup.iter().filter_map(|setup| {
+        let (setup, mut schedule) =
+            trimmed.or_else(|| self.schedule_for_clients(self.clients, steps))?;
+        let setup = setup.iter().filter_map(|setup| {
             let step = match setup.action {
                 Action::Request { client, .. } => TraceStep::Requested(client),
                 Action::Skew {
@@ -205,15 +189,8 @@ impl ReplayContext<'_> {
             };
             Some((step, setup.at))
         });
-        let (setup_steps, mut times): (Vec<TraceStep>, Vec<Micros>) = setup.unzip();
-        times.extend(chosen.times);
-        let schedule = Schedule {
-            times,
-            actions: chosen.schedule,
-            until: chosen.outcome.until,
-            hash: chosen.outcome.hash,
-            symptom: chosen.outcome.symptom,
-        };
+        let (setup_steps, setup_times): (Vec<TraceStep>, Vec<Micros>) = setup.unzip();
+        schedule.times.splice(..0, setup_times);
         (!schedule.actions.is_empty()).then_some((setup_steps, schedule))
     }
 
@@ -245,11 +222,12 @@ impl ReplayContext<'_> {
 
     /// Schedules the steps for these clients, preferring natural message delays to forced
     /// deliveries.
+    /// Also returns the setup actions that precede the first step.
     fn schedule_for_clients(
         &self,
         clients: &ScriptedClients,
         steps: &[Step<AnyProtocol>],
-    ) -> Option<ConfirmedSchedule> {
+    ) -> Option<(Vec<TimedAction>, Schedule)> {
         let executed = self
             .scenario
             .schedule
@@ -268,7 +246,7 @@ impl ReplayContext<'_> {
             self.find_violation(scheduled, last(scheduled)).map(Some)
         };
         let from = Some(self.from);
-        let (scheduled, forced_outcome) =
+        let (scheduled, forced) =
             schedule_trace_with(self.protocol, clients, self.scenario, from, steps, confirm)?;
         let last = last(&scheduled.scenario);
         let retimed = retime_deliveries(
@@ -279,23 +257,17 @@ impl ReplayContext<'_> {
         );
         // A branch needs an action of its own.
         let retimed = retimed.filter(|retimed| retimed.schedule.len() > executed_count);
-        let retimed =
-            retimed.and_then(|retimed| Some((self.find_violation(&retimed, last)?, retimed)));
-        let (outcome, chosen) = match retimed {
-            Some(retimed) => retimed,
-            // Forced deliveries are harder to follow but give the same outcome.
-            None => (forced_outcome?, scheduled.scenario),
-        };
-        Some(ConfirmedSchedule {
-            setup: scheduled.setup_actions,
-            times: scheduled.step_times,
-            schedule: chosen.schedule[executed_count..].to_vec(),
-            outcome,
-        })
+        let retimed = retimed.and_then(|retimed| self.find_violation(&retimed, last));
+        // Forced deliveries are harder to follow but give the same outcome.
+        let mut schedule = retimed.or(forced)?;
+        schedule.actions.drain(..executed_count);
+        schedule.times = scheduled.step_times;
+        Some((scheduled.setup_actions, schedule))
     }
 
-    /// Replays a scenario whose last step is at `last`. Returns `None` if the property holds.
-    fn find_violation(&self, scenario: &Scenario, last: Micros) -> Option<Outcome> {
+    /// Replays a scenario whose last step is at `last`. Returns all of its actions, without the
+    /// times of the steps, or `None` if the property holds.
+    fn find_violation(&self, scenario: &Scenario, last: Micros) -> Option<Schedule> {
         let mut run = open(scenario).ok()?;
         let mut until = last.saturating_add(Micros(1));
         let timeout = if self.is_liveness {
@@ -309,7 +281,9 @@ impl ReplayContext<'_> {
                 state.property.id == self.property && state.status == PropertyStatus::Violated
             });
             if let Some(violated) = violated {
-                return Some(Outcome {
+                return Some(Schedule {
+                    actions: scenario.schedule.clone(),
+                    times: Vec::new(),
                     until,
                     hash: run.hash(),
                     symptom: Symptom::observe(&mut run, violated),
