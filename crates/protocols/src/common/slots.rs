@@ -5,12 +5,14 @@
 //! copied from a leader, see `log`.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, LogCommand, Response};
 use quorate_protocol_api::inspect::LogView;
 use quorate_protocol_api::writes::WriteForm;
-use quorate_protocol_api::{Slot, SlotContent};
+use quorate_protocol_api::{Outbox, Protocol, ProtocolEvent, Slot, SlotContent};
 
 use super::state_machine::KvStateMachine;
 
@@ -122,10 +124,91 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
     }
 
     /// Marks the value accepted in `slot` as decided.
-    pub(crate) fn decide(&mut self, slot: Slot) {
+    fn decide(&mut self, slot: Slot) {
         let index = (slot - self.first_slot()) as usize;
         let entry = self.entries[index].as_mut();
         entry.expect("a decided slot has an accepted value").decided = true;
+    }
+
+    /// Accepts a value and persists it. This must precede any message that reports the vote.
+    pub(crate) fn accept<P: Protocol>(
+        &mut self,
+        slot: Slot,
+        ballot: Ballot,
+        log_command: LogCommand,
+        out: &mut Outbox<P>,
+    ) {
+        self.store(
+            slot,
+            Entry {
+                ballot,
+                log_command,
+                decided: false,
+            },
+            out,
+        );
+    }
+
+    fn store<P: Protocol>(&mut self, slot: Slot, entry: Entry<Ballot>, out: &mut Outbox<P>) {
+        let log_command = entry.log_command;
+        self.insert(slot, entry);
+        out.persist();
+        out.emit(ProtocolEvent::Stored { slot, log_command });
+    }
+
+    /// Decides the value accepted in `slot` and persists that, unless it is decided already.
+    pub(crate) fn commit<P: Protocol>(&mut self, slot: Slot, out: &mut Outbox<P>) {
+        if self.is_decided(slot) {
+            return;
+        }
+        self.decide(slot);
+        out.persist();
+        let log_command = self
+            .get(slot)
+            .expect("a decided slot has an entry")
+            .log_command;
+        out.emit(ProtocolEvent::Decided { slot, log_command });
+    }
+
+    /// Handles the announcement by the leader of `ballot` that `slots` are decided. A value accepted
+    /// in that ballot is the decided one. Returns whether any other slot has to be fetched.
+    pub(crate) fn commit_announced<P: Protocol>(
+        &mut self,
+        slots: Range<Slot>,
+        ballot: Ballot,
+        out: &mut Outbox<P>,
+    ) -> bool {
+        let mut is_missing = slots.end > self.end();
+        for slot in slots.start..slots.end.min(self.end()) {
+            match self.get(slot) {
+                _ if self.is_decided(slot) => {}
+                Some(entry) if entry.ballot == ballot => self.commit(slot, out),
+                _ => is_missing = true,
+            }
+        }
+        is_missing
+    }
+
+    /// Stores the decisions that node `from` reports. They are valid regardless of the ballot.
+    pub(crate) fn learn<P: Protocol>(
+        &mut self,
+        from: NodeId,
+        snapshot: Option<&Snapshot>,
+        entries: &[(Slot, Entry<Ballot>)],
+        out: &mut Outbox<P>,
+    ) {
+        if snapshot.is_some_and(|snapshot| self.install_snapshot(snapshot)) {
+            out.persist();
+            let below = self.first_slot();
+            out.emit(ProtocolEvent::SnapshotInstalled { from, below });
+        }
+        for &(slot, entry) in entries.iter().filter(|(_, entry)| entry.decided) {
+            if self.is_open(slot) {
+                self.store(slot, entry, out);
+                let log_command = entry.log_command;
+                out.emit(ProtocolEvent::Decided { slot, log_command });
+            }
+        }
     }
 
     /// Drops accepted values that are not known to be decided. This is unsafe, and models a node

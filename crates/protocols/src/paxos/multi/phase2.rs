@@ -1,9 +1,11 @@
 //! Phase 2 of Multi-Paxos: proposing and accepting values, learning decisions and catching up.
 
+use std::ops::Range;
+
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::tally::Outcome;
-use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
+use quorate_protocol_api::{Slot, TimerDuration};
 
 use super::{Message, MultiPaxos, Proposal, StepContext, Timer, Volatile};
 use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
@@ -90,14 +92,7 @@ impl StepContext<'_, MultiPaxos> {
             ballot, self.durable.promised,
             "the accepted ballot must be promised first"
         );
-        let entry = Entry {
-            ballot,
-            log_command,
-            decided: false,
-        };
-        self.durable.log.insert(slot, entry);
-        self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, log_command });
+        self.durable.log.accept(slot, ballot, log_command, self.out);
     }
 
     /// Phase 2b: accepts the value, unless a higher ballot has been promised.
@@ -164,22 +159,10 @@ impl StepContext<'_, MultiPaxos> {
         if proposals.is_empty() {
             self.out.cancel_timer(Timer::Retransmit);
         }
-        self.decide(slot);
+        self.durable.log.commit(slot, self.out);
         let message = Message::Chosen { ballot, slot };
         self.out.broadcast(self.me, self.config.0.nodes(), &message);
         self.apply();
-    }
-
-    fn decide(&mut self, slot: Slot) {
-        if self.durable.log.is_decided(slot) {
-            return;
-        }
-        self.durable.log.decide(slot);
-        self.out.persist();
-        let entry = self.durable.log.get(slot);
-        let log_command = entry.expect("a decided slot has an entry").log_command;
-        self.out.emit(ProtocolEvent::Decided { slot, log_command });
-        debug_assert!(self.durable.log.is_decided(slot));
     }
 
     /// Applies decided slots in order. Only the leader responds to clients.
@@ -228,7 +211,7 @@ impl StepContext<'_, MultiPaxos> {
             return self.reject(from, ballot);
         }
         self.follow(from, ballot);
-        self.mark_decided(from, ballot, slot, slot + 1);
+        self.mark_decided(from, ballot, slot..slot + 1);
     }
 
     pub(super) fn on_heartbeat(&mut self, from: NodeId, ballot: Ballot, applied: Slot) {
@@ -236,22 +219,14 @@ impl StepContext<'_, MultiPaxos> {
             return self.reject(from, ballot);
         }
         self.follow(from, ballot);
-        self.mark_decided(from, ballot, self.durable.log.applied_end(), applied);
+        self.mark_decided(from, ballot, self.durable.log.applied_end()..applied);
     }
 
-    /// Handles the leader's announcement that slots `from..to` are decided. An entry accepted in
-    /// the leader's ballot is the chosen value; any other slot has to be fetched.
-    fn mark_decided(&mut self, leader: NodeId, ballot: Ballot, from: Slot, to: Slot) {
-        let mut missing = to > self.durable.log.end();
-        for slot in from..to.min(self.durable.log.end()) {
-            match self.durable.log.get(slot) {
-                _ if self.durable.log.is_decided(slot) => {}
-                Some(entry) if entry.ballot == ballot => self.decide(slot),
-                _ => missing = true,
-            }
-        }
+    /// Handles the leader's announcement that `slots` are decided.
+    fn mark_decided(&mut self, leader: NodeId, ballot: Ballot, slots: Range<Slot>) {
+        let is_missing = self.durable.log.commit_announced(slots, ballot, self.out);
         self.apply();
-        if missing {
+        if is_missing {
             let from_slot = self.durable.log.applied_end();
             self.out.send(leader, Message::CatchUp { from_slot });
         }
@@ -283,28 +258,14 @@ impl StepContext<'_, MultiPaxos> {
         }
     }
 
-    /// Stores decisions reported by another node. Decisions are valid regardless of the ballot.
+    /// Stores decisions reported by another node.
     pub(super) fn learn(
         &mut self,
         from: NodeId,
         snapshot: Option<&Snapshot>,
         entries: &[(Slot, Entry<Ballot>)],
     ) {
-        if snapshot.is_some_and(|snapshot| self.durable.log.install_snapshot(snapshot)) {
-            self.out.persist();
-            let below = self.durable.log.first_slot();
-            self.out
-                .emit(ProtocolEvent::SnapshotInstalled { from, below });
-        }
-        for &(slot, entry) in entries.iter().filter(|(_, entry)| entry.decided) {
-            if self.durable.log.is_open(slot) {
-                let log_command = entry.log_command;
-                self.durable.log.insert(slot, entry);
-                self.out.persist();
-                self.out.emit(ProtocolEvent::Stored { slot, log_command });
-                self.out.emit(ProtocolEvent::Decided { slot, log_command });
-            }
-        }
+        self.durable.log.learn(from, snapshot, entries, self.out);
         self.apply();
     }
 }

@@ -1,9 +1,11 @@
 //! The normal case of coordinator voting: proposing, voting, committing and catching up.
 
+use std::ops::Range;
+
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::Slot;
 use quorate_protocol_api::tally::Outcome;
-use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
 use crate::StepContext;
@@ -44,7 +46,7 @@ impl StepContext<'_, CoordinatorVote> {
         let voters = NodeSet::EMPTY.with(self.me);
         proposals.push(Proposal { slot, voters });
         let term = self.durable.current_term;
-        self.vote(term, slot, log_command);
+        self.durable.log.accept(slot, term, log_command, self.out);
         let message = Message::Propose {
             term,
             slot,
@@ -56,18 +58,6 @@ impl StepContext<'_, CoordinatorVote> {
             self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
         );
         self.maybe_commit(slot, self.config.0.quorum_size());
-    }
-
-    /// Persists a vote. This must precede any message that reports it.
-    fn vote(&mut self, term: u32, slot: Slot, log_command: LogCommand) {
-        let entry = Entry {
-            ballot: term,
-            log_command,
-            decided: false,
-        };
-        self.durable.log.insert(slot, entry);
-        self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 
     pub(super) fn on_propose(
@@ -82,7 +72,7 @@ impl StepContext<'_, CoordinatorVote> {
         }
         self.follow(from, term);
         if self.durable.log.is_open(slot) {
-            self.vote(term, slot, log_command);
+            self.durable.log.accept(slot, term, log_command, self.out);
         } else if !self.durable.log.is_decided(slot) {
             return self.request_catch_up(from); // the slot is beyond this node's window
         }
@@ -115,22 +105,11 @@ impl StepContext<'_, CoordinatorVote> {
             self.out.cancel_timer(Timer::Retransmit);
         }
         self.report_proposal(slot, votes, quorum_size, Outcome::Committed);
-        self.decide(slot);
+        self.durable.log.commit(slot, self.out);
         let term = self.durable.current_term;
         let commit = Message::Commit { term, slot };
         self.out.broadcast(self.me, self.config.0.nodes, &commit);
         self.apply();
-    }
-
-    fn decide(&mut self, slot: Slot) {
-        if self.durable.log.is_decided(slot) {
-            return;
-        }
-        self.durable.log.decide(slot);
-        self.out.persist();
-        let entry = self.durable.log.get(slot);
-        let log_command = entry.expect("a decided slot has an entry").log_command;
-        self.out.emit(ProtocolEvent::Decided { slot, log_command });
     }
 
     /// Applies decided slots in order. Only the coordinator responds to clients.
@@ -188,7 +167,7 @@ impl StepContext<'_, CoordinatorVote> {
             return self.reject(from);
         }
         self.follow(from, term);
-        self.mark_decided(from, slot, slot + 1);
+        self.mark_decided(from, slot..slot + 1);
     }
 
     pub(super) fn send_heartbeat(&mut self) {
@@ -208,22 +187,15 @@ impl StepContext<'_, CoordinatorVote> {
             return self.reject(from);
         }
         self.follow(from, term);
-        self.mark_decided(from, self.durable.log.applied_end(), applied);
+        self.mark_decided(from, self.durable.log.applied_end()..applied);
     }
 
-    /// Handles the coordinator's announcement that slots `from..to` are decided. A vote cast in the
-    /// current term is for the decided value; any other slot has to be fetched.
-    fn mark_decided(&mut self, coordinator: NodeId, from: Slot, to: Slot) {
-        let mut missing = to > self.durable.log.end();
-        for slot in from..to.min(self.durable.log.end()) {
-            match self.durable.log.get(slot) {
-                _ if self.durable.log.is_decided(slot) => {}
-                Some(entry) if entry.ballot == self.durable.current_term => self.decide(slot),
-                _ => missing = true,
-            }
-        }
+    /// Handles the coordinator's announcement that `slots` are decided.
+    fn mark_decided(&mut self, coordinator: NodeId, slots: Range<Slot>) {
+        let term = self.durable.current_term;
+        let is_missing = self.durable.log.commit_announced(slots, term, self.out);
         self.apply();
-        if missing {
+        if is_missing {
             self.request_catch_up(coordinator);
         }
     }
@@ -244,28 +216,14 @@ impl StepContext<'_, CoordinatorVote> {
         }
     }
 
-    /// Stores decisions reported by another node. Decisions are valid regardless of the term.
+    /// Stores decisions reported by another node.
     pub(super) fn learn(
         &mut self,
         from: NodeId,
         snapshot: Option<&Snapshot>,
         entries: &[(Slot, Entry<u32>)],
     ) {
-        if snapshot.is_some_and(|snapshot| self.durable.log.install_snapshot(snapshot)) {
-            self.out.persist();
-            let below = self.durable.log.first_slot();
-            self.out
-                .emit(ProtocolEvent::SnapshotInstalled { from, below });
-        }
-        for &(slot, entry) in entries.iter().filter(|(_, entry)| entry.decided) {
-            if self.durable.log.is_open(slot) {
-                let log_command = entry.log_command;
-                self.durable.log.insert(slot, entry);
-                self.out.persist();
-                self.out.emit(ProtocolEvent::Stored { slot, log_command });
-                self.out.emit(ProtocolEvent::Decided { slot, log_command });
-            }
-        }
+        self.durable.log.learn(from, snapshot, entries, self.out);
         self.apply();
     }
 }
