@@ -280,13 +280,11 @@ impl<'a> ParamReader<'a> {
         Ok(text)
     }
 
-    /// Hides the most recently read parameter from the settings form. Call this when the values of
-    /// other parameters make it irrelevant.
-    pub fn hide_last(&mut self) {
-        self.params
-            .last_mut()
-            .expect("a parameter has been read")
-            .hidden = true;
+    /// Hides the most recently read parameter from the settings form if the values of other
+    /// parameters make it irrelevant.
+    pub fn hide_last_if(&mut self, is_irrelevant: bool) {
+        let last = self.params.last_mut().expect("a parameter has been read");
+        last.hidden |= is_irrelevant;
     }
 
     /// Registers a rule and returns whether the scenario disables it. `violates` lists the

@@ -33,22 +33,16 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Nakamoto, ParamError> {
     let nodes = reader.node_count(param!(blockchain, nodes), 2..=21, 5)?;
     let finality = reader.switch(param!(blockchain, finality), false)?;
     let leak = reader.switch(param!(blockchain, inactivity_leak), false)?;
-    if !finality {
-        reader.hide_last();
-    }
+    reader.hide_last_if(!finality);
     let confirmations = reader.node_count(param!(blockchain, confirmations), 1..=12, 3)?;
-    if finality {
-        reader.hide_last();
-    }
+    reader.hide_last_if(finality);
     let block_interval =
         reader.duration(param!(blockchain, block_interval_ms), 100..=600_000, 1_000)?;
     let attacks = choices!(blockchain, attack: none = Attack::None, double_spend = Attack::DoubleSpend,
         selfish_mining = Attack::SelfishMining);
     let attack = reader.choice(param!(blockchain, attack), attacks)?;
     let attacker_share = reader.node_count(param!(blockchain, attacker_share), 1..=90, 30)?;
-    if attack == Attack::None {
-        reader.hide_last();
-    }
+    reader.hide_last_if(attack == Attack::None);
     let skip_validation = reader.rule_disabled(
         rule!(blockchain, skip_validation),
         &[PropertyId::NoDoubleSpend],

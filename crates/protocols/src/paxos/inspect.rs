@@ -60,19 +60,13 @@ where
         matches!(system, QuorumSystem::Weighted { .. }),
     );
     let q1 = reader.node_count(param!(paxos, q1), 1..=nodes, majority(nodes))?;
-    if !has_sizes {
-        reader.hide_last();
-    }
+    reader.hide_last_if(!has_sizes);
     let min_intersecting = nodes - q1 + 1;
     let min_q2 = if allow_disjoint { 1 } else { min_intersecting };
     let q2 = reader.node_count(param!(paxos, q2), min_q2..=nodes, min_intersecting)?;
-    if !has_sizes {
-        reader.hide_last();
-    }
+    reader.hide_last_if(!has_sizes);
     let weight = reader.node_count(param!(paxos, weight), 2..=9, 3)?;
-    if !has_weight {
-        reader.hide_last();
-    }
+    reader.hide_last_if(!has_weight);
     let system = match system {
         QuorumSystem::Sizes { .. } => QuorumSystem::Sizes { q1, q2 },
         QuorumSystem::Weighted { .. } => QuorumSystem::Weighted { weight },

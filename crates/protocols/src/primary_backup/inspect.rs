@@ -35,19 +35,13 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<PrimaryBackup, ParamError> 
     let required_acks =
         reader.node_count(param!(primary_backup, required_acks), 0..=nodes - 1, 0)?;
     let ack_timeout = reader.duration(param!(primary_backup, ack_timeout_ms), 0..=60_000, 0)?;
-    if required_acks == 0 {
-        reader.hide_last();
-    }
+    reader.hide_last_if(required_acks == 0);
     let min_replicas = reader.node_count(param!(primary_backup, min_replicas), 0..=nodes - 1, 0)?;
     let check_quorum = reader.switch(param!(primary_backup, check_quorum), false)?;
-    if voters == Electorate::NoFailover {
-        reader.hide_last();
-    }
+    reader.hide_last_if(voters == Electorate::NoFailover);
     let choices = choices!(primary_backup, reads: committed = ReadConcern::Committed, local = ReadConcern::Local);
     let reads = reader.choice(param!(primary_backup, reads), choices)?;
-    if required_acks == 0 {
-        reader.hide_last();
-    }
+    reader.hide_last_if(required_acks == 0);
     let persistence = reader.switch(param!(primary_backup, persistence), true)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let mut config = PrimaryBackup {

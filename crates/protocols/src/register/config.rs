@@ -104,9 +104,7 @@ pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
 pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
     let nodes = reader.node_count(param!(register, nodes), 1..=MAX_NODES, 3)?;
     let replicas = reader.node_count(param!(register, replicas), 1..=nodes, nodes)?;
-    if nodes == 1 {
-        reader.hide_last();
-    }
+    reader.hide_last_if(nodes == 1);
     let read_quorum =
         reader.node_count(param!(register, read), 1..=replicas, majority(replicas))?;
     let write_quorum =
@@ -116,28 +114,20 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
     let versioning = reader.choice(param!(register, versions), versioning)?;
     let query_before_write = reader.switch(param!(register, read_before_write), true)?;
     let read_ahead = reader.switch(param!(register, read_ahead), false)?;
-    if query_before_write || versioning == Versioning::Clock {
-        reader.hide_last();
-    }
+    reader.hide_last_if(query_before_write || versioning == Versioning::Clock);
     let write_back = reader.switch(param!(register, write_back), true)?;
     let read_repair = reader.switch(param!(register, read_repair), false)?;
     let anti_entropy = reader.switch(param!(register, anti_entropy), false)?;
     let sloppy = reader.switch(param!(register, sloppy), false)?;
-    if replicas == nodes {
-        reader.hide_last();
-    }
+    reader.hide_last_if(replicas == nodes);
     let selection = choices!(register, replica_selection: all = ReplicaSelection::All, random = ReplicaSelection::Random,
         least_loaded = ReplicaSelection::LeastLoaded, nearest = ReplicaSelection::Nearest);
     let selection = reader.choice(param!(register, replica_selection), selection)?;
     let extra_replicas =
         reader.node_count(param!(register, extra_replicas), 0..=replicas - 1, 0)?;
-    if selection == ReplicaSelection::All {
-        reader.hide_last();
-    }
+    reader.hide_last_if(selection == ReplicaSelection::All);
     let speculate = reader.switch(param!(register, speculative_retry), false)?;
-    if selection == ReplicaSelection::All {
-        reader.hide_last();
-    }
+    reader.hide_last_if(selection == ReplicaSelection::All);
     let timeout = reader.duration(param!(register, timeout_ms), 20..=10_000, 250)?;
 
     // Disabling a rule shrinks a quorum. That puts no property at risk if the smaller quorums still

@@ -69,9 +69,7 @@ where
     let threshold = read_threshold(reader, nodes)?;
     let timeout = reader.duration(param!(vote, timeout_ms), 20..=10_000, 250)?;
     let give_up_timeout = reader.duration(param!(vote, give_up_ms), 0..=60_000, 0)?;
-    if mode != Mode::Leaderless {
-        reader.hide_last();
-    }
+    reader.hide_last_if(mode != Mode::Leaderless);
     let gives_up = mode == Mode::Leaderless && give_up_timeout > Micros::ZERO;
     let has_leader = mode == Mode::Coordinator;
     let defects = Defects {
@@ -114,13 +112,12 @@ fn read_threshold(reader: &mut ParamReader<'_>, nodes: u8) -> Result<Threshold, 
         _ => nodes - 1,
     };
     let t = reader.node_count(param!(vote, t), 0..=max_t, max_minority)?;
-    if !matches!(rule, Threshold::TPlusOne(_) | Threshold::TwoTPlusOne(_)) {
-        reader.hide_last();
-    }
+    reader.hide_last_if(!matches!(
+        rule,
+        Threshold::TPlusOne(_) | Threshold::TwoTPlusOne(_)
+    ));
     let votes = reader.node_count(param!(vote, votes), 1..=nodes, majority(nodes))?;
-    if !matches!(rule, Threshold::Exactly(_)) {
-        reader.hide_last();
-    }
+    reader.hide_last_if(!matches!(rule, Threshold::Exactly(_)));
     Ok(match rule {
         Threshold::TPlusOne(_) => Threshold::TPlusOne(t),
         Threshold::TwoTPlusOne(_) => Threshold::TwoTPlusOne(t),
