@@ -5,7 +5,6 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_session::Side;
-use quorate_session::active_run::presets::localized_text;
 
 use super::App;
 use crate::dialogs::branches::branch_name;
@@ -23,7 +22,7 @@ impl App {
             Side::Second => second.program()?,
         };
         let example = self.session.presets().find_by_program(program)?;
-        Some(localized_text(self.session.lang(), &example.name).to_owned())
+        Some(example.name.in_lang(self.session.lang()).to_owned())
     }
 
     fn branch_name(&self, side: Side) -> Option<String> {

@@ -3,7 +3,6 @@
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_run::view_model::MessageId;
-use quorate_session::active_run::presets::localized_text;
 use quorate_session::practice::Practice;
 use quorate_session::{Hidden, Intent, PanelData, PointerMode, Selection, Side, View};
 use yew::prelude::*;
@@ -254,8 +253,8 @@ impl App {
             .find(|group| group.protocol == active.panels.protocol.id);
         let preset = session.presets().find_by_scenario(&active.initial_scenario);
         let description = preset.filter(|preset| preset.id != active.panels.protocol.id);
-        let description = description
-            .map(|preset| localized_text(session.lang(), &preset.description).to_owned());
+        let description =
+            description.map(|preset| preset.description.in_lang(session.lang()).to_owned());
         let check = active
             .activity
             .task()

@@ -15,7 +15,7 @@ use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_homework::task::{self, FailureKind};
 use quorate_session::Intent;
-use quorate_session::active_run::presets::{Preset, localized_text};
+use quorate_session::active_run::presets::Preset;
 use quorate_session::course::progress::CompletedSet;
 use quorate_session::course::task::{TaskAttempt, TaskIntent};
 use quorate_session::course::task_check::CheckOutcome;
@@ -242,7 +242,7 @@ fn example_picker(examples: &[Preset], context: &AppContext) -> Html {
         <select data-testid="program-examples" aria-label={context.t(key!("editor.examples"))} data-selected-index="0" {onchange}>
             <option selected={true}>{ context.t(key!("editor.examples")) }</option>
             for example in examples {
-                <option key={example.id}>{ localized_text(context.lang, &example.name).to_owned() }</option>
+                <option key={example.id}>{ example.name.in_lang(context.lang).to_owned() }</option>
             }
         </select>
     }

@@ -5,7 +5,6 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_course::figure::{Cell, Evidence, GridKind, Guess, Question};
-use quorate_session::active_run::presets::localized_text;
 use quorate_session::figure::{Figure, FigureIntent, Mode};
 use quorate_session::{Intent, Session};
 use web_sys::HtmlSelectElement;
@@ -50,7 +49,7 @@ fn picker(figure: &Figure, session: &Session, context: &AppContext) -> Html {
     let selected = position.map_or(0, |index| index + 1);
     let names = presets
         .iter()
-        .map(|preset| localized_text(context.lang, &preset.name));
+        .map(|preset| preset.name.in_lang(context.lang));
     let names = [context.t(key!("figure.custom"))].into_iter().chain(names);
     let options: Html = names.enumerate().map(|(index, name)| {
         html! { <option selected={index == selected} disabled={index == 0} hidden={index == 0}>{ name }</option> }

@@ -12,7 +12,7 @@ use quorate_course::figure::GridKind;
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::{Lesson, StepIndex};
 use quorate_course::practice::Topic;
-use quorate_session::active_run::presets::{Presets, localized_text};
+use quorate_session::active_run::presets::Presets;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::course::progress::CompletedSet;
 use quorate_session::figure::FigureIntent;
@@ -298,8 +298,8 @@ fn run_item((group, preset): RunEntry<'_>, context: &AppContext) -> Html {
     html! {
         <li key={preset.id}>
             <Button id={format!("preset-{}", preset.id)} class="preset" intent={Intent::OpenScenario(preset.scenario.clone())}
-                hint={localized_text(context.lang, &preset.description).to_owned()}>
-                <span>{ localized_text(context.lang, &preset.name) }</span><small>{ context.t(group.name) }</small>
+                hint={preset.description.in_lang(context.lang).to_owned()}>
+                <span>{ preset.name.in_lang(context.lang) }</span><small>{ context.t(group.name) }</small>
             </Button>
         </li>
     }

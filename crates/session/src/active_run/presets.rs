@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, TextKey, t, with_fallback};
+use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
 use quorate_protocol_api::definition::ProtocolDefinition;
@@ -124,9 +124,4 @@ impl Presets {
         let program = ParamValue::Text(program.to_owned());
         presets.find(|preset| preset.scenario.params.get(PROGRAM_PARAM) == Some(&program))
     }
-}
-
-/// Returns the text in `lang`, falling back to the other language if it is empty.
-pub fn localized_text(lang: Lang, text: &LocalizedString) -> &str {
-    with_fallback(lang, &text.en, &text.zh).0
 }

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, render, t, with_fallback};
+use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
 use quorate_core::msg;
@@ -125,7 +125,7 @@ impl ActiveRun {
         let title = self.file().and_then(|file| file.title.as_ref());
         let title = title.or_else(|| self.step_title());
         match title.or_else(|| Some(&presets.find_by_scenario(&self.initial_scenario)?.name)) {
-            Some(title) => with_fallback(lang, &title.en, &title.zh).0.to_owned(),
+            Some(title) => title.in_lang(lang).to_owned(),
             None => t(lang, self.panels.protocol.name).to_owned(),
         }
     }
