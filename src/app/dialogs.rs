@@ -90,7 +90,7 @@ impl App {
         html! {
             <>
                 <LessonCard position={session.active_run().position.clone()} is_run_unchanged={session.active_run().is_step_unchanged()} awaiting_answer={session.active_run().is_asking()} />
-                { lint_warnings(key!("lesson.has_errors"), session.active_run().position.failed_assertions(), session.lang()) }
+                { lint_warnings(key!("lesson.has_errors"), &session.active_run().position.failed_assertions, session.lang()) }
             </>
         }
     }
@@ -110,7 +110,7 @@ impl App {
             status: grading.status(),
             page_url: session.public_page().to_owned(),
             error: session.files().error().cloned(),
-            is_dragging: session.files().is_dragging(),
+            is_dragging: session.files().is_dragging,
         });
         html! { <GradingDialog {form} /> }
     }

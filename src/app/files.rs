@@ -48,7 +48,7 @@ impl App {
 
     pub(super) fn files_tab(&self) -> Option<Html> {
         let files = self.session.files();
-        let (export, (_, request)) = (self.exporter.current()?, files.export_request());
+        let (export, (_, request)) = (self.exporter.current()?, files.export_request);
         Some(
             html! { <FilesTab key={request} {export} on_options={self.on_export_options.clone()} error={files.error().cloned()} /> },
         )
@@ -57,7 +57,7 @@ impl App {
     pub(super) fn drop_overlay(&self) -> Html {
         let session = &self.session;
         html! {
-            <div class="files-drop-overlay" data-testid="drop-overlay" hidden={!session.files().is_dragging() || *session.modal() == Modal::Grading}>
+            <div class="files-drop-overlay" data-testid="drop-overlay" hidden={!session.files().is_dragging || *session.modal() == Modal::Grading}>
                 <p>{ t(session.lang(), key!("export.drop_here")) }</p>
             </div>
         }

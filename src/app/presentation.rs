@@ -123,7 +123,7 @@ impl App {
             position: position.save(),
             replacement_text: replacement_text(session),
             time: run.position().at,
-            blacked_out: session.presentation().is_blacked_out(),
+            blacked_out: session.presentation().blacked_out,
             lang: session.lang(),
             start_ms: self.presentation.start_ms,
         };

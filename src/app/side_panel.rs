@@ -160,7 +160,7 @@ impl App {
     /// settings of the selected one.
     fn settings_tab(&self) -> Html {
         let (active, context) = (self.session.active_run(), self.context());
-        let side = active.comparison.second().map(|_| active.comparison.side());
+        let side = active.comparison.second().map(|_| active.comparison.side);
         let focused = active.focused();
         html! {
             <>

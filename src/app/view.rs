@@ -69,10 +69,7 @@ impl App {
             self.has_diagram().then_some("with-diagram"),
             (self.presentation.controls_visible || session.is_menu_open())
                 .then_some("pointer-active"),
-            session
-                .presentation()
-                .is_blacked_out()
-                .then_some("blacked-out"),
+            session.presentation().blacked_out.then_some("blacked-out"),
             session
                 .active_run()
                 .intersection
@@ -173,7 +170,7 @@ impl App {
                 <SideScope side={Some(side)} key={id}>
                     <section class="side" data-testid={id}>
                         <Button id="side" class="side-name" intent={Intent::Select(Selection::Nothing)}
-                            hint={t(session.lang(), key!("compare.side_hint"))} pressed={side == session.active_run().comparison.side()}>{ name }</Button>
+                            hint={t(session.lang(), key!("compare.side_hint"))} pressed={side == session.active_run().comparison.side}>{ name }</Button>
                         { self.render_stage(panels, handle) }
                     </section>
                 </SideScope>

@@ -61,7 +61,7 @@ pub(crate) fn step_counter(session: &Session, context: &AppContext) -> Option<Ht
         return None;
     }
     let counter = session.narration().step_counter()?.to_string();
-    Some(if let Some(number) = session.presentation().typed_slide() {
+    Some(if let Some(number) = session.presentation().typed_slide {
         html! { <span class="step-counter">{ number }{ " " }<kbd>{ "Enter" }</kbd></span> }
     } else if session.activity().is_lesson() {
         html! {

@@ -59,7 +59,7 @@ pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
                     <ul class="branch-list">
                         { for depth_first(&tree.branches).map(|(depth, branch)| row(context, tree, depth, branch)) }
                     </ul>
-                    if tree.dialog.can_restore() {
+                    if tree.dialog.can_restore {
                         <p class="branch-deleted" role="status">
                             <span>{ t(lang, key!("branches.deleted")) }</span>
                             <Button id="branch-restore" intent={Intent::Branches(BranchIntent::Restore)}
@@ -121,7 +121,7 @@ fn row(context: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSum
         Some(_) if has_children => Some(key!("branches.has_children")),
         Some(_) => None,
     };
-    let header = if tree.dialog.renaming() == Some(id) {
+    let header = if tree.dialog.renaming == Some(id) {
         rename_form(context, branch)
     } else {
         html! {

@@ -88,7 +88,7 @@ impl Exporter {
 
     /// Renders the export again if the run or the options have changed.
     pub(crate) fn refresh(&mut self, session: &Session, export_context: ExportContext) {
-        let (format, request) = session.files().export_request();
+        let (format, request) = session.files().export_request;
         if self.request != request {
             self.request = request;
             let end = session

@@ -132,25 +132,17 @@ struct PendingFetch {
 #[derive(Default)]
 pub struct FileState {
     /// The export format that was requested last, and a counter that increases with each request.
-    export_request: (ExportKind, u32),
+    pub export_request: (ExportKind, u32),
     error: Option<LocalizedMsg>,
-    is_dragging: bool,
+    /// A file is being dragged over the page.
+    pub is_dragging: bool,
     fetch: Option<PendingFetch>,
 }
 
 impl FileState {
-    pub fn export_request(&self) -> (ExportKind, u32) {
-        self.export_request
-    }
-
     /// Why the last file operation failed.
     pub fn error(&self) -> Option<&LocalizedMsg> {
         self.error.as_ref()
-    }
-
-    /// Returns `true` while a file is dragged over the page.
-    pub fn is_dragging(&self) -> bool {
-        self.is_dragging
     }
 
     pub(crate) fn request_export(&mut self, format: ExportKind) {
@@ -159,10 +151,6 @@ impl FileState {
 
     pub(crate) fn set_error(&mut self, error: Option<LocalizedMsg>) {
         self.error = error;
-    }
-
-    pub(crate) fn set_dragging(&mut self, is_dragging: bool) {
-        self.is_dragging = is_dragging;
     }
 
     pub(crate) fn fetch(&mut self, url: &str, start: usize) -> BrowserEffect {

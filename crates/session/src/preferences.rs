@@ -5,11 +5,11 @@ use quorate_core::i18n::Lang;
 use crate::{Intent, Storage, Theme, Tool, storage};
 
 pub(crate) struct Preferences {
-    lang: Lang,
+    pub lang: Lang,
     /// The language the user chose. A link can override it for one visit.
     saved_lang: Lang,
-    theme: Theme,
-    reduced_motion: bool,
+    pub theme: Theme,
+    pub reduced_motion: bool,
 }
 
 impl Preferences {
@@ -22,21 +22,9 @@ impl Preferences {
         }
     }
 
-    pub(crate) fn lang(&self) -> Lang {
-        self.lang
-    }
-
     /// Returns the current language if it is not the one the user chose.
     pub(crate) fn lang_override(&self) -> Option<Lang> {
         (self.lang != self.saved_lang).then_some(self.lang)
-    }
-
-    pub(crate) fn theme(&self) -> Theme {
-        self.theme
-    }
-
-    pub(crate) fn reduced_motion(&self) -> bool {
-        self.reduced_motion
     }
 
     pub(crate) fn set_lang(&mut self, lang: Lang, storage: &dyn Storage) {
@@ -45,18 +33,9 @@ impl Preferences {
         self.lang = lang;
     }
 
-    /// Switches the language for this visit only.
-    pub(crate) fn override_lang(&mut self, lang: Lang) {
-        self.lang = lang;
-    }
-
     pub(crate) fn set_theme(&mut self, theme: Theme, storage: &dyn Storage) {
         storage.set(storage::THEME_KEY, theme.id());
         self.theme = theme;
-    }
-
-    pub(crate) fn set_reduced_motion(&mut self, reduced: bool) {
-        self.reduced_motion = reduced;
     }
 
     /// The key bindings that apply in every mode.

@@ -12,22 +12,12 @@ use crate::BranchIntent;
 #[derive(Clone, Copy, PartialEq, Default)]
 pub struct BranchDialogState {
     /// The branch whose name is being edited.
-    renaming: Option<BranchId>,
+    pub renaming: Option<BranchId>,
     /// Whether a branch has been deleted and can be restored.
-    deleted: bool,
+    pub can_restore: bool,
 }
 
 impl BranchDialogState {
-    /// The branch whose name is being edited.
-    pub fn renaming(self) -> Option<BranchId> {
-        self.renaming
-    }
-
-    /// Returns `true` if a deleted branch can be restored.
-    pub fn can_restore(self) -> bool {
-        self.deleted
-    }
-
     /// Applies an edit to the branches of `run`. Deleting and restoring renumber the branches, so
     /// they also close any side-by-side comparison of two branches.
     pub(crate) fn edit(
@@ -44,11 +34,11 @@ impl BranchDialogState {
             }
             BranchIntent::Remove(branch) => {
                 run.delete_branch(branch)?;
-                self.deleted = true;
+                self.can_restore = true;
                 comparison.close_if_branch();
             }
             BranchIntent::Restore => {
-                self.deleted = false;
+                self.can_restore = false;
                 if !run.restore_branch() {
                     return Err(msg!("branches.restore_failed"));
                 }

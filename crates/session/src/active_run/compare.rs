@@ -25,7 +25,7 @@ const SYNC_SLICE_MS: f64 = 25.0;
 pub struct Comparison {
     second: Option<Box<SecondRun>>,
     /// Which of the two runs the side panel describes.
-    side: Side,
+    pub side: Side,
 }
 
 pub struct SecondRun {
@@ -79,14 +79,6 @@ pub(crate) fn with_extra_node_if_valid(setup: Scenario, nodes: usize) -> Scenari
 impl Comparison {
     pub fn second(&self) -> Option<&SecondRun> {
         self.second.as_deref()
-    }
-
-    pub fn side(&self) -> Side {
-        self.side
-    }
-
-    pub(crate) fn focus(&mut self, side: Side) {
-        self.side = side;
     }
 
     /// Returns the scenario of the second run, unless that run is a branch of the first.

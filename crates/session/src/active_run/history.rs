@@ -11,9 +11,9 @@ const MAX_PARKED_RUNS: usize = 8;
 #[derive(Default)]
 pub(crate) struct RunHistory {
     /// The runs that were replaced, oldest first.
-    parked: Vec<ActiveRun>,
+    pub parked: Vec<ActiveRun>,
     /// The run that the current one replaced.
-    previous: Option<RunId>,
+    pub previous: Option<RunId>,
     /// The run that redo returns to. Cleared by the user's next action.
     next: Option<RunId>,
     /// Number of actions undone in the current run since it was loaded.
@@ -31,10 +31,6 @@ impl RunHistory {
 
     pub(crate) fn clear_undo(&mut self) {
         (self.previous, self.next, self.undone_actions) = (None, None, 0);
-    }
-
-    pub(crate) fn parked(&self) -> &[ActiveRun] {
-        &self.parked
     }
 
     /// Frees parked runs. `visited` lists the runs that the browser's history refers to.
@@ -65,14 +61,6 @@ impl RunHistory {
 
     pub(crate) fn take_next(&mut self) -> Option<ActiveRun> {
         self.next.take().and_then(|id| self.take(id))
-    }
-
-    pub(crate) fn previous_id(&self) -> Option<RunId> {
-        self.previous
-    }
-
-    pub(crate) fn has_previous(&self) -> bool {
-        self.previous.is_some()
     }
 
     pub(crate) fn record_action(&mut self) {

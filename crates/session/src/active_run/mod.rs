@@ -232,7 +232,7 @@ impl ActiveRun {
     /// Returns the run that the panels describe: this run, or the second run of a side-by-side
     /// comparison.
     pub fn focused(&self) -> &ActiveRun {
-        match (self.comparison.second(), self.comparison.side()) {
+        match (self.comparison.second(), self.comparison.side) {
             (Some(second), Side::Second) => &second.active_run,
             _ => self,
         }

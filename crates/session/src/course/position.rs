@@ -26,7 +26,7 @@ pub struct CoursePosition {
     /// the lesson's steps.
     pub lecture_position: Option<LecturePosition>,
     /// A message for each assertion in the lesson file that failed when it was simulated.
-    pub(crate) failed_assertions: Rc<[LocalizedMsg]>,
+    pub failed_assertions: Rc<[LocalizedMsg]>,
 }
 
 /// A lecture and the index of its current slide.
@@ -151,11 +151,6 @@ impl CoursePosition {
             lecture_position: Some(LecturePosition { lecture, slide }),
             ..start
         }
-    }
-
-    /// Returns a message for each assertion in the lesson file that failed when it was simulated.
-    pub fn failed_assertions(&self) -> &[LocalizedMsg] {
-        &self.failed_assertions
     }
 
     /// Leaves the lecture and returns to the lesson. Returns `true` if the current slide was

@@ -33,30 +33,14 @@ const SLIDE_MS: f64 = 550.0;
 
 #[derive(Default)]
 pub(crate) struct Playback {
-    speed_control: SpeedControl,
+    pub speed_control: SpeedControl,
     /// When the panels were last updated.
     refreshed_at_ms: f64,
     /// The progress of the slide from 0 to 1, while there is one.
-    slide: Option<f64>,
+    pub slide: Option<f64>,
 }
 
 impl Playback {
-    pub(crate) fn speed_control(&self) -> SpeedControl {
-        self.speed_control
-    }
-
-    pub(crate) fn set_speed(&mut self, speed: Speed) {
-        self.speed_control.speed = speed;
-    }
-
-    pub(crate) fn set_automatic(&mut self, automatic: bool) {
-        self.speed_control.automatic = automatic;
-    }
-
-    pub(crate) fn slide(&self) -> Option<f64> {
-        self.slide
-    }
-
     /// Starts a slide if the sides of a partition have changed since `before`. There is none when
     /// rewinding, at maximum speed or in a block tree, which has its own transitions.
     pub(crate) fn start_slide(&mut self, active: &ActiveRun, before: &PanelData) {

@@ -8,36 +8,14 @@ const MAX_TYPED_SLIDE: usize = 99;
 /// State of the projector view that does not belong to the run.
 #[derive(Default)]
 pub struct Presentation {
-    blacked_out: bool,
-    shows_closing_slide: bool,
+    pub blacked_out: bool,
+    /// The lecture is over, and its summary is shown.
+    pub shows_closing_slide: bool,
     /// The slide number typed so far, counted from 1.
-    typed_slide: Option<usize>,
+    pub typed_slide: Option<usize>,
 }
 
 impl Presentation {
-    /// Returns `true` if the screen is blacked out.
-    pub fn is_blacked_out(&self) -> bool {
-        self.blacked_out
-    }
-
-    /// Returns `true` if the lecture is over and its summary is shown.
-    pub fn is_closing(&self) -> bool {
-        self.shows_closing_slide
-    }
-
-    /// The slide number typed so far, counted from 1.
-    pub fn typed_slide(&self) -> Option<usize> {
-        self.typed_slide
-    }
-
-    pub(crate) fn set_blacked_out(&mut self, blacked_out: bool) {
-        self.blacked_out = blacked_out;
-    }
-
-    pub(crate) fn set_closing(&mut self, shows_closing_slide: bool) {
-        self.shows_closing_slide = shows_closing_slide;
-    }
-
     pub(crate) fn type_digit(&mut self, digit: usize) {
         let number = self.typed_slide.unwrap_or_default() * 10 + digit;
         self.typed_slide = Some(number).filter(|number| (1..=MAX_TYPED_SLIDE).contains(number));

@@ -19,7 +19,7 @@ use crate::{Intent, LearnIntent, ToastKind, View};
 impl Session {
     pub(super) fn click_forward(&mut self) {
         self.complete_click();
-        if self.presentation.is_closing() {
+        if self.presentation.shows_closing_slide {
             self.on_learn(LearnIntent::Next);
         } else if self.active_run.intersection.is_some() {
             if !self.click_in_intersection(IntersectionOverlay::click_forward) {
@@ -42,8 +42,8 @@ impl Session {
 
     pub(super) fn click_back(&mut self) {
         self.complete_click();
-        if self.presentation.is_closing() {
-            self.presentation.set_closing(false);
+        if self.presentation.shows_closing_slide {
+            self.presentation.shows_closing_slide = false;
         } else if self.active_run.intersection.is_some() {
             if !self.click_in_intersection(IntersectionOverlay::undo) {
                 self.go_to_end_of_previous_slide();

@@ -82,8 +82,8 @@ impl Session {
             LearnIntent::Next
                 if is_presenting && position.slide_index() + 1 >= position.slides().len() =>
             {
-                if position.lecture_position.is_some() && !self.presentation.is_closing() {
-                    self.presentation.set_closing(true);
+                if position.lecture_position.is_some() && !self.presentation.shows_closing_slide {
+                    self.presentation.shows_closing_slide = true;
                 } else {
                     self.offer_to_end(msg!("presentation.last_slide"));
                 }
@@ -113,7 +113,7 @@ impl Session {
                 self.start_lecture(lecture, 0);
             }
             LearnIntent::ShowExitHint => {
-                self.presentation.set_blacked_out(false);
+                self.presentation.blacked_out = false;
                 self.active_run.cancel_tool();
                 self.offer_to_end(msg!("presentation.exit_hint"));
             }

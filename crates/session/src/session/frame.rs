@@ -37,7 +37,7 @@ impl Session {
 
     /// Returns the progress from 0 to 1 while the nodes slide apart or together.
     pub fn slide(&self) -> Option<f64> {
-        self.playback.slide()
+        self.playback.slide
     }
 
     /// Returns `true` if another frame is needed even without input.
@@ -73,7 +73,7 @@ impl Session {
         match &mut active.activity {
             Activity::Intro(intro) => {
                 let (cluster, reduced_motion) =
-                    (&active.panels.cluster, self.preferences.reduced_motion());
+                    (&active.panels.cluster, self.preferences.reduced_motion);
                 let before = intro.prompt(cluster, active.playing);
                 if let Some(action) = intro.tick(frame_ms, cluster, active.playing, reduced_motion)
                 {

@@ -98,7 +98,7 @@ pub struct Session {
 
 impl Session {
     pub fn set_reduced_motion(&mut self, reduced: bool) {
-        self.preferences.set_reduced_motion(reduced);
+        self.preferences.reduced_motion = reduced;
     }
 
     pub fn active_run(&self) -> &ActiveRun {
@@ -149,7 +149,7 @@ impl Session {
     /// Returns the lecture whose closing slide is shown.
     pub fn closing_lecture(&self) -> Option<&Lecture> {
         let lecture = self.active_run.position.lecture();
-        lecture.filter(|_| self.presentation.is_closing())
+        lecture.filter(|_| self.presentation.shows_closing_slide)
     }
 
     /// Returns the URL at which other devices can reach the page.
@@ -211,7 +211,7 @@ impl Session {
     }
 
     pub fn speed_control(&self) -> SpeedControl {
-        self.playback.speed_control()
+        self.playback.speed_control
     }
 
     pub fn presentation(&self) -> &Presentation {
@@ -219,15 +219,15 @@ impl Session {
     }
 
     pub fn lang(&self) -> Lang {
-        self.preferences.lang()
+        self.preferences.lang
     }
 
     pub fn theme(&self) -> Theme {
-        self.preferences.theme()
+        self.preferences.theme
     }
 
     pub fn reduced_motion(&self) -> bool {
-        self.preferences.reduced_motion()
+        self.preferences.reduced_motion
     }
 
     pub fn search(&self) -> &SearchController {

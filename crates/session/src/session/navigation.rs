@@ -143,7 +143,7 @@ impl Session {
     /// Returns the history to restore after a reload, with links in place of its runs.
     pub(super) fn history_to_save(&self) -> Option<History> {
         let mut history = self.browser_history.clone()?;
-        for run in self.history.parked().iter().chain([&self.active_run]) {
+        for run in self.history.parked.iter().chain([&self.active_run]) {
             store_links(&mut history, run, &self.urls);
         }
         Some(history)
@@ -186,7 +186,7 @@ impl Session {
     fn current_visit(&self) -> Visit {
         let (active, location) = (&self.active_run, self.location());
         // If a scratch copy of the presented run is shown, record the original run instead.
-        let presented_run = active.what_if.as_ref().and(self.history.previous_id());
+        let presented_run = active.what_if.as_ref().and(self.history.previous);
         Visit {
             url: self.urls.with_query(&location.query()),
             run: Some(presented_run.unwrap_or(active.id)),

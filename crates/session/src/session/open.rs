@@ -86,7 +86,7 @@ impl Session {
         let is_fresh_visit = params.saved_state.is_none();
         if let Some(fragment) = &fragment {
             if let Some(lang) = fragment.lang {
-                session.preferences.override_lang(lang);
+                session.preferences.lang = lang;
             }
             session.open_link_extras(fragment, is_fresh_visit);
         }
@@ -179,13 +179,13 @@ impl Session {
 
     /// Restores the state saved before a reload.
     fn restore(&mut self, saved: &SavedState, question: Option<CoursePosition>, query: &Query) {
-        self.enter_view(saved.view());
+        self.enter_view(saved.view);
         self.active_run.position = saved.position(question, &*self.storage);
         self.active_run.initial_scenario =
             self.active_run.base_of(&self.active_run.initial_scenario);
         saved.restore(&mut self.active_run, &mut self.playback);
         self.side_panel.follow_selection(true);
-        if let Some(draft) = saved.draft() {
+        if let Some(draft) = saved.draft.as_deref() {
             self.active_run.editor.edit(draft.into());
         }
         // The link holds only one question of a lesson file. The query may name the whole file.
@@ -256,7 +256,7 @@ impl Session {
                 }
             }
             FilesIntent::Failed(error) => self.report_file_error(error),
-            FilesIntent::Dragging(is_dragging) => self.files.set_dragging(is_dragging),
+            FilesIntent::Dragging(is_dragging) => self.files.is_dragging = is_dragging,
             FilesIntent::Save if self.active_run.activity.task().is_some() => {
                 self.on_program(ProgramIntent::Download);
             }

@@ -58,7 +58,7 @@ impl Session {
         if self.undo_figure_edit() {
             return Ok(());
         }
-        if !self.active_run.run.has_action_to_undo() && self.history.has_previous() {
+        if !self.active_run.run.has_action_to_undo() && self.history.previous.is_some() {
             self.restore_previous_run();
             return Ok(());
         }
@@ -114,11 +114,11 @@ impl Session {
                 .file()
                 .is_some_and(|file| file.compare_with.is_some());
             let setup = self.active_run.comparison.setup();
-            let side = self.active_run.comparison.side();
+            let side = self.active_run.comparison.side;
             self.load(next);
             if let Some(setup) = setup.filter(|_| !came_with_preset || preset.is_none()) {
                 self.compare_with(&setup);
-                self.active_run.comparison.focus(side);
+                self.active_run.comparison.side = side;
             }
         }
         if let Some(file) = preset.and_then(|preset| preset.comparison_file) {
@@ -173,7 +173,7 @@ impl Session {
                     self.reopen(Rc::new(shared));
                 }
                 self.compare_with(&scenario);
-                self.active_run.comparison.focus(Side::Second);
+                self.active_run.comparison.side = Side::Second;
             }
             (Side::Second, Intent::DisableRule(id, disabled)) => {
                 let scenario = (*self.active_run.focused().initial_scenario).clone();
@@ -191,7 +191,7 @@ impl Session {
         let setup =
             with_extra_node_if_valid(active.run.scenario(), active.panels.cluster.nodes.len());
         self.compare_with(&setup);
-        self.active_run.comparison.focus(Side::Second);
+        self.active_run.comparison.side = Side::Second;
     }
 
     pub(super) fn compare_with(&mut self, setup: &Scenario) {
@@ -286,7 +286,7 @@ impl Session {
         };
         let target = &target.for_replay(counterexample)?;
         self.go_to_searched_run(target)?;
-        let (lang, active) = (self.preferences.lang(), &mut self.active_run);
+        let (lang, active) = (self.preferences.lang, &mut self.active_run);
         let replay = CounterexampleReplay::add_as_branch(
             &mut active.run,
             target,

@@ -97,7 +97,7 @@ impl Session {
         match intent {
             Intent::Select(selection) => self.select(selection),
             Intent::SelectOn(side, selection) => {
-                active.comparison.focus(side);
+                active.comparison.side = side;
                 self.select(selection);
             }
             Intent::NextLink { .. } | Intent::NextMessage { .. }
@@ -142,8 +142,8 @@ impl Session {
 
             Intent::TogglePlay => active.playing = !active.playing,
             Intent::Play(playing) => active.playing = playing,
-            Intent::Speed(speed) => self.playback.set_speed(speed),
-            Intent::AutoSpeed(automatic) => self.playback.set_automatic(automatic),
+            Intent::Speed(speed) => self.playback.speed_control.speed = speed,
+            Intent::AutoSpeed(automatic) => self.playback.speed_control.automatic = automatic,
             Intent::CancelReplay => self.cancel_replay(),
             Intent::StepForward => self.step(Run::step_forward),
             Intent::StepBack => self.step(Run::step_back),
@@ -178,7 +178,7 @@ impl Session {
                 }
             }
             Intent::Menu(is_open) => self.is_menu_open = is_open,
-            Intent::Blackout(blacked_out) => self.presentation.set_blacked_out(blacked_out),
+            Intent::Blackout(blacked_out) => self.presentation.blacked_out = blacked_out,
             Intent::CloseHelp => self.modal.close(Modal::Help),
             Intent::CloseLibrary => self.modal.close(Modal::Library),
             Intent::CloseToast(id) => self.toasts.close(id),
@@ -267,7 +267,7 @@ impl Session {
     }
 
     pub(super) fn override_lang(&mut self, lang: Lang) {
-        self.preferences.override_lang(lang);
+        self.preferences.lang = lang;
         self.effects.push(BrowserEffect::ApplyPreferences);
     }
 

@@ -21,7 +21,7 @@ use crate::{ActiveRun, Activity, Selection, Storage, View};
 pub struct SavedState {
     /// A link that encodes the run and the position in it.
     pub link: String,
-    view: View,
+    pub(crate) view: View,
     speed: Speed,
     auto_speed: bool,
     layout: LayoutName,
@@ -31,7 +31,7 @@ pub struct SavedState {
     lecture: Option<String>,
     activity: Option<SavedActivity>,
     /// The program in the editor, if it differed from the running program.
-    draft: Option<String>,
+    pub(crate) draft: Option<String>,
     /// When the presentation started, in milliseconds since the Unix epoch.
     pub presentation_start_ms: f64,
     pub(crate) history: Option<History>,
@@ -70,14 +70,6 @@ impl SavedState {
             .is_some_and(|history| history.is_at(entry))
     }
 
-    pub(crate) fn view(&self) -> View {
-        self.view
-    }
-
-    pub(crate) fn draft(&self) -> Option<&str> {
-        self.draft.as_deref()
-    }
-
     /// Returns the current step if the lesson came from a file.
     pub(crate) fn step_in_file(&self) -> Option<usize> {
         self.position.loaded_step_index()
@@ -105,8 +97,8 @@ impl SavedState {
 
     /// Restores the speed, layout, activity and selection.
     pub(crate) fn restore(&self, active: &mut ActiveRun, playback: &mut Playback) {
-        playback.set_speed(self.speed);
-        playback.set_automatic(self.auto_speed);
+        playback.speed_control.speed = self.speed;
+        playback.speed_control.automatic = self.auto_speed;
         active.layout = self.layout;
         let activity = self
             .activity

@@ -207,7 +207,7 @@ fn slide_keeps_captions_of_its_run() {
     assert_eq!(click_through(&mut user), captions);
     assert!(user.session.active_run().position.answer_shown);
     user.dispatch_learn(LearnIntent::Forward);
-    assert!(user.session.presentation().is_closing());
+    assert!(user.session.presentation().shows_closing_slide);
     assert_eq!(user.session.closing_lecture().unwrap().closing.len(), 2);
 }
 
@@ -239,7 +239,7 @@ fn keys_jump_to_a_slide_blank_the_screen_and_end_the_lecture() {
     user.press_keys(&["1", "2", "Enter"]);
     assert_eq!(user.session.active_run().position.slide_index(), 11);
     user.press_keys(&["b", "PageDown"]);
-    assert!(!user.session.presentation().is_blacked_out());
+    assert!(!user.session.presentation().blacked_out);
     assert_eq!(user.session.active_run().position.slide_index(), 11);
     // Some clickers send Escape, so it must not end the presentation.
     user.press_keys(&["Escape"]);

@@ -51,7 +51,7 @@ fn fetched_lesson_resolves_next_file_and_reports_false_assertions() {
             user.session
                 .active_run()
                 .position
-                .failed_assertions()
+                .failed_assertions
                 .is_empty(),
             assertions_hold
         );

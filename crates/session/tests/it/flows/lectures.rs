@@ -34,7 +34,7 @@ fn screen(user: &mut TestUser) -> Screen {
     let overlay = active.intersection.as_ref();
     Screen {
         slide: active.position.slide_index(),
-        is_closing: user.session.presentation().is_closing(),
+        is_closing: user.session.presentation().shows_closing_slide,
         time: user.now(),
         run_hash: user.hash(),
         answer: (active.position.answer, active.position.answer_shown),

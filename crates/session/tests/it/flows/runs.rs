@@ -85,7 +85,7 @@ fn escape_leaves_innermost_mode() {
 fn compared_runs_share_faults() {
     let mut user = open_example_run();
     user.dispatch(Intent::OpenTool(Tool::Compare));
-    assert_eq!(user.session.active_run().comparison.side(), Side::Second);
+    assert_eq!(user.session.active_run().comparison.side, Side::Second);
     let mut second_setup = (*user.session.active_run().focused().initial_scenario.clone()).clone();
     second_setup.disabled_rules = vec![
         user.session.active_run().panels.protocol.rules[0]

@@ -126,7 +126,7 @@ fn run_queries(session: &Session) {
         session.is_busy(),
         session.grading().status(),
         session.other_program_versions(),
-        active.position.failed_assertions(),
+        &active.position.failed_assertions,
         session.closing_lecture(),
         active.comparison.differences(&active.panels.cluster),
         quorate_session::search::faulty_line(active),
