@@ -152,6 +152,12 @@ impl ActiveRun {
         }
     }
 
+    /// Opens a scenario that is built in or has been validated. Panics if it is invalid.
+    pub(crate) fn open(scenario: Scenario, position: CoursePosition) -> ActiveRun {
+        let run = quorate_run::open(&scenario).expect("the scenario is valid");
+        ActiveRun::new(Rc::new(scenario), run, position)
+    }
+
     /// Returns a copy of the current branch in which `action` can be tried without affecting this
     /// run.
     pub(crate) fn what_if_run_for(&self, action: &Action) -> ActiveRun {

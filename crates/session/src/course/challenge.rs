@@ -1,7 +1,5 @@
 //! Challenges: the user takes over a lesson's run and must reach a goal.
 
-use std::rc::Rc;
-
 use quorate_content::Content;
 use quorate_course::exercise::challenge::ChallengeStatus;
 use quorate_course::lesson::{Challenge, Lesson};
@@ -46,9 +44,7 @@ impl ChallengeAttempt {
     /// Opens the challenge's run.
     pub(crate) fn open(self, position: CoursePosition) -> ActiveRun {
         let challenge = self.challenge();
-        let run =
-            quorate_run::open(&challenge.scenario).expect("lessons are validated when loaded");
-        let mut active = ActiveRun::new(Rc::new(challenge.scenario.clone()), run, position);
+        let mut active = ActiveRun::open(challenge.scenario.clone(), position);
         active.start_replay(Replay::to_time(challenge.start_time), None);
         active.activity = Activity::Challenge(self);
         active

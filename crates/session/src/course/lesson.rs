@@ -26,7 +26,6 @@ const LEAD_IN: Micros = Micros::from_millis(350);
 /// question. Returns `None` at the end of a lesson.
 pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<ActiveRun> {
     let lesson_step = position.step()?;
-    let run = quorate_run::open(&lesson_step.scenario).expect("lessons are validated when loaded");
     let slide = position.lecture_slide();
     let lead_in = if paused { Micros::ZERO } else { LEAD_IN };
     let first_caption = slide.and_then(Slide::lead_in_start);
@@ -36,7 +35,7 @@ pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<Activ
             .and_then(|slide| slide.start_event)
             .unwrap_or(u64::MAX),
     };
-    let mut active = ActiveRun::new(Rc::new(lesson_step.scenario.clone()), run, position.clone());
+    let mut active = ActiveRun::open(lesson_step.scenario.clone(), position.clone());
     active.start_replay(Replay::to_position(start), None);
     active.playing = !paused;
     let layout = match slide {

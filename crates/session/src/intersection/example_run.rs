@@ -14,7 +14,7 @@ use quorate_protocol_api::writes::{LocateWrites, WriteVersion};
 use quorate_run::Run;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, VERSION};
+use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
 
 use super::TutorialStep;
 
@@ -168,11 +168,7 @@ fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
         );
     }
     Scenario {
-        version: VERSION,
-        protocol: protocol.to_owned(),
         params,
-        disabled_rules: Vec::new(),
-        initial_state: None,
         seed: 7,
         network: NetworkSettings {
             delay: Delay::Fixed(Micros::from_millis(50)),
@@ -187,6 +183,7 @@ fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
             .into_iter()
             .map(|(at, action)| TimedAction { at, action })
             .collect(),
+        ..Scenario::new(protocol)
     }
 }
 

@@ -113,11 +113,10 @@ impl ProgramEditor {
 pub(crate) fn open(scenario: Scenario, text: &str, position: CoursePosition) -> ActiveRun {
     let mut editor = ProgramEditor::default();
     editor.edit(text.into());
-    let (scenario, run) = editor.commit(scenario.clone()).unwrap_or_else(|| {
-        let run = quorate_run::open(&scenario).expect("the scenario is valid");
-        (scenario, run)
-    });
-    let mut active = ActiveRun::new(Rc::new(scenario), run, position);
+    let mut active = match editor.commit(scenario.clone()) {
+        Some((scenario, run)) => ActiveRun::new(Rc::new(scenario), run, position),
+        None => ActiveRun::open(scenario, position),
+    };
     active.editor = editor;
     active.playing = true;
     active

@@ -25,9 +25,10 @@ const MIN_MEMORY_LIMIT: u64 = 32 * MEGABYTE;
 /// The weight of the latest sample in the moving average of the search speed.
 const SAMPLE_WEIGHT: f64 = 0.4;
 
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub enum SearchStatus {
     /// The user is choosing the bounds.
+    #[default]
     Configuring,
     /// The worker is loading.
     Starting,
@@ -85,7 +86,7 @@ impl SearchTarget {
 }
 
 /// The state of the current search, updated from the reports of its job.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, Default)]
 pub struct SearchState {
     pub status: SearchStatus,
     pub target: Option<SearchTarget>,
@@ -101,22 +102,6 @@ pub struct SearchState {
     pub coverage: Option<Coverage>,
     /// The user has edited the bounds, so they carry over to the next search.
     has_custom_bounds: bool,
-}
-
-impl Default for SearchState {
-    fn default() -> SearchState {
-        SearchState {
-            status: SearchStatus::Configuring,
-            target: None,
-            progress: None,
-            memory_bytes: 0,
-            states_per_second: None,
-            last_sample: None,
-            counterexamples: Rc::default(),
-            coverage: None,
-            has_custom_bounds: false,
-        }
-    }
 }
 
 impl SearchState {

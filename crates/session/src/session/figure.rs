@@ -1,7 +1,5 @@
 //! Coordinates a figure with the run: each edit, exercise and piece of evidence has a run of its own.
 
-use std::rc::Rc;
-
 use quorate_course::figure::{Cell, Evidence, Exercise, Grid, GridKind, Guess, InputError};
 use quorate_homework::progress::Answer;
 use quorate_sim::scenario::Scenario;
@@ -89,8 +87,7 @@ impl Session {
     }
 
     fn new_run(&self, scenario: Scenario) -> ActiveRun {
-        let run = quorate_run::open(&scenario).expect("the figure can be run");
-        ActiveRun::new(Rc::new(scenario), run, self.active_run.position.clone())
+        ActiveRun::open(scenario, self.active_run.position.clone())
     }
 
     fn edit_figure(&mut self, edit: impl FnOnce(&mut Grid) -> Result<Cell, InputError>) {

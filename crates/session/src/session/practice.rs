@@ -2,8 +2,6 @@
 //!
 //! See [`crate::practice`] for the terms.
 
-use std::rc::Rc;
-
 use quorate_core::i18n::render;
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
@@ -107,9 +105,8 @@ impl Session {
         };
         let nodes = first.nodes;
         let idle = sandbox::with_param(sandbox::scenario(topic.id()), NODES_PARAM, nodes.into());
-        let run = quorate_run::open(&idle).expect("sandboxes are valid");
         let position = &self.active_run.position;
-        let mut next = ActiveRun::new(Rc::new(idle), run, position.at_step(position.step_index));
+        let mut next = ActiveRun::open(idle, position.at_step(position.step_index));
         next.activity = Activity::Practice(Practice::for_round(Round::new(first)));
         // Raft's rules are about the contents of the logs.
         if topic == Topic::Raft {

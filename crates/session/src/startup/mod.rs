@@ -128,9 +128,7 @@ impl StartupParams {
         }
         let mut active = if self.embedded.is_some() {
             // An embedded page has no controls for sending a request.
-            let scenario = catalog::default_scenario();
-            let run = quorate_run::open(&scenario).expect("the default scenario is valid");
-            ActiveRun::new(Rc::new(scenario), run, position)
+            ActiveRun::open(catalog::default_scenario(), position)
         } else {
             sandbox::open_default(position)
         };
