@@ -10,6 +10,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use yew::prelude::*;
 
+use super::embedded::LastPosted;
 use super::{App, Msg, focus, listen};
 use crate::browser::{clipboard, crash, download, file_io, prefs, url};
 use crate::speaker;
@@ -67,7 +68,7 @@ impl App {
                 self.timeline.reset();
                 self.diagram.reset();
                 if let Some(parent) = &mut self.parent {
-                    parent.last_posted.reset_run();
+                    parent.last_posted = LastPosted::default();
                 }
             }
             BrowserEffect::ViewChanged => self.on_view_changed(),

@@ -10,7 +10,7 @@ use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_run::view_model::RunPosition;
 use quorate_session::LearnIntent;
-use quorate_session::share::embed::{self, EmbedConfig, LastPostedState, VERSION};
+use quorate_session::share::embed::{self, EmbedConfig, VERSION};
 use quorate_session::share::url::UrlFragment;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Window};
@@ -35,10 +35,37 @@ pub(super) struct ParentWindow {
     window: Option<Window>,
     /// Presentation remote keys control the run rather than the parent page.
     captures_keys: bool,
-    pub(super) last_posted: LastPostedState,
+    /// The `ready` event has been posted.
+    is_ready: bool,
+    pub(super) last_posted: LastPosted,
     /// Commands received since the last animation frame.
     pub(super) commands_this_frame: u32,
     _listener: Option<EventListener>,
+}
+
+/// The contents of a `position` event.
+#[derive(Clone, Copy, PartialEq, Default)]
+struct Progress {
+    position: RunPosition,
+    /// The furthest position simulated so far.
+    end: RunPosition,
+    branch: u32,
+    branch_count: u32,
+    playing: bool,
+    /// A caption or a question lies ahead.
+    has_next: bool,
+}
+
+/// What was last posted about the current run, used to post only changes.
+#[derive(Default)]
+pub(super) struct LastPosted {
+    progress: Progress,
+    /// When `progress` was posted.
+    at_ms: f64,
+    ended: bool,
+    status: String,
+    /// The run's change counter when the status was posted.
+    revision: Option<u64>,
 }
 
 impl ParentWindow {
@@ -75,7 +102,8 @@ impl ParentWindow {
             origin,
             window: parent,
             captures_keys: is_top_level || query.split(['?', '&']).any(|part| part == "keys"),
-            last_posted: LastPostedState::default(),
+            is_ready: false,
+            last_posted: LastPosted::default(),
             commands_this_frame: 0,
             _listener: listener,
         })
@@ -106,11 +134,8 @@ impl ParentWindow {
         let Some(window) = &self.window else {
             return;
         };
-        let message = Object::new();
         let header = [("quorate", VERSION.into()), ("event", event.into())];
-        for (name, value) in header.iter().chain(fields) {
-            Reflect::set(&message, &(*name).into(), value).unwrap_or_default();
-        }
+        let message = object(header.iter().chain(fields).cloned());
         // The browser rejects an invalid origin, and the event is dropped.
         window
             .post_message(&message, &self.origin)
@@ -122,6 +147,19 @@ impl ParentWindow {
 fn field(message: &JsValue, name: &str) -> Option<JsValue> {
     let value = Reflect::get(message, &name.into()).ok()?;
     (!value.is_undefined()).then_some(value)
+}
+
+fn object<'a>(fields: impl IntoIterator<Item = (&'a str, JsValue)>) -> JsValue {
+    let object = Object::new();
+    for (name, value) in fields {
+        Reflect::set(&object, &name.into(), &value).unwrap_or_default();
+    }
+    object.into()
+}
+
+fn position_object(position: RunPosition) -> JsValue {
+    let (step, ms) = (position.step as f64, position.at.0 as f64 / 1_000.0);
+    object([("step", step.into()), ("ms", ms.into())])
 }
 
 impl App {
@@ -173,73 +211,39 @@ impl App {
         let Some(mut parent) = self.parent.take() else {
             return;
         };
-        let session = &self.session;
-        let now_ms = performance_now();
-        let (position, end, next) = {
-            let run = session.active_run().run();
-            (run.position(), run.end(), run.next_event_at())
-        };
-        let (panels, playing) = (&session.active_run().panels, session.active_run().playing);
-        let last_posted = &parent.last_posted;
-        let branch_count = panels.branches.len();
-        let has_more = session.narration().can_go_forward();
-        let has_changed = (
+        let (active, now_ms) = (self.session.active_run(), performance_now());
+        let (position, end) = (active.run().position(), active.run().end());
+        let progress = Progress {
             position,
             end,
-            panels.branch.0,
-            branch_count,
-            playing,
-            has_more,
-        ) != (
-            last_posted.position,
-            last_posted.end,
-            last_posted.branch,
-            last_posted.branch_count,
-            last_posted.playing,
-            last_posted.can_go_forward,
-        );
-        let is_due =
-            !playing || !last_posted.playing || now_ms - last_posted.at_ms >= POSITION_INTERVAL_MS;
-        let position_to_js = |position: RunPosition| {
-            let object = Object::new();
-            for (name, value) in [
-                ("step", position.step as f64),
-                ("ms", position.at.0 as f64 / 1_000.0),
-            ] {
-                Reflect::set(&object, &name.into(), &value.into()).unwrap_or_default();
-            }
-            JsValue::from(object)
+            branch: active.panels.branch.0,
+            branch_count: active.panels.branches.len() as u32,
+            playing: active.playing,
+            has_next: self.session.narration().can_go_forward(),
         };
-        let is_first = !last_posted.ready;
-        if is_first || (has_changed && is_due) {
-            let event = if is_first { "ready" } else { "position" };
+        let last = &parent.last_posted;
+        let is_due = !progress.playing
+            || !last.progress.playing
+            || now_ms - last.at_ms >= POSITION_INTERVAL_MS;
+        if !parent.is_ready || (progress != last.progress && is_due) {
             parent.post_event(
-                event,
+                if parent.is_ready { "position" } else { "ready" },
                 &[
-                    ("position", position_to_js(position)),
-                    ("end", position_to_js(end)),
-                    ("branch", panels.branch.0.into()),
-                    ("branchCount", (branch_count as u32).into()),
-                    ("playing", playing.into()),
-                    ("hasNext", has_more.into()),
+                    ("position", position_object(position)),
+                    ("end", position_object(end)),
+                    ("branch", progress.branch.into()),
+                    ("branchCount", progress.branch_count.into()),
+                    ("playing", progress.playing.into()),
+                    ("hasNext", progress.has_next.into()),
                 ],
             );
-            parent.last_posted = LastPostedState {
-                ready: true,
-                position,
-                end,
-                branch: panels.branch.0,
-                branch_count,
-                playing,
-                can_go_forward: has_more,
-                at_ms: now_ms,
-                ..parent.last_posted
-            };
+            parent.is_ready = true;
+            (parent.last_posted.progress, parent.last_posted.at_ms) = (progress, now_ms);
         }
         self.post_status(&mut parent);
-        let ended = next.is_none() && position.step >= end.step;
+        let ended = active.run().next_event_at().is_none() && position.step >= end.step;
         if ended && !parent.last_posted.ended {
-            parent.post_event("ended", &[("position", position_to_js(position))]);
+            parent.post_event("ended", &[("position", position_object(position))]);
         }
         parent.last_posted.ended = ended;
         self.parent = Some(parent);
@@ -261,26 +265,15 @@ impl App {
         if parent.last_posted.status == signature {
             return;
         }
-        let by_property = Object::new();
-        for state in properties {
-            let status_id = state.status.as_str().into();
-            Reflect::set(&by_property, &state.property.id.as_str().into(), &status_id)
-                .unwrap_or_default();
-        }
-        parent.post_event(
-            "status",
-            &[
-                ("kind", status_kind_id(status.kind()).into()),
-                (
-                    "text",
-                    status.text(self.session.lang()).lines[0]
-                        .headline
-                        .as_str()
-                        .into(),
-                ),
-                ("properties", by_property.into()),
-            ],
-        );
+        let by_property =
+            properties.map(|state| (state.property.id.as_str(), state.status.as_str().into()));
+        let headline = &status.text(self.session.lang()).lines[0].headline;
+        let fields = [
+            ("kind", status_kind_id(status.kind()).into()),
+            ("text", headline.into()),
+            ("properties", object(by_property)),
+        ];
+        parent.post_event("status", &fields);
         parent.last_posted.status = signature;
     }
 

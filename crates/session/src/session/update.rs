@@ -32,13 +32,7 @@ impl Session {
         command: EmbedCommand,
     ) -> Result<Vec<BrowserEffect>, LocalizedMsg> {
         let intent = match command {
-            EmbedCommand::Play(playing) => Intent::Play(playing),
-            EmbedCommand::StepForward => Intent::StepForward,
-            EmbedCommand::StepBack => Intent::StepBack,
-            EmbedCommand::Next => Intent::Learn(LearnIntent::Forward),
-            EmbedCommand::Previous => Intent::Learn(LearnIntent::Back),
-            EmbedCommand::ToStart => Intent::GoToStart,
-            EmbedCommand::ToEnd => Intent::GoToEnd,
+            EmbedCommand::Apply(intent) => intent,
             EmbedCommand::GoToTime(time) => {
                 self.apply(Intent::GoToTime(time));
                 // The target may not have been simulated yet.
@@ -46,13 +40,10 @@ impl Session {
                 self.refresh();
                 return Ok(self.take_effects());
             }
-            EmbedCommand::GoToStep(step) => Intent::GoToStep(step),
             EmbedCommand::SwitchBranch(branch) => Intent::SwitchBranch(embed::check_branch(
                 branch,
                 &self.active_run.panels.branches,
             )?),
-            EmbedCommand::Speed(speed) => Intent::Speed(speed),
-            EmbedCommand::SetLanguage(lang) => Intent::OverrideLanguage(lang),
             EmbedCommand::Open(fragment) => return self.follow_link(&fragment),
         };
         Ok(self.update(intent))

@@ -1,11 +1,11 @@
 //! The `postMessage` API for running inside an `<iframe>`: the commands that the embedding page can
-//! send, the state reported back to it, and which of the two pages handles each key press.
+//! send, and which of the two pages handles each key press.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::view_model::{BranchId, BranchSummary, RunPosition};
+use quorate_run::view_model::{BranchId, BranchSummary};
 use quorate_sim::scenario::tree::MAX_STEPS;
 use quorate_sim::scenario::validate::MAX_TIME;
 
@@ -20,18 +20,11 @@ pub const VERSION: u32 = 2;
 /// A command from the embedding page.
 #[derive(Clone, PartialEq, Debug)]
 pub enum EmbedCommand {
-    Play(bool),
-    StepForward,
-    StepBack,
-    Next,
-    Previous,
-    ToStart,
-    ToEnd,
+    Apply(Intent),
+    /// Unlike the intent, this also reaches a time that has not been simulated yet.
     GoToTime(Micros),
-    GoToStep(u64),
+    /// Unlike the intent, this fails if there is no such branch.
     SwitchBranch(BranchId),
-    Speed(Speed),
-    SetLanguage(Lang),
     Open(Box<UrlFragment>),
 }
 
@@ -47,46 +40,48 @@ pub fn parse_command(
         let value = value.map(|value| value as u64);
         value.ok_or_else(|| msg!("embed.number", field = field, max = max))
     };
-    Ok(match name {
-        "play" => EmbedCommand::Play(true),
-        "pause" => EmbedCommand::Play(false),
-        "stepForward" => EmbedCommand::StepForward,
-        "stepBack" => EmbedCommand::StepBack,
-        "next" => EmbedCommand::Next,
-        "previous" => EmbedCommand::Previous,
-        "toStart" => EmbedCommand::ToStart,
-        "toEnd" => EmbedCommand::ToEnd,
+    let intent = match name {
+        "play" => Intent::Play(true),
+        "pause" => Intent::Play(false),
+        "stepForward" => Intent::StepForward,
+        "stepBack" => Intent::StepBack,
+        "next" => Intent::Learn(LearnIntent::Forward),
+        "previous" => Intent::Learn(LearnIntent::Back),
+        "toStart" => Intent::GoToStart,
+        "toEnd" => Intent::GoToEnd,
         "goTo" if number_field("step").is_some() => {
-            EmbedCommand::GoToStep(integer_field("step", MAX_STEPS)?)
+            Intent::GoToStep(integer_field("step", MAX_STEPS)?)
         }
         "goTo" => {
             let max = MAX_TIME.0 / 1_000;
             integer_field("ms", max)?;
             // Keep the fractional part: events have microsecond timestamps.
-            EmbedCommand::GoToTime(Micros(
-                (number_field("ms").unwrap_or_default() * 1_000.0) as u64,
-            ))
+            let micros = (number_field("ms").unwrap_or_default() * 1_000.0) as u64;
+            return Ok(EmbedCommand::GoToTime(Micros(micros)));
         }
         "switchBranch" => {
-            EmbedCommand::SwitchBranch(BranchId(integer_field("branch", u32::MAX.into())? as u32))
+            let branch = integer_field("branch", u32::MAX.into())? as u32;
+            return Ok(EmbedCommand::SwitchBranch(BranchId(branch)));
         }
         "setSpeed" => {
             let index = integer_field("speed", Speed::ALL.len() as u64 - 1)?;
-            EmbedCommand::Speed(Speed::ALL[index as usize])
+            Intent::Speed(Speed::ALL[index as usize])
         }
         "setLanguage" => {
             let tag = string_field("lang");
             let lang = Lang::ALL
                 .into_iter()
                 .find(|lang| tag.as_deref() == Some(lang.file_stem()));
-            EmbedCommand::SetLanguage(lang.ok_or_else(|| msg!("embed.lang"))?)
+            Intent::OverrideLanguage(lang.ok_or_else(|| msg!("embed.lang"))?)
         }
         "open" => {
             let fragment = string_field("run").and_then(|run| UrlFragment::parse(&run));
-            EmbedCommand::Open(Box::new(fragment.ok_or_else(|| msg!("embed.run"))?))
+            let fragment = fragment.ok_or_else(|| msg!("embed.run"))?;
+            return Ok(EmbedCommand::Open(Box::new(fragment)));
         }
         _ => return Err(msg!("embed.unknown")),
-    })
+    };
+    Ok(EmbedCommand::Apply(intent))
 }
 
 /// Settings of an embedded page.
@@ -127,38 +122,6 @@ pub(crate) fn filter_key(
         _ => narration.can_go_forward(),
     };
     (config.captures_keys && can_move).then_some(Intent::Learn(click))
-}
-
-/// The state last posted to the embedding page, used to post only changes.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct LastPostedState {
-    /// Whether the `ready` event has been posted.
-    pub ready: bool,
-    pub position: RunPosition,
-    /// The furthest position simulated so far.
-    pub end: RunPosition,
-    /// The id of the current branch.
-    pub branch: u32,
-    pub playing: bool,
-    /// A caption or a question lies ahead.
-    pub can_go_forward: bool,
-    pub ended: bool,
-    pub branch_count: usize,
-    pub status: String,
-    /// The run's change counter when the status was posted.
-    pub revision: Option<u64>,
-    /// When the state was posted, on the session's clock.
-    pub at_ms: f64,
-}
-
-impl LastPostedState {
-    /// Resets all per-run state after the run has been replaced.
-    pub fn reset_run(&mut self) {
-        *self = LastPostedState {
-            ready: self.ready,
-            ..LastPostedState::default()
-        };
-    }
 }
 
 /// Returns `true` if a key may trigger `intent` in an embedded page. Such a page has no dialogs,
@@ -219,6 +182,7 @@ pub fn parent_origin(
 mod tests {
     use serde_json::{Value, json};
 
+    use super::EmbedCommand::Apply;
     use super::*;
     use crate::course::lecture_store::LectureIntent;
     use crate::share::ShareTab;
@@ -234,15 +198,15 @@ mod tests {
     #[test]
     fn valid_commands_parse() {
         for (message, expected) in [
-            (json!({"command": "play"}), EmbedCommand::Play(true)),
-            (json!({"command": "pause"}), EmbedCommand::Play(false)),
+            (json!({"command": "play"}), Apply(Intent::Play(true))),
+            (json!({"command": "pause"}), Apply(Intent::Play(false))),
             (
                 json!({"command": "goTo", "ms": 318.25}),
                 EmbedCommand::GoToTime(Micros(318_250)),
             ),
             (
                 json!({"command": "goTo", "step": 17}),
-                EmbedCommand::GoToStep(17),
+                Apply(Intent::GoToStep(17)),
             ),
             (
                 json!({"command": "switchBranch", "branch": 2}),
@@ -250,11 +214,11 @@ mod tests {
             ),
             (
                 json!({"command": "setSpeed", "speed": 5}),
-                EmbedCommand::Speed(Speed::Max),
+                Apply(Intent::Speed(Speed::Max)),
             ),
             (
                 json!({"command": "setLanguage", "lang": "zh"}),
-                EmbedCommand::SetLanguage(Lang::Zh),
+                Apply(Intent::OverrideLanguage(Lang::Zh)),
             ),
         ] {
             assert_eq!(parse(&message), Ok(expected), "{message}");

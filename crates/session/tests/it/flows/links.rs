@@ -150,10 +150,16 @@ fn embedding_page_controls_run_and_receives_clicker_keys() {
         EmbedCommand::GoToTime(Micros::from_millis(800)),
     );
     assert_eq!(embedded.now(), Micros::from_millis(800));
-    send(&mut embedded, EmbedCommand::Next);
+    send(
+        &mut embedded,
+        EmbedCommand::Apply(Intent::Learn(LearnIntent::Forward)),
+    );
     embedded.wait_for("the next stop", |session| !session.active_run().playing);
     assert!(embedded.now() > Micros::from_millis(800));
-    send(&mut embedded, EmbedCommand::Previous);
+    send(
+        &mut embedded,
+        EmbedCommand::Apply(Intent::Learn(LearnIntent::Back)),
+    );
     assert!(
         embedded
             .session

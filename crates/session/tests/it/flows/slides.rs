@@ -63,7 +63,7 @@ fn embedded_question_waits_for_clicker() {
     });
     slide
         .session
-        .handle_command(EmbedCommand::ToStart)
+        .handle_command(EmbedCommand::Apply(Intent::GoToStart))
         .expect("the command should succeed");
     assert_eq!(slide.now(), Micros::ZERO);
     assert_eq!(slide.session.active_run().position.answer, None);

@@ -8,7 +8,7 @@ use quorate_session::jobs::{Job, JobId};
 use quorate_session::playback::speed::Speed;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
 use quorate_session::share::url::UrlFragment;
-use quorate_session::{BrowserEffect, Intent, Session, View};
+use quorate_session::{BrowserEffect, Intent, LearnIntent, Session, View};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::permalink;
 
@@ -195,20 +195,24 @@ impl<'a> Generator<'a> {
         }
     }
 
+    #[allow(
+        unreachable_patterns,
+        reason = "`Apply` is listed once for each intent"
+    )]
     fn host_command(&mut self, session: &Session) -> EmbedCommand {
         any_variant!(self, EmbedCommand {
-            2 => Play(self.bool()),
-            2 => StepForward,
-            2 => StepBack,
-            8 => Next,
-            4 => Previous,
-            1 => ToStart,
-            1 => ToEnd,
+            2 => Apply(Intent::Play(self.bool())),
+            2 => Apply(Intent::StepForward),
+            2 => Apply(Intent::StepBack),
+            8 => Apply(Intent::Learn(LearnIntent::Forward)),
+            4 => Apply(Intent::Learn(LearnIntent::Back)),
+            1 => Apply(Intent::GoToStart),
+            1 => Apply(Intent::GoToEnd),
             2 => GoToTime(self.time(session)),
-            2 => GoToStep(self.step_number(session)),
+            2 => Apply(Intent::GoToStep(self.step_number(session))),
             1 => SwitchBranch(self.branch(session)),
-            1 => Speed(*self.pick(&Speed::ALL)),
-            1 => SetLanguage(*self.pick(&Lang::ALL)),
+            1 => Apply(Intent::Speed(*self.pick(&Speed::ALL))),
+            1 => Apply(Intent::OverrideLanguage(*self.pick(&Lang::ALL))),
             1 => Open(Box::new(self.fragment())),
         })
     }
