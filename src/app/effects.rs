@@ -11,8 +11,8 @@ use wasm_bindgen_futures::JsFuture;
 use yew::prelude::*;
 
 use super::embedded::LastPosted;
-use super::{App, Msg, focus, listen};
-use crate::browser::{clipboard, crash, download, file_io, prefs, url};
+use super::{App, Msg, focus};
+use crate::browser::{clipboard, crash, dom, download, file_io, prefs, url};
 use crate::speaker;
 
 impl App {
@@ -73,7 +73,7 @@ impl App {
             }
             BrowserEffect::ViewChanged => self.on_view_changed(),
             BrowserEffect::OpenSpeakerWindow => speaker::open(),
-            BrowserEffect::InstallUpdate => listen::notify_boot_script("quorate-take-update"),
+            BrowserEffect::InstallUpdate => dom::notify_boot_script("quorate-take-update"),
             BrowserEffect::StartJob(id, job) => {
                 let on_result = move |result| Msg::JobEnded(id, Box::new(result));
                 let handle = self.workers.start(job, self.scope.callback(on_result));

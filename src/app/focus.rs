@@ -9,6 +9,8 @@ use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, MouseEvent};
 
+use crate::browser::dom;
+
 /// The last focused element, with the test ids of itself and its ancestors, innermost first.
 struct LastFocus {
     element: Element,
@@ -74,7 +76,8 @@ impl FocusTracker {
         let is_unfocused = document()
             .active_element()
             .is_none_or(|active| active.tag_name() == "BODY");
-        if !is_unfocused || !self.0.borrow().as_ref().is_some_and(LastFocus::is_gone) {
+        let is_gone = |last: &LastFocus| !is_visible(&last.element);
+        if !is_unfocused || !self.0.borrow().as_ref().is_some_and(is_gone) {
             return;
         }
         // Release the borrow first: `focus()` fires `focusin` synchronously.
@@ -99,12 +102,6 @@ pub(super) fn blur_outside_stage() {
         && matches!(active.closest(".stage"), Ok(None))
     {
         active.blur().unwrap_or_default();
-    }
-}
-
-impl LastFocus {
-    fn is_gone(&self) -> bool {
-        !is_visible(&self.element)
     }
 }
 
@@ -139,14 +136,10 @@ fn find_focusable(test_id: &str) -> Option<HtmlElement> {
     let selector = ["", " button", " input", " select"]
         .map(|descendant| format!("[{TEST_ID_ATTRIBUTE}=\"{test_id}\"]{descendant}"))
         .join(",");
-    let found = document().query_selector_all(&selector).ok()?;
-    let found =
-        (0..found.length()).filter_map(|index| found.get(index)?.dyn_into::<HtmlElement>().ok());
     let focusable = |element: &HtmlElement| {
         element.tab_index() >= 0
             && is_visible(element)
             && element.get_attribute("aria-disabled").is_none()
     };
-    let mut focusable = found.filter(focusable);
-    focusable.next()
+    dom::query_all(&selector).find(focusable)
 }

@@ -9,7 +9,7 @@ use yew::html::Scope;
 
 use super::focus::FocusTracker;
 use super::{App, Msg};
-use crate::browser::{crash, prefs, url};
+use crate::browser::{crash, dom, prefs, url};
 use crate::widgets::dialog;
 
 pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<EventListener> {
@@ -99,43 +99,18 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
     listeners.chain(focus.listen()).collect()
 }
 
-/// Dispatches a custom event for `boot.js`.
-pub(super) fn notify_boot_script(event: &str) {
-    if let Ok(event) = web_sys::CustomEvent::new(event) {
-        window().dispatch_event(&event).unwrap_or_default();
-    }
-}
-
 /// Resets every `<select>` and switch to the session's value. After user input the browser ignores
 /// their attributes, so a rejected or undone change would stay visible.
 pub(super) fn sync_form_controls() {
-    sync_switches();
-    let Ok(selects) = document().query_selector_all("select[data-selected-index]") else {
-        return;
-    };
-    for i in 0..selects.length() {
-        let select = selects
-            .get(i)
-            .and_then(|node| node.dyn_into::<HtmlSelectElement>().ok());
-        if let Some(select) = select
-            && let Some(index) = select
-                .get_attribute("data-selected-index")
-                .and_then(|i| i.parse().ok())
+    for switch in dom::query_all::<HtmlInputElement>("input[data-checked]") {
+        switch.set_checked(switch.get_attribute("data-checked").as_deref() == Some("true"));
+    }
+    for select in dom::query_all::<HtmlSelectElement>("select[data-selected-index]") {
+        let index = select.get_attribute("data-selected-index");
+        if let Some(index) = index.and_then(|index| index.parse().ok())
             && select.selected_index() != index
         {
             select.set_selected_index(index);
-        }
-    }
-}
-
-fn sync_switches() {
-    let Ok(switches) = document().query_selector_all("input[data-checked]") else {
-        return;
-    };
-    for i in 0..switches.length() {
-        let switch = switches.get(i);
-        if let Some(switch) = switch.and_then(|node| node.dyn_into::<HtmlInputElement>().ok()) {
-            switch.set_checked(switch.get_attribute("data-checked").as_deref() == Some("true"));
         }
     }
 }

@@ -11,7 +11,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Response, Storage};
 
-use super::{prefs, url};
+use super::{dom, prefs, url};
 
 /// The start of every key that the app uses in browser storage.
 const STORAGE_KEY_PREFIX: &str = "quorate-";
@@ -124,7 +124,5 @@ fn has_saved_data(storage: &Storage) -> bool {
 /// languages.
 pub fn report_startup_failure(cause: &JsValue) {
     web_sys::console::error_1(cause);
-    if let Ok(event) = web_sys::CustomEvent::new("quorate-download-failed") {
-        window().dispatch_event(&event).unwrap_or_default();
-    }
+    dom::notify_boot_script("quorate-download-failed");
 }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_content::validate::MAX_LINE_LEN;
-use quorate_core::i18n::{TextKey, render};
+use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_course::lecture::{Lecture, Slide};
@@ -12,12 +12,12 @@ use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::files::FilesIntent;
 use yew::prelude::*;
 
-use super::slide_form::{SlideForm, field_value};
+use super::slide_form::SlideForm;
 use super::slide_title;
 use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::dialog::Dialog;
 use crate::widgets::icons::{Icon, outline_icon};
-use crate::widgets::inline_markup;
+use crate::widgets::{field_value, inline_markup};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct LectureEditorProps {
@@ -89,19 +89,10 @@ pub(super) fn button(
 
 fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> Html {
     let lang = context.lang;
-    let on_title = {
-        let context = context.clone();
-        move |event: Event| {
-            let title = LectureEdit::SetTitle(lang, field_value(&event));
-            context.dispatch(Intent::Lecture(LectureIntent::Edit(title)));
-        }
-    };
-    let on_closing = {
-        let context = context.clone();
-        move |event: Event| {
-            let closing = LectureEdit::SetClosing(lang, field_value(&event));
-            context.dispatch(Intent::Lecture(LectureIntent::Edit(closing)));
-        }
+    let on_edit = |edit: fn(Lang, String) -> LectureEdit| {
+        context.on_intent.reform(move |event: Event| {
+            Intent::Lecture(LectureIntent::Edit(edit(lang, field_value(&event))))
+        })
     };
     let closing = lecture
         .closing
@@ -135,7 +126,7 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
         <>
             <div class="lecture-head">
                 <input type="text" data-testid="lecture-name" aria-label={context.t(key!("lecture.name"))} maxlength={MAX_LINE_LEN.to_string()}
-                    value={lecture.title.in_lang(lang).to_owned()} onchange={on_title} />
+                    value={lecture.title.in_lang(lang).to_owned()} onchange={on_edit(LectureEdit::SetTitle)} />
                 <Button id="lecture-present" class="primary large" intent={Intent::Lecture(LectureIntent::Present(0))}>
                     { outline_icon(Icon::Present) }{ context.t(key!("bar.present")) }
                 </Button>
@@ -144,7 +135,7 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
                 <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
                 { button(context, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "") }
                 <label class="form-field">{ context.t(key!("lecture.closing")) }
-                    <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
+                    <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_edit(LectureEdit::SetClosing)} />
                 </label>
             </div>
             <section class="slide-form" key={selected} aria-label={render(&msg!("speaker.slide", n = (selected + 1) as u32, total = (last + 1) as u32), lang)}>

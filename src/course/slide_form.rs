@@ -17,6 +17,7 @@ use yew::prelude::*;
 use super::lecture_editor::button;
 use super::step_title;
 use crate::context::AppContext;
+use crate::widgets::field_value;
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::number_field::NumberField;
 
@@ -247,14 +248,4 @@ const MAX_TIME_MS: u32 = 3_600_000;
 
 fn to_millis(time: Micros) -> u32 {
     (time.0 / 1_000) as u32
-}
-
-/// Returns the value of the `<input>` or `<textarea>` that fired `event`.
-pub(super) fn field_value(event: &Event) -> String {
-    let input = event.target_dyn_into::<web_sys::HtmlInputElement>();
-    let text_area = event.target_dyn_into::<web_sys::HtmlTextAreaElement>();
-    let value = input.map(|field| field.value());
-    value
-        .or_else(|| Some(text_area?.value()))
-        .unwrap_or_default()
 }

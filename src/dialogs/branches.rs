@@ -15,6 +15,7 @@ use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::dialog::Dialog;
+use crate::widgets::select_text;
 
 /// Deeper branches are not indented further.
 const MAX_INDENT_DEPTH: usize = 8;
@@ -164,23 +165,16 @@ fn rename_form(context: &AppContext, branch: &BranchSummary) -> Html {
     let on_intent = context.on_intent.clone();
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
-        let form: Option<web_sys::Element> =
-            event.target().and_then(|element| element.dyn_into().ok());
-        let field = form.and_then(|form| form.query_selector("input").ok().flatten());
-        let field: Option<web_sys::HtmlInputElement> =
-            field.and_then(|element| element.dyn_into().ok());
-        if let Some(field) = field {
+        let form: web_sys::Element = event.target_unchecked_into();
+        let field = form.query_selector("input").ok().flatten();
+        if let Some(field) = field.map(JsCast::unchecked_into::<web_sys::HtmlInputElement>) {
             on_intent.emit(Intent::Branches(BranchIntent::Rename(id, field.value())));
         }
     });
-    let onfocus = |event: FocusEvent| {
-        let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-        input.select();
-    };
     html! {
         <form class="branch-rename-form" {onsubmit}>
             <input type="text" autofocus={true} maxlength={MAX_BRANCH_NAME_CHARS.to_string()}
-                aria-label={t(lang, key!("branches.name"))} data-testid="branch-name-field" {onfocus}
+                aria-label={t(lang, key!("branches.name"))} data-testid="branch-name-field" onfocus={select_text}
                 value={branch_name(branch, lang)} />
             <button type="submit" class="small primary" data-testid="branch-save-name">
                 { t(lang, key!("branches.save_name")) }

@@ -7,11 +7,11 @@ use quorate_homework::progress::Progress;
 use quorate_session::Intent;
 use quorate_session::course::progress::ProgressIntent;
 use quorate_session::files::FilesIntent;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};
 use crate::widgets::dialog::Dialog;
+use crate::widgets::field_value;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ProgressDialogProps {
@@ -24,10 +24,9 @@ pub(crate) struct ProgressDialogProps {
 #[component]
 pub(crate) fn ProgressDialog(props: &ProgressDialogProps) -> Html {
     let context = use_app_context();
-    let on_name = context.on_intent.reform(|event: Event| {
-        let field: HtmlInputElement = event.target_unchecked_into();
-        Intent::Progress(ProgressIntent::SetStudent(field.value()))
-    });
+    let on_name = context
+        .on_intent
+        .reform(|event: Event| Intent::Progress(ProgressIntent::SetStudent(field_value(&event))));
     html! {
         <Dialog id="progress-dialog" open={props.progress.is_some()} title={context.t(key!("progress.title"))}
             close_intent={Intent::Progress(ProgressIntent::Close)}>

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::dialog::Dialog;
-use crate::widgets::{Switch, inline_markup};
+use crate::widgets::{Switch, field_value, inline_markup, select_text};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct ShareDialogProps {
@@ -168,10 +168,9 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
 fn public_url_field(context: &AppContext, link: &str) -> Html {
     let current = is_reachable_url(link)
         .then(|| link.split(['?', '#']).next().unwrap_or_default().to_owned());
-    let onchange = context.on_intent.reform(|event: Event| {
-        let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-        Intent::Share(ShareIntent::SetPublicUrl(input.value()))
-    });
+    let onchange = context
+        .on_intent
+        .reform(|event: Event| Intent::Share(ShareIntent::SetPublicUrl(field_value(&event))));
     html! {
         <label class="form-field">{ context.t(key!("share.public_url")) }
             <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={current} {onchange} />
@@ -181,13 +180,9 @@ fn public_url_field(context: &AppContext, link: &str) -> Html {
 
 /// Renders the link in a read-only field that selects its text on focus.
 fn link_field(link: &str, lang: Lang) -> Html {
-    let onfocus = |event: FocusEvent| {
-        let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-        input.select();
-    };
     html! {
         <input type="text" class="share-link" readonly=true data-testid="share-link"
-            aria-label={t(lang, key!("share.link"))} {onfocus} value={link.to_owned()} />
+            aria-label={t(lang, key!("share.link"))} onfocus={select_text} value={link.to_owned()} />
     }
 }
 

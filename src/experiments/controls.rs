@@ -6,11 +6,11 @@ use quorate_render::export::svg;
 use quorate_render::picture::Theme;
 use quorate_render::plot::{DESKTOP_WIDTH, ExperimentPlot, format_measured, format_value};
 use quorate_run::sweep::experiment::Slider;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::{ExperimentPanel, Msg, RUNS_PER_POINT, SAMPLE_SEED};
 use crate::browser::file_io::save_text;
+use crate::widgets::field_value;
 
 impl ExperimentPanel {
     pub(super) fn slider(
@@ -153,10 +153,7 @@ impl SliderView<'_> {
     ) -> Html {
         let (first, last) = (self.range[0], self.range[self.range.len() - 1]);
         let step = self.range.get(1).map_or(1, |second| second - first);
-        let value = |event: InputEvent| {
-            let field: HtmlInputElement = event.target_unchecked_into();
-            field.value().parse().unwrap_or_default()
-        };
+        let value = |event: InputEvent| field_value(&event).parse().unwrap_or_default();
         html! {
             <label class="slider">
                 <span>{ self.name }</span><b>{ self.value }</b>

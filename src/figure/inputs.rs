@@ -5,7 +5,6 @@
 
 use std::cell::RefCell;
 
-use gloo::utils::document;
 use quorate_core::i18n::render;
 use quorate_core::ids::NodeId;
 use quorate_core::{key, msg};
@@ -15,10 +14,10 @@ use quorate_render::layout::StageLayout;
 use quorate_run::view_model::ClusterView;
 use quorate_session::Intent;
 use quorate_session::figure::FigureIntent;
-use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use crate::browser::dom;
 use crate::context::{AppContext, use_app_context};
 
 /// Renders fields over the logs of a live run, if all their entries are visible.
@@ -207,12 +206,7 @@ pub(super) fn cell_label(grid: &Grid, cell: Cell, context: &AppContext) -> Strin
 }
 
 fn focus(cell: Cell) {
-    let field = document().query_selector(&format!("[data-testid={}]", test_id(cell)));
-    if let Some(field) = field
-        .ok()
-        .flatten()
-        .and_then(|field| field.dyn_into::<HtmlElement>().ok())
-    {
+    if let Some(field) = dom::query::<HtmlElement>(&format!("[data-testid={}]", test_id(cell))) {
         field.focus().unwrap_or_default();
     }
 }

@@ -6,10 +6,10 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_session::Intent;
 use quorate_session::intersection::{IntersectionIntent, QuorumPicker, QuorumSystemKind};
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button};
+use crate::widgets::field_value;
 
 /// The cluster sizes for which the number of tolerated failures is shown.
 const CLUSTER_SIZES: std::ops::RangeInclusive<u8> = 3..=9;
@@ -162,7 +162,6 @@ fn cluster_size_buttons(picker: &QuorumPicker, context: &AppContext) -> Html {
 
 fn on_slide(context: &AppContext, intent: fn(u8) -> IntersectionIntent) -> Callback<InputEvent> {
     context.on_intent.reform(move |event: InputEvent| {
-        let input: HtmlInputElement = event.target_unchecked_into();
-        Intent::Intersection(intent(input.value().parse().unwrap_or(1)))
+        Intent::Intersection(intent(field_value(&event).parse().unwrap_or(1)))
     })
 }

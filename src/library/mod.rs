@@ -20,12 +20,13 @@ use quorate_session::intersection::IntersectionIntent;
 use quorate_session::library::{self, Feature, RunEntry};
 use quorate_session::practice::PracticeIntent;
 use quorate_session::{Intent, LearnIntent, Tool};
-use wasm_bindgen::JsCast as _;
 use yew::prelude::*;
 
+use crate::browser::dom;
 use crate::context::{AppContext, Button, use_app_context};
 use crate::course::lesson_count;
 use crate::widgets::dialog::Dialog;
+use crate::widgets::field_value;
 use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
@@ -70,8 +71,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
     let oninput = {
         let query = query.clone();
         Callback::from(move |event: InputEvent| {
-            let field: web_sys::HtmlInputElement = event.target_unchecked_into();
-            query.set(field.value());
+            query.set(field_value(&event));
         })
     };
     let onkeydown = |event: KeyboardEvent| {
@@ -307,15 +307,14 @@ fn run_item((group, preset): RunEntry<'_>, context: &AppContext) -> Html {
 
 /// Opens the first feature found, or else the first search result of any kind.
 fn open_first_result() {
-    let document = gloo::utils::document();
     let selectors = [
         ".library-results .features button",
         ".library-lessons ol button, .library-results li button",
     ];
-    let first = selectors
+    if let Some(first) = selectors
         .into_iter()
-        .find_map(|selector| document.query_selector(selector).ok().flatten());
-    if let Some(first) = first.and_then(|first| first.dyn_into::<web_sys::HtmlElement>().ok()) {
+        .find_map(dom::query::<web_sys::HtmlElement>)
+    {
         first.click();
     }
 }

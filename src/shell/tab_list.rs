@@ -3,10 +3,10 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
 use quorate_session::{Intent, Panel};
-use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use crate::browser::dom;
 use crate::context::use_app_context;
 
 const TABS: [(Panel, TextKey); 4] = [
@@ -67,8 +67,7 @@ fn move_selection(event: &KeyboardEvent, index: usize) {
     // Keep the global key handler from also stepping through the run.
     event.prevent_default();
     let (panel, _) = TABS[next];
-    let tab = gloo::utils::document().get_element_by_id(&format!("tab-{}", tab_id(panel)));
-    if let Some(tab) = tab.and_then(|tab| tab.dyn_into::<HtmlElement>().ok()) {
+    if let Some(tab) = dom::query::<HtmlElement>(&format!("#tab-{}", tab_id(panel))) {
         tab.focus().unwrap_or_default();
         tab.click();
     }

@@ -1,13 +1,12 @@
 //! The modal dialog component.
 
-use gloo::utils::document;
 use quorate_core::key;
 use quorate_session::Intent;
-use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
 
 use super::icons::{Icon, outline_icon};
+use crate::browser::dom;
 use crate::context::{Button, use_app_context};
 
 #[derive(PartialEq, Properties)]
@@ -65,8 +64,7 @@ pub(crate) fn Dialog(props: &DialogProps) -> Html {
 
 /// Blurs the focused field of the open dialog, so that its `change` event fires before it is removed.
 pub(crate) fn commit_focused_field() {
-    let active = document().query_selector("dialog :focus").ok().flatten();
-    if let Some(field) = active.and_then(|active| active.dyn_into::<HtmlElement>().ok()) {
+    if let Some(field) = dom::query::<HtmlElement>("dialog :focus") {
         field.blur().unwrap_or_default();
     }
 }

@@ -9,6 +9,7 @@ use quorate_core::ids::Endpoint;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::SemanticColor;
 use quorate_run::status::StatusKind;
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 /// Renders text in which `**` delimits bold spans and backticks delimit code. HTML is escaped.
@@ -63,6 +64,19 @@ pub(crate) fn Switch(props: &SwitchProps) -> Html {
 pub(crate) fn selected_index(event: &Event) -> usize {
     let select: web_sys::HtmlSelectElement = event.target_unchecked_into();
     usize::try_from(select.selected_index()).unwrap_or_default()
+}
+
+/// Returns the value of the `<input>` or `<textarea>` that fired `event`.
+pub(crate) fn field_value(event: &Event) -> String {
+    match event.target_dyn_into::<HtmlInputElement>() {
+        Some(input) => input.value(),
+        None => event.target_unchecked_into::<HtmlTextAreaElement>().value(),
+    }
+}
+
+/// Selects the text of the `<input>` that has received the focus.
+pub(crate) fn select_text(event: FocusEvent) {
+    event.target_unchecked_into::<HtmlInputElement>().select();
 }
 
 /// Returns the CSS class for a semantic color.

@@ -5,6 +5,7 @@ use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use yew::prelude::*;
 
+use super::field_value;
 use crate::context::use_app_context;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -48,8 +49,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
         let (draft, on_invalid) = (draft.setter(), props.on_invalid.clone());
         let change = props.on_change.clone();
         Callback::from(move |event: InputEvent| {
-            let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-            let text = input.value();
+            let text = field_value(&event);
             if let Some(on_invalid) = &on_invalid {
                 let number = parse(&text);
                 on_invalid.emit(number.is_none());
@@ -63,8 +63,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     let onchange = {
         let (draft, change, value) = (draft.setter(), props.on_change.clone(), props.value);
         Callback::from(move |event: Event| {
-            let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-            if let Some(number) = parse(&input.value()) {
+            if let Some(number) = parse(&field_value(&event)) {
                 draft.set(None);
                 if number != value {
                     change.emit(number);
