@@ -25,6 +25,17 @@ impl AppContext {
     pub(crate) fn callback<E: 'static>(&self, intent: Intent) -> Callback<E> {
         self.on_intent.reform(move |_| intent.clone())
     }
+
+    /// Renders a [`Button`] that contains only a label.
+    pub(crate) fn button(
+        &self,
+        id: &'static str,
+        class: &'static str,
+        label: TextKey,
+        intent: Intent,
+    ) -> Html {
+        html! { <Button {id} {class} {intent}>{ self.t(label) }</Button> }
+    }
 }
 
 #[hook]

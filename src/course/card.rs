@@ -78,23 +78,23 @@ fn question(
     context: &AppContext,
 ) -> Html {
     let lang = context.lang;
-    let aside = match answer {
-        None if awaiting_answer => {
-            html! { <>{ context.t(key!("learn.waiting_for_guess")) }{ " " }{ link("learn-reveal", LearnIntent::Reveal, context.t(key!("learn.reveal"))) }</> }
-        }
-        None => {
-            html! { <>{ context.t(key!("learn.watch")) }{ " " }{ link("learn-skip", LearnIntent::Skip, context.t(key!("learn.skip"))) }</> }
-        }
-        Some(_) => {
-            html! { <>{ context.t(key!("learn.after_guess")) }{ " " }{ link("learn-skip", LearnIntent::Skip, context.t(key!("learn.skip"))) }</> }
-        }
+    let skip = |prompt| (prompt, "learn-skip", key!("learn.skip"), LearnIntent::Skip);
+    let (prompt, id, label, intent) = match answer {
+        None if awaiting_answer => (
+            key!("learn.waiting_for_guess"),
+            "learn-reveal",
+            key!("learn.reveal"),
+            LearnIntent::Reveal,
+        ),
+        None => skip(key!("learn.watch")),
+        Some(_) => skip(key!("learn.after_guess")),
     };
     html! {
         <>
             <p data-testid="lesson-card">{ inline_markup(step.card.in_lang(lang)) }</p>
             <h2 class="question" data-testid="lesson-question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { options(step, answer, lang) }
-            <p class="aside">{ aside }</p>
+            <p class="aside">{ context.t(prompt) }{ " " }{ context.button(id, "link", label, Intent::Learn(intent)) }</p>
         </>
     }
 }
@@ -111,10 +111,6 @@ pub(crate) fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> 
         }
     };
     html! { <div class="options">{ for step.question.options.iter().enumerate().map(option) }</div> }
-}
-
-fn link(id: &'static str, intent: LearnIntent, label: &'static str) -> Html {
-    html! { <Button {id} class="link" intent={Intent::Learn(intent)}>{ label }</Button> }
 }
 
 fn explanation(

@@ -11,7 +11,7 @@ use quorate_session::course::challenge::ChallengeAttempt;
 use quorate_session::{Intent, LearnIntent, Session};
 use yew::prelude::*;
 
-use crate::context::{AppContext, Button};
+use crate::context::AppContext;
 
 pub(crate) fn challenge_banner(
     session: &Session,
@@ -41,22 +41,21 @@ pub(crate) fn challenge_banner(
             true,
         ),
     };
-    let button = |id, class: &'static str, intent, label| html! { <Button {id} {class} intent={Intent::Learn(intent)}>{ context.t(label) }</Button> };
     let has_next = class == Some("done") && challenge.next.is_some();
     html! {
         <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge" role="status">
             <b>{ challenge.text.in_lang(context.lang) }</b>
             <span data-testid="challenge-feedback">{ feedback.map(|feedback| render(&feedback, context.lang)) }</span>
             if has_next {
-                { button("challenge-next", "small primary", LearnIntent::StartChallenge(index + 1), key!("exercise.next")) }
+                { context.button("challenge-next", "small primary", key!("exercise.next"), Intent::Learn(LearnIntent::StartChallenge(index + 1))) }
             }
             if finished {
-                { button("challenge-retry", "small", LearnIntent::StartChallenge(index), key!("exercise.again")) }
+                { context.button("challenge-retry", "small", key!("exercise.again"), Intent::Learn(LearnIntent::StartChallenge(index))) }
             }
             if challenge.is_impossible() && !search_found_nothing {
-                { button("challenge-search", "small", LearnIntent::GiveUp, key!("exercise.search")) }
+                { context.button("challenge-search", "small", key!("exercise.search"), Intent::Learn(LearnIntent::GiveUp)) }
             }
-            { button("challenge-leave", "small quiet", LearnIntent::DiscardChanges, key!("exercise.leave")) }
+            { context.button("challenge-leave", "small quiet", key!("exercise.leave"), Intent::Learn(LearnIntent::DiscardChanges)) }
         </p>
     }
 }

@@ -48,8 +48,8 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
                     if slide_count == 0 {
                         <div class="lecture-empty" data-testid="lecture-empty">
                             <p>{ inline_markup(context.t(key!("lecture.empty"))) }</p>
-                            { button(context, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "primary large") }
-                            { button(context, "lecture-add-built-in", key!("lecture.built_in"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
+                            { context.button("lecture-add-slide", "primary large", key!("lecture.add_current"), Intent::Lecture(LectureIntent::AddSlide)) }
+                            { context.button("lecture-add-built-in", "large", key!("lecture.built_in"), Intent::Lecture(LectureIntent::Edit(LectureEdit::AppendBuiltIn))) }
                         </div>
                     }
                     { props.error.as_ref().map(|reason| html! {
@@ -60,31 +60,21 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
                     }
                     <footer>
                         if props.can_undo {
-                            { button(context, "lecture-undo", key!("playback.undo"), LectureIntent::Edit(LectureEdit::Undo), "") }
+                            { context.button("lecture-undo", "", key!("playback.undo"), Intent::Lecture(LectureIntent::Edit(LectureEdit::Undo))) }
                         }
                         <span class="muted" role="status">{ context.t(if props.unsaved { key!("lecture.not_saved") } else { key!("lecture.saved") }) }</span>
                         <span class="spacer" />
                         <Button id="lecture-open-file" intent={Intent::Files(FilesIntent::Browse)}>{ context.t(key!("lecture.open_file")) }</Button>
                         if slide_count > 0 {
-                            { button(context, "lecture-save", key!("lecture.save"), LectureIntent::Save, "") }
-                            { button(context, "lecture-new", key!("lecture.new"), LectureIntent::Edit(LectureEdit::New), "") }
-                            { button(context, "lecture-delete", key!("lecture.delete"), LectureIntent::Edit(LectureEdit::Delete), "quiet") }
+                            { context.button("lecture-save", "", key!("lecture.save"), Intent::Lecture(LectureIntent::Save)) }
+                            { context.button("lecture-new", "", key!("lecture.new"), Intent::Lecture(LectureIntent::Edit(LectureEdit::New))) }
+                            { context.button("lecture-delete", "quiet", key!("lecture.delete"), Intent::Lecture(LectureIntent::Edit(LectureEdit::Delete))) }
                         }
                     </footer>
                 </div>
             }
         </Dialog>
     }
-}
-
-pub(super) fn button(
-    context: &AppContext,
-    id: &'static str,
-    label: TextKey,
-    intent: LectureIntent,
-    class: &'static str,
-) -> Html {
-    html! { <Button {id} {class} intent={Intent::Lecture(intent)}>{ context.t(label) }</Button> }
 }
 
 fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> Html {
@@ -133,7 +123,7 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
             </div>
             <div class="lecture-slides">
                 <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
-                { button(context, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "") }
+                { context.button("lecture-add-slide", "", key!("lecture.add_current"), Intent::Lecture(LectureIntent::AddSlide)) }
                 <label class="form-field">{ context.t(key!("lecture.closing")) }
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_edit(LectureEdit::SetClosing)} />
                 </label>

@@ -14,7 +14,6 @@ use quorate_sim::scenario::file::Caption;
 use quorate_sim::scenario::quiz::MAX_OPTIONS;
 use yew::prelude::*;
 
-use super::lecture_editor::button;
 use super::step_title;
 use crate::context::AppContext;
 use crate::widgets::field_value;
@@ -57,7 +56,7 @@ impl SlideForm {
                     <NumberField id="slide-minutes" label={self.context.t(key!("lecture.minutes"))} min={0} max={MAX_SLIDE_MINUTES}
                         value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
                 </div>
-                { button(&self.context, "slide-present", key!("lecture.from_here"), LectureIntent::Present(self.index), "") }
+                { self.context.button("slide-present", "", key!("lecture.from_here"), Intent::Lecture(LectureIntent::Present(self.index))) }
             </>
         }
     }

@@ -53,11 +53,9 @@ fn tabs(selected: ShareTab, context: &AppContext) -> Html {
 
 /// Renders the ways to put a run into web, office or printed slides.
 fn slides_tab(context: &AppContext, state: &ShareState) -> Html {
-    let button = |id: &'static str, class: &'static str, label, intent| {
-        html! { <Button {id} {class} intent={intent}>{ context.t(label) }</Button> }
-    };
-    let export = |id, label, kind| button(id, "", label, Intent::Files(FilesIntent::Export(kind)));
-    let share = |id, class, label, intent| button(id, class, label, Intent::Share(intent));
+    let export =
+        |id, label, kind| context.button(id, "", label, Intent::Files(FilesIntent::Export(kind)));
+    let share = |id, class, label, intent| context.button(id, class, label, Intent::Share(intent));
     html! {
         <div class="slides">
             <p>{ inline_markup(context.t(key!("slides.web"))) }</p>

@@ -1,6 +1,6 @@
 //! The questions about a figure, at the top of the Check tab.
 
-use quorate_core::i18n::{TextKey, render, render_capitalized};
+use quorate_core::i18n::{render, render_capitalized};
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
@@ -29,8 +29,8 @@ pub(crate) fn questions(session: &Session, context: &AppContext) -> Html {
             <>
                 <p>{ context.t(key!("figure.offer")) }</p>
                 <div class="figure-buttons">
-                    { button("figure-from-run", "", FigureIntent::FromRun, key!("figure.from_run"), context) }
-                    { button("figure-exercise", "", FigureIntent::NewExercise(GridKind::Logs), key!("figure.new_exercise"), context) }
+                    { context.button("figure-from-run", "", key!("figure.from_run"), Intent::Figure(FigureIntent::FromRun)) }
+                    { context.button("figure-exercise", "", key!("figure.new_exercise"), Intent::Figure(FigureIntent::NewExercise(GridKind::Logs))) }
                 </div>
             </>
         },
@@ -70,12 +70,11 @@ fn picker(figure: &Figure, session: &Session, context: &AppContext) -> Html {
 fn exercise(figure: &Figure, guess: &Guess, context: &AppContext) -> Html {
     let question = figure.exercise.question;
     let check = |id, guess, label| {
-        button(
+        context.button(
             id,
             "primary",
-            FigureIntent::Check(Some(guess)),
             label,
-            context,
+            Intent::Figure(FigureIntent::Check(Some(guess))),
         )
     };
     html! {
@@ -90,7 +89,7 @@ fn exercise(figure: &Figure, guess: &Guess, context: &AppContext) -> Html {
                 } else {
                     { check("figure-check", guess.clone(), key!("figure.check")) }
                 }
-                { button("figure-reveal", "quiet", FigureIntent::Check(None), key!("figure.reveal"), context) }
+                { context.button("figure-reveal", "quiet", key!("figure.reveal"), Intent::Figure(FigureIntent::Check(None))) }
             </div>
         </>
     }
@@ -124,11 +123,11 @@ fn answers(figure: &Figure, context: &AppContext) -> Html {
             { for kind.questions().iter().filter(is_shown).map(|question| answer(figure, *question, context)) }
             <div class="figure-buttons">
                 <Button id="figure-run" intent={Intent::Play(true)} disabled={figure.obstacle().is_some()}>{ context.t(key!("figure.run")) }</Button>
-                { button("figure-exercise", next_class, FigureIntent::NewExercise(kind), key!("figure.new_exercise"), context) }
+                { context.button("figure-exercise", next_class, key!("figure.new_exercise"), Intent::Figure(FigureIntent::NewExercise(kind))) }
                 if figure.mode != Mode::Editing {
-                    { button("figure-all", "quiet", FigureIntent::Open(figure.exercise.question), key!("figure.all_answers"), context) }
+                    { context.button("figure-all", "quiet", key!("figure.all_answers"), Intent::Figure(FigureIntent::Open(figure.exercise.question))) }
                 } else if figure.exercise.key().is_some() {
-                    { button("figure-ask", "quiet", FigureIntent::Ask, key!("figure.ask"), context) }
+                    { context.button("figure-ask", "quiet", key!("figure.ask"), Intent::Figure(FigureIntent::Ask)) }
                 }
             </div>
         </>
@@ -180,14 +179,4 @@ fn unknown_rows(figure: &Figure, context: &AppContext) -> Html {
     });
     let label = context.t(key!("figure.unknown_rows"));
     html! { <div class="figure-buttons" role="group" aria-label={label}><span>{ label }</span>{ for toggles }</div> }
-}
-
-fn button(
-    id: &'static str,
-    class: &'static str,
-    intent: FigureIntent,
-    label: TextKey,
-    context: &AppContext,
-) -> Html {
-    html! { <Button {id} {class} intent={Intent::Figure(intent)}>{ context.t(label) }</Button> }
 }

@@ -131,58 +131,49 @@ fn pigeonhole_figure() -> Html {
 
 /// Renders the button for the next step, once that is available.
 fn next_button(picker: &QuorumPicker, from_intro: bool, context: &AppContext) -> Html {
-    let button = |id: &'static str, text, style: &'static str, intent| {
-        html! { <Button {id} class={classes!(style, "large")} {intent}>{ context.t(text) }</Button> }
-    };
-    let step = |step| Intent::Intersection(IntersectionIntent::GoTo(step));
+    let button =
+        |id, class, label, intent| context.button(id, class, label, Intent::Intersection(intent));
+    let next = |label, intent| button("intersection-next", "primary large", label, intent);
+    let go_to = IntersectionIntent::GoTo;
     let is_disjoint = picker.is_revealed() && picker.shared().is_empty();
     match picker.step {
-        TutorialStep::ThreeOfFive if picker.is_done() => button(
-            "intersection-next",
+        TutorialStep::ThreeOfFive if picker.is_done() => next(
             key!("intersection.three.next"),
-            "primary",
-            step(TutorialStep::TwoOfFive),
+            go_to(TutorialStep::TwoOfFive),
         ),
         TutorialStep::ThreeOfFive if !picker.is_auto_trying() && !picker.tried.is_empty() => {
             let emphasized = picker.tried.len() >= ATTEMPTS_BEFORE_SKIP;
             button(
                 "intersection-try-remaining",
+                if emphasized {
+                    "primary large"
+                } else {
+                    "outline large"
+                },
                 key!("intersection.try_remaining"),
-                if emphasized { "primary" } else { "outline" },
-                Intent::Intersection(IntersectionIntent::TryRemaining),
+                IntersectionIntent::TryRemaining,
             )
         }
         // The intro ends here, so offer the course.
         TutorialStep::TwoOfFive if is_disjoint && from_intro => html! {
             <>
-                { button("intersection-lesson", key!("intersection.lesson"), "primary", Intent::View(View::Learn)) }
-                { button("intersection-next", key!("intersection.two.next"), "outline", step(TutorialStep::CustomRule)) }
+                { context.button("intersection-lesson", "primary large", key!("intersection.lesson"), Intent::View(View::Learn)) }
+                { button("intersection-next", "outline large", key!("intersection.two.next"), go_to(TutorialStep::CustomRule)) }
             </>
         },
-        TutorialStep::TwoOfFive if is_disjoint => button(
-            "intersection-next",
+        TutorialStep::TwoOfFive if is_disjoint => next(
             key!("intersection.two.next"),
-            "primary",
-            step(TutorialStep::CustomRule),
+            go_to(TutorialStep::CustomRule),
         ),
-        TutorialStep::CustomRule if picker.run_rule.is_none() => button(
-            "intersection-next",
-            key!("intersection.rules.next"),
-            "primary",
-            step(TutorialStep::Read),
-        ),
-        TutorialStep::Read if picker.is_revealed() => button(
-            "intersection-next",
-            key!("intersection.read.next"),
-            "primary",
-            step(TutorialStep::Vote),
-        ),
-        TutorialStep::Vote if picker.is_revealed() => button(
-            "intersection-next",
-            key!("intersection.watch"),
-            "primary",
-            Intent::Intersection(IntersectionIntent::OpenRun),
-        ),
+        TutorialStep::CustomRule if picker.run_rule.is_none() => {
+            next(key!("intersection.rules.next"), go_to(TutorialStep::Read))
+        }
+        TutorialStep::Read if picker.is_revealed() => {
+            next(key!("intersection.read.next"), go_to(TutorialStep::Vote))
+        }
+        TutorialStep::Vote if picker.is_revealed() => {
+            next(key!("intersection.watch"), IntersectionIntent::OpenRun)
+        }
         _ => Html::default(),
     }
 }

@@ -4,12 +4,12 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_course::practice::{Choice, Verdict};
+use quorate_session::Intent;
 use quorate_session::practice::{
     Feedback, FeedbackStatus, Practice, PracticeIntent, Response, Turn,
 };
 use yew::prelude::*;
 
-use super::button;
 use crate::context::AppContext;
 use crate::rules::rule_list;
 use crate::shell::sentence_separator;
@@ -55,7 +55,7 @@ pub(super) fn feedback(
             </div>
             { rule_list(&question.record, lang) }
             if practice.consequence().is_none() && !practice.is_at_decision() && turn.harmful_choice().is_some() {
-                <p class="aside">{ button("practice-demonstrate", "link", PracticeIntent::Demonstrate, key!("play.demonstrate"), context) }</p>
+                <p class="aside">{ context.button("practice-demonstrate", "link", key!("play.demonstrate"), Intent::Practice(PracticeIntent::Demonstrate)) }</p>
             }
             if !practice.is_at_decision() {
                 { buttons(practice, choice, context) }
@@ -80,12 +80,11 @@ fn consequence(practice: &Practice, status: FeedbackStatus, context: &AppContext
     let (outcome, content) = match (status, practice.consequence()) {
         (FeedbackStatus::Searching, _) => ("pending", context.t(key!("play.searching")).into()),
         (FeedbackStatus::Playing, _) => {
-            let skip = button(
+            let skip = context.button(
                 "practice-skip",
                 "link",
-                PracticeIntent::Skip,
                 key!("learn.skip"),
-                context,
+                Intent::Practice(PracticeIntent::Skip),
             );
             (
                 "pending",
@@ -122,12 +121,12 @@ fn buttons(practice: &Practice, choice: Option<&Choice>, context: &AppContext) -
     html! {
         <div class="practice-buttons">
             if verdict != Verdict::Correct {
-                { button("decide-again", again_class, PracticeIntent::DecideAgain, key!("play.decide_again"), context) }
+                { context.button("decide-again", again_class, key!("play.decide_again"), Intent::Practice(PracticeIntent::DecideAgain)) }
             }
             if verdict == Verdict::Wrong {
-                { button("practice-replay", "", PracticeIntent::Replay, key!("play.replay"), context) }
+                { context.button("practice-replay", "", key!("play.replay"), Intent::Practice(PracticeIntent::Replay)) }
             }
-            { button("practice-next", next_class, PracticeIntent::Next, next_label, context) }
+            { context.button("practice-next", next_class, next_label, Intent::Practice(PracticeIntent::Next)) }
         </div>
     }
 }

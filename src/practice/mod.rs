@@ -6,7 +6,7 @@ mod feedback;
 mod question;
 mod summary;
 
-use quorate_core::i18n::{TextKey, render};
+use quorate_core::i18n::render;
 use quorate_core::{key, msg};
 use quorate_course::practice::ROUND_LENGTH;
 use quorate_session::Intent;
@@ -77,19 +77,9 @@ fn waiting_notice(practice: &Practice, context: &AppContext) -> Html {
             <p role="status">{ context.t(text) }</p>
             if has_failed {
                 <div class="practice-buttons">
-                    { button("practice-next", "primary", PracticeIntent::Next, key!("play.retry"), context) }
+                    { context.button("practice-next", "primary", key!("play.retry"), Intent::Practice(PracticeIntent::Next)) }
                 </div>
             }
         </>
     }
-}
-
-fn button(
-    id: &'static str,
-    class: &'static str,
-    intent: PracticeIntent,
-    label: TextKey,
-    context: &AppContext,
-) -> Html {
-    html! { <Button {id} {class} intent={Intent::Practice(intent)}>{ context.t(label) }</Button> }
 }

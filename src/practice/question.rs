@@ -9,7 +9,6 @@ use quorate_session::Intent;
 use quorate_session::practice::PracticeIntent;
 use yew::prelude::*;
 
-use super::button;
 use crate::context::{AppContext, Button};
 use crate::widgets::non_breaking;
 
@@ -36,7 +35,7 @@ pub(super) fn question(question: &Question, context: &AppContext) -> Html {
                     <summary>{ context.t(key!("play.show_rules")) }</summary>
                     <ul>{ for rules.map(|rule| html! { <li>{ context.t(rule.statement) }</li> }) }</ul>
                 </details>
-                { button("practice-reveal", "link", PracticeIntent::Reveal, key!("learn.reveal"), context) }
+                { context.button("practice-reveal", "link", key!("learn.reveal"), Intent::Practice(PracticeIntent::Reveal)) }
             </div>
         </>
     }

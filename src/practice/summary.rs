@@ -6,7 +6,6 @@ use quorate_session::practice::{DecisionResult, Round};
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
 
-use super::button;
 use crate::context::{AppContext, Button};
 
 pub(super) fn summary(round: &Round, context: &AppContext) -> Html {
@@ -34,7 +33,7 @@ pub(super) fn summary(round: &Round, context: &AppContext) -> Html {
                 <p class="aside">{ context.t(key!("play.will_repeat")) }</p>
             }
             <div class="practice-buttons">
-                { button("practice-again", "primary", round.restart_intent(), key!("play.another_round"), context) }
+                { context.button("practice-again", "primary", key!("play.another_round"), Intent::Practice(round.restart_intent())) }
                 <Button id="practice-library" intent={Intent::OpenTool(Tool::Library)}>{ context.t(key!("play.to_library")) }</Button>
             </div>
         </>
