@@ -24,11 +24,6 @@ use crate::library::Library;
 use crate::search::dialog::SearchDialog;
 
 impl App {
-    pub(super) fn has_diagram(&self) -> bool {
-        let session = &self.session;
-        session.has_diagram()
-    }
-
     /// Renders the full-size space-time diagram.
     pub(super) fn diagram(&self) -> Html {
         let session = &self.session;

@@ -30,11 +30,7 @@ impl App {
         }
         let export_context = ExportContext {
             lang: session.lang(),
-            theme: if self.is_dark() {
-                picture::Theme::Dark
-            } else {
-                picture::Theme::Light
-            },
+            theme: self.picture_theme(),
             layout: session.active_run().layout,
             window: if session.has_diagram() {
                 self.diagram.window()
@@ -108,11 +104,12 @@ impl App {
         }
     }
 
-    pub(super) fn is_dark(&self) -> bool {
+    /// Returns the theme on screen, which `Theme::Auto` leaves to the system.
+    pub(super) fn picture_theme(&self) -> picture::Theme {
         match self.session.theme() {
-            Theme::Light => false,
-            Theme::Dark => true,
-            Theme::Auto => prefs::media_matches(prefs::DARK_SCHEME_QUERY),
+            Theme::Dark => picture::Theme::Dark,
+            Theme::Auto if prefs::media_matches(prefs::DARK_SCHEME_QUERY) => picture::Theme::Dark,
+            Theme::Light | Theme::Auto => picture::Theme::Light,
         }
     }
 }

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::App;
 use crate::context::Button;
-use crate::experiments::experiments_panel;
+use crate::experiments::ExperimentPanel;
 use crate::figure::questions;
 use crate::inspector::received_matrix::ReceivedMatrix;
 use crate::inspector::{Inspector, InspectorProps, properties};
@@ -44,9 +44,10 @@ impl App {
             Panel::Inspect => self.inspect_tab(),
             Panel::Check => self.check_tab(),
             Panel::Settings => self.settings_tab(),
-            Panel::Experiments(index) => {
-                experiments_panel(index, self.is_dark(), self.context(), self.workers.clone())
-            }
+            Panel::Experiments(index) => html! {
+                <ExperimentPanel key={index} initial_experiment={index} context={self.context()}
+                    theme={self.picture_theme()} workers={self.workers.clone()} />
+            },
         };
         // The tabs are hidden for experiments, which take the whole panel, and outside the Explore
         // view.

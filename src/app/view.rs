@@ -66,7 +66,7 @@ impl App {
         let class = classes!(
             "app",
             self.is_panel_docked().then_some("with-panel"),
-            self.has_diagram().then_some("with-diagram"),
+            session.has_diagram().then_some("with-diagram"),
             (self.presentation.controls_visible || session.is_menu_open())
                 .then_some("pointer-active"),
             session.presentation().blacked_out.then_some("blacked-out"),
@@ -98,7 +98,7 @@ impl App {
                     if view == View::Explore { { self.toolbar() } }
                     { self.caption_area(Html::default()) }
                     { self.stages() }
-                    { if self.has_diagram() { self.diagram() } else { Html::default() } }
+                    { if session.has_diagram() { self.diagram() } else { Html::default() } }
                     if intro_prompt.is_none() {
                         { self.left_panel() }
                         if view == View::Learn { { self.received_values_card() } }

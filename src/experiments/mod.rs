@@ -34,26 +34,16 @@ const SAMPLE_SEED: u64 = 1;
 /// The index of the x value that is selected at first.
 const INITIAL_X_INDEX: usize = 2;
 
-/// Renders the panel, starting with the experiment at index `initial_experiment`.
-pub(crate) fn experiments_panel(
-    initial_experiment: usize,
-    dark: bool,
-    context: AppContext,
-    workers: WorkerPool,
-) -> Html {
-    html! { <ExperimentPanel key={initial_experiment} {context} {initial_experiment} {dark} {workers} /> }
-}
-
 #[derive(Clone, PartialEq, Properties)]
-struct ExperimentPanelProps {
-    context: AppContext,
-    initial_experiment: usize,
-    /// Whether the dark theme is active.
-    dark: bool,
-    workers: WorkerPool,
+pub(crate) struct ExperimentPanelProps {
+    pub context: AppContext,
+    /// The index of the experiment to start with.
+    pub initial_experiment: usize,
+    pub theme: Theme,
+    pub workers: WorkerPool,
 }
 
-enum Msg {
+pub(crate) enum Msg {
     SelectExperiment(usize),
     /// Sets the parameter at the given index.
     SetParameter(usize, u32),
@@ -68,7 +58,7 @@ enum Msg {
     SliceEnded(Box<JobResult>),
 }
 
-struct ExperimentPanel {
+pub(crate) struct ExperimentPanel {
     /// The index of the current experiment.
     experiment: usize,
     /// The value of each of the experiment's parameters.
@@ -138,11 +128,7 @@ impl Component for ExperimentPanel {
 
     fn view(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().context.lang;
-        let theme = if ctx.props().dark {
-            Theme::Dark
-        } else {
-            Theme::Light
-        };
+        let theme = ctx.props().theme;
         let picture = svg::to_svg(&self.plot_data(ctx, plot_width()).picture(), theme);
         let link = ctx.link();
         let sliders = self.experiment().sliders.iter().enumerate();

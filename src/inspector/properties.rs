@@ -80,52 +80,30 @@ pub fn history(history: &[ClientOp], show_client_names: bool, lang: Lang) -> Htm
 }
 
 fn history_row(op: &ClientOp, show_client_names: bool, lang: Lang) -> Html {
-    let (class, status_id, state) = match op.answered {
-        None => (
-            "pending",
-            "waiting",
-            t(lang, key!("history.waiting")).to_owned(),
-        ),
-        Some((_, Response::Done { value })) => match (op.command, value) {
-            (Command::Read { key }, Some(value)) => {
-                ("success", "answered", format_assignment(key, value))
-            }
-            (Command::Read { .. }, None) => (
-                "success",
-                "answered",
-                t(lang, key!("history.no_value")).to_owned(),
-            ),
-            _ => (
-                "success",
-                "committed",
-                t(lang, key!("history.committed")).to_owned(),
-            ),
-        },
-        Some((_, Response::Swapped { succeeded: true })) => (
-            "success",
-            "committed",
-            t(lang, key!("history.swapped")).to_owned(),
-        ),
-        Some((_, Response::Swapped { succeeded: false })) => (
-            "neutral",
-            "answered",
-            t(lang, key!("history.not_swapped")).to_owned(),
-        ),
-        Some((_, Response::Failed)) => (
-            "danger",
-            "failed",
-            t(lang, key!("history.failed")).to_owned(),
-        ),
-        Some((_, Response::Indeterminate)) => (
-            "pending",
-            "indeterminate",
-            t(lang, key!("history.outcome_unknown")).to_owned(),
-        ),
-        Some((_, Response::Redirect(_) | Response::Busy)) => (
-            "pending",
-            "waiting",
-            t(lang, key!("history.waiting")).to_owned(),
-        ),
+    let (class, status_id, label) = match op.answered.map(|(_, response)| response) {
+        None | Some(Response::Redirect(_) | Response::Busy) => {
+            ("pending", "waiting", key!("history.waiting"))
+        }
+        Some(Response::Done { .. }) if matches!(op.command, Command::Read { .. }) => {
+            ("success", "answered", key!("history.no_value"))
+        }
+        Some(Response::Done { .. }) => ("success", "committed", key!("history.committed")),
+        Some(Response::Swapped { succeeded: true }) => {
+            ("success", "committed", key!("history.swapped"))
+        }
+        Some(Response::Swapped { succeeded: false }) => {
+            ("neutral", "answered", key!("history.not_swapped"))
+        }
+        Some(Response::Failed) => ("danger", "failed", key!("history.failed")),
+        Some(Response::Indeterminate) => {
+            ("pending", "indeterminate", key!("history.outcome_unknown"))
+        }
+    };
+    let state = match (op.command, op.answered) {
+        (Command::Read { key }, Some((_, Response::Done { value: Some(value) }))) => {
+            format_assignment(key, value)
+        }
+        _ => t(lang, label).to_owned(),
     };
     let description = match op.command {
         Command::Write { .. } => format!(
