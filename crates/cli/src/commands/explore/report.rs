@@ -4,6 +4,7 @@ use std::fmt;
 use std::io::{self, Write};
 
 use indicatif::HumanBytes;
+use quorate_check::cluster::budgets::Budgets;
 use quorate_check::model_checker::search::SearchStats;
 use quorate_core::i18n::{Lang, format_command};
 use quorate_core::ids::{ClientId, NodeId};
@@ -60,8 +61,7 @@ pub struct Violation {
 }
 
 pub struct BudgetUsage {
-    /// Space-separated `name=limit` pairs.
-    pub limits: String,
+    pub limits: Budgets,
     /// The budgets that prevented a transition.
     pub exhausted: Vec<&'static str>,
 }
@@ -102,11 +102,8 @@ impl Report {
             }),
         });
         if let Some(budgets) = &self.budgets {
-            let limits = budgets.limits.split(' ').filter_map(|pair| {
-                let (name, limit) = pair.split_once('=')?;
-                Some((name, limit.parse::<u8>().ok()?))
-            });
-            report["budgets"] = limits.collect();
+            let limits = BudgetKind::ALL.map(|kind| (kind.name(), budgets.limits.get(kind)));
+            report["budgets"] = limits.into_iter().collect();
             report["exhausted_budgets"] = json!(budgets.exhausted);
         }
         if !self.cases.is_empty() {

@@ -36,7 +36,7 @@ pub fn check_cluster<P: Protocol, C: ClientModel>(
     })?;
     let model = checker.model();
     report.budgets = Some(BudgetUsage {
-        limits: model.budgets().to_string(),
+        limits: model.budgets(),
         exhausted: model.exhausted_budgets().map(|kind| kind.name()).collect(),
     });
     report.unexercised = model.unexercised_properties();

@@ -60,7 +60,7 @@ pub fn check(
         unexercised: coverage.unexercised.clone(),
         unchecked: coverage.unchecked.clone(),
         budgets: Some(BudgetUsage {
-            limits: coverage.budgets.to_string(),
+            limits: coverage.budgets,
             exhausted: coverage
                 .exhausted_budgets
                 .iter()
