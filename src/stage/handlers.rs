@@ -32,8 +32,8 @@ pub(crate) struct StageHandlers {
     /// The links that are drawn.
     pub links: Rc<Vec<(Endpoint, Endpoint)>>,
     pub handle: StageHandle,
-    pub selection: Selection,
-    /// Whether the user is selecting nodes for a partition.
+    /// Whether dragging draws a lasso. Like every prop, this can be one render old, so the session
+    /// decides what a click means.
     pub partitioning: bool,
     pub drag: Rc<RefCell<Drag>>,
     pub on_intent: Callback<Intent>,
@@ -106,13 +106,6 @@ impl StageHandlers {
         }
         let result = self.drag.borrow_mut().release(&self.layout, &self.links);
         self.update_preview();
-        let is_cut = matches!(
-            result,
-            GestureResult::Cut(CutEffect::Partition(_) | CutEffect::Links(_))
-        );
-        if self.partitioning && is_cut {
-            self.on_intent.emit(Intent::PartitionMode(false));
-        }
         match result {
             GestureResult::Nothing | GestureResult::Cut(CutEffect::Nothing) => {}
             GestureResult::Click(target) => self.select(target),
@@ -127,9 +120,7 @@ impl StageHandlers {
                 self.on_intent.emit(Intent::ApplyActions(cuts.collect()));
             }
             GestureResult::Selected(nodes) => {
-                if !self.partitioning {
-                    self.on_intent.emit(Intent::PartitionMode(true));
-                }
+                self.on_intent.emit(Intent::PartitionMode(true));
                 self.on_intent.emit(Intent::Select(Selection::Nodes(nodes)));
             }
         }
@@ -155,29 +146,7 @@ impl StageHandlers {
     }
 
     fn select(&self, target: Option<HitTarget>) {
-        if self.partitioning {
-            if let Some(HitTarget::Node(node)) = target {
-                self.toggle(node);
-            }
-            return;
-        }
-        let selection = Selection::from(target);
-        if selection != self.selection {
-            self.on_intent.emit(Intent::Select(selection));
-        }
-    }
-
-    fn toggle(&self, node: NodeId) {
-        let nodes = match self.selection {
-            Selection::Nodes(nodes) => nodes,
-            _ => Default::default(),
-        };
-        let nodes = if nodes.contains(node) {
-            nodes.without(node)
-        } else {
-            nodes.with(node)
-        };
-        self.on_intent.emit(Intent::Select(Selection::Nodes(nodes)));
+        self.on_intent.emit(Intent::Select(target.into()));
     }
 
     pub(crate) fn key_down(&self, event: &KeyboardEvent) {

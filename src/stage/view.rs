@@ -112,7 +112,6 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         layout: stage_layout.clone(),
         links,
         handle: props.handle.clone(),
-        selection: props.selection,
         partitioning: props.partitioning,
         drag,
         on_intent: context.on_intent,

@@ -117,7 +117,7 @@ async fn expect_text(test_id: &str, expected: &str) {
 }
 
 async fn click(test_id: &str) {
-    element(test_id)
+    select(&format!("[data-testid={test_id}]:not(:disabled)"))
         .await
         .unchecked_into::<HtmlElement>()
         .click();
@@ -186,18 +186,6 @@ async fn click_node(number: u8) {
     }
 }
 
-/// Uses the partition tool. The stage interprets a click by what it shows, so each step waits for
-/// the previous one to appear.
-async fn partition_off(nodes: &[u8]) {
-    click("tool-partition").await;
-    element("partition-prompt").await;
-    for &node in nodes {
-        click_node(node).await;
-        select(&format!("[data-testid=node-{node}][aria-pressed=true]")).await;
-    }
-    click("partition-confirm").await;
-}
-
 /// Clicks a client's Write button and waits until the client shows `outcome`.
 async fn write(client: char, value: u32, outcome: &str) {
     click(&format!("write-{client}")).await;
@@ -216,7 +204,11 @@ async fn majority_commits_minority_blocks_and_nodes_converge() {
     }
     write('A', 1, "ok").await;
 
-    partition_off(&[5, 6, 7]).await;
+    click("tool-partition").await;
+    for node in [5, 6, 7] {
+        click_node(node).await;
+    }
+    click("partition-confirm").await;
     write('A', 2, "ok").await;
     write('B', 3, "failed").await;
     expect_text("status-body", "4 of 7").await;
@@ -277,7 +269,11 @@ async fn partition_and_both_verdicts_stay_in_view() {
         select("[data-testid=stage][data-faults='0']:not([data-sliding])").await;
         choose("speed", |list| list.set_selected_index(Speed::Max as i32)).await;
         write('A', 1, "ok").await;
-        partition_off(&[5, 6, 7]).await;
+        click("tool-partition").await;
+        for node in [5, 6, 7] {
+            click_node(node).await;
+        }
+        click("partition-confirm").await;
         write('A', 2, "ok").await;
         click("write-B").await;
         play_for(Duration::from_secs(30)).await;

@@ -140,11 +140,7 @@ fn digit_binding(key: &str, active: &ActiveRun) -> Option<Intent> {
     if node.index() >= active.panels.cluster.nodes.len() {
         return None;
     }
-    Some(Intent::Select(match active.selection {
-        _ if !active.pointer.is_partitioning() => Selection::Node(node),
-        Selection::Nodes(nodes) if nodes.contains(node) => Selection::Nodes(nodes.without(node)),
-        selection => Selection::Nodes(selection.nodes().with(node)),
-    }))
+    Some(Intent::Select(Selection::Node(node)))
 }
 
 fn act_on_node(action: Option<Action>) -> Intent {

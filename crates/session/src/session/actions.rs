@@ -16,6 +16,8 @@ use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, Selection, Vi
 const FORECAST_BUDGET_MS: f64 = 40.0;
 
 impl Session {
+    /// Selects an object, or applies the current tool to it. While the user chooses one side of a
+    /// partition, a node joins or leaves that side.
     pub(super) fn select(&mut self, selection: Selection) {
         let active = &mut self.active_run;
         let tool = active.pointer.armed();
@@ -23,7 +25,19 @@ impl Session {
             let action = commands::toggle_crash(&active.panels.cluster, node);
             return self.apply_actions(action.as_slice());
         }
-        active.selection = selection;
+        active.selection = match selection {
+            _ if !active.pointer.is_partitioning() => selection,
+            Selection::Nodes(_) => selection,
+            Selection::Node(node) => {
+                let nodes = active.selection.nodes();
+                Selection::Nodes(if nodes.contains(node) {
+                    nodes.without(node)
+                } else {
+                    nodes.with(node)
+                })
+            }
+            _ => return,
+        };
         let is_inspecting = self.active_run.pointer == PointerMode::Select;
         self.side_panel.follow_selection(is_inspecting);
         self.effects
@@ -138,6 +152,10 @@ impl Session {
     /// stays intact. A sandbox has no prepared schedule and is changed directly, as is a run in which
     /// the user plays a node.
     pub(super) fn apply_actions(&mut self, actions: &[Action]) {
+        let is_cut = |action: &Action| matches!(action, Action::Partition(_) | Action::Cut { .. });
+        if self.active_run.pointer.is_partitioning() && actions.iter().any(is_cut) {
+            self.active_run.set_partitioning(false);
+        }
         if self.view == View::Present
             && self.active_run.what_if.is_none()
             && self.practice().is_none()

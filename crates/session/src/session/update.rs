@@ -63,6 +63,11 @@ impl Session {
         if !matches!(intent, Intent::UpdateAvailable | Intent::CloseToast(_)) {
             self.is_menu_open = false;
         }
+        // A click on the background must not count as leaving a question or a figure.
+        if matches!(intent, Intent::Select(selection @ Selection::Nothing) if selection == self.active_run.selection)
+        {
+            return;
+        }
         if self.download.must_wait(&intent) {
             return self.wait_for_download(intent);
         }
@@ -120,7 +125,6 @@ impl Session {
             Intent::PartitionSelection => {
                 let action = commands::partition(&active.panels.cluster, active.selection)?;
                 self.apply_actions(&[action]);
-                self.active_run.set_partitioning(false);
             }
             Intent::Write(client) => self.write(client),
             Intent::Read(client) => self.request(client, Command::Read { key: Key(0) }),

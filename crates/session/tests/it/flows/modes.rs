@@ -9,6 +9,7 @@ use quorate_session::files::FilesIntent;
 use quorate_session::intersection::IntersectionIntent;
 use quorate_session::jobs::{JobError, JobId};
 use quorate_session::{Intent, Modal, PendingTool, PointerMode, Selection, Tool};
+use quorate_sim::action::Action;
 
 use super::user::open_with_query;
 
@@ -25,6 +26,26 @@ fn arming_a_tool_ends_partition_mode() {
     assert_eq!(user.session.active_run().selection, Selection::Nothing);
     user.dispatch(Intent::Select(Selection::Node(NodeId(1))));
     assert_eq!(user.node_status(1), NodeStatus::Down);
+}
+
+#[test]
+fn clicks_in_partition_mode_toggle_nodes_and_ignore_the_rest() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::PartitionMode(true));
+    for node in [0, 3, 1, 3] {
+        user.dispatch(Intent::Select(Selection::Node(NodeId(node))));
+        user.dispatch(Intent::Select(Selection::Nothing));
+    }
+    let selection = user.session.active_run().selection;
+    assert_eq!(selection, Selection::Nodes(NodeSet::all(2)));
+}
+
+#[test]
+fn drawn_partition_ends_partition_mode() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::PartitionMode(true));
+    user.dispatch(Intent::ApplyAction(Action::Partition(NodeSet::all(2))));
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
 }
 
 #[test]
