@@ -16,6 +16,8 @@ pub enum RoleKind {
     Voted,
     /// The node only responds to others.
     Follower,
+    /// The node has no vote, like a learner in Raft.
+    NonVoter,
     Attacker,
     Down,
 }
@@ -26,7 +28,7 @@ impl RoleKind {
             RoleKind::Leader | RoleKind::Coordinator => SemanticColor::Accent,
             RoleKind::Candidate | RoleKind::Waiting => SemanticColor::Pending,
             RoleKind::Voted => SemanticColor::Success,
-            RoleKind::Follower => SemanticColor::Neutral,
+            RoleKind::Follower | RoleKind::NonVoter => SemanticColor::Neutral,
             RoleKind::Attacker => SemanticColor::Danger,
             RoleKind::Down => SemanticColor::Inactive,
         }

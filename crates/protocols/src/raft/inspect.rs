@@ -93,9 +93,9 @@ impl Inspect for Raft {
                 (msg!("raft.role.follower"), RoleKind::Follower)
             }
             Role::Follower if members.learners.contains(me) => {
-                (msg!("raft.role.learner"), RoleKind::Follower)
+                (msg!("raft.role.learner"), RoleKind::NonVoter)
             }
-            Role::Follower => (msg!("raft.role.non_member"), RoleKind::Follower),
+            Role::Follower => (msg!("raft.role.non_member"), RoleKind::NonVoter),
         };
         let caption = match volatile.role {
             Role::Follower | Role::Leader(_) => None,

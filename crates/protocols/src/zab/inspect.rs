@@ -104,7 +104,7 @@ impl Inspect for Zab {
             Role::Follower(_) if voters.contains(me) => {
                 (msg!("raft.role.follower"), RoleKind::Follower)
             }
-            Role::Follower(_) => (msg!("zab.role.observer"), RoleKind::Follower),
+            Role::Follower(_) => (msg!("zab.role.observer"), RoleKind::NonVoter),
         };
         let state_machine = &volatile.state_machine;
         let stored = (0..Key::COUNT).map(Key).find_map(|key| {
