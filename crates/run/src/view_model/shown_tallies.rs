@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::ops::Deref;
 
-use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
@@ -79,8 +79,8 @@ impl Run {
         shown.map(|shown| shown.view).collect()
     }
 
-    /// Returns the step of the last action that cut links between nodes.
-    fn last_cut_step(&self) -> u64 {
+    /// Returns the step and time of the last action that cut links between nodes.
+    fn last_cut(&self) -> Option<(u64, Micros)> {
         let steps = self.cursor.world.steps();
         let markers = self.branch().trace.markers.iter().rev();
         let mut markers = markers.skip_while(|marker| marker.step >= steps);
@@ -97,7 +97,7 @@ impl Run {
                 )
             )
         });
-        cut.map_or(0, |marker| marker.step)
+        cut.map(|marker| (marker.step, marker.at))
     }
 }
 
@@ -125,15 +125,26 @@ impl<'a> Tallies<'a> {
             .collect();
         let reported = run.newly_lost_write().into_iter();
         let reported: Vec<RequestState> = reported.chain(run.reported_requests()).collect();
-        let cut_step = if sides.len() > 1 {
-            run.last_cut_step()
-        } else {
-            0
+        let last_cut = (sides.len() > 1).then(|| run.last_cut()).flatten();
+        let (cut_step, cut_at) = last_cut.unwrap_or_default();
+        // A partition can strand a write that was committed just before it, with all of its votes.
+        let is_stranded = |record: &TallyRecord| {
+            let tally = &record.tally;
+            let is_acknowledged_later = |request: &RequestState| {
+                Some(request.id) == tally.request
+                    && request.answered.is_none_or(|(at, _)| at > cut_at)
+            };
+            tally.is_decision()
+                && requests.iter().any(is_acknowledged_later)
+                && sides
+                    .iter()
+                    .any(|side| tally.yes.difference(side.nodes).is_empty())
         };
         // When every node counts votes, some may still be counting for what was committed earlier.
         let settled: Vec<Option<RequestId>> = for_requests
             .iter()
             .filter(|record| record.step < cut_step && record.tally.is_decision())
+            .filter(|record| !is_stranded(record))
             .map(|record| record.tally.request)
             .collect();
         for_requests.retain(|record| !settled.contains(&record.tally.request));
@@ -143,7 +154,9 @@ impl<'a> Tallies<'a> {
             // A tally that finished before a partition says nothing about its sides.
             let is_current = |record: &&TallyRecord| {
                 side.nodes.contains(record.tally.collector)
-                    && (record.step >= cut_step || record.tally.outcome.is_open())
+                    && (record.step >= cut_step
+                        || record.tally.outcome.is_open()
+                        || is_stranded(record))
             };
             let running = side.nodes.intersection(self.cluster.running_nodes());
             let internal = running.iter().flat_map(|node| self.attempts(node));

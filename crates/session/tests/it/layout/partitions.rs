@@ -2,6 +2,7 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::op::{Command, Key};
 use quorate_render::geometry::{Point, point};
 use quorate_render::interaction::cut::{CutEffect, cut_effect};
 use quorate_render::layout::StageLayout;
@@ -98,6 +99,33 @@ fn messages_do_not_cross_the_crack() {
     assert!(
         (crack - 25.0..=crack + 0.01).contains(&furthest),
         "{furthest} and {crack}"
+    );
+}
+
+#[test]
+fn write_that_is_cut_off_before_its_reply_keeps_its_tally() {
+    let mut demo = open("vote", 5);
+    demo.write(0);
+    let voters = loop {
+        demo.run.step_forward();
+        let tallies = demo.run.shown_tallies().into_iter();
+        let mut decisions = tallies
+            .map(|view| view.tally)
+            .filter(|tally| tally.is_decision());
+        let second = Command::Write {
+            key: Key(0),
+            value: 2,
+        };
+        if let Some(tally) = decisions.find(|tally| tally.subject.command() == Some(second)) {
+            break tally.yes;
+        }
+    };
+    demo.act(Action::Partition(voters));
+    let shown = demo.run.shown_tallies();
+    assert!(
+        shown
+            .iter()
+            .any(|view| view.tally.is_decision() && view.tally.yes == voters)
     );
 }
 
