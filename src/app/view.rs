@@ -206,7 +206,7 @@ impl App {
             .then(|| session.active_run().editable_logs())
             .flatten();
         html! {
-            <StageView {editable_logs} slide={session.slide()} {requests} {incoming_message} played_node={practice.and_then(Practice::node)} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.activity().is_intro()}
+            <StageView has_action_bar={self.parent.is_some()} {editable_logs} slide={session.slide()} {requests} {incoming_message} played_node={practice.and_then(Practice::node)} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.activity().is_intro()}
                 selection={session.active_run().selection} partitioning={session.active_run().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
                 paused={!session.active_run().playing} is_under_load={session.active_run().is_under_load()} />
         }

@@ -1,14 +1,11 @@
-//! A floating toolbar with the most common actions for the selected node.
+//! The most common actions for the selected node, in a corner of a stage that has no inspector.
 
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::ids::NodeId;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_render::geometry::Rect;
 use quorate_session::Intent;
 use quorate_sim::action::Action;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};
@@ -17,8 +14,6 @@ use crate::context::{Button, use_app_context};
 pub(crate) struct ActionBarProps {
     pub node: NodeId,
     pub status: NodeStatus,
-    /// Position in CSS pixels.
-    pub bounds: Rect,
 }
 
 /// A power symbol, because a cross would suggest "close".
@@ -31,20 +26,6 @@ const ISOLATE: &str = "M8 5.2A2.8 2.8 0 1 0 8 10.8A2.8 2.8 0 1 0 8 5.2M1.6 1.6 4
 #[component]
 pub(crate) fn ActionBar(props: &ActionBarProps) -> Html {
     let lang = use_app_context().lang;
-    let bar = use_node_ref();
-    // The Content Security Policy forbids `style` attributes but allows the CSSOM.
-    use_effect_with((bar.clone(), props.bounds), |(bar, bounds)| {
-        let Some(element) = bar
-            .get()
-            .and_then(|node| node.dyn_into::<HtmlElement>().ok())
-        else {
-            return;
-        };
-        let (left, top) = (bounds.center().x, bounds.y);
-        let style = element.style();
-        style.set_property("left", &format!("{left:.0}px")).ok();
-        style.set_property("top", &format!("{top:.0}px")).ok();
-    });
     let button = |id: &'static str, action: Action, path: &'static str, label: TextKey| {
         let class = classes!(matches!(action, Action::Kill(_)).then_some("kill"));
         html! {
@@ -55,8 +36,8 @@ pub(crate) fn ActionBar(props: &ActionBarProps) -> Html {
     };
     let node = props.node;
     html! {
-        <div class="node-action-bar" role="toolbar" aria-label={render(&msg!("stage.actions", node = node), lang)}
-            ref={bar}>
+        <div class="node-action-bar" role="toolbar" aria-label={render(&msg!("stage.actions", node = node), lang)}>
+            <b aria-hidden="true">{ node.display_number().to_string() }</b>
             { match props.status {
                 NodeStatus::Down => button(
                     "bar-restart",

@@ -7,7 +7,6 @@ use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_course::figure::Grid;
 use quorate_render::geometry::Rect;
-use quorate_render::interaction::toolbar_placement;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::stage::{
     Focus, GroupKind, GroupOwner, NetworkView, Ripple, ShapeGroup, draw_cluster, occupied_areas,
@@ -61,6 +60,9 @@ pub(crate) struct StageViewProps {
     /// Puts Write and Read buttons on the clients.
     #[prop_or_default]
     pub requests: Option<ClientRequests>,
+    /// Offers actions for the selected node, in place of the inspector.
+    #[prop_or_default]
+    pub has_action_bar: bool,
     /// The logs, if typing into their cells starts a figure.
     #[prop_or_default]
     pub editable_logs: Option<Grid>,
@@ -175,13 +177,6 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         _ => None,
     };
     let selected_node = selected_node.and_then(|node| cluster.nodes.get(node.index()));
-    let selected_node = selected_node.filter(|_| !props.is_intro);
-    let bar = selected_node.and_then(|node| {
-        Some((
-            node,
-            toolbar_placement::place_toolbar(&stage_layout, node.id)?,
-        ))
-    });
     let client_buttons = cluster.clients.iter().filter_map(|client| {
         let (requests, bounds) = (props.requests?, stage_layout.client_buttons_px(client.id)?);
         Some(html! { <ClientButtons key={client.id.0} client={client.id} {requests} {bounds} scale={stage_layout.viewport.scale} /> })
@@ -209,8 +204,8 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             <div key="log-inputs">{ props.editable_logs.as_ref().and_then(|logs| log_inputs(logs, &stage_layout, cluster)) }</div>
             <div key="client-buttons">{ for client_buttons }</div>
             <div key="node-action-bar">
-                if let Some((node, bounds)) = bar {
-                    <ActionBar node={node.id} status={node.status} {bounds} />
+                if let Some(node) = selected_node.filter(|_| props.has_action_bar) {
+                    <ActionBar node={node.id} status={node.status} />
                 }
             </div>
         </div>

@@ -82,7 +82,7 @@ test("a lesson can be resumed after changing its run or opening another", SOAK, 
   await page.goto("?lesson=partitions");
   await skipAnimation(page);
   await page.getByTestId("node-2").click();
-  await page.getByTestId("bar-kill").click();
+  await page.getByTestId("kill").click();
   await expectNodeState(page, 2, "down");
   await page.getByTestId("learn-return").click();
   await expectNodeState(page, 2, "up");

@@ -3,4 +3,3 @@
 pub mod cut;
 pub mod hit;
 pub mod keyboard_nav;
-pub mod toolbar_placement;
