@@ -188,17 +188,27 @@ impl Rect {
 
     /// Returns the distance to `p`, which is 0 if `p` is inside.
     pub fn distance(self, p: Point) -> f64 {
-        let dx = (self.x - p.x).max(p.x - self.right()).max(0.0);
-        let dy = (self.y - p.y).max(p.y - self.bottom()).max(0.0);
-        (dx * dx + dy * dy).sqrt()
+        self.clamp(p).distance(p)
     }
 
-    /// Returns the distance from the center to the edge in the given direction.
-    pub(crate) fn distance_to_edge(self, direction: Point) -> f64 {
-        let direction = direction.normalize();
-        let to_side = self.w / 2.0 / direction.x.abs().max(1e-9);
-        let to_top = self.h / 2.0 / direction.y.abs().max(1e-9);
-        to_side.min(to_top)
+    /// Returns the point of the rectangle that is nearest to `p`.
+    pub(crate) fn clamp(self, p: Point) -> Point {
+        point(
+            p.x.min(self.right()).max(self.x),
+            p.y.min(self.bottom()).max(self.y),
+        )
+    }
+
+    /// Returns the multiple of `step` at which a line through `origin` leaves the rectangle. It is
+    /// negative if the rectangle is behind `origin`.
+    pub(crate) fn exit(self, origin: Point, step: Point) -> f64 {
+        let along = |origin: f64, step: f64, low: f64, high: f64| match step {
+            ..-1e-9 => (low - origin) / step,
+            1e-9.. => (high - origin) / step,
+            _ => f64::INFINITY,
+        };
+        let horizontal = along(origin.x, step.x, self.x, self.right());
+        horizontal.min(along(origin.y, step.y, self.y, self.bottom()))
     }
 }
 
@@ -211,6 +221,29 @@ pub struct QuadBezier {
 }
 
 impl QuadBezier {
+    /// Returns the curve whose middle is `bend` to the left of the line from `start` to `end`.
+    pub(crate) fn bent(start: Point, end: Point, bend: f64) -> QuadBezier {
+        // The apex of a quadratic curve is halfway to its control point.
+        let control = start.lerp(end, 0.5) + (end - start).normalize().perp() * (2.0 * bend);
+        QuadBezier {
+            start,
+            control,
+            end,
+        }
+    }
+
+    /// Approximates the curve by line segments, for distance and intersection tests.
+    pub(crate) fn segments(self) -> impl Iterator<Item = (Point, Point)> {
+        const COUNT: u8 = 8;
+        let corner = move |index: u8| self.point_at(f64::from(index) / f64::from(COUNT));
+        (0..COUNT).map(move |index| (corner(index), corner(index + 1)))
+    }
+
+    pub fn distance(self, p: Point) -> f64 {
+        let distances = self.segments().map(|(a, b)| distance_to_segment(p, a, b));
+        distances.fold(f64::INFINITY, f64::min)
+    }
+
     pub(crate) fn point_at(self, t: f64) -> Point {
         let rest = 1.0 - t;
         self.start * (rest * rest) + self.control * (2.0 * rest * t) + self.end * (t * t)
@@ -334,8 +367,8 @@ mod tests {
     #[test]
     fn rect_edge_and_point_distances() {
         let square = Rect::from_center(point(5., 5.), 10., 10.);
-        assert!((square.distance_to_edge(point(1., 0.)) - 5.0).abs() < 1e-9);
-        assert!((square.distance_to_edge(point(1., 1.)) - 50f64.sqrt()).abs() < 1e-6);
+        assert_eq!(square.exit(point(4., 5.), point(2., 0.)), 3.0);
+        assert_eq!(square.exit(point(5., -2.), point(0., -1.)), -2.0);
         assert_eq!(square.distance(point(5., 13.)), 3.0);
         assert_eq!(square.distance(point(5., 6.)), 0.0);
     }

@@ -3,7 +3,7 @@
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_run::view_model::MessageId;
 
-use crate::geometry::{Point, distance_to_segment};
+use crate::geometry::Point;
 use crate::layout::StageLayout;
 
 /// A selectable object on the stage.
@@ -106,10 +106,9 @@ fn link_at(
     pointer: Point,
     tolerance: f64,
 ) -> Option<HitTarget> {
-    let candidates = links.iter().flat_map(|&(a, b)| {
-        let segments = layout.link_segments(a, b).into_iter();
-        segments.map(move |(from, to)| ((a, b), distance_to_segment(pointer, from, to)))
-    });
+    let candidates = links
+        .iter()
+        .filter_map(|&(a, b)| Some(((a, b), layout.link(a, b)?.distance(pointer))));
     nearest(candidates, tolerance).map(|(a, b)| HitTarget::Link(a, b))
 }
 
@@ -139,7 +138,8 @@ mod tests {
     fn messages_take_priority_and_touch_is_more_tolerant() {
         let layout = StageLayout::new(Viewport::from_pixels(812., 520.), Arrangement::Ring, 5, 1);
         let (a, b) = (Endpoint::Node(NodeId(0)), Endpoint::Node(NodeId(2)));
-        let (from, to) = layout.link_endpoints(a, b).expect("both nodes exist");
+        let link = layout.link(a, b).expect("both nodes exist");
+        let (from, to) = (link.start, link.end);
         let center = from.lerp(to, 0.5);
         let links = [(a, b)];
         let messages = [(MessageId(7), center)];

@@ -13,7 +13,7 @@ const MAX_RADIUS: f64 = 28.0;
 const MIN_RADIUS: f64 = 5.0;
 const MAX_CELL_WIDTH: f64 = 150.0;
 /// The height that a node's labels add to it.
-const LABELS_HEIGHT: f64 = LabelPlaces::OVERHANG.0 + LabelPlaces::OVERHANG.1;
+const LABELS_HEIGHT: f64 = 2.0 * LabelPlaces::OVERHANG;
 const SUMMARY_HEIGHT: f64 = 26.0;
 
 /// The parts of a layout that are specific to the flowchart.

@@ -1,164 +1,245 @@
-//! The geometry of network links, which are straight unless they would pass through other nodes.
+//! The curves of network links, and of the messages that travel along them.
 
-use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::ids::{Endpoint, NodeId};
 
-use super::{MAX_MESH_NODES, StageLayout};
-use crate::geometry::{Point, QuadBezier, distance_to_segment, lines_path};
+use super::{LabelPlaces, MAX_MESH_NODES, StageLayout, logs};
+use crate::geometry::{Point, QuadBezier, point};
 
-/// The number of segments that approximate a curved link.
-const CURVE_SEGMENTS: u8 = 8;
+/// How far a message's path deviates from its link, as a fraction of its length.
+const BEND_RATIO: f64 = 0.04;
+const MIN_BEND: f64 = 4.0;
+const MAX_BEND: f64 = 12.0;
+/// The bends that a link may take to get past other nodes, as fractions of its length.
+const DETOURS: [f64; 6] = [0.0, 0.06, 0.12, 0.18, 0.25, 0.33];
+/// Among more nodes than this, there is no way past them.
+const MAX_DETOUR_NODES: usize = 16;
+/// The space that a marker needs between its center and a node or client.
+const CLEARANCE: f64 = 8.0;
 
 impl StageLayout {
-    /// Returns the two ends of the straight link between the edges of two endpoints.
-    pub(crate) fn link_endpoints(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
-        let (from, to) = (self.position(a)?, self.position(b)?);
-        let direction = to - from;
-        Some((
-            self.edge_point(a, from, direction),
-            self.edge_point(b, to, direction * -1.0),
-        ))
-    }
-
-    /// Returns the curve of a link in the log layout, or of one that would pass through a node in
-    /// the chart layout. Returns `None` for straight links.
-    pub(crate) fn link_curve(&self, a: Endpoint, b: Endpoint) -> Option<QuadBezier> {
+    /// Returns a link as it is drawn, from the edge of the smaller endpoint to that of the other.
+    pub fn link(&self, a: Endpoint, b: Endpoint) -> Option<QuadBezier> {
         let (a, b) = (a.min(b), a.max(b));
-        if let (Some(_), Endpoint::Node(_), Endpoint::Node(_)) = (self.log_grid, a, b) {
-            return self.message_path(a, b);
+        if let Some(arc) = self.log_arc(a, b) {
+            return Some(arc);
         }
-        let (from, to) = (self.position(a)?, self.position(b)?);
-        self.chart?;
-        let mut obstacles = self.nodes.iter().filter(|disc| {
-            let is_end = disc.center == from || disc.center == to;
-            !is_end && distance_to_segment(disc.center, from, to) < disc.r
-        });
-        obstacles.next().and_then(|_| self.message_path(a, b))
-    }
-
-    /// Returns the midpoint of a link as drawn, and its unit tangent there.
-    pub(crate) fn link_midpoint(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
-        if let Some(curve) = self.link_curve(a, b) {
-            return Some((curve.point_at(0.5), curve.tangent_at(0.5)));
-        }
-        let (from, to) = self.link_endpoints(a, b)?;
-        Some((from.lerp(to, 0.5), (to - from).normalize()))
-    }
-
-    /// Approximates a link by line segments, for distance and intersection tests.
-    pub(crate) fn link_segments(&self, a: Endpoint, b: Endpoint) -> Vec<(Point, Point)> {
-        let Some(curve) = self.link_curve(a, b) else {
-            return self.link_endpoints(a, b).into_iter().collect();
+        let radius = |end| match end {
+            Endpoint::Node(node) => self.nodes[node.index()].r,
+            Endpoint::Client(_) => 0.0,
         };
-        let point_at = |index: u8| curve.point_at(f64::from(index) / f64::from(CURVE_SEGMENTS));
-        (0..CURVE_SEGMENTS)
-            .map(|i| (point_at(i), point_at(i + 1)))
-            .collect()
-    }
-
-    /// Returns whether there is room for thick lines from `hub` to the other nodes on its side.
-    pub(crate) fn has_thick_spokes(&self, hub: NodeId) -> bool {
-        self.log_grid.is_none() && self.nodes_beside(hub).len() <= MAX_MESH_NODES
-    }
-
-    /// Returns SVG path data for the lines from `hub` to `nodes`. In a large ring, they bend toward
-    /// its center, because a straight line to a near node would pass through those in between.
-    pub(crate) fn spokes_path(&self, hub: NodeId, nodes: NodeSet) -> String {
-        if self.regions.is_empty() || self.has_thick_spokes(hub) {
-            return self.links_path(nodes.iter().map(|node| (hub.into(), node.into())));
-        }
-        let (ring, center_of) = (self.nodes_beside(hub), |node: NodeId| {
-            self.nodes[node.index()].center
-        });
-        let sum = ring
-            .iter()
-            .fold(Point::default(), |sum, node| sum + center_of(node));
-        let center = sum * (1.0 / f64::from(ring.len()));
-        let spoke = |node| {
-            let (start, end) = (center_of(hub), center_of(node));
-            let control = start.lerp(end, 0.5).lerp(center, 0.7);
-            QuadBezier {
-                start,
-                control,
-                end,
-            }
-            .svg_path()
-        };
-        nodes.iter().map(spoke).collect()
-    }
-
-    fn nodes_beside(&self, node: NodeId) -> NodeSet {
-        let side = self.side_of(node.into());
-        side.map_or(NodeSet::EMPTY, |side| self.sides[side].nodes)
+        Some(trimmed(self.route(a, b)?, [a, b], |end, _| radius(end)))
     }
 
     /// Returns SVG path data for the given links.
     pub fn links_path(&self, links: impl IntoIterator<Item = (Endpoint, Endpoint)>) -> String {
-        let paths = links.into_iter().map(|(a, b)| match self.link_curve(a, b) {
-            Some(curve) => curve.svg_path(),
-            None => lines_path(self.link_endpoints(a, b)),
-        });
-        paths.collect()
+        let curves = links.into_iter().filter_map(|(a, b)| self.link(a, b));
+        curves.map(QuadBezier::svg_path).collect()
+    }
+
+    /// Returns whether there is room for thick lines from `hub` to the other nodes on its side.
+    pub(crate) fn has_thick_spokes(&self, hub: NodeId) -> bool {
+        let side = self.side_of(hub.into());
+        let size = side.map_or(0, |side| self.sides[side].nodes.len());
+        self.log_grid.is_none() && size <= MAX_MESH_NODES
+    }
+
+    /// Returns the path of a message. It keeps to the left of its link, so that the two directions
+    /// never overlap.
+    pub(crate) fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
+        if from == to {
+            let (center, r) = (self.position(from)?, self.node_radius());
+            let [start, end] = [-r, r].map(|x| center + point(x, -0.8 * r));
+            return Some(QuadBezier::bent(start, end, 1.3 * r));
+        }
+        if let Some(arc) = self.log_arc(from, to) {
+            return Some(arc);
+        }
+        let mut path = self.route(from, to)?;
+        let chord = path.end - path.start;
+        let bend = (chord.length() * BEND_RATIO).clamp(MIN_BEND, MAX_BEND);
+        path.control = path.control + chord.normalize().perp() * (2.0 * bend);
+        Some(trimmed(path, [from, to], |end, direction| {
+            self.marker_distance(end, direction)
+        }))
+    }
+
+    /// Returns the path of a message to another region, which ends at the edge of the sender's.
+    pub(crate) fn path_to_crack(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
+        if !self.are_separated(from, to) {
+            return None;
+        }
+        let region = self.regions.get(self.side_of(from)?)?;
+        let target = self.position(to)?;
+        let origin = self.anchor(from, target)?;
+        let step = target - origin;
+        let (direction, reach) = (step.normalize(), region.exit(origin, step).min(1.0));
+        let distance = self
+            .marker_distance(from, direction)
+            .min(reach * step.length());
+        Some(QuadBezier::bent(
+            origin + direction * distance,
+            origin + step * reach,
+            0.0,
+        ))
+    }
+
+    fn log_arc(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
+        let (Some(_), Endpoint::Node(from), Endpoint::Node(to)) = (self.log_grid, from, to) else {
+            return None;
+        };
+        Some(logs::message_arc(self.node(from)?, self.node(to)?))
+    }
+
+    /// Returns the curve between the anchors of two endpoints.
+    fn route(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
+        let start = self.anchor(from, self.position(to)?)?;
+        let end = self.anchor(to, self.position(from)?)?;
+        let mut curve = QuadBezier::bent(start, end, 0.0);
+        let (Endpoint::Node(a), Endpoint::Node(b), None) = (from, to, self.chart) else {
+            let side = self
+                .side_of(from)
+                .filter(|side| Some(*side) == self.side_of(to));
+            return self.detour(start, end, side).or(Some(curve));
+        };
+        // In a large ring, a straight line to a near node would pass through those in between.
+        let mut rings = self.large_rings.iter();
+        if let Some((_, center)) = rings.find(|(ring, _)| ring.contains(a) && ring.contains(b)) {
+            curve.control = curve.control.lerp(*center, 0.7);
+        }
+        Some(curve)
+    }
+
+    /// Returns the center of a node, or the point of a client's card that faces `target`.
+    fn anchor(&self, endpoint: Endpoint, target: Point) -> Option<Point> {
+        match endpoint {
+            Endpoint::Node(_) => self.position(endpoint),
+            // The inset keeps the point within the rounded corners.
+            Endpoint::Client(client) => Some(
+                self.clients
+                    .get(client.index())?
+                    .inflate(-3.0)
+                    .clamp(target),
+            ),
+        }
+    }
+
+    /// Returns the flattest curve that touches no other node and stays on its side.
+    fn detour(&self, start: Point, end: Point, side: Option<usize>) -> Option<QuadBezier> {
+        if self.nodes.len() > MAX_DETOUR_NODES {
+            return None;
+        }
+        let region = side.and_then(|side| self.regions.get(side).copied());
+        let region = region.unwrap_or(self.viewport.bounds());
+        let is_clear = |curve: &QuadBezier| {
+            let mut others = self
+                .nodes
+                .iter()
+                .filter(|disc| disc.center != start && disc.center != end);
+            region.contains(curve.point_at(0.5))
+                && others.all(|disc| curve.distance(disc.center) > disc.r + CLEARANCE)
+        };
+        let bends = DETOURS
+            .into_iter()
+            .flat_map(|ratio| [ratio, -ratio])
+            .skip(1);
+        bends
+            .map(|ratio| QuadBezier::bent(start, end, ratio * start.distance(end)))
+            .find(is_clear)
+    }
+
+    /// Returns the distance from an endpoint's anchor at which a marker is clear of it and of its
+    /// labels.
+    fn marker_distance(&self, endpoint: Endpoint, direction: Point) -> f64 {
+        let Endpoint::Node(node) = endpoint else {
+            return CLEARANCE;
+        };
+        let (r, labels) = (self.nodes[node.index()].r, self.labels[node.index()]);
+        let overhang = labels
+            .tag
+            .map_or(0.0, |_| LabelPlaces::OVERHANG * direction.y.abs());
+        r + overhang + CLEARANCE.min(0.3 * r)
+    }
+}
+
+/// Moves each end of `curve` inward by the distance that `margin` returns for its endpoint and the
+/// direction in which the curve leaves it.
+fn trimmed(
+    curve: QuadBezier,
+    [from, to]: [Endpoint; 2],
+    margin: impl Fn(Endpoint, Point) -> f64,
+) -> QuadBezier {
+    let moved = |endpoint: Endpoint, end: Point| {
+        let inward = curve.control - end;
+        let direction = inward.normalize();
+        end + direction * margin(endpoint, direction).min(0.9 * inward.length())
+    };
+    QuadBezier {
+        start: moved(from, curve.start),
+        end: moved(to, curve.end),
+        ..curve
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::ids::{ClientId, NodeId};
+    use quorate_core::ids::ClientId;
 
     use super::*;
     use crate::layout::Arrangement;
     use crate::viewport::Viewport;
 
-    fn node(id: u8) -> Endpoint {
-        Endpoint::Node(NodeId(id))
-    }
-
-    #[test]
-    fn link_ends_at_endpoint_edges() {
-        let layout = StageLayout::new(Viewport::from_pixels(812., 520.), Arrangement::Ring, 5, 1);
-        let (a, b) = layout
-            .link_endpoints(node(0), Endpoint::Client(ClientId(0)))
-            .expect("both are on the stage");
-        assert!((a.distance(layout.nodes[0].center) - layout.nodes[0].r - 1.0).abs() < 1e-6);
-        assert!(layout.clients[0].distance(b) < 1e-6);
-        assert!(distance_to_segment(layout.nodes[0].center, a, b) > layout.nodes[0].r);
-        assert_eq!(layout.link_endpoints(node(0), node(9)), None);
-    }
-
-    #[test]
-    fn chart_falls_back_on_straight_links_where_it_does_not_fit() {
-        let arrangement = Arrangement::Chart { coordinator: None };
-        let layout = StageLayout::new(Viewport::from_pixels(360., 300.), arrangement, 5, 1);
-        assert_eq!(layout.chart, None);
-        assert_eq!(layout.link_segments(node(1), node(3)).len(), 1);
-    }
-
-    #[test]
-    fn chart_links_avoid_nodes_in_between() {
-        let arrangement = Arrangement::Chart {
-            coordinator: Some(NodeId(0)),
-        };
-        for (width, height) in [(1290., 700.), (812., 520.), (390., 420.)] {
-            let layout = StageLayout::new(Viewport::from_pixels(width, height), arrangement, 5, 1);
-            for (a, b) in [(1, 3), (1, 4), (2, 4), (3, 1)] {
-                let segments = layout.link_segments(node(a), node(b));
-                for between in (a.min(b) + 1)..a.max(b) {
-                    let disc = layout.nodes[usize::from(between)];
-                    for &(from, to) in &segments {
-                        let distance = distance_to_segment(disc.center, from, to);
-                        assert!(
-                            distance > disc.r,
-                            "{a} to {b} past {between} at {width}: {distance}"
-                        );
-                    }
-                }
-                assert!(segments.len() > 1 && segments == layout.link_segments(node(b), node(a)));
-            }
-            assert_eq!(
-                layout.link_segments(node(1), node(2)).len(),
-                1,
-                "adjacent nodes have a straight link"
+    fn assert_clear(layout: &StageLayout, a: Endpoint, b: Endpoint) {
+        let link = layout.link(a, b).expect("both are on the stage");
+        for (index, disc) in layout.nodes.iter().enumerate() {
+            let distance = link.distance(disc.center);
+            assert!(
+                distance > disc.r - 0.5,
+                "{a:?} to {b:?} crosses {index} in {:?}",
+                layout.viewport
             );
         }
+    }
+
+    #[test]
+    fn client_links_pass_other_nodes_and_clients() {
+        for (width, height) in [(1020., 541.), (1152., 880.), (390., 540.)] {
+            for nodes in 3..=5 {
+                let layout = StageLayout::new(
+                    Viewport::from_pixels(width, height),
+                    Arrangement::Ring,
+                    nodes.into(),
+                    2,
+                );
+                for (client, node) in (0..2).flat_map(|a| (0..nodes).map(move |b| (a, b))) {
+                    let (a, b) = (ClientId(client).into(), NodeId(node).into());
+                    assert_clear(&layout, a, b);
+                    let other = layout.clients[usize::from(1 - client)].inflate(-2.0);
+                    let mut segments = layout.link(a, b).into_iter().flat_map(QuadBezier::segments);
+                    assert!(
+                        !segments.any(|(p, _)| other.contains(p)),
+                        "{a:?} to {b:?} at {width}"
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn chart_links_pass_the_nodes_in_between() {
+        let coordinator = Some(NodeId(0));
+        for (width, height) in [(1290., 700.), (812., 520.), (390., 420.)] {
+            let viewport = Viewport::from_pixels(width, height);
+            let layout = StageLayout::new(viewport, Arrangement::Chart { coordinator }, 5, 1);
+            for (a, b) in [(1, 3), (1, 4), (2, 4)] {
+                assert_clear(&layout, NodeId(a).into(), NodeId(b).into());
+            }
+        }
+    }
+
+    #[test]
+    fn chart_falls_back_on_a_ring_where_it_does_not_fit() {
+        let arrangement = Arrangement::Chart { coordinator: None };
+        let layout = StageLayout::new(Viewport::from_pixels(360., 300.), arrangement, 5, 1);
+        assert_eq!(layout.arrangement, Arrangement::Ring);
     }
 }

@@ -9,7 +9,6 @@ pub(crate) mod clients;
 pub(crate) mod labels;
 mod link;
 pub mod logs;
-mod message_path;
 mod places;
 mod regions;
 mod ring;
@@ -86,6 +85,8 @@ pub struct StageLayout {
     pub tally_areas: Vec<TallyArea>,
     /// Groups of nodes that are too small for labels, each with the place of its summary.
     pub summaries: Vec<(NodeSet, Rect)>,
+    /// The rings that are too large for straight links, each with its center.
+    large_rings: Vec<(NodeSet, Point)>,
     pub chart: Option<ChartLayout>,
     pub log_grid: Option<LogGrid>,
     pub block_tree: Option<BlockTreeLayout>,
@@ -133,6 +134,7 @@ impl StageLayout {
             cracks: Vec::new(),
             tally_areas: Vec::new(),
             summaries: Vec::new(),
+            large_rings: Vec::new(),
             chart: None,
             log_grid: None,
             block_tree: None,

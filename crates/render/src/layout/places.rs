@@ -28,8 +28,7 @@ pub struct LabelPlaces {
 
 impl LabelPlaces {
     /// How far the labels extend above and below their node.
-    pub(super) const OVERHANG: (f64, f64) =
-        (LABEL_HEIGHT - LABEL_INSET, LABEL_HEIGHT - LABEL_INSET);
+    pub(super) const OVERHANG: f64 = LABEL_HEIGHT - LABEL_INSET;
 
     /// Returns the places above and below `disc` that end at `bounds`, at the other `discs`, and
     /// halfway to those with labels at the same height.

@@ -11,7 +11,7 @@ use quorate_run::view_model::Side;
 use super::clients::{CHIP_HEIGHT, bottom_of, place_clients};
 use super::places::{MIN_TALLY_WIDTH, TALLY_HEIGHT};
 use super::ring::Ring;
-use super::{Disc, GAP, LabelPlaces, MARGIN, StageLayout, TallyArea};
+use super::{Disc, GAP, LabelPlaces, MARGIN, MAX_MESH_NODES, StageLayout, TallyArea};
 use crate::geometry::{Rect, point};
 
 const MAX_REGIONS: usize = 3;
@@ -80,6 +80,10 @@ impl StageLayout {
             ring.r = ring.r.min(common_radius);
             for (node, (disc, labels)) in nodes.iter().zip(ring.places()) {
                 (self.nodes[node.index()], self.labels[node.index()]) = (disc, labels);
+            }
+            if nodes.len() > MAX_MESH_NODES {
+                self.large_rings
+                    .push((nodes, ring.center_bounds().center()));
             }
             self.summaries
                 .extend(ring.summary().map(|place| (nodes, place)));
@@ -164,7 +168,7 @@ impl StageLayout {
         );
         let mut bottom = bottom_of(&places, area);
         self.set_clients(&clients, places);
-        let (row, _) = service_area.split_top(2.0 * (SERVICE_RADIUS + LabelPlaces::OVERHANG.0));
+        let (row, _) = service_area.split_top(2.0 * (SERVICE_RADIUS + LabelPlaces::OVERHANG));
         for (index, node) in services.iter().enumerate() {
             let cell = row.cell_in_row(index, services.len(), SERVICE_WIDTH, 0.0);
             let disc = Disc {

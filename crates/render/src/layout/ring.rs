@@ -94,9 +94,9 @@ impl Ring {
     }
 
     /// Returns the rectangle in which the centers must lie.
-    fn center_bounds(&self) -> Rect {
+    pub(super) fn center_bounds(&self) -> Rect {
         let (above, below) = if self.has_labels {
-            LabelPlaces::OVERHANG
+            (LabelPlaces::OVERHANG, LabelPlaces::OVERHANG)
         } else {
             (CLEARANCE, CLEARANCE + SUMMARY_HEIGHT)
         };

@@ -12,7 +12,7 @@ use quorate_sim::action::LinkOverride;
 
 use super::{GroupKind, GroupOwner, ShapeGroup, partitions};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, point};
+use crate::geometry::{Point, QuadBezier, point};
 use crate::layout::StageLayout;
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::text_metrics::MIN_FONT_SIZE;
@@ -44,8 +44,10 @@ enum LinkCondition {
     Degraded(LinkOverride),
 }
 
-/// With more faulty links than this, cuts in both directions have no marks, to avoid clutter.
-const MAX_CUT_MARKS: usize = 14;
+/// With more faulty links than this, only some cuts have a mark, to avoid clutter.
+const MAX_CUT_MARKS: usize = 10;
+/// Larger clusters have thinner links.
+const MAX_BOLD_LINK_NODES: usize = 15;
 
 impl NetworkView {
     pub fn new(cluster: &ClusterView, selected: Option<NodeId>) -> NetworkView {
@@ -121,7 +123,7 @@ impl NetworkView {
             .mesh(layout)
             .filter(is_healthy)
             .partition(|(a, b)| layout.are_separated(*a, *b));
-        let width = if layout.nodes.len() > 2 * MAX_CUT_MARKS {
+        let width = if layout.nodes.len() > MAX_BOLD_LINK_NODES {
             0.8
         } else {
             1.5
@@ -148,8 +150,9 @@ impl NetworkView {
         // Draw all lines before any marks, so that no line crosses out a label.
         groups.extend(faulty.iter().map(|fault| draw_faulty_link(layout, *fault)));
         let mut labeled = Vec::new();
-        for &(link, condition) in &faulty {
-            let Some((midpoint, tangent)) = layout.link_midpoint(link.0, link.1) else {
+        let mark_interval = faulty.len().div_ceil(MAX_CUT_MARKS);
+        for (index, &(link, condition)) in faulty.iter().enumerate() {
+            let Some(curve) = layout.link(link.0, link.1) else {
                 continue;
             };
             match condition {
@@ -158,10 +161,15 @@ impl NetworkView {
                 LinkCondition::Degraded(_) if layout.block_tree.is_some() => {}
                 LinkCondition::Degraded(settings) => {
                     labeled.push(settings);
-                    groups.push(draw_degradation_label(link, settings, midpoint, lang));
+                    groups.push(draw_degradation_label(
+                        link,
+                        settings,
+                        curve.point_at(0.5),
+                        lang,
+                    ));
                 }
-                LinkCondition::Cut if faulty.len() > MAX_CUT_MARKS => {}
-                _ => groups.push(draw_cut_mark(layout, link, condition, midpoint, tangent)),
+                _ if index % mark_interval > 0 => {}
+                _ => groups.push(draw_cut_mark(link, condition, curve)),
             }
         }
         groups
@@ -202,7 +210,7 @@ fn draw_faulty_link(
         }
         LinkCondition::Cut | LinkCondition::CutOneWay(..) => {
             let paint = match layout.nodes.len() {
-                0..=15 => Paint::line(ColorToken::Danger, 1.8).with_opacity(0.8),
+                ..=MAX_BOLD_LINK_NODES => Paint::line(ColorToken::Danger, 1.8).with_opacity(0.8),
                 _ => Paint::line(ColorToken::Danger, 0.8).with_opacity(0.4),
             };
             (GroupKind::CutLink, paint.dashed(&[4.0, 5.0]))
@@ -237,43 +245,25 @@ fn search_link(faulty: &[(LinkEnds, LinkCondition)], link: LinkEnds) -> Result<u
     faulty.binary_search_by(|(existing, _)| existing.cmp(&link))
 }
 
-/// Draws a break symbol on a cut link. A one-way cut also gets an arrowhead at the end that no
-/// longer receives.
-fn draw_cut_mark(
-    layout: &StageLayout,
-    link: LinkEnds,
-    condition: LinkCondition,
-    midpoint: Point,
-    tangent: Point,
-) -> ShapeGroup {
+/// Draws a break symbol on a cut link. On a one-way cut, an arrowhead runs into it.
+fn draw_cut_mark(link: LinkEnds, condition: LinkCondition, curve: QuadBezier) -> ShapeGroup {
     let mut group = ShapeGroup::new(GroupOwner::Link(link.0, link.1), GroupKind::CutLink);
-    let mut break_position = midpoint;
-    if let LinkCondition::CutOneWay(from, to) = condition
-        && let Some((start, end)) = layout.link_endpoints(from, to)
-    {
-        let (end, direction) = match layout.link_curve(from, to) {
-            Some(curve) if from < to => (curve.end, curve.tangent_at(1.0)),
-            Some(curve) => (curve.start, curve.tangent_at(0.0) * -1.0),
-            None => (end, (end - start).normalize()),
-        };
-        let tip = end - direction * 9.0;
-        // On a short link, move the break symbol back so that it does not hide the arrowhead.
-        let setback = (26.0 - tip.distance(midpoint)).max(0.0);
-        break_position = midpoint - direction * setback.min(midpoint.distance(start) * 0.7);
+    let (center, tangent) = (curve.point_at(0.5), curve.tangent_at(0.5));
+    if let LinkCondition::CutOneWay(from, to) = condition {
+        let direction = if from < to { tangent } else { tangent * -1.0 };
+        let (tip, side) = (center - direction * 5.0, direction.perp() * 5.5);
         let base = tip - direction * 11.0;
-        let side = direction.perp() * 5.5;
         let arrowhead = vec![tip, base + side, base - side];
         group.draw(Outline::Polygon(arrowhead), Paint::fill(ColorToken::Danger));
     }
     group.with_shape(
-        break_symbol(break_position, tangent),
+        break_symbol(center, tangent),
         Paint::line(ColorToken::Danger, 2.4).round_caps(),
     )
 }
 
 /// Returns two slanted strokes, like an axis break. A cross is reserved for lost messages.
 fn break_symbol(center: Point, tangent: Point) -> Outline {
-    let tangent = tangent.normalize();
     let slant = tangent.perp() * 6.0 + tangent * 2.5;
     let strokes = [-2.5, 2.5].map(|offset| {
         let midpoint = center + tangent * offset;

@@ -124,15 +124,19 @@ pub(super) fn draw(
     if let Fill::Pale(color) | Fill::Solid(color) = voter_fill(&placed.shown)
         && cluster.running_nodes().contains(collector)
     {
-        let voters = placed.voters.without(collector);
-        let paint = match color {
-            _ if !layout.has_thick_spokes(collector) => {
-                Paint::line(color, (layout.node_radius() * 0.1).min(2.0)).with_opacity(0.5)
-            }
-            ColorToken::Pending => Paint::line(ColorToken::Vote, 6.0),
-            _ => Paint::line(color, 4.0),
-        };
-        spokes.draw(Outline::Path(layout.spokes_path(collector, voters)), paint);
+        let voters = placed.voters.without(collector).iter();
+        let path =
+            Outline::Path(layout.links_path(voters.map(|node| (collector.into(), node.into()))));
+        if !layout.has_thick_spokes(collector) {
+            let width = (layout.node_radius() * 0.1).min(2.0);
+            spokes.draw(path, Paint::line(color, width).with_opacity(0.5));
+        } else if color == ColorToken::Pending {
+            // Like a pale node, the spoke needs a border to stand out in both themes.
+            spokes.draw(path.clone(), Paint::line(color, 6.0));
+            spokes.draw(path, Paint::line(ColorToken::Vote, 3.4));
+        } else {
+            spokes.draw(path, Paint::line(color, 4.0));
+        }
     }
     let mark = tally_mark(&placed.shown, cluster, lang);
     let kind = match mark.verdict_fill {
