@@ -3,7 +3,6 @@
 use quorate_core::ids::Endpoint;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_render::geometry::outline::Outline;
-use quorate_render::layout::StageLayout;
 use quorate_render::stage::ShapeGroup;
 use yew::prelude::*;
 
@@ -57,21 +56,6 @@ pub(crate) fn EndpointButton(props: &EndpointButtonProps) -> Html {
             <>{ props.groups.iter().map(keyed_group).collect::<Html>() }</>
         </g>
     }
-}
-
-/// Returns the selection ring's outline.
-pub(crate) fn selection_ring(layout: &StageLayout, endpoint: Endpoint) -> Option<Outline> {
-    Some(match endpoint {
-        Endpoint::Node(node) => {
-            let disc = layout.node(node)?;
-            let margin = (disc.r * 0.2).min(6.0);
-            Outline::Circle(disc.center, disc.r + margin)
-        }
-        Endpoint::Client(client) => {
-            let block = layout.clients.get(client.index())?;
-            Outline::Rect(block.inflate(4.0), 15.0)
-        }
-    })
 }
 
 /// Returns the `data-endpoint` attribute that identifies an endpoint's element.

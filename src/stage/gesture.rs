@@ -133,10 +133,10 @@ impl Drag {
         links: &[(Endpoint, Endpoint)],
     ) -> String {
         let rings = |nodes: NodeSet| {
-            let discs = nodes.iter().filter_map(|node| layout.node(node));
-            discs
-                .map(|disc| Outline::Circle(disc.center, disc.r * 1.2).svg_path())
-                .collect()
+            let rings = nodes
+                .iter()
+                .filter_map(|node| layout.ring_around(node.into()));
+            rings.map(|ring| ring.svg_path()).collect()
         };
         match &self.gesture {
             Gesture::Cutting { from, to } => match cut::cut_effect(layout, links, [*from, *to]) {

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_render::geometry::Point;
 use quorate_render::geometry::outline::Outline;
-use quorate_render::geometry::{Point, Rect};
 use quorate_render::interaction::hit::HitTarget;
 use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Paint};
@@ -27,8 +27,6 @@ pub(crate) struct StagePainter {
     pub diagram_hover: Option<HitTarget>,
     /// The nodes whose state differs in the other run of a side-by-side comparison.
     pub differing: NodeSet,
-    /// The bounds of the SVG's text labels, which canvas labels avoid.
-    pub label_bounds: Vec<Rect>,
     pub reduced_motion: bool,
     pub lang: Lang,
     pub layer: MessageLayer,
@@ -54,7 +52,6 @@ impl StagePainter {
         };
         let draw_context = DrawContext {
             layout,
-            occupied: &self.label_bounds,
             lang: self.lang,
             reduced_motion: self.reduced_motion,
             ripples: &self.ripples,
@@ -68,12 +65,11 @@ impl StagePainter {
             return;
         }
         self.is_blank = is_blank;
-        let endpoint_ring =
-            |endpoint: Endpoint| Some((layout.position(endpoint)?, layout.node_radius() + 6.0));
+        let endpoint_ring = |endpoint: Endpoint| layout.ring_around(endpoint);
         let message_ring = |message_id: MessageId| {
             let mut positions = self.layer.positions.iter();
             let (_, center) = positions.find(|(id, _)| *id == message_id)?;
-            Some((*center, MESSAGE_RADIUS + 5.5))
+            Some(Outline::Circle(*center, MESSAGE_RADIUS + 5.5))
         };
         let diagram_hover = self.diagram_hover.and_then(|target| match target {
             HitTarget::Message(message_id) => message_ring(message_id),
@@ -90,8 +86,8 @@ impl StagePainter {
             .into_iter()
             .chain(differing.map(|ring| (ring, dashed)))
             .chain(diagram_hover.map(|ring| (ring, Paint::line(ColorToken::Accent, 3.0))));
-        for ((center, r), paint) in rings {
-            picture.draw(Outline::Circle(center, r), paint);
+        for (ring, paint) in rings {
+            picture.draw(ring, paint);
         }
         surface.show(picture, &self.palette, layout.viewport.scale);
     }

@@ -1,4 +1,4 @@
-//! The stage component: an SVG of the cluster below a canvas for messages.
+//! The stage component: a canvas for messages between two SVG layers.
 
 use std::rc::Rc;
 
@@ -6,10 +6,9 @@ use quorate_core::i18n::render;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_course::figure::Grid;
-use quorate_render::geometry::Rect;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::stage::{
-    Focus, GroupKind, GroupOwner, NetworkView, Ripple, ShapeGroup, draw_cluster, occupied_areas,
+    Focus, GroupKind, GroupOwner, NetworkView, Ripple, ShapeGroup, draw_cluster,
 };
 use quorate_render::viewport::Viewport;
 use quorate_run::view_model::{ClusterView, MessageId};
@@ -21,7 +20,7 @@ use yew::prelude::*;
 use super::action_bar::ActionBar;
 use super::aria_labels::{client_aria_label, drawn_node_aria_label};
 use super::client_buttons::{ClientButtons, ClientRequests, button_height_px};
-use super::endpoint_button::{EndpointButton, endpoint_key, selection_ring};
+use super::endpoint_button::{EndpointButton, endpoint_key};
 use super::gesture::Drag;
 use super::handle::StageHandle;
 use super::handlers::StageHandlers;
@@ -104,8 +103,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         played: props.played_node,
     };
     let groups = draw_cluster(cluster, &stage_layout, focus, lang);
-    let label_bounds = occupied_areas(&link_groups).chain(occupied_areas(&groups));
-    use_painter(props, &canvas, &stage_layout, label_bounds.collect());
+    use_painter(props, &canvas, &stage_layout);
 
     let handlers = StageHandlers {
         wrapper: wrapper.clone(),
@@ -145,9 +143,12 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         .iter()
         .position(|group| group.kind == GroupKind::Body);
     let (backdrop, bodies) = groups.split_at(first_body.unwrap_or(groups.len()));
-    let backdrop = backdrop.iter().map(|group| {
-        html! { <ShapeGroups groups={Rc::new(vec![group.clone()])} /> }
-    });
+    let layer = |is_ground: bool| {
+        let groups = backdrop
+            .iter()
+            .filter(move |group| group.kind.is_ground() == is_ground);
+        groups.map(|group| html! { <ShapeGroups groups={Rc::new(vec![group.clone()])} /> })
+    };
     // The shape groups of a node or client are contiguous, and the first is its body.
     let body = |groups: &[ShapeGroup]| {
         let GroupOwner::Endpoint(endpoint) = groups.first()?.owner else {
@@ -168,7 +169,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             }
         };
         Some(html! {
-            <EndpointButton key={endpoint_key(endpoint)} {endpoint} groups={groups.to_vec()} ring={selection_ring(&stage_layout, endpoint)?} {status}
+            <EndpointButton key={endpoint_key(endpoint)} {endpoint} groups={groups.to_vec()} ring={stage_layout.ring_around(endpoint)?} {status}
                 {selected} {in_selection} tab_stop={tab_stop == endpoint} {name} on_focus={focused.clone()} />
         })
     };
@@ -191,16 +192,18 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             onpointerdown={pointer(StageHandlers::press)} onpointermove={pointer(StageHandlers::move_to)}
             onpointerup={pointer(StageHandlers::release)} onpointercancel={pointer(StageHandlers::cancel)} {onclick}
             {onkeydown}>
-            <svg key="picture" class="picture" viewBox={stage_layout.viewport.view_box()}
-                preserveAspectRatio="xMidYMid meet" ontouchend={suppress_touch_click}>
-                <ShapeGroups key="behind" groups={link_groups} />
+            <svg key="ground" class="picture" viewBox={stage_layout.viewport.view_box()}>
+                <ShapeGroups key="links" groups={link_groups} />
                 <path key="selected" class="selected-link" d={stage_layout.links_path(selected_link)} />
-                <g key="back">{ for backdrop }</g>
+                <g key="ground">{ for layer(true) }</g>
+            </svg>
+            <canvas key="messages" class="messages" aria-hidden="true" ref={canvas} />
+            <svg key="picture" class="picture" viewBox={stage_layout.viewport.view_box()} ontouchend={suppress_touch_click}>
+                <g key="cards">{ for layer(false) }</g>
                 <g key="bodies">{ for bodies.chunk_by(|a, b| a.owner == b.owner).filter_map(body) }</g>
                 <path key="affected" class="preview-affected" ref={affected} />
                 <path key="line" class="preview-line" ref={line} />
             </svg>
-            <canvas key="messages" class="messages" aria-hidden="true" ref={canvas} />
             <div key="log-inputs">{ props.editable_logs.as_ref().and_then(|logs| log_inputs(logs, &stage_layout, cluster)) }</div>
             <div key="client-buttons">{ for client_buttons }</div>
             <div key="node-action-bar">
@@ -258,12 +261,7 @@ fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>) -> Rc<StageLayou
 
 /// Connects the painter to `canvas`, and keeps it up to date.
 #[hook]
-fn use_painter(
-    props: &StageViewProps,
-    canvas: &NodeRef,
-    layout: &Rc<StageLayout>,
-    label_bounds: Vec<Rect>,
-) {
+fn use_painter(props: &StageViewProps, canvas: &NodeRef, layout: &Rc<StageLayout>) {
     let handle = props.handle.clone();
     use_effect_with((canvas.clone(), handle.clone()), |(canvas, handle)| {
         handle.update_painter(|painter| {
@@ -285,25 +283,21 @@ fn use_painter(
         props.incoming_message,
         props.reduced_motion,
     );
-    let inputs = (handle, layout.clone(), ripples, label_bounds, options);
-    use_effect_with(
-        inputs,
-        |(handle, layout, ripples, label_bounds, options)| {
-            let (lang, selection, incoming_message, reduced_motion) = *options;
-            handle.update_painter(|painter| {
-                painter.layout = Some(layout.clone());
-                painter.ripples.clone_from(ripples);
-                painter.label_bounds.clone_from(label_bounds);
-                (painter.lang, painter.reduced_motion) = (lang, reduced_motion);
-                (painter.selected, painter.selected_node) = match selection {
-                    Selection::Message(id) => (Some(id), None),
-                    Selection::Node(node) => (incoming_message, Some(node)),
-                    _ => (incoming_message, None),
-                };
-                painter.layer.only_message = incoming_message;
-            });
-        },
-    );
+    let inputs = (handle, layout.clone(), ripples, options);
+    use_effect_with(inputs, |(handle, layout, ripples, options)| {
+        let (lang, selection, incoming_message, reduced_motion) = *options;
+        handle.update_painter(|painter| {
+            painter.layout = Some(layout.clone());
+            painter.ripples.clone_from(ripples);
+            (painter.lang, painter.reduced_motion) = (lang, reduced_motion);
+            (painter.selected, painter.selected_node) = match selection {
+                Selection::Message(id) => (Some(id), None),
+                Selection::Node(node) => (incoming_message, Some(node)),
+                _ => (incoming_message, None),
+            };
+            painter.layer.only_message = incoming_message;
+        });
+    });
 }
 
 /// Suppresses the click that browsers synthesize after a touch, which would land on a panel that

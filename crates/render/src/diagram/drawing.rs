@@ -12,10 +12,10 @@ use quorate_run::view_model::spacetime::{
 };
 use quorate_run::view_model::{FaultInterval, LeaderTerm};
 
+use super::labels::LabelPlacer;
 use super::{DiagramConfig, DiagramOptions, MessageArrow};
 use crate::diagram::spacetime::{BAND_HEIGHT, BAND_TOP, FOOTER_HEIGHT, Lifelines};
 use crate::geometry::{Point, Rect, point};
-use crate::layout::labels::LabelPlacer;
 use crate::picture::{Anchor, ColorToken, Picture, TextStyle};
 use crate::text_metrics::text_width;
 

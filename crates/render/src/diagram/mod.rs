@@ -6,6 +6,7 @@
 //! as a crash or an election.
 
 mod drawing;
+mod labels;
 mod markers;
 pub mod spacetime;
 pub mod timescale;
@@ -20,9 +21,9 @@ use quorate_run::view_model::{MarkerKind, Timeline, TimelineMarker};
 
 use crate::geometry::{Point, Rect, distance_to_segment, point};
 use crate::interaction::hit::HitTarget;
-use crate::layout::labels::LabelPlacer;
 use crate::picture::{ColorToken, Picture};
 use drawing::{DiagramPainter, MIN_PITCH_FOR_LABELS};
+use labels::LabelPlacer;
 use spacetime::{DiagramSize, Lifelines};
 use timescale::TimeWindow;
 

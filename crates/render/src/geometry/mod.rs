@@ -232,6 +232,12 @@ impl QuadBezier {
         }
     }
 
+    /// Returns the unit vector across the curve's chord that points away from `center`.
+    pub(crate) fn outward(self, center: Point) -> Point {
+        let left = (self.end - self.start).normalize().perp();
+        left * left.dot(self.start - center).signum()
+    }
+
     /// Approximates the curve by line segments, for distance and intersection tests.
     pub(crate) fn segments(self) -> impl Iterator<Item = (Point, Point)> {
         const COUNT: u8 = 8;

@@ -94,19 +94,24 @@ impl StageLayout {
     fn route(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
         let start = self.anchor(from, self.position(to)?)?;
         let end = self.anchor(to, self.position(from)?)?;
-        let mut curve = QuadBezier::bent(start, end, 0.0);
-        let (Endpoint::Node(a), Endpoint::Node(b), None) = (from, to, self.chart) else {
-            let side = self
-                .side_of(from)
-                .filter(|side| Some(*side) == self.side_of(to));
-            return self.detour(start, end, side).or(Some(curve));
-        };
-        // In a large ring, a straight line to a near node would pass through those in between.
-        let mut rings = self.large_rings.iter();
-        if let Some((_, center)) = rings.find(|(ring, _)| ring.contains(a) && ring.contains(b)) {
-            curve.control = curve.control.lerp(*center, 0.7);
+        let straight = QuadBezier::bent(start, end, 0.0);
+        let mut may_cross_nodes = true;
+        if let (Endpoint::Node(a), Endpoint::Node(b)) = (from, to) {
+            // In a large ring, a straight line to a near node would pass through those in between.
+            let mut rings = self.large_rings.iter();
+            if let Some((_, center)) = rings.find(|(ring, _)| ring.contains(a) && ring.contains(b))
+            {
+                let control = straight.control.lerp(*center, 0.7);
+                return Some(QuadBezier {
+                    control,
+                    ..straight
+                });
+            }
+            // The rings of a partition are flatter than a whole one.
+            may_cross_nodes = self.chart.is_some() || self.regions.len() > 1;
         }
-        Some(curve)
+        let detour = may_cross_nodes.then(|| self.detour(from, to, straight));
+        Some(detour.flatten().unwrap_or(straight))
     }
 
     /// Returns the center of a node, or the point of a client's card that faces `target`.
@@ -123,28 +128,39 @@ impl StageLayout {
         }
     }
 
-    /// Returns the flattest curve that touches no other node and stays on its side.
-    fn detour(&self, start: Point, end: Point, side: Option<usize>) -> Option<QuadBezier> {
+    /// Returns the flattest curve that touches no other node or client and stays in its region.
+    fn detour(&self, from: Endpoint, to: Endpoint, straight: QuadBezier) -> Option<QuadBezier> {
         if self.nodes.len() > MAX_DETOUR_NODES {
             return None;
         }
-        let region = side.and_then(|side| self.regions.get(side).copied());
-        let region = region.unwrap_or(self.viewport.bounds());
+        let region = self.common_region(from, to);
+        let step =
+            straight.outward(region.center()) * (2.0 * straight.start.distance(straight.end));
+        let bent = |ratio: f64| {
+            let control = straight.control + step * ratio;
+            let (start, end) = (self.anchor(from, control)?, self.anchor(to, control)?);
+            Some(QuadBezier {
+                start,
+                control,
+                end,
+            })
+        };
         let is_clear = |curve: &QuadBezier| {
-            let mut others = self
+            let ends = [curve.start, curve.end];
+            let mut nodes = self
                 .nodes
                 .iter()
-                .filter(|disc| disc.center != start && disc.center != end);
+                .filter(|disc| !ends.contains(&disc.center));
+            let mut cards = self
+                .clients
+                .iter()
+                .filter(|card| !ends.iter().any(|end| card.contains(*end)));
             region.contains(curve.point_at(0.5))
-                && others.all(|disc| curve.distance(disc.center) > disc.r + CLEARANCE)
+                && nodes.all(|disc| curve.distance(disc.center) > disc.r + CLEARANCE)
+                && cards.all(|card| curve.segments().all(|(p, _)| !card.contains(p)))
         };
-        let bends = DETOURS
-            .into_iter()
-            .flat_map(|ratio| [ratio, -ratio])
-            .skip(1);
-        bends
-            .map(|ratio| QuadBezier::bent(start, end, ratio * start.distance(end)))
-            .find(is_clear)
+        let ratios = DETOURS.into_iter().flat_map(|ratio| [ratio, -ratio]);
+        ratios.skip(1).filter_map(bent).find(is_clear)
     }
 
     /// Returns the distance from an endpoint's anchor at which a marker is clear of it and of its
@@ -191,9 +207,9 @@ mod tests {
     fn assert_clear(layout: &StageLayout, a: Endpoint, b: Endpoint) {
         let link = layout.link(a, b).expect("both are on the stage");
         for (index, disc) in layout.nodes.iter().enumerate() {
-            let distance = link.distance(disc.center);
+            let is_end = [a, b].contains(&NodeId(index as u8).into());
             assert!(
-                distance > disc.r - 0.5,
+                is_end || link.distance(disc.center) > disc.r,
                 "{a:?} to {b:?} crosses {index} in {:?}",
                 layout.viewport
             );

@@ -99,8 +99,8 @@ impl StageLayout {
             return None;
         }
         let r = (row_height * 0.43).min(MAX_RADIUS);
-        // Reserve space for the message arcs.
-        let x = bounds.x + (bounds.w * 0.12).clamp(72.0, 110.0) + r;
+        // Reserve space for the message arcs and their labels.
+        let x = bounds.x + (bounds.w * 0.16).clamp(72.0, 140.0) + r;
         let has_labels = row_height > LABEL_HEIGHT && bounds.w > MIN_WIDTH_FOR_LABELS;
         let labels_x = x + r + GAP + LABEL_WIDTH / 2.0;
         let order = self.nodes_by_side();

@@ -6,9 +6,9 @@
 
 mod chart;
 pub(crate) mod clients;
-pub(crate) mod labels;
 mod link;
 pub mod logs;
+mod message_label;
 mod places;
 mod regions;
 mod ring;
@@ -18,6 +18,7 @@ use quorate_run::view_model::{ClusterView, Side};
 use quorate_sim::scenario::file::LayoutName;
 
 use crate::blocktree::BlockTreeLayout;
+use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect};
 use crate::viewport::Viewport;
 pub use chart::ChartLayout;
@@ -197,6 +198,28 @@ impl StageLayout {
             Endpoint::Node(node) => self.node(node).map(|disc| disc.center),
             Endpoint::Client(client) => self.clients.get(client.index()).map(|r| r.center()),
         }
+    }
+
+    /// Returns the outline that highlights a node or client.
+    pub fn ring_around(&self, endpoint: Endpoint) -> Option<Outline> {
+        Some(match endpoint {
+            Endpoint::Node(node) => {
+                let Disc { center, r } = self.node(node)?;
+                Outline::Circle(center, r + (r * 0.2).min(6.0))
+            }
+            Endpoint::Client(client) => {
+                Outline::Rect(self.clients.get(client.index())?.inflate(4.0), 15.0)
+            }
+        })
+    }
+
+    /// Returns the region that contains both endpoints, or else the whole stage.
+    fn common_region(&self, a: Endpoint, b: Endpoint) -> Rect {
+        let side = self
+            .side_of(a)
+            .filter(|side| Some(*side) == self.side_of(b));
+        let region = side.and_then(|side| self.regions.get(side).copied());
+        region.unwrap_or(self.viewport.bounds())
     }
 
     /// Returns the smallest node radius.

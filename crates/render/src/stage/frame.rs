@@ -1,13 +1,10 @@
-//! Composes the layers of the stage: the network, the cluster, and everything that moves.
+//! Composes the layers of the stage: the ground, everything that moves, and the cluster.
 
 use quorate_core::i18n::Lang;
 use quorate_run::Run;
 use quorate_run::view_model::ClusterView;
 
-use super::{
-    DrawContext, Focus, MessageLayer, NetworkView, Ripple, ShapeGroup, draw_cluster, occupied_areas,
-};
-use crate::geometry::Rect;
+use super::{DrawContext, Focus, MessageLayer, NetworkView, Ripple, ShapeGroup, draw_cluster};
 use crate::layout::StageLayout;
 use crate::picture::Shape;
 
@@ -16,6 +13,8 @@ pub struct StageFrame {
     /// Everything that stays fixed between events.
     pub groups: Vec<ShapeGroup>,
     pub moving: MessageLayer,
+    /// The number of groups that lie beneath the moving objects.
+    ground_len: usize,
 }
 
 impl StageFrame {
@@ -28,8 +27,11 @@ impl StageFrame {
         is_still: bool,
     ) -> StageFrame {
         let mut groups = NetworkView::new(cluster, None).draw(layout, lang);
-        groups.extend(draw_cluster(cluster, layout, Focus::default(), lang));
-        let occupied: Vec<Rect> = occupied_areas(&groups).collect();
+        let parts = draw_cluster(cluster, layout, Focus::default(), lang).into_iter();
+        let (ground, rest): (Vec<_>, Vec<_>) = parts.partition(|group| group.kind.is_ground());
+        groups.extend(ground);
+        let ground_len = groups.len();
+        groups.extend(rest);
         let ripples = if is_still {
             Vec::new()
         } else {
@@ -37,7 +39,6 @@ impl StageFrame {
         };
         let context = DrawContext {
             layout,
-            occupied: &occupied,
             ripples: &ripples,
             lang,
             reduced_motion: false,
@@ -46,12 +47,19 @@ impl StageFrame {
         };
         let mut moving = MessageLayer::default();
         moving.draw(run, context);
-        StageFrame { groups, moving }
+        StageFrame {
+            groups,
+            moving,
+            ground_len,
+        }
     }
 
     /// Returns all shapes, from back to front.
-    pub fn into_shapes(self) -> impl Iterator<Item = Shape> {
-        let groups = self.groups.into_iter().flat_map(|group| group.shapes);
-        groups.chain(self.moving.picture.shapes)
+    pub fn into_shapes(mut self) -> impl Iterator<Item = Shape> {
+        let shapes = |groups: Vec<ShapeGroup>| groups.into_iter().flat_map(|group| group.shapes);
+        let above = self.groups.split_off(self.ground_len);
+        shapes(self.groups)
+            .chain(self.moving.picture.shapes)
+            .chain(shapes(above))
     }
 }

@@ -1,11 +1,12 @@
 //! Draws the objects that move between events: in-flight messages, election timers and the ripple
-//! of a quorum.
+//! of a quorum. They pass beneath the nodes, clients and tallies.
 //!
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 //!
 //! *Background* messages are periodic ones, such as heartbeats. *Queued* messages have reached a
 //! paused node and wait for it to resume. A *marker* is the small symbol that represents a message.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::f64::consts::TAU;
 
@@ -20,14 +21,15 @@ use super::Ripple;
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
 use crate::geometry::outline::{CircularArc, MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
-use crate::layout::labels::{LabelPlacer, MAX_LABELED_MESSAGES};
 use crate::layout::{Arrangement, Disc, StageLayout};
-use crate::picture::{Anchor, ColorToken, Paint, Picture, Shape, TextStyle};
+use crate::picture::{Anchor, ColorToken, Paint, Picture, TextStyle};
 use crate::text_metrics::text_width;
 
 /// The maximum radius of a message marker, in logical units (before viewport scaling).
 pub const MESSAGE_RADIUS: f64 = 7.5;
 const LABEL_FONT_SIZE: f64 = 13.0;
+/// With more messages in flight than this, none are labeled.
+const MAX_LABELED_MESSAGES: usize = 60;
 /// Spacing of messages queued at a paused node.
 const QUEUE_SPACING: f64 = 9.0;
 const MAX_QUEUE_POSITION: usize = 8;
@@ -55,8 +57,6 @@ const SEMANTIC_COLORS: [SemanticColor; 7] = [
 #[derive(Clone, Copy)]
 pub struct DrawContext<'a> {
     pub layout: &'a StageLayout,
-    /// Areas that labels must avoid.
-    pub occupied: &'a [Rect],
     pub ripples: &'a [Ripple],
     pub lang: Lang,
     /// Omits message trails and ripples for users who prefer reduced motion.
@@ -79,9 +79,6 @@ pub struct MessageLayer {
     /// Lazily rendered labels, indexed like the run's label table.
     labels: Vec<CachedLabel>,
     lang: Lang,
-    placer: LabelPlacer,
-    /// The `(sender, label index)` pairs already labeled in this frame.
-    labeled: Vec<(Endpoint, u16)>,
 }
 
 #[derive(Default)]
@@ -122,7 +119,7 @@ impl MessageLayer {
             self.draw_timers(run, context);
         }
         let mut queues = BTreeMap::new();
-        let placed: Vec<PlacedMessage> = self
+        let mut placed: Vec<PlacedMessage> = self
             .messages
             .iter()
             .filter_map(|message| place_message(context.layout, *message, &mut queues))
@@ -140,7 +137,7 @@ impl MessageLayer {
             self.draw_detailed(&placed, context);
             if !is_intro {
                 self.refresh_labels(&run.labels(), context.lang);
-                self.draw_labels(&placed, context);
+                self.draw_labels(&mut placed, context);
             }
         }
     }
@@ -216,15 +213,15 @@ impl MessageLayer {
             let Some(Disc { center, r }) = context.layout.node(node).filter(|_| is_shown) else {
                 continue;
             };
-            let width = (r * 0.11).max(1.5);
+            let width = (r * 0.09).max(1.5);
             let arc = CircularArc {
                 center,
-                r: r - width,
+                r: r + width,
                 from: -TAU / 4.0,
                 // An SVG arc whose endpoints coincide is not drawn, so stop short of a full turn.
                 to: TAU * (remaining.min(0.999) - 0.25),
             };
-            let paint = Paint::line(ColorToken::Pending, width).with_opacity(0.7);
+            let paint = Paint::line(ColorToken::Pending, width);
             self.picture.draw(Outline::CircularArc(arc), paint);
         }
     }
@@ -246,63 +243,65 @@ impl MessageLayer {
                 let text = render(source, lang);
                 *label = CachedLabel {
                     source: Some(source.clone()),
-                    width: text_width(&text, LABEL_FONT_SIZE) + 4.0,
+                    width: text_width(&text, LABEL_FONT_SIZE) + 8.0,
                     text,
                 };
             }
         }
     }
 
-    /// Labels the messages where there is space.
-    fn draw_labels(&mut self, placed: &[PlacedMessage], context: DrawContext) {
+    /// Labels each broadcast and each round of replies once, preferably on its longest path, where
+    /// there is the most room. Of two labels that meet, only the first is drawn.
+    fn draw_labels(&mut self, placed: &mut [PlacedMessage], context: DrawContext) {
         let layout = context.layout;
-        self.placer.clear();
-        for disc in &layout.nodes {
-            let side = disc.r * 1.9;
-            self.placer
-                .reserve(Rect::from_center(disc.center, side, side));
-        }
-        for rect in layout.clients.iter().chain(context.occupied) {
-            self.placer.reserve(*rect);
-        }
-        for placed_message in placed {
-            self.placer
-                .reserve(Rect::from_center(placed_message.position, 12.0, 12.0));
-        }
-        self.labeled.clear();
+        let is_selected = |message: &InFlightMessage| context.selected == Some(message.message);
+        placed.sort_by_cached_key(|PlacedMessage { message, path, .. }| {
+            let arrives = message.lost.is_none() && !layout.are_separated(message.from, message.to);
+            let length = path.start.distance(path.end) as u32;
+            Reverse((is_selected(message), arrives, length, message.message))
+        });
+        let mut drawn: Vec<(&InFlightMessage, Rect)> = Vec::new();
         for PlacedMessage {
-            message, position, ..
-        } in placed
+            message,
+            path,
+            position,
+        } in placed.iter()
         {
-            let is_selected = context.selected == Some(message.message);
-            let broadcast_key = (message.from, message.label);
-            // Label a broadcast only once. Background and queued messages, and those in the block
-            // tree layout, are labeled only when selected.
-            let is_unlabeled = layout.block_tree.is_some()
+            // A label at a crack would cover the other side.
+            let is_minor = layout.block_tree.is_some()
                 || message.background
                 || message.queued
-                || self.labeled.contains(&broadcast_key);
+                || message.lost.is_some() && layout.are_separated(message.from, message.to);
+            let is_repeated = drawn.iter().any(|(other, _)| {
+                other.label == message.label
+                    && (other.from == message.from || other.to == message.to)
+            });
             let label = self.labels.get(usize::from(message.label));
-            let Some(label) = label.filter(|_| is_selected || !is_unlabeled) else {
-                continue;
-            };
-            let (placer, bounds) = (&mut self.placer, layout.viewport.bounds());
-            let Some(rect) =
-                placer.place_near(*position, label.width, LABEL_FONT_SIZE + 3.0, bounds)
+            let Some(label) = label.filter(|_| is_selected(message) || !is_minor && !is_repeated)
             else {
                 continue;
             };
-            self.labeled.push(broadcast_key);
-            let style =
-                TextStyle::new(LABEL_FONT_SIZE, Anchor::Start, message_color(message)).bold();
-            let visibility = message
+            let bounds =
+                layout.message_label([message.from, message.to], *path, *position, label.width);
+            let Some(bounds) =
+                bounds.filter(|bounds| !drawn.iter().any(|(_, other)| other.overlaps(*bounds)))
+            else {
+                continue;
+            };
+            drawn.push((message, bounds.inflate(-3.0)));
+            let opacity = message
                 .lost
                 .map_or(1.0, |visibility| f64::from(visibility).max(0.25));
-            self.picture.shapes.push(Shape::Text {
-                position: point(rect.x + 2.0, rect.y + LABEL_FONT_SIZE - 1.0),
-                text: label.text.clone(),
-                style: style.halo(4.0).with_opacity(visibility),
-            });
+            let plate = Paint::fill(ColorToken::Background).with_opacity(0.9 * opacity);
+            self.picture
+                .draw(Outline::Rect(bounds, bounds.h / 2.0), plate);
+            let style = TextStyle::new(LABEL_FONT_SIZE, Anchor::Middle, message_color(message));
+            let baseline = bounds.center() + point(0.0, 0.36 * LABEL_FONT_SIZE);
+            self.picture.text(
+                baseline,
+                &label.text,
+                style.bold().halo(0.0).with_opacity(opacity),
+            );
         }
     }
 }

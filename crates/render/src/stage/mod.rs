@@ -24,7 +24,6 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_run::view_model::ClusterView;
 
-use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
 use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Paint, Shape, TextStyle};
@@ -112,6 +111,22 @@ pub enum GroupKind {
 }
 
 impl GroupKind {
+    /// Returns whether this part of the cluster lies beneath the [`MessageLayer`]. The rest lies
+    /// above it, so that no message covers a node, a label or a card.
+    pub fn is_ground(self) -> bool {
+        matches!(
+            self,
+            GroupKind::Chart
+                | GroupKind::Spokes
+                | GroupKind::Log
+                | GroupKind::LogGrid
+                | GroupKind::BlockEdges
+                | GroupKind::MinerGroup
+                | GroupKind::PrivateArea
+                | GroupKind::QuorumOutline
+        )
+    }
+
     /// Returns the CSS class name.
     pub fn class_name(self) -> &'static str {
         match self {
@@ -196,8 +211,8 @@ pub struct Focus {
     pub played: Option<NodeId>,
 }
 
-/// Draws the parts that can change with every event. They go between the [`NetworkView`] and the
-/// [`MessageLayer`]. The groups of the clients and nodes come last.
+/// Draws the parts that can change with every event, which go on top of the [`NetworkView`]. The
+/// groups of the clients and nodes come last.
 pub fn draw_cluster(
     cluster: &ClusterView,
     layout: &StageLayout,
@@ -229,14 +244,4 @@ pub fn draw_cluster(
     let nodes = cluster.nodes.iter();
     groups.extend(nodes.flat_map(|node| painter.draw(node, tallies::node_fill(&placed, node.id))));
     groups
-}
-
-/// Returns the bounds of the text outside the nodes and clients, which messages' labels must not
-/// cover.
-pub fn occupied_areas(groups: &[ShapeGroup]) -> impl Iterator<Item = Rect> {
-    let groups = groups.iter();
-    let outside = groups.filter(|group| !matches!(group.kind, GroupKind::Body | GroupKind::Value));
-    outside
-        .flat_map(|group| &group.shapes)
-        .filter_map(Shape::text_bounds)
 }

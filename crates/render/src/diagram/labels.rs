@@ -1,27 +1,20 @@
-//! Greedy placement of labels so that they overlap neither each other nor other objects.
+//! Greedy placement of the diagram's labels, so that they overlap neither each other nor other objects.
 
 use crate::geometry::{Point, Rect};
 
-/// With more messages in flight than this, none are labeled.
-pub(crate) const MAX_LABELED_MESSAGES: usize = 60;
-
-/// Tracks the areas that are already occupied. Can be reused between frames.
+/// Tracks the areas that are already occupied.
 #[derive(Default)]
 pub(crate) struct LabelPlacer {
     occupied: Vec<Rect>,
 }
 
 impl LabelPlacer {
-    pub(crate) fn clear(&mut self) {
-        self.occupied.clear();
-    }
-
     /// Marks an area that labels must not cover.
     pub(crate) fn reserve(&mut self, rect: Rect) {
         self.occupied.push(rect);
     }
 
-    pub(crate) fn is_free(&self, rect: Rect) -> bool {
+    fn is_free(&self, rect: Rect) -> bool {
         !self.occupied.iter().any(|occupied| occupied.overlaps(rect))
     }
 
@@ -112,7 +105,6 @@ mod tests {
             .place_near(point(100., 100.), 50., 16., BOUNDS)
             .expect("the second position is free");
         assert!(second.right() < 100.0);
-        placer.clear();
         placer.reserve(BOUNDS);
         assert_eq!(placer.place_near(point(100., 100.), 50., 16., BOUNDS), None);
     }

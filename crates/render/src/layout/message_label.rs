@@ -1,0 +1,101 @@
+//! The place of a message's label, which depends only on the message's path and its position on it.
+
+use quorate_core::ids::Endpoint;
+
+use super::{LabelPlaces, StageLayout};
+use crate::geometry::{Point, QuadBezier, Rect, point};
+
+const HEIGHT: f64 = 17.0;
+/// The distance from the center of a marker to the edge of its label.
+const MARKER_GAP: f64 = 8.5;
+/// A link is short if a label on it could move less than this.
+const MIN_TRAVEL: f64 = 3.0 * HEIGHT;
+
+impl StageLayout {
+    /// Returns the box of the label for a `marker` on `path`. The label rides above the marker, from
+    /// just beyond the sender to just before the receiver. On a short link, it rides beside the
+    /// marker instead. Returns `None` while that place is beneath a node or card.
+    pub(crate) fn message_label(
+        &self,
+        [from, to]: [Endpoint; 2],
+        path: QuadBezier,
+        marker: Point,
+        width: f64,
+    ) -> Option<Rect> {
+        let label = |center| Rect::from_center(center, width, HEIGHT);
+        // The label is clear of a box while its center is outside of the grown box.
+        let grown = |rect: Rect, sign: f64| {
+            Rect::from_center(rect.center(), rect.w + sign * width, rect.h + sign * HEIGHT)
+        };
+        let [sender, receiver] = [from, to].map(|end| grown(self.footprint(end), 1.0));
+        let region = self.common_region(from, to);
+        let forward = (path.end - path.start).normalize();
+        let travel = |p: Point| (sender.exit(p, forward), -receiver.exit(p, forward * -1.0));
+        let (min, max) = travel(path.start);
+        let center = if max - min >= MIN_TRAVEL {
+            let lift = point(0.0, MARKER_GAP + HEIGHT / 2.0);
+            let (min, max) = travel(marker - lift);
+            let above = marker - lift + forward * min.max(0.0).min(max);
+            // Right below a node, there is no room above the marker.
+            let covers_marker = label(above).distance(marker) < MARKER_GAP / 2.0;
+            if covers_marker {
+                point(above.x, marker.y + lift.y)
+            } else {
+                above
+            }
+        } else {
+            // A card is too wide to pass, so the label stays in front of it.
+            let (min, max) = travel(marker);
+            let start = marker
+                + forward
+                    * match (from, to) {
+                        (Endpoint::Client(_), _) => min.max(0.0),
+                        (_, Endpoint::Client(_)) => max.min(0.0),
+                        _ => 0.0,
+                    };
+            let is_flat = forward.x.abs() > 2.0 * forward.y.abs();
+            let outward = if is_flat {
+                point(0.0, -1.0)
+            } else {
+                path.outward(region.center())
+            };
+            let own = grown(
+                Rect::from_center(start, 2.0 * MARKER_GAP, 2.0 * MARKER_GAP),
+                1.0,
+            );
+            let beside = start + outward * own.exit(start, outward);
+            let covering = [sender, receiver]
+                .into_iter()
+                .filter(|end| end.inflate(-0.1).contains(beside));
+            beside
+                + outward
+                    * covering
+                        .map(|end| end.exit(beside, outward))
+                        .fold(0.0, f64::max)
+        };
+        let bounds = label(grown(region, -1.0).clamp(center));
+        (!self.is_covered(bounds.inflate(-3.0))).then_some(bounds)
+    }
+
+    fn is_covered(&self, label: Rect) -> bool {
+        let tallies = self.tally_areas.iter().map(|area| &area.bounds);
+        let mut cards = self.clients.iter().chain(tallies);
+        cards.any(|card| card.overlaps(label))
+            || self
+                .nodes
+                .iter()
+                .any(|disc| label.distance(disc.center) < disc.r)
+    }
+
+    /// Returns the box of a client, or of a node with the middle part of its labels.
+    fn footprint(&self, endpoint: Endpoint) -> Rect {
+        match endpoint {
+            Endpoint::Client(client) => self.clients[client.index()],
+            Endpoint::Node(node) => {
+                let (disc, labels) = (self.nodes[node.index()], self.labels[node.index()]);
+                let size = 2.0 * (disc.r + labels.tag.map_or(0.0, |_| LabelPlaces::OVERHANG));
+                Rect::from_center(disc.center, size, size)
+            }
+        }
+    }
+}
