@@ -16,10 +16,10 @@ use crate::viewport::Viewport;
 
 /// Block size as a fraction of the row height. The rest is left for payment labels.
 const BLOCK_ROW_RATIO: f64 = 0.6;
-/// The maximum block size as a fraction of the main axis. It never reduces a block below
-/// `MIN_BLOCK_SIZE`.
-const BLOCK_LENGTH_RATIO: f64 = 0.077;
-const MIN_BLOCK_SIZE: f64 = 50.0;
+/// The number of blocks to keep in view: six confirmations, and some blocks around them.
+const PREFERRED_VISIBLE_BLOCKS: f64 = 9.0;
+/// Blocks shrink below this only to make room for `MIN_VISIBLE_BLOCKS`.
+const MIN_BLOCK_SIZE: f64 = 36.0;
 /// The minimum number of consecutive blocks that must fit.
 const MIN_VISIBLE_BLOCKS: f64 = 3.6;
 const MAX_RADIUS: f64 = 33.0;
@@ -39,7 +39,7 @@ pub(super) struct Dimensions {
     /// Extent along the cross axis.
     cross_extent: f64,
     pub block_size: f64,
-    pub row_height: f64,
+    row_height: f64,
     /// The radius of a node before it is scaled by its mining share.
     radius: f64,
     /// Radius of the largest node relative to `radius`. Nodes are sized by mining share.
@@ -90,8 +90,7 @@ impl Dimensions {
             is_vertical,
             main_extent,
             cross_extent,
-            block_size: (row_height * BLOCK_ROW_RATIO)
-                .min((main_extent * BLOCK_LENGTH_RATIO).max(MIN_BLOCK_SIZE)),
+            block_size: row_height * BLOCK_ROW_RATIO,
             row_height,
             radius: MAX_RADIUS.min(cross_extent * 0.066),
             max_node_scale,
@@ -110,9 +109,11 @@ impl Dimensions {
             dimensions.radius -= 0.5;
         }
         let chain_length = main_extent - dimensions.group_length();
+        let size_for = |blocks: f64| chain_length / (blocks * BLOCK_PITCH);
         dimensions.block_size = dimensions
             .block_size
-            .min(chain_length / (MIN_VISIBLE_BLOCKS * BLOCK_PITCH));
+            .min(size_for(PREFERRED_VISIBLE_BLOCKS).max(MIN_BLOCK_SIZE))
+            .min(size_for(MIN_VISIBLE_BLOCKS));
         dimensions
     }
 

@@ -48,8 +48,6 @@ pub struct BlockTreeLayout {
     pub groups: Vec<MinerGroup>,
     /// Side length of a full-size block.
     pub block_size: f64,
-    /// Distance between rows.
-    pub row_height: f64,
     /// Whether the chain grows downwards instead of rightwards.
     pub is_vertical: bool,
     /// The shaded area behind an attacker's private chain.
@@ -172,7 +170,6 @@ fn block_tree_layout(
         blocks: blocks.collect(),
         groups: current.lanes.groups.clone(),
         block_size: dimensions.block_size,
-        row_height: dimensions.row_height,
         is_vertical,
         private_area: has_private_chain.then(|| dimensions.private_area(&nodes)),
     };

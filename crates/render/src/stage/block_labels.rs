@@ -1,5 +1,5 @@
-//! Labels for blocks: payments, confirmation counts and finality. A label that does not fit is
-//! shortened or omitted.
+//! Labels for blocks: payments, confirmation counts and finality. Each has one place beside its
+//! block, and is shortened or omitted if it does not fit there.
 //!
 //! With finality votes, as in Casper FFG, a block is *justified* once a quorum has voted for it,
 //! and *finalized* once it can no longer be reverted.
@@ -9,145 +9,84 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::blocktree::BlockView;
 
 use super::blocktree::BlockTreePainter;
+use super::marks::centered_text;
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::blocktree::lanes::ChainBranch;
 use crate::blocktree::{BLOCK_PITCH, BlockPlacement};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, point};
-use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
-use crate::text_metrics::{ellipsize, text_width};
+use crate::geometry::{Rect, point};
+use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
+use crate::text_metrics::{first_fitting, text_width};
 
 const TAG_FONT_SIZE: f64 = 13.0;
 const FONT_SIZE: f64 = 14.0;
 const TAG_HEIGHT: f64 = 18.0;
 
-/// A label that has yet to be placed.
-struct LabelRequest {
-    /// Alternative texts, longest first.
-    texts: Vec<String>,
-    /// Candidate positions, best first.
-    candidates: Vec<(Point, Anchor)>,
-    color: ColorToken,
-}
-
 impl BlockTreePainter<'_> {
-    pub(crate) fn draw_labels(&self) -> Vec<ShapeGroup> {
-        let mut tags = ShapeGroup::new(GroupOwner::Stage, GroupKind::Caption);
-        let mut requests = Vec::new();
-        let mut underlines = ShapeGroup::new(GroupOwner::Stage, GroupKind::BlockEdges);
+    pub(crate) fn draw_labels(&self) -> ShapeGroup {
+        let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Caption);
         // Skip blocks that are still growing or are shrinking at the edge.
-        let is_full_size =
-            |placement: &BlockPlacement| placement.size > self.tree_layout.block_size * 0.8;
+        let min_size = self.tree_layout.block_size * 0.8;
         for (placement, block) in self
             .blocks()
-            .filter(|(placement, _)| is_full_size(placement))
+            .filter(|(placement, _)| placement.size > min_size)
         {
             if self.tree.confirmation_depth.is_none() && block.height > 0 {
-                requests.extend(self.finality_label(placement, block, &mut underlines));
+                self.draw_finality(placement, block, &mut group);
             }
+            self.draw_payment(placement, block, &mut group);
         }
-        for (placement, block) in self
-            .blocks()
-            .filter(|(placement, _)| is_full_size(placement))
-        {
-            requests.extend(self.payment_label(placement, block, &mut tags));
-        }
-        let blocks = self.tree_layout.blocks.iter();
-        let blocks = blocks.map(|block| Rect::from_center(block.center, block.size, block.size));
-        let nodes = self.layout.nodes.iter();
-        let nodes = nodes.map(|disc| Rect::from_center(disc.center, 2.0 * disc.r, 2.0 * disc.r));
-        let mut occupied: Vec<Rect> = blocks.chain(nodes).collect();
-        occupied.extend(&self.layout.clients);
-        occupied.extend(tags.shapes.iter().filter_map(Shape::text_bounds));
-        let mut label_group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Caption);
-        let bounds = self.layout.viewport.bounds().inflate(-2.0);
-        for LabelRequest {
-            texts,
-            candidates,
-            color,
-        } in requests
-        {
-            let shapes = texts.iter().flat_map(|text| {
-                candidates.iter().map(|(baseline, anchor)| Shape::Text {
-                    position: *baseline,
-                    text: text.clone(),
-                    style: TextStyle::new(FONT_SIZE, *anchor, color).bold().halo(5.0),
-                })
-            });
-            let measured = shapes.filter_map(|shape| Some((shape.text_bounds()?, shape)));
-            let is_free = |rect: &Rect| {
-                bounds.contains_rect(*rect) && !occupied.iter().any(|other| other.overlaps(*rect))
-            };
-            let first_free = measured.into_iter().find(|(rect, _)| is_free(rect));
-            if let Some((rect, shape)) = first_free {
-                occupied.push(rect);
-                label_group.shapes.push(shape);
-            }
-        }
-        vec![underlines, tags, label_group]
+        group
     }
 
-    /// Underlines a finalized block, and returns a label if it is the latest finalized or justified
-    /// one.
-    fn finality_label(
+    /// Underlines a finalized block, and labels the latest finalized and justified ones.
+    fn draw_finality(
         &self,
         placement: &BlockPlacement,
         block: &BlockView,
-        underlines: &mut ShapeGroup,
-    ) -> Option<LabelRequest> {
+        group: &mut ShapeGroup,
+    ) -> Option<()> {
         let (tips, is_vertical) = (self.tips_containing(block), self.tree_layout.is_vertical);
         let finalized = tips.iter().map(|tip| tip.confirmed).max()?;
         let justified = tips.iter().map(|tip| tip.justified).max()?;
-        let offset = placement.size / 2.0 + 7.0;
+        let (offset, half) = (
+            placement.size / 2.0 + 7.0,
+            placement.size * BLOCK_PITCH / 2.0,
+        );
         if finalized >= block.height {
-            let half = placement.size * BLOCK_PITCH / 2.0;
             let (from, to) = if is_vertical {
                 (point(-offset, -half), point(-offset, half))
             } else {
                 (point(-half, offset), point(half, offset))
             };
             let line = Outline::line(placement.center + from, placement.center + to);
-            underlines.draw(line, Paint::line(ColorToken::Foreground, 4.0));
+            group.draw(line, Paint::line(ColorToken::Foreground, 4.0));
         }
         let key = match block.height {
             height if height == finalized => key!("blocks.final"),
             height if height == justified => key!("blocks.justified"),
             _ => return None,
         };
-        // The "final" label may move back along the underline by up to three blocks.
-        let steps_back = if block.height == finalized {
-            0..=3
+        let place = if is_vertical {
+            self.place_beside(placement, -1.0)
         } else {
-            0..=0
+            Rect::from_center(
+                placement.center + point(0.0, offset + 12.0),
+                2.0 * half,
+                TAG_HEIGHT,
+            )
         };
-        let shifts = steps_back.map(|step| -placement.size * BLOCK_PITCH * f64::from(step));
-        let candidates = shifts.map(|shift| {
-            if is_vertical {
-                (
-                    placement.center + point(-offset - 6.0, 4.5 + shift),
-                    Anchor::End,
-                )
-            } else {
-                (
-                    placement.center + point(shift, offset + 17.0),
-                    Anchor::Middle,
-                )
-            }
-        });
-        Some(LabelRequest {
-            texts: vec![t(self.lang, key).to_owned()],
-            candidates: candidates.collect(),
-            color: ColorToken::Foreground,
-        })
+        let texts = vec![t(self.lang, key).to_owned()];
+        self.draw_label(placement, place, texts, ColorToken::Foreground, group)
     }
 
-    /// Draws a block's payment tag and returns a label for the payment's status.
-    fn payment_label(
+    /// Draws a block's payment as a tag, and the payment's status.
+    fn draw_payment(
         &self,
         placement: &BlockPlacement,
         block: &BlockView,
-        tags: &mut ShapeGroup,
-    ) -> Option<LabelRequest> {
+        group: &mut ShapeGroup,
+    ) -> Option<()> {
         let (request, payment) = block.payment?;
         let is_abandoned = placement.branch == ChainBranch::Abandoned;
         let is_reverted = is_abandoned && !self.public_payments.contains(&request);
@@ -156,43 +95,107 @@ impl BlockTreePainter<'_> {
             true => ColorToken::Inactive,
             false => ColorToken::Client,
         };
-        let max_width = self.tree_layout.block_size * 1.3;
-        let payment = ellipsize(
-            &format_command(payment, self.lang),
-            TAG_FONT_SIZE,
-            max_width - 8.0,
-        );
+        let pitch = self.tree_layout.block_size * BLOCK_PITCH;
+        let payment = format_command(payment, self.lang);
+        let compact = payment.replace(' ', "");
+        let (payment, size) = first_fitting([payment, compact], TAG_FONT_SIZE, pitch - 6.0)?;
         let tag = Rect::from_center(
             placement.center - point(0.0, placement.size / 2.0),
-            (text_width(&payment, TAG_FONT_SIZE) + 14.0).min(max_width),
+            (text_width(&payment, size) + 14.0).min(pitch),
             TAG_HEIGHT,
         );
         let background = Paint::fill(color).with_stroke(ColorToken::Background, 2.0);
-        tags.draw(Outline::Rect(tag, TAG_HEIGHT / 2.0), background);
-        let style = TextStyle::new(TAG_FONT_SIZE, Anchor::Middle, ColorToken::Background);
-        let baseline = tag.center() + point(0.0, TAG_FONT_SIZE * 0.36);
-        tags.text(baseline, payment, style.bold().halo(0.0));
-        let side_offset = placement.size / 2.0 + 6.0;
-        let above = (point(placement.center.x, tag.y - 4.0), Anchor::Middle);
-        let below = (
-            placement.center + point(0.0, placement.size / 2.0 + 16.0),
-            Anchor::Middle,
-        );
-        let right = (placement.center + point(side_offset, 5.0), Anchor::Start);
-        let left = (placement.center + point(-side_offset, 5.0), Anchor::End);
-        Some(LabelRequest {
-            texts: if is_reverted {
-                vec![t(self.lang, key!("blocks.orphaned")).to_owned()]
-            } else {
-                self.confirmation_texts(placement, block)?
-            },
-            candidates: if self.tree_layout.is_vertical {
-                vec![right, left]
-            } else {
-                vec![above, below]
-            },
-            color,
-        })
+        group.draw(Outline::Rect(tag, TAG_HEIGHT / 2.0), background);
+        group.shapes.push(centered_text(
+            tag.center(),
+            &payment,
+            size,
+            ColorToken::Background,
+        ));
+
+        let place = self.status_place(placement);
+        let texts = if is_reverted {
+            vec![t(self.lang, key!("blocks.orphaned")).to_owned()]
+        } else {
+            self.confirmation_texts(placement, block)?
+        };
+        self.draw_label(placement, place, texts, color, group)
+    }
+
+    /// Returns the place of a payment's status, on the side that faces away from the other lanes.
+    fn status_place(&self, placement: &BlockPlacement) -> Rect {
+        let from_middle = placement.center - self.layout.viewport.bounds().center();
+        // The first line below a block, or to the left of it, is for its finality.
+        let skip = if self.tree.confirmation_depth.is_none() {
+            TAG_HEIGHT
+        } else {
+            0.0
+        };
+        if self.tree_layout.is_vertical {
+            let place = self.place_beside(placement, if from_middle.x < -1.0 { -1.0 } else { 1.0 });
+            return Rect {
+                y: place.y + skip,
+                ..place
+            };
+        }
+        let offset = placement.size / 2.0 + TAG_HEIGHT;
+        let dy = if from_middle.y > 1.0 {
+            offset + skip
+        } else {
+            -offset
+        };
+        let pitch = self.tree_layout.block_size * BLOCK_PITCH;
+        let place = |width: f64| {
+            Rect::from_center(placement.center + point(0.0, dy), width - 4.0, TAG_HEIGHT)
+        };
+        // The label may reach into the next columns, unless they have a label or a block there.
+        let has_neighbor = self.blocks().any(|(other, block)| {
+            let offset = other.center - placement.center;
+            let has_label = block.payment.is_some() && offset.y.abs() < 1.0;
+            let is_level = (offset.y - dy).abs() < (other.size + FONT_SIZE) / 2.0;
+            (1.0..1.5 * pitch).contains(&offset.x.abs()) && (has_label || is_level)
+        });
+        place(if has_neighbor { pitch } else { 2.0 * pitch })
+    }
+
+    /// Returns the space from a block in a vertical chain to the next lane that has a block at its
+    /// height, or to the edge. `side` is -1 for the left and 1 for the right.
+    fn place_beside(&self, placement: &BlockPlacement, side: f64) -> Rect {
+        let (center, size) = (placement.center, self.tree_layout.block_size);
+        let offsets = self
+            .tree_layout
+            .blocks
+            .iter()
+            .map(|other| other.center - center);
+        let distances = offsets
+            .filter(|offset| offset.y.abs() < 1.0)
+            .map(|offset| offset.x * side);
+        let start = size / 2.0 + 11.0;
+        let ends = distances
+            .filter(|distance| *distance > 1.0)
+            .map(|distance| distance - start);
+        let end = ends.fold(self.layout.viewport.width, f64::min).max(start);
+        let corner = |x: f64, y: f64| center + point(x * side, y * TAG_HEIGHT);
+        Rect::from_corners(corner(start, -0.5), corner(end, 0.5))
+    }
+
+    /// Draws the first of `texts` that fits into `place`, as near to its block as possible.
+    fn draw_label(
+        &self,
+        placement: &BlockPlacement,
+        place: Rect,
+        texts: Vec<String>,
+        color: ColorToken,
+        group: &mut ShapeGroup,
+    ) -> Option<()> {
+        let left = place.x.max(2.0);
+        let right = place.right().min(self.layout.viewport.width - 2.0);
+        let (text, size) = first_fitting(texts, FONT_SIZE, right - left)?;
+        let half = text_width(&text, size) / 2.0;
+        let x = placement.center.x.min(right - half).max(left + half);
+        let style = TextStyle::new(size, Anchor::Middle, color).bold().halo(5.0);
+        group.text(point(x, place.center().y + 0.36 * size), text, style);
+        Some(())
     }
 
     /// Returns the confirmation count, which includes the block itself ("confirmed 3×"). With

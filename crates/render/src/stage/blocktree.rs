@@ -75,7 +75,7 @@ pub(crate) fn draw(layout: &StageLayout, tree: Option<&Blocktree>, lang: Lang) -
             .blocks()
             .map(|(placement, block)| painter.draw_block(placement, block)),
     );
-    groups.extend(painter.draw_labels());
+    groups.push(painter.draw_labels());
     groups
 }
 
