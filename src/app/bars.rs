@@ -58,6 +58,7 @@ impl App {
         let cluster = &active.panels.cluster;
         let is_exploring = session.view() == View::Explore;
         let name = session.run_name();
+        let is_open = self.panel_view().is_some_and(|panel| panel.is_docked);
         // The top bar already names the protocol.
         let has_title = is_exploring && name != t(lang, active.panels.protocol.name);
         html! {
@@ -66,8 +67,8 @@ impl App {
                 if cluster.blocktree.is_none() {
                     { layout_switcher(active.layout, cluster.has_logs(), lang) }
                 }
-                if is_exploring && !self.panel_view().is_some_and(|panel| panel.is_docked) {
-                    <Button id="panel-open" class="tool panel-open" intent={Intent::Panel(Some(Panel::Sequence))}>
+                if is_exploring {
+                    <Button id="panel-open" class="tool panel-open" intent={Intent::Panel((!is_open).then_some(Panel::Sequence))} expanded={is_open}>
                         { outline_icon(Icon::SidePanel) }<span>{ t(lang, key!("panel.sequence")) }</span>
                     </Button>
                 }
