@@ -63,16 +63,29 @@ impl StageLayout {
         }))
     }
 
-    /// Returns the path of a message to another region, which ends at the edge of the sender's.
+    /// Returns the path of a message to another side, which ends at the first crack.
     pub(crate) fn path_to_crack(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
         if !self.are_separated(from, to) {
             return None;
         }
-        let region = self.regions.get(self.side_of(from)?)?;
         let target = self.position(to)?;
         let origin = self.anchor(from, target)?;
         let step = target - origin;
-        let (direction, reach) = (step.normalize(), region.exit(origin, step).min(1.0));
+        let reach = if self.block_tree.is_some() {
+            let crossing = |[a, b]: &[Point; 2]| (*a - origin).cross(*b - *a) / step.cross(*b - *a);
+            let crossings = self
+                .cracks
+                .iter()
+                .map(crossing)
+                .filter(|reach| *reach > 0.0);
+            crossings.fold(1.0, f64::min)
+        } else {
+            self.regions
+                .get(self.side_of(from)?)?
+                .exit(origin, step)
+                .min(1.0)
+        };
+        let direction = step.normalize();
         let distance = self
             .marker_distance(from, direction)
             .min(reach * step.length());
