@@ -30,8 +30,8 @@ impl Badge {
             (NodeStatus::Down, _) => Some(Badge::Down),
             (NodeStatus::Paused, _) => Some(Badge::Paused),
             _ if !node.twins.is_empty() => Some(Badge::Byzantine),
-            (_, RoleKind::Leader) => Some(Badge::Leader),
             _ if node.skew_permille != 0 => Some(Badge::ClockSkew),
+            (_, RoleKind::Leader) => Some(Badge::Leader),
             (_, RoleKind::Attacker) => Some(Badge::Attacker),
             (_, RoleKind::Candidate | RoleKind::Waiting) => Some(Badge::Waiting),
             _ => None,
@@ -52,7 +52,7 @@ impl Badge {
                 "M 3.6 11.4 L 3.2 5.6 L 6 7.8 L 8 4.2 L 10 7.8 L 12.8 5.6 L 12.4 11.4 Z",
             ),
             Badge::ClockSkew => (ColorToken::Pending, "M 8 4.4 L 8 8 L 10.8 9.8"),
-            Badge::Attacker => (ColorToken::Danger, "M 5 5 L 11 11 M 11 5 L 5 11"),
+            Badge::Attacker => (ColorToken::Danger, "M 8 4 L 8 8.6 M 8 11.8 L 8 11.9"),
             Badge::Waiting => (
                 ColorToken::Pending,
                 "M 4.6 8 L 4.7 8 M 8 8 L 8.1 8 M 11.3 8 L 11.4 8",
