@@ -36,7 +36,7 @@ pub(crate) fn draw_logs(
             Paint::fill(ColorToken::Success).with_opacity(0.08),
         );
         let baseline = point(rect.x + 6.0, rect.y + 12.0);
-        let committed = t(lang, key!("status.committed"));
+        let committed = t(lang, key!("decided_name.committed"));
         grid_group.text(
             baseline,
             committed,
