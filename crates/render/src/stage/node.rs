@@ -167,18 +167,26 @@ impl NodePainter<'_> {
         let running = nodes.intersection(self.cluster.running_nodes());
         let members = || running.iter().map(|node| &self.cluster.nodes[node.index()]);
         let mut counts: Vec<(_, u8)> = Vec::new();
-        for value in members().filter_map(|node| node.labels.value.as_ref()) {
+        let undecided = members().filter_map(|node| match &node.labels.write {
+            Some(UnappliedWrite::Undecided(value)) => {
+                Some(msg!("stage.undecided", value = value.clone()))
+            }
+            _ => None,
+        });
+        let applied = members().filter_map(|node| node.labels.value.clone());
+        let applied = applied.map(|value| (value, true));
+        for value in applied.chain(undecided.map(|value| (value, false))) {
             match counts.iter_mut().find(|(known, _)| *known == value) {
                 Some((_, count)) => *count += 1,
                 None => counts.push((value, 1)),
             }
         }
-        counts.sort_by_key(|(_, count)| Reverse(*count));
-        let values = counts.into_iter().map(|(value, count)| {
-            if count == running.len() {
-                msg!("stage.summary.all", value = value.clone())
+        counts.sort_by_key(|((_, is_applied), count)| Reverse((*is_applied, *count)));
+        let values = counts.into_iter().map(|((value, is_applied), count)| {
+            if is_applied && count == running.len() {
+                msg!("stage.summary.all", value = value)
             } else {
-                msg!("stage.summary.some", value = value.clone(), count = count)
+                msg!("stage.summary.some", value = value, count = count)
             }
         });
         let leaders = members().filter(|node| node.view.kind == RoleKind::Leader);

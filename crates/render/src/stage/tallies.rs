@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_run::view_model::{ClusterView, ShownTally};
+use quorate_run::view_model::{ClusterView, Fate, ShownTally};
 
 use super::marks::Fill;
 use super::tally_text::{is_destroyed, tally_mark, voter_fill};
@@ -40,6 +40,7 @@ pub(super) fn place<'a>(
             .filter(|shown| area.collectors.contains(shown.tally.collector))
             .collect();
         let cards = area.cards(tallies.len());
+        tallies.sort_by_key(|shown| (side(shown), shown.fate != Some(Fate::Lost)));
         // If sides share the area, each keeps its first tally for as long as possible.
         while tallies.len() > cards.len() {
             let second = tallies
