@@ -47,13 +47,21 @@ pub(crate) fn compile_error<T>(offset: SourceOffset, message: LocalizedMsg) -> C
     })
 }
 
-/// Returns the error for a use of the named Python feature, which the interpreter lacks.
-pub(crate) fn unsupported_feature<T>(offset: SourceOffset, feature: &str) -> CompileResult<T> {
+/// Returns an error for a program that may be valid Python, but that the interpreter does not run.
+pub(crate) fn unsupported_error<T>(
+    offset: SourceOffset,
+    message: LocalizedMsg,
+) -> CompileResult<T> {
     Err(CompileError {
         offset,
-        message: msg!("python.unsupported", word = feature),
+        message,
         category: ErrorCategory::Unsupported,
     })
+}
+
+/// Returns the error for a use of the named Python feature, which the interpreter lacks.
+pub(crate) fn unsupported_feature<T>(offset: SourceOffset, feature: &str) -> CompileResult<T> {
+    unsupported_error(offset, msg!("python.unsupported", word = feature))
 }
 
 /// An arithmetic or bitwise binary operator.
@@ -105,6 +113,13 @@ pub enum CompareOp {
     NotIn,
     Is,
     IsNot,
+}
+
+impl CompareOp {
+    /// Returns whether this tests equality or order, as opposed to identity or membership.
+    pub(crate) fn compares_contents(self) -> bool {
+        !matches!(self, Self::Is | Self::IsNot | Self::In | Self::NotIn)
+    }
 }
 
 #[derive(Clone, Debug)]

@@ -1,8 +1,8 @@
 //! Read-only views of a node's VM state for display: its running coroutines.
 
-use crate::bytecode::Program;
+use crate::bytecode::{Instruction, Program};
 use crate::value::{Obj, Val, display_string};
-use crate::vm::{Coroutine, DurableState, VolatileState, WaitState};
+use crate::vm::{CallFrame, Coroutine, DurableState, VolatileState, WaitState};
 
 /// A method invocation that has not finished.
 #[derive(Clone, PartialEq, Debug)]
@@ -11,6 +11,8 @@ pub struct CoroutineView<'a> {
     /// The 1-based source line at which it is suspended.
     pub line: usize,
     pub wait: WaitState,
+    /// The built-in for which it awaits all replies, although CPython would take them one at a time.
+    pub eager_builtin: Option<&'static str>,
     /// The live local variables and their formatted values. Inner frames shadow outer ones.
     pub locals: Vec<(&'a str, String)>,
 }
@@ -60,6 +62,18 @@ fn coroutine_view<'a>(
         method: program.resolve(program.code(outer.code).name?),
         line: program.line_column(offset.0).0,
         wait: coroutine.wait,
+        eager_builtin: eager_builtin(inner, program)
+            .filter(|_| coroutine.wait == WaitState::Replies),
         locals,
     })
+}
+
+fn eager_builtin(frame: &CallFrame, program: &Program) -> Option<&'static str> {
+    let Instruction::Call(args, _) = program.code(frame.code).ops.get(frame.pc as usize)? else {
+        return None;
+    };
+    match frame.vals.iter().nth_back(usize::from(*args))? {
+        Val::Builtin(function) if function.is_lazy_in_cpython() => Some(function.name()),
+        _ => None,
+    }
 }

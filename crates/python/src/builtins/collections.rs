@@ -36,6 +36,7 @@ pub(crate) fn counter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn add_counts(vm: &mut Vm<'_>, counter: &Val, source: &Val) -> RuntimeResult<()> {
     let counts = match as_object(&vm.heap, source) {
         Some(Obj::Dict(pairs, _)) => pairs.clone(),
+        _ if *source == Val::None => Vec::new(),
         _ => vm
             .items(source)?
             .into_iter()

@@ -3,7 +3,7 @@
 
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
-use crate::error::vm_error;
+use crate::error::{unsupported, vm_error};
 use crate::value::{Val, is_truthy, length, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
@@ -22,6 +22,7 @@ pub(crate) fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.first();
     match length(&vm.heap, value) {
         Some(length) => Ok(Val::Int(length)),
+        None if matches!(value, Val::Class(_)) => Err(unsupported("len(Class)")),
         None => Err(vm_error!(
             TypeError,
             "python.not_iterable",

@@ -1,8 +1,8 @@
 //! Subscripts (`container[key]`): reading, assigning, deleting and slicing.
 
 use super::sets::check_hashable;
-use crate::error::vm_error;
-use crate::value::{DictKind, Obj, Val, str_value};
+use crate::error::{unsupported, vm_error};
+use crate::value::{DictKind, Obj, Val, as_tuple, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Converts a Python index, which counts from the end if negative, to a bounds-checked position.
@@ -81,6 +81,7 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
                 Ok(items[resolve_index(vm, subscript, items.len())?].clone())
             }
         },
+        Val::Class(_) | Val::Builtin(_) => Err(unsupported("Class[…]")),
         _ => Err(vm_error!(
             TypeError,
             "python.not_subscriptable",
@@ -196,7 +197,7 @@ pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeR
             let chars = selected.iter().map(|item| vm.stringify(item, false));
             vm.new_str(&chars.collect::<RuntimeResult<String>>()?)
         }
-        Val::Tuple(_) => vm.new_tuple(selected),
+        _ if as_tuple(&vm.heap, container).is_some() => vm.new_tuple(selected),
         _ => vm.new_list(selected),
     }
 }

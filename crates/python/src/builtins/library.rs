@@ -33,15 +33,64 @@ const OTHER_NAMES: [&str; 22] = [
     "typing.Union",
 ];
 
-/// Built-in functions and constants of CPython that are missing here.
-const UNSUPPORTED_BUILTINS: &str = "ascii bin breakpoint bytearray bytes callable chr compile complex delattr dir eval exec \
-    exit format frozenset globals hash hex id input issubclass locals next object oct open ord quit setattr slice super vars \
-    ImportError KeyboardInterrupt SystemExit UnboundLocalError";
+/// Built-in functions, classes and constants of CPython that are missing here.
+const UNSUPPORTED_BUILTINS: &str = "\
+    BaseExceptionGroup BlockingIOError BrokenPipeError BufferError BytesWarning \
+    ChildProcessError ConnectionAbortedError ConnectionRefusedError ConnectionResetError \
+    DeprecationWarning EOFError Ellipsis EncodingWarning EnvironmentError ExceptionGroup \
+    FileExistsError FileNotFoundError FloatingPointError FutureWarning GeneratorExit IOError \
+    ImportError ImportWarning IndentationError InterruptedError IsADirectoryError \
+    KeyboardInterrupt ModuleNotFoundError NotADirectoryError PendingDeprecationWarning \
+    ProcessLookupError ReferenceError ResourceWarning RuntimeWarning \
+    StopAsyncIteration SyntaxError SyntaxWarning SystemError SystemExit TabError \
+    UnboundLocalError UnicodeDecodeError UnicodeEncodeError UnicodeError UnicodeTranslateError \
+    UnicodeWarning UserWarning Warning aiter anext ascii bin breakpoint bytearray bytes callable \
+    chr classmethod compile complex copyright credits delattr dir eval exec exit format \
+    frozenset globals hash help hex id input issubclass license locals memoryview next object \
+    oct open ord property quit setattr slice staticmethod super vars";
 
-/// Methods of CPython's built-in and library types that are missing here.
-const UNSUPPORTED_METHODS: &str = "_asdict _make _replace bit_length capitalize center difference_update elements encode \
-    extendleft fromkeys intersection_update isalnum isalpha isdisjoint isnumeric ljust lstrip move_to_end partition \
-    removeprefix removesuffix rfind rjust rotate rsplit rstrip splitlines subtract symmetric_difference zfill";
+/// Types, and the attributes that they have in CPython but not here. A list also stands for a deque
+/// and a view of a dict, and an instance for a named tuple, an exception and a member of an enum.
+const UNSUPPORTED_ATTRIBUTES: [(&str, &str); 7] = [
+    (
+        "bool int float",
+        "as_integer_ratio bit_count bit_length conjugate denominator from_bytes fromhex hex imag \
+        is_integer numerator real to_bytes",
+    ),
+    (
+        "str",
+        "capitalize casefold center encode expandtabs format_map index isalnum isalpha isascii \
+        isdecimal isidentifier islower isnumeric isprintable isspace istitle isupper ljust \
+        lstrip maketrans partition removeprefix removesuffix rfind rindex rjust rpartition \
+        rsplit rstrip splitlines swapcase translate zfill",
+    ),
+    ("list", "extendleft isdisjoint mapping maxlen rotate"),
+    (
+        "set",
+        "difference_update intersection_update isdisjoint symmetric_difference \
+        symmetric_difference_update",
+    ),
+    (
+        "dict collections.Counter collections.defaultdict",
+        "_keep_positive default_factory elements fromkeys move_to_end subtract",
+    ),
+    ("range", "start step stop"),
+    (
+        "instance",
+        "_asdict _field_defaults _fields _make _name_ _replace _value_ add_note \
+        characters_written count errno filename filename2 index strerror with_traceback",
+    ),
+];
+
+/// The built-ins that CPython lets a program call with more arguments, or with none.
+const WIDER_SIGNATURES: &str = "\
+    copy.deepcopy count difference endswith find index int intersection iter list map popitem pow \
+    random.randrange replace split startswith str strip type union update";
+
+/// The keyword arguments that some built-in has in CPython but not here.
+const UNSUPPORTED_KEYWORDS: &str = "\
+    _nil a b base count default encoding errors exp file flush iterable key last maxlen maxsplit \
+    memo mod n ndigits number object sep start step stop strict x";
 
 /// Returns the value of a built-in name, or of a qualified library name such as `math.inf`.
 pub(crate) fn lookup(name: &str) -> Option<Val> {
@@ -78,21 +127,36 @@ pub(crate) fn qualified_names() -> impl Iterator<Item = &'static str> {
     function_names().chain(OTHER_NAMES)
 }
 
+fn is_listed(list: &str, name: &str) -> bool {
+    list.split(' ').any(|listed| listed == name)
+}
+
+/// Matches the names that Python reserves for itself, such as `__class__`.
+pub(crate) fn is_special_name(name: &str) -> bool {
+    name.starts_with("__") && name.ends_with("__")
+}
+
 pub(crate) fn is_unsupported_builtin(name: &str) -> bool {
-    UNSUPPORTED_BUILTINS.split(' ').any(|known| known == name)
+    is_special_name(name) || is_listed(UNSUPPORTED_BUILTINS, name)
 }
 
-pub(crate) fn is_unsupported_method(name: &str) -> bool {
-    UNSUPPORTED_METHODS.split(' ').any(|known| known == name)
+/// Returns whether the named type, or with `None` any type, lacks an attribute that it has in CPython.
+pub(crate) fn is_unsupported_attribute(type_name: Option<&str>, name: &str) -> bool {
+    is_special_name(name)
+        || UNSUPPORTED_ATTRIBUTES.iter().any(|(types, names)| {
+            type_name.is_none_or(|type_name| is_listed(types, type_name)) && is_listed(names, name)
+        })
 }
 
-/// Returns whether CPython accepts a keyword argument that the built-in lacks here.
+/// Returns whether CPython may accept a number of arguments that the built-in rejects here.
+pub(super) fn has_wider_signature(function: &str) -> bool {
+    is_listed(WIDER_SIGNATURES, function)
+}
+
+/// Returns whether CPython may accept a keyword argument that the built-in lacks here.
 pub(super) fn is_unsupported_keyword(function: &str, keyword: &str) -> bool {
     matches!(
         function,
         "dict" | "update" | "format" | "collections.Counter" | "collections.defaultdict"
-    ) || matches!(
-        keyword,
-        "base" | "file" | "flush" | "maxlen" | "maxsplit" | "ndigits" | "start" | "strict"
-    )
+    ) || is_listed(UNSUPPORTED_KEYWORDS, keyword)
 }

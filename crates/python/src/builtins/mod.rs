@@ -13,7 +13,7 @@ pub(crate) mod nodes;
 mod number;
 pub(crate) mod operators;
 pub(crate) mod random;
-mod reflection;
+pub(crate) mod reflection;
 pub(crate) mod sets;
 mod sorting;
 mod strings;
@@ -156,6 +156,11 @@ impl BuiltinId {
     pub(crate) fn reads_its_arguments(self) -> bool {
         !matches!(self.name(), "iter" | "isinstance" | "type")
     }
+
+    /// Returns whether CPython would read the arguments only as far as the result is used.
+    pub(crate) fn is_lazy_in_cpython(self) -> bool {
+        matches!(self.name(), "enumerate" | "filter" | "map" | "zip")
+    }
 }
 
 /// Returns a built-in that generated code uses, even if the program redefines its name.
@@ -208,12 +213,7 @@ pub(crate) fn call_method(
         return Err(if is_collection && vm.program.method(name).is_some() {
             vm_error!(AttributeError, "python.ask_several", name = name_str)
         } else {
-            vm_error!(
-                AttributeError,
-                "python.no_attribute",
-                type_name = vm.type_name(&receiver),
-                name = name_str
-            )
+            vm.missing_attribute(&receiver, name_str)
         });
     };
     args.insert(0, receiver);
@@ -285,6 +285,11 @@ fn run(
         keyword_args.push((*keyword, val));
     }
     let arg_count = positional.len() - implicit_args;
+    let is_unusual = arg_count > builtin.max_args || (arg_count == 0 && builtin.min_args > 0);
+    if is_unusual && library::has_wider_signature(builtin.name) {
+        let arguments = vec!["…"; arg_count].join(", ");
+        return Err(unsupported(&format!("{}({arguments})", builtin.name)));
+    }
     if arg_count < builtin.min_args {
         let (name, min_args) = (builtin.name, builtin.min_args as u32);
         return Err(vm_error!(

@@ -1,16 +1,16 @@
 //! Built-ins for distributed programs, which standard Python does not have: `ask` for RPCs, and
 //! `decide` and `lead` for reporting events that safety properties are checked against.
 
-use std::ops::RangeInclusive;
-
 use super::CallArgs;
 use crate::error::vm_error;
 use crate::value::{Obj, Val};
 use crate::vm::{RuntimeResult, Vm, VmOutput};
 
-/// The allowed delays, in milliseconds. The minimum catches `sleep(1)` meant as one second, which
-/// in a loop would also overload the simulator.
-const DELAY_RANGE_MS: RangeInclusive<i64> = 10..=3_600_000;
+/// The shortest delay. It catches `sleep(1)` meant as one second, which in a loop would also
+/// overload the simulator.
+const MIN_DELAY_MS: i64 = 10;
+/// Longer delays are shortened to this, so that a backoff may grow without limit.
+const MAX_DELAY_MS: i64 = 3_600_000;
 
 /// Implements `ask(targets, within=timeout)`. It only selects the targets; calling a method on the
 /// result sends the RPC.
@@ -46,9 +46,9 @@ pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)>
         Val::Float(delay) => (delay.get().round() as i64, delay.get().round() as i64),
         _ => (vm.expect_int(delay)?, vm.expect_int(delay)?),
     };
-    if min >= 0 && DELAY_RANGE_MS.contains(&max) {
+    if min >= 0 && max >= MIN_DELAY_MS {
         // A zero delay could let a loop spin without advancing simulated time.
-        Ok((min.max(1), max))
+        Ok((min.clamp(1, MAX_DELAY_MS), max.min(MAX_DELAY_MS)))
     } else {
         Err(vm_error!(ValueError, "python.invalid_duration"))
     }

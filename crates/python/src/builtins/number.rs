@@ -2,7 +2,7 @@
 
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
-use crate::error::{VmError, vm_error};
+use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{OrderedFloat, Val};
 use crate::vm::{RuntimeResult, Vm};
 
@@ -47,6 +47,7 @@ pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         Some(Val::Node(node)) => Ok(Val::Int(i64::from(*node) + 1)),
         Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => Ok(Val::Int(number)),
+            Err(_) if is_long_or_grouped(text) => Err(unsupported(&format!("int('{text}')"))),
             Err(_) => Err(vm_error!(
                 ValueError,
                 "python.invalid_number",
@@ -55,6 +56,12 @@ pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         },
         Some(value) => vm.expect_int(value).map(Val::Int),
     }
+}
+
+/// Matches the integers that only CPython parses: those beyond 64 bits, and those with underscores.
+fn is_long_or_grouped(text: &str) -> bool {
+    let digits = text.trim().trim_start_matches(['+', '-']);
+    !digits.is_empty() && digits.chars().all(|ch| ch.is_ascii_digit() || ch == '_')
 }
 
 pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -76,15 +83,13 @@ pub(crate) fn round(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     if let Val::RandomRange(..) = args.first() {
         return Ok(args.first().clone());
     }
+    let digits = args.positional.get(1).filter(|value| **value != Val::None);
     let Val::Float(value) = args.first() else {
         let integer = vm.expect_int(args.first())?;
-        let digits = args
-            .positional
-            .get(1)
-            .map_or(Ok(0), |value| vm.expect_int(value))?;
+        let digits = digits.map_or(Ok(0), |value| vm.expect_int(value))?;
         return Ok(Val::Int(round_integer(integer, digits.saturating_neg())));
     };
-    let Some(digits) = args.positional.get(1).filter(|value| **value != Val::None) else {
+    let Some(digits) = digits else {
         return truncate(value.get().round_ties_even());
     };
     let digits = vm.expect_int(digits)?.clamp(0, 17) as usize;

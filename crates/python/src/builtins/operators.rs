@@ -4,13 +4,19 @@
 use super::number::{float_value, overflow_error};
 use super::{CallArgs, dicts, format, lists, random, sets};
 use crate::ast::{BinaryOp, CompareOp};
+use crate::class::ClassKind;
 use crate::error::{VmError, unsupported, vm_error};
-use crate::value::{DictKind, Obj, Val, as_float, as_int};
+use crate::value::{DictKind, Obj, Val, as_float, as_int, as_object};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) fn negate(vm: &Vm<'_>, operand: &Val) -> RuntimeResult<Val> {
     match operand {
         Val::Float(number) => float_value(-number.get()),
+        Val::Ref(address)
+            if matches!(vm.heap[*address as usize], Obj::Dict(_, DictKind::Counter)) =>
+        {
+            Err(unsupported("-Counter"))
+        }
         _ => vm
             .expect_int(operand)?
             .checked_neg()
@@ -71,6 +77,15 @@ pub(crate) fn binary_op(
 }
 
 fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> VmError {
+    // CPython has these operators for types, named tuples, counters and the views of a dict.
+    let may_have_operator = |val: &Val| match as_object(&vm.heap, val) {
+        Some(Obj::Instance(instance)) => instance.kind == ClassKind::NamedTuple,
+        Some(obj) => matches!(obj, Obj::Dict(_, DictKind::Counter)),
+        None => matches!(val, Val::Class(_) | Val::Builtin(_)),
+    };
+    if may_have_operator(a) || may_have_operator(b) || is_list_and_set(vm, a, b) {
+        return unsupported(&format!("… {} …", operator.symbol()));
+    }
     let (a, b) = (vm.type_name(a), vm.type_name(b));
     vm_error!(
         TypeError,
@@ -78,6 +93,15 @@ fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> Vm
         symbol = operator.symbol(),
         a = a,
         b = b
+    )
+}
+
+/// Matches a set and a list in either order. The list may be a view of a dict, which CPython treats
+/// as a set.
+fn is_list_and_set(vm: &Vm<'_>, a: &Val, b: &Val) -> bool {
+    matches!(
+        (as_object(&vm.heap, a), as_object(&vm.heap, b)),
+        (Some(Obj::List(_)), Some(Obj::Set(_))) | (Some(Obj::Set(_)), Some(Obj::List(_)))
     )
 }
 
@@ -259,6 +283,9 @@ pub(crate) fn compare(
     if !matches!(comparison, CompareOp::Is | CompareOp::IsNot) {
         random::reject_random(a)?;
         random::reject_random(b)?;
+    }
+    if comparison.compares_contents() && is_list_and_set(vm, a, b) {
+        return Err(unsupported("[…] == {…}"));
     }
     if let Some(result) = vm.overloaded_comparison(comparison, a, b)? {
         return Ok(result);

@@ -6,7 +6,7 @@ use crate::value::{DictKind, Obj, Val, as_object, as_tuple};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Returns the name of the built-in function that serves as the value's type.
-fn builtin_type_name(vm: &Vm<'_>, val: &Val) -> Option<&'static str> {
+pub(crate) fn builtin_type_name(vm: &Vm<'_>, val: &Val) -> Option<&'static str> {
     Some(match (val, as_object(&vm.heap, val)) {
         (Val::Bool(_), _) => "bool",
         (Val::Int(_), _) => "int",
@@ -26,6 +26,10 @@ fn builtin_type_name(vm: &Vm<'_>, val: &Val) -> Option<&'static str> {
 
 /// Implements `type`. All values whose type cannot be named here, such as `None`, get `None`.
 pub(crate) fn type_of(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    // The name of the node class evaluates to this node.
+    if let Val::Node(_) = args.first() {
+        return Ok(Val::Node(vm.me));
+    }
     let builtin = builtin_type_name(vm, args.first()).map(builtin_value);
     Ok(builtin
         .or(vm.class_of(args.first()).map(Val::Class))

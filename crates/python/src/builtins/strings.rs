@@ -2,7 +2,7 @@
 
 use super::format::format_method;
 use super::{Builtin, CallArgs, UNLIMITED, builtin};
-use crate::error::vm_error;
+use crate::error::{unsupported, vm_error};
 use crate::value::{MAX_COLLECTION_LEN, Val, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
@@ -63,7 +63,7 @@ fn strip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn split(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let string = expect_str(vm, args.first())?;
     let parts: Vec<Val> = match args.positional.get(1) {
-        None => string.split_whitespace().map(str_value).collect(),
+        None | Some(Val::None) => string.split_whitespace().map(str_value).collect(),
         Some(separator) => match expect_str(vm, separator)? {
             "" => return Err(vm_error!(ValueError, "python.empty_separator")),
             separator => string.split(separator).map(str_value).collect(),
@@ -95,13 +95,21 @@ fn replace(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.new_str(&string.replace(old, new))
 }
 
+/// Returns the argument of `startswith` or `endswith`.
+fn expect_affix<'a>(vm: &Vm<'_>, args: &'a CallArgs) -> RuntimeResult<&'a str> {
+    match args.second() {
+        Val::Tuple(_) => Err(unsupported("startswith((…, …))")),
+        affix => expect_str(vm, affix),
+    }
+}
+
 fn startswith(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let prefix = expect_str(vm, args.second())?;
+    let prefix = expect_affix(vm, args)?;
     Ok(Val::Bool(expect_str(vm, args.first())?.starts_with(prefix)))
 }
 
 fn endswith(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let suffix = expect_str(vm, args.second())?;
+    let suffix = expect_affix(vm, args)?;
     Ok(Val::Bool(expect_str(vm, args.first())?.ends_with(suffix)))
 }
 

@@ -110,7 +110,7 @@ impl Compiler {
         {
             return Ok(self.intern(name));
         }
-        if library::is_unsupported_method(name) {
+        if library::is_unsupported_attribute(None, name) {
             return unsupported_feature(offset, &format!(".{name}()"));
         }
         let message = msg!("python.no_method", name = name);

@@ -8,13 +8,14 @@ use std::rc::Rc;
 use quorate_core::msg;
 
 use super::functions::constant_value;
-use super::names::assigned_names;
+use super::names::{assigned_names, used_names};
 use super::records::defines_method;
 use super::{Compiler, Definition};
 use crate::ast::{
     Call, ClassDef, CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind,
-    Symbol, compile_error, unsupported_feature,
+    Symbol, compile_error, unsupported_error, unsupported_feature,
 };
+use crate::builtins::library::is_special_name;
 use crate::bytecode::{CodeObject, Instruction};
 use crate::class::{Class, ClassId, ClassKind, EnumMember, MethodKind};
 use crate::error::ExceptionType;
@@ -79,7 +80,7 @@ impl Compiler {
         definitions: &mut Vec<Definition<'a>>,
     ) -> CompileResult<()> {
         if self.class_index(&def.name).is_some() {
-            return compile_error(
+            return unsupported_error(
                 offset,
                 msg!("python.duplicate_name", name = def.name.as_str()),
             );
@@ -108,7 +109,7 @@ impl Compiler {
             let code = self.declare_method(method, is_node_class)?;
             let replaced = override_member(&mut class.methods, self.intern(&method.name), code);
             if replaced.is_some_and(|replaced| replaced >= first_own_function) {
-                return compile_error(
+                return unsupported_error(
                     method.offset,
                     msg!("python.duplicate_name", name = method.name.as_str()),
                 );
@@ -187,7 +188,7 @@ impl Compiler {
             };
         }
         let name = def.name.as_str();
-        if name.starts_with("__") && name.ends_with("__") && !SPECIAL_METHODS.contains(&name) {
+        if is_special_name(name) && !SPECIAL_METHODS.contains(&name) {
             return unsupported_feature(def.offset, name);
         }
         let first_param = def.params.first().map(|(name, _)| name.as_str());
@@ -197,7 +198,12 @@ impl Compiler {
             MethodKind::Instance | MethodKind::Property => first_param == Some("self"),
         };
         if !has_receiver {
-            return compile_error(def.offset, msg!("python.no_self", name = name));
+            let message = msg!("python.no_self", name = name);
+            // Python allows another name for the receiver.
+            if first_param.is_some() && !used_names(&def.body).contains(&"self") {
+                return unsupported_error(def.offset, message);
+            }
+            return compile_error(def.offset, message);
         }
         if let ("write", [_, _, (value, _), ..], true) = (name, &def.params[..], is_node_class) {
             self.value_param.clone_from(value);
@@ -230,7 +236,7 @@ impl Compiler {
                     continue;
                 }
                 StmtKind::Class(_) => return unsupported_feature(stmt.offset, "class …: class …"),
-                _ => return compile_error(stmt.offset, msg!("python.class_body")),
+                _ => return unsupported_error(stmt.offset, msg!("python.class_body")),
             };
             let value = if self.program.classes[usize::from(class)].kind == ClassKind::Enum {
                 &self.enum_member(class, &targets[0], value, &mut next_auto_value)?

@@ -1,7 +1,6 @@
 //! Compiles comprehensions, generator expressions, `any`, `all` and `next` to inline loops.
 
 use super::Compiler;
-use super::names::for_each_leaf;
 use crate::ast::{
     CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause, SourceOffset,
 };
@@ -131,15 +130,8 @@ impl Compiler {
         let Some((clause, rest)) = clauses.split_first() else {
             return emit_body(self);
         };
-        let next = self.begin_loop(&clause.iterable)?;
         let outer_local_count = self.builder.locals.len();
-        // Fresh slots shadow outer variables until the comprehension ends.
-        for_each_leaf(&clause.target, &mut |leaf| {
-            if let Some(name) = leaf.as_identifier() {
-                self.add_local(name);
-            }
-        });
-        self.compile_store(&clause.target)?;
+        let next = self.compile_loop_header(&clause.target, &clause.iterable, true)?;
         for condition in &clause.conditions {
             self.compile_expr(condition)?;
             self.builder.emit(condition.offset, Instruction::Not);
@@ -154,17 +146,6 @@ impl Compiler {
         self.builder.locals.truncate(outer_local_count);
         self.end_loop(clause.iterable.offset, next);
         Ok(())
-    }
-
-    /// Emits a loop header, which pushes the next item on each iteration, and returns its index.
-    fn begin_loop(&mut self, iterable: &Expr) -> CompileResult<usize> {
-        self.compile_expr(iterable)?;
-        let consume = self.is_ask_call(iterable);
-        self.builder
-            .emit(iterable.offset, Instruction::StartLoop { consume });
-        Ok(self
-            .builder
-            .emit_jump(iterable.offset, Instruction::NextItem(0)))
     }
 
     fn end_loop(&mut self, offset: SourceOffset, next: usize) {

@@ -7,7 +7,7 @@ use super::Compiler;
 use super::suggest::with_suggestion;
 use crate::ast::{
     BinaryOp, CompareOp, CompileResult, Expr, ExprKind, SourceOffset, compile_error,
-    unsupported_feature,
+    unsupported_error, unsupported_feature,
 };
 use crate::builtins::{self, builtin_value, library};
 use crate::bytecode::Instruction;
@@ -26,6 +26,9 @@ impl Compiler {
         let offset = expr.offset;
         if let Some(name) = self.qualified_name(expr) {
             return self.compile_library_name(offset, &name);
+        }
+        if let Some(method) = view_used_as_set(expr).filter(|method| !self.is_method(method)) {
+            return unsupported_feature(offset, &format!("….{method}() &, |, -, ==, <= …"));
         }
         match &expr.kind {
             ExprKind::List(items) if has_star(items) => {
@@ -245,6 +248,9 @@ impl Compiler {
     ) -> CompileResult<()> {
         let is_known = self.attributes.iter().any(|item| item == name) || self.is_method(name);
         if self.is_node_self(object) && !is_known {
+            if library::is_special_name(name) {
+                return unsupported_feature(offset, name);
+            }
             let attributes = self.attributes.iter().map(String::as_str);
             let candidates = attributes.chain(self.method_names());
             if BUILTIN_VARIABLES.iter().any(|(value, _)| *value == name) {
@@ -295,9 +301,14 @@ impl Compiler {
     /// Returns the error for an undefined name, with a suggestion if there is one.
     fn undefined_name_error(&self, offset: SourceOffset, name: &str) -> CompileResult<()> {
         if self.is_method(name) || self.attributes.iter().any(|item| item == name) {
-            return compile_error(offset, msg!("python.write_self", name = name));
+            let message = msg!("python.write_self", name = name);
+            // `id` is also a built-in function.
+            if library::is_unsupported_builtin(name) {
+                return unsupported_error(offset, message);
+            }
+            return compile_error(offset, message);
         }
-        if library::is_unsupported_builtin(name) {
+        if library::is_unsupported_builtin(name) || self.has_wildcard_import {
             return unsupported_feature(offset, name);
         }
         let locals = self.builder.locals.iter().map(|(name, _)| name.as_str());
@@ -311,6 +322,37 @@ impl Compiler {
         let message = msg!("python.undefined_name", name = name);
         compile_error(offset, with_suggestion(message, name, candidates))
     }
+}
+
+/// Returns `keys` or `items` if `expr` applies a set operator or a comparison to the result of that
+/// method. It is a list here, and a set in CPython.
+fn view_used_as_set(expr: &Expr) -> Option<&str> {
+    use BinaryOp::{BitAnd, BitOr, BitXor, Subtract};
+    let is_set_operator = |op| matches!(op, BitAnd | BitOr | BitXor | Subtract);
+    let operands: Vec<&Expr> = match &expr.kind {
+        ExprKind::Binary(first, rest) if rest.iter().all(|(_, op, _)| is_set_operator(*op)) => rest
+            .iter()
+            .map(|(.., next)| next)
+            .chain([&**first])
+            .collect(),
+        ExprKind::Compare(first, rest) if rest.iter().all(|(op, _)| op.compares_contents()) => rest
+            .iter()
+            .map(|(_, next)| next)
+            .chain([&**first])
+            .collect(),
+        _ => return None,
+    };
+    operands
+        .into_iter()
+        .find_map(|operand| match &operand.kind {
+            ExprKind::Call(call) => match &call.function.kind {
+                ExprKind::Attribute(_, method) if method == "keys" || method == "items" => {
+                    Some(method.as_str())
+                }
+                _ => None,
+            },
+            _ => None,
+        })
 }
 
 pub(super) fn has_star(items: &[Expr]) -> bool {

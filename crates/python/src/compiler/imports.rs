@@ -22,6 +22,7 @@ impl Compiler {
                     self.imports.push(import.clone());
                     continue;
                 };
+                self.has_wildcard_import |= prefix != "typing.";
                 self.imports
                     .extend(library::qualified_names().filter_map(|qualified| {
                         Some(ImportedName {

@@ -2,6 +2,7 @@
 
 use super::Compiler;
 use super::builder::{Block, LoopBlock};
+use super::names::for_each_leaf;
 use crate::ast::{BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt};
 use crate::bytecode::Instruction;
 use crate::value::Val;
@@ -26,43 +27,61 @@ impl Compiler {
         offset: SourceOffset,
         for_loop: &ForLoop,
     ) -> CompileResult<()> {
-        let enumerated = self.match_enumerate(for_loop);
-        let (target, iterable) = match &enumerated {
-            Some(enumerate_loop) => (enumerate_loop.item, enumerate_loop.iterable),
-            None => (&for_loop.target, &for_loop.iterable),
-        };
-        let counter_slot = match &enumerated {
-            Some(enumerate_loop) => Some(self.init_counter(offset, enumerate_loop)?),
-            None => None,
-        };
-        self.compile_expr(iterable)?;
-        let consume = self.is_ask_call(iterable);
-        self.builder
-            .emit(iterable.offset, Instruction::StartLoop { consume });
-        let head = self.builder.next_pc();
-        let end = self
-            .builder
-            .emit_jump(for_loop.iterable.offset, Instruction::NextItem(0));
-        if let (Some(slot), Some(enumerate_loop)) = (counter_slot, &enumerated) {
-            self.builder.emit(offset, Instruction::Load(slot));
-            self.emit_constant(offset, &Val::Int(1));
-            self.builder
-                .emit(offset, Instruction::Binary(BinaryOp::Add));
-            self.builder.emit(offset, Instruction::Duplicate(1));
-            self.builder.emit(offset, Instruction::Store(slot));
-            self.compile_store(enumerate_loop.index_target)?;
-        }
-        self.compile_store(target)?;
+        let end = self.compile_loop_header(&for_loop.target, &for_loop.iterable, false)?;
+        let head = end as u32;
         let break_jumps = self.compile_loop_body(offset, head, 2, &for_loop.body)?;
         self.finish_loop(end, break_jumps, &for_loop.else_block)
     }
 
+    /// Emits code that starts a loop and assigns its next item to `target`. Returns the index of the
+    /// unpatched instruction with which each iteration begins.
+    ///
+    /// If `shadows` is set, the target's variables get fresh slots, as they do in a comprehension.
+    pub(super) fn compile_loop_header(
+        &mut self,
+        target: &Expr,
+        iterable: &Expr,
+        shadows: bool,
+    ) -> CompileResult<usize> {
+        let offset = iterable.offset;
+        let enumerated = self.match_enumerate(target, iterable);
+        let counter = enumerated
+            .as_ref()
+            .map(|parts| self.init_counter(offset, parts));
+        let counter = counter.transpose()?;
+        let iterable = enumerated.as_ref().map_or(iterable, |parts| parts.iterable);
+        self.compile_expr(iterable)?;
+        let consume = self.is_ask_call(iterable);
+        self.builder
+            .emit(offset, Instruction::StartLoop { consume });
+        let next = self.builder.emit_jump(offset, Instruction::NextItem(0));
+        for_each_leaf(target, &mut |leaf| {
+            if let Some(name) = leaf.as_identifier().filter(|_| shadows) {
+                self.add_local(name);
+            }
+        });
+        let Some((slot, parts)) = counter.zip(enumerated) else {
+            return self.compile_store(target).map(|()| next);
+        };
+        self.builder.emit(offset, Instruction::Load(slot));
+        self.emit_constant(offset, &Val::Int(1));
+        self.builder
+            .emit(offset, Instruction::Binary(BinaryOp::Add));
+        self.builder.emit(offset, Instruction::Duplicate(1));
+        self.builder.emit(offset, Instruction::Store(slot));
+        self.compile_store(parts.index_target)?;
+        self.compile_store(parts.item)?;
+        Ok(next)
+    }
+
     /// Matches `for i, item in enumerate(iterable, start)`. Such a loop is compiled inline so that
     /// it handles replies as they arrive; the built-in `enumerate` would wait for all of them.
-    fn match_enumerate<'a>(&self, for_loop: &'a ForLoop) -> Option<EnumerateLoop<'a>> {
-        let (ExprKind::Call(call), ExprKind::Tuple(target)) =
-            (&for_loop.iterable.kind, &for_loop.target.kind)
-        else {
+    fn match_enumerate<'a>(
+        &self,
+        target: &'a Expr,
+        iterable: &'a Expr,
+    ) -> Option<EnumerateLoop<'a>> {
+        let (ExprKind::Call(call), ExprKind::Tuple(target)) = (&iterable.kind, &target.kind) else {
             return None;
         };
         let is_enumerate =

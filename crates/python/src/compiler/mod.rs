@@ -19,10 +19,11 @@ use quorate_core::msg;
 
 use crate::ast::{
     CompileResult, ExprKind, FunctionDef, ImportedName, SourceOffset, Stmt, StmtKind, Symbol,
-    compile_error,
+    compile_error, unsupported_error,
 };
 use crate::builtins;
 use crate::bytecode::{BUILTIN_ATTRIBUTES, CodeObject, Program};
+use crate::error::ErrorCategory;
 use crate::parser::parse;
 use crate::value::Val;
 use builder::{CodeBuilder, CodeKind};
@@ -31,11 +32,12 @@ use names::{all_statements, assigned_attributes, assigned_names};
 /// The maximum length of a program, in characters.
 pub(crate) const MAX_SOURCE_CHARS: usize = 20_000;
 
-/// Compiles source code to a [`Program`], or returns the first error.
+/// Compiles source code to a [`Program`], or returns the first error. An unsupported feature takes
+/// precedence, since it can cause errors elsewhere: the methods of an unknown library are unknown too.
 pub fn compile(source: &str) -> CompileResult<Program> {
     if let Some((offset, _)) = source.char_indices().nth(MAX_SOURCE_CHARS) {
         let max_chars = MAX_SOURCE_CHARS as u32;
-        return compile_error(
+        return unsupported_error(
             SourceOffset(offset as u32),
             msg!("python.program_too_long", max = max_chars),
         );
@@ -49,12 +51,21 @@ pub fn compile(source: &str) -> CompileResult<Program> {
         compiler.lower_record(stmt);
     }
     let definitions = compiler.declare(&statements)?;
+    let mut errors = Vec::new();
     for (index, definition) in definitions.iter().enumerate() {
         compiler.current_class = definition.class;
-        compiler.compile_declared_function(definition.def, index)?;
+        errors.extend(
+            compiler
+                .compile_declared_function(definition.def, index)
+                .err(),
+        );
     }
     compiler.current_class = None;
-    compiler.compile_module(&statements)?;
+    errors.extend(compiler.compile_module(&statements).err());
+    let errors = errors.into_iter();
+    if let Some(error) = errors.min_by_key(|error| error.category != ErrorCategory::Unsupported) {
+        return Err(error);
+    }
     let mut program = compiler.program;
     program
         .functions
@@ -88,6 +99,8 @@ struct Compiler {
     /// The name and index of each top-level function.
     functions: Vec<(String, u16)>,
     imports: Vec<ImportedName>,
+    /// A name that is not defined may come from a `from … import *`.
+    has_wildcard_import: bool,
     /// The names of all attributes that the program assigns anywhere, and the built-in ones.
     attributes: Vec<String>,
     /// The name of the value parameter of the `write` method. See [`Program::value_position`].
@@ -146,7 +159,7 @@ impl Compiler {
             return self.unsupported_decorator(decorator);
         }
         if self.function_index(&def.name).is_some() {
-            return compile_error(
+            return unsupported_error(
                 def.offset,
                 msg!("python.duplicate_name", name = def.name.as_str()),
             );
@@ -174,6 +187,7 @@ impl Compiler {
     }
 
     fn compile_module(&mut self, statements: &[Stmt]) -> CompileResult<()> {
+        self.builder = CodeBuilder::default();
         self.builder.kind = CodeKind::Module;
         for stmt in statements {
             match &stmt.kind {

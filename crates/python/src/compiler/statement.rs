@@ -6,7 +6,7 @@ use super::Compiler;
 use super::builder::Exit;
 use crate::ast::{
     BinaryOp, CompileResult, Expr, ExprKind, SourceOffset, Stmt, StmtKind, compile_error,
-    unsupported_feature,
+    unsupported_error, unsupported_feature,
 };
 use crate::bytecode::Instruction;
 
@@ -76,11 +76,14 @@ impl Compiler {
         match &expr.kind {
             ExprKind::Literal(_) => return Ok(()),
             ExprKind::Compare(..) => {
-                return compile_error(expr.offset, msg!("python.unused_comparison"));
+                return unsupported_error(expr.offset, msg!("python.unused_comparison"));
             }
             ExprKind::Identifier(name) | ExprKind::Attribute(_, name) => {
                 self.compile_expr(expr)?;
-                return compile_error(expr.offset, msg!("python.not_called", name = name.as_str()));
+                return unsupported_error(
+                    expr.offset,
+                    msg!("python.not_called", name = name.as_str()),
+                );
             }
             ExprKind::Call(call) => match &call.function.kind {
                 ExprKind::Attribute(object, method) if self.is_builtin_call(object, "ask") => {

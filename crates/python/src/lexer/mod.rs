@@ -44,6 +44,9 @@ const FOREIGN_OPERATORS: [(&str, &str); 5] = [
     ("--\n", "-= 1"),
 ];
 
+/// The prefixes of string literals other than `f`, none of which is supported.
+const STRING_PREFIXES: [&str; 7] = ["b", "br", "fr", "r", "rb", "rf", "u"];
+
 /// Returns the tokens of `source` with their offsets. The last token is always [`Token::Eof`].
 pub fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
     let mut lexer = Lexer {
@@ -213,10 +216,12 @@ impl Lexer<'_> {
             // The quotes may be single or triple, and full-width ones take several bytes.
             let quote_len = (self.position - start - raw.len()) / 2;
             Token::FString(raw, SourceOffset((start + quote_len) as u32))
-        } else if matches!(ch, 'b' | 'B' | 'r' | 'R') && is_quote(self.peek(1)) {
-            return unsupported_feature(offset, &format!("{ch}\"…\""));
         } else if is_identifier_char(ch) {
-            Token::Identifier(self.take_while(is_identifier_char))
+            let word = self.take_while(is_identifier_char);
+            if is_quote(self.peek(0)) && STRING_PREFIXES.contains(&&*word.to_lowercase()) {
+                return unsupported_feature(offset, &format!("{word}\"…\""));
+            }
+            Token::Identifier(word)
         } else {
             self.lex_punct(ch, offset)?
         };

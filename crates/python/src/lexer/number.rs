@@ -3,13 +3,15 @@
 use quorate_core::msg;
 
 use super::{Lexer, Token};
-use crate::ast::{CompileResult, compile_error, unsupported_feature};
+use crate::ast::{CompileResult, compile_error, unsupported_error, unsupported_feature};
 use crate::value::{OrderedFloat, Val};
 
 impl Lexer<'_> {
     pub(super) fn lex_number(&mut self) -> CompileResult<Token> {
         let offset = self.current_offset();
-        if let (Some('0'), Some(radix @ ('x' | 'o' | 'b'))) = (self.peek(0), self.peek(1)) {
+        if let (Some('0'), Some(radix @ ('x' | 'o' | 'b' | 'X' | 'O' | 'B'))) =
+            (self.peek(0), self.peek(1))
+        {
             return unsupported_feature(offset, &format!("0{radix}…"));
         }
         let mut digits = self.take_digits();
@@ -30,6 +32,9 @@ impl Lexer<'_> {
             }
             digits.push_str(&self.take_digits());
         }
+        if matches!(self.peek(0), Some('j' | 'J')) {
+            return unsupported_feature(offset, "…j");
+        }
         let number = if is_integer {
             digits.parse().ok().map(Val::Int)
         } else {
@@ -41,6 +46,7 @@ impl Lexer<'_> {
         };
         match number {
             Some(number) => Ok(Token::Number(number)),
+            None if is_integer => unsupported_error(offset, msg!("python.number")),
             None => compile_error(offset, msg!("python.number")),
         }
     }

@@ -3,7 +3,7 @@
 use quorate_core::msg;
 
 use super::{Lexer, normalize};
-use crate::ast::{CompileResult, SourceOffset, compile_error};
+use crate::ast::{CompileResult, SourceOffset, compile_error, unsupported_feature};
 
 impl Lexer<'_> {
     /// Consumes a string literal and returns its contents. Escape sequences are decoded only if
@@ -30,7 +30,11 @@ impl Lexer<'_> {
                 '\n' if !is_triple => return compile_error(offset, msg!("python.string.open")),
                 '\\' => {
                     let next = self.next_raw_char(offset)?;
-                    push_escaped(&mut text, next, unescape);
+                    if unescape {
+                        push_escaped(&mut text, next, offset)?;
+                    } else {
+                        text.extend(['\\', next]);
+                    }
                 }
                 ch => text.push(ch),
             }
@@ -48,15 +52,17 @@ impl Lexer<'_> {
     }
 }
 
-/// Appends the meaning of a backslash followed by `ch`. Unknown escapes are kept verbatim, as
-/// are all escapes unless `unescape` is set.
-pub(crate) fn push_escaped(text: &mut String, ch: char, unescape: bool) {
+/// Appends the meaning of a backslash followed by `ch`. As in Python, unknown escapes are kept verbatim.
+pub(crate) fn push_escaped(text: &mut String, ch: char, offset: SourceOffset) -> CompileResult<()> {
     match ch {
-        _ if !unescape => text.extend(['\\', ch]),
         'n' => text.push('\n'),
         't' => text.push('\t'),
         '\\' | '\'' | '"' => text.push(ch),
         '\n' => {}
+        '0'..='7' | 'a' | 'b' | 'f' | 'r' | 'v' | 'x' | 'u' | 'U' | 'N' => {
+            return unsupported_feature(offset, &format!("\\{ch}"));
+        }
         _ => text.extend(['\\', ch]),
     }
+    Ok(())
 }

@@ -23,11 +23,23 @@ impl Parser {
         self.parse_function(decorators).map(StmtKind::FunctionDef)
     }
 
-    fn parse_class(&mut self, decorators: Vec<Expr>) -> CompileResult<ClassDef> {
+    /// Parses the name of a class or a function.
+    fn parse_defined_name(&mut self) -> CompileResult<String> {
         let name = self.parse_identifier()?;
+        if self.at_punct("[") {
+            return unsupported_feature(self.offset(), &format!("{name}[T]"));
+        }
+        Ok(name)
+    }
+
+    fn parse_class(&mut self, decorators: Vec<Expr>) -> CompileResult<ClassDef> {
+        let name = self.parse_defined_name()?;
         let mut bases = Vec::new();
         if self.eat_punct("(") {
             self.parse_list_until(")", |parser| {
+                if parser.peek_second() == &Token::Punct("=") {
+                    return unsupported_feature(parser.offset(), "class …(metaclass=…)");
+                }
                 bases.push(parser.parse_expr()?);
                 Ok(())
             })?;
@@ -44,12 +56,14 @@ impl Parser {
     /// Parses a function after its `def`. Type annotations are accepted and ignored.
     fn parse_function(&mut self, decorators: Vec<Expr>) -> CompileResult<FunctionDef> {
         let offset = self.offset();
-        let name = self.parse_identifier()?;
+        let name = self.parse_defined_name()?;
         self.expect_punct("(")?;
-        let mut params = Vec::new();
+        let mut params: Vec<(String, Option<Expr>)> = Vec::new();
+        let mut is_keyword_only = false;
         self.parse_list_until(")", |parser| {
             // The marker of keyword-only parameters is not enforced.
             if parser.peek_second() == &Token::Punct(",") && parser.eat_punct("*") {
+                is_keyword_only = true;
                 return Ok(());
             }
             let name = parser.parse_parameter_name()?;
@@ -60,6 +74,9 @@ impl Parser {
                 .eat_punct("=")
                 .then(|| parser.parse_expr())
                 .transpose()?;
+            if is_keyword_only && default.is_none() && matches!(params.last(), Some((_, Some(_)))) {
+                return unsupported_feature(offset, "def …(*, a=…, b)");
+            }
             params.push((name, default));
             Ok(())
         })?;
@@ -80,6 +97,7 @@ impl Parser {
         match self.peek() {
             Token::Punct("*") => unsupported_feature(self.offset(), "*args"),
             Token::Punct("**") => unsupported_feature(self.offset(), "**kwargs"),
+            Token::Punct("/") => unsupported_feature(self.offset(), "def …(…, /)"),
             _ => self.parse_identifier(),
         }
     }
@@ -100,12 +118,14 @@ impl Parser {
             } else {
                 self.parse_dotted_name()?
             };
-            let qualified = format!("{prefix}{name}");
-            let local = if self.eat_keyword("as") {
-                self.parse_identifier()?
+            let (local, name) = if self.eat_keyword("as") {
+                (self.parse_identifier()?, &*name)
             } else {
-                name
+                // `import a.b` binds `a`.
+                let package = name.split('.').next().unwrap_or_default();
+                (package.to_owned(), package)
             };
+            let qualified = format!("{prefix}{name}");
             names.push(ImportedName { local, qualified });
             if !self.eat_punct(",") {
                 break;

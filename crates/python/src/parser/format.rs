@@ -3,7 +3,9 @@
 use quorate_core::msg;
 
 use super::Parser;
-use crate::ast::{CompileError, CompileResult, Expr, ExprKind, SourceOffset, compile_error};
+use crate::ast::{
+    CompileError, CompileResult, Expr, ExprKind, SourceOffset, compile_error, unsupported_feature,
+};
 use crate::lexer::{Token, lex, push_escaped};
 use crate::value::str_value;
 
@@ -35,7 +37,7 @@ impl Parser {
                     position += 1;
                 }
                 ('\\', Some(next)) => {
-                    push_escaped(&mut literal, next, true);
+                    push_escaped(&mut literal, next, offset)?;
                     position += next.len_utf8();
                 }
                 ('{', _) => {
@@ -73,6 +75,9 @@ impl Parser {
         if let Some(stripped) = value.strip_suffix("!r") {
             value = stripped;
             spec = "r";
+        }
+        if value.ends_with("!s") || value.ends_with("!a") {
+            return unsupported_feature(offset, &value[value.len() - 2..]);
         }
         let leading_space = value.len() - value.trim_start().len();
         let start = offset.0 + 1 + leading_space as u32;

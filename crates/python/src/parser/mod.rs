@@ -9,7 +9,9 @@ mod statement;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
-use crate::ast::{CompileResult, SourceOffset, Stmt, compile_error, unsupported_feature};
+use crate::ast::{
+    CompileResult, SourceOffset, Stmt, compile_error, unsupported_error, unsupported_feature,
+};
 use crate::lexer::{Token, lex};
 
 /// The maximum nesting depth, which keeps recursion within the small WebAssembly stack.
@@ -111,7 +113,7 @@ impl Parser {
     ) -> CompileResult<T> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
-            return compile_error(self.offset(), msg!("python.nesting_too_deep"));
+            return unsupported_error(self.offset(), msg!("python.nesting_too_deep"));
         }
         let result = parse(self)?;
         self.depth -= 1;

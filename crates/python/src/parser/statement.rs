@@ -60,13 +60,23 @@ impl Parser {
             "for" => self.parse_for()?,
             "try" => self.parse_try()?,
             "elif" | "else" => return compile_error(offset, msg!("python.no_if", word = word)),
-            "match" if matches!(self.peek_second(), Token::Identifier(_)) => {
-                return unsupported_feature(offset, "match");
+            "match" if self.is_block_header() => return unsupported_feature(offset, "match"),
+            "type" if matches!(self.peek_second(), Token::Identifier(_)) => {
+                return unsupported_feature(offset, "type … = …");
             }
             _ => return self.parse_simple_line(statements),
         };
         statements.push(Stmt { offset, kind });
         Ok(())
+    }
+
+    /// Returns whether the current line ends with a colon.
+    fn is_block_header(&self) -> bool {
+        let line = self.tokens[self.next..].iter();
+        let last = line
+            .take_while(|(token, _)| *token != Token::Newline)
+            .last();
+        matches!(last, Some((Token::Punct(":"), _)))
     }
 
     pub(super) fn parse_block(&mut self) -> CompileResult<Vec<Stmt>> {
@@ -134,6 +144,9 @@ impl Parser {
         let body = self.parse_block()?;
         let mut handlers = Vec::new();
         while self.eat_keyword("except") {
+            if self.at_punct("*") {
+                return unsupported_feature(self.offset(), "except*");
+            }
             let class = (!self.at_punct(":"))
                 .then(|| self.parse_expr())
                 .transpose()?;

@@ -5,6 +5,8 @@ use std::rc::Rc;
 use super::{RuntimeResult, Vm};
 use crate::ast::Symbol;
 use crate::builtins::has_method;
+use crate::builtins::library::is_unsupported_attribute;
+use crate::builtins::reflection::builtin_type_name;
 use crate::bytecode::{DISK, ID};
 use crate::class::{ClassId, Instance, MethodKind};
 use crate::error::{VmError, unsupported, vm_error};
@@ -95,7 +97,13 @@ impl Vm<'_> {
     }
 
     pub(crate) fn missing_attribute(&self, object: &Val, name: &str) -> VmError {
+        let is_instance = self.class_of(object).is_some();
+        let other_type = if is_instance { "instance" } else { "" };
+        let type_name = builtin_type_name(self, object).unwrap_or(other_type);
         match object {
+            _ if is_unsupported_attribute(Some(type_name), name) => {
+                unsupported(&format!(".{name}"))
+            }
             Val::Node(node) if *node == self.me => {
                 vm_error!(AttributeError, "python.not_set", name = name)
             }
@@ -143,6 +151,9 @@ impl Vm<'_> {
                 if let Obj::Instance(instance) = self.object_mut(*address) {
                     instance.set(name_str, val);
                 }
+            }
+            Val::Function(_) | Val::Closure(_) | Val::EnumMember(_) => {
+                return Err(unsupported(&format!("….{name_str} = …")));
             }
             _ => {
                 return Err(vm_error!(

@@ -10,8 +10,8 @@ use super::{RuntimeResult, Vm};
 use crate::ast::CompareOp;
 use crate::builtins::random::reject_random;
 use crate::class::ClassKind;
-use crate::error::vm_error;
-use crate::value::{Obj, Val, as_float, as_int, as_tuple, is_truthy};
+use crate::error::{unsupported, vm_error};
+use crate::value::{DictKind, Obj, Val, as_float, as_int, as_tuple, is_truthy};
 
 const MAX_DEPTH: u8 = 60;
 
@@ -114,6 +114,9 @@ impl Vm<'_> {
                 let [a, b] = [a, b].map(|address| &self.heap[*address as usize]);
                 match (a, b) {
                     (Obj::List(a), Obj::List(b)) => return compare_sequences(a, b),
+                    (Obj::Dict(_, DictKind::Counter), Obj::Dict(..)) => {
+                        return Err(unsupported("Counter <= …"));
+                    }
                     (Obj::Instance(a), Obj::Instance(b))
                         if a.kind == ClassKind::OrderedRecord && a.class == b.class =>
                     {

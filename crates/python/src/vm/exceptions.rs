@@ -7,6 +7,7 @@ use quorate_core::msg;
 use super::{CallFrame, RuntimeError, RuntimeResult, Vm};
 use crate::class::{ClassId, ClassKind, Instance};
 use crate::error::{ErrorCategory, ErrorKind, ExceptionType, VmError, vm_error};
+use crate::lexer::lex;
 use crate::value::{Obj, Val, as_instance, display_string};
 
 impl Vm<'_> {
@@ -112,7 +113,11 @@ impl Vm<'_> {
         }
         let rest = &self.program.source[self.offset.0 as usize..];
         let line = rest.lines().next().unwrap_or_default();
-        let line = line.split('#').next().unwrap_or_default();
+        // A `#` inside a string starts no comment, and the text before it is not well-formed.
+        let mut before_comments = line.match_indices('#').map(|(end, _)| &line[..end]);
+        let line = before_comments
+            .find(|code| lex(code).is_ok())
+            .unwrap_or(line);
         let condition = line.trim_start_matches("assert").trim();
         Ok(vm_error!(
             AssertionError,

@@ -98,7 +98,7 @@ impl Vm<'_> {
         if size < MAX_NESTED_SIZE {
             Ok(val)
         } else {
-            Err(vm_error!(ResourceLimit, "python.large_tuple"))
+            Err(vm_error!(Unsupported, "python.large_tuple"))
         }
     }
 

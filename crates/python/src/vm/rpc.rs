@@ -8,7 +8,7 @@ use crate::value::{Obj, Replies, Val};
 
 /// The maximum number of requests that a node may send between client requests or timeouts. This
 /// stops programs whose messages multiply without bound.
-const MAX_MESSAGES: u32 = 2_000;
+const MAX_MESSAGES: u32 = 5_000;
 
 impl Vm<'_> {
     /// Calls a method on `targets` without expecting replies, which is signaled by call id 0.

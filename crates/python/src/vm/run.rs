@@ -6,8 +6,8 @@ use crate::bytecode::Instruction;
 use crate::error::vm_error;
 use crate::value::{Obj, Val, as_instance, as_object};
 
-/// The maximum call depth.
-const MAX_CALL_DEPTH: usize = 60;
+/// The maximum call depth, which is CPython's default.
+const MAX_CALL_DEPTH: usize = 1_000;
 
 /// The maximum nesting of callbacks from built-ins. It is lower because these recurse on the native
 /// stack.

@@ -8,7 +8,7 @@ import io
 import pathlib
 
 for program in sorted(pathlib.Path(__file__).parent.glob("*.py")):
-    if program.name == "record.py":
+    if program.name.startswith("record"):
         continue
     printed = io.StringIO()
     with contextlib.redirect_stdout(printed):

@@ -3,9 +3,14 @@
 //! The expected output of the programs in `tests/cpython` was recorded by
 //! `tests/cpython/record.py`.
 
-use super::Cluster;
 use std::fs;
 use std::path::Path;
+
+use quorate_core::i18n::{Lang, render};
+use quorate_python::error::ErrorCategory;
+
+use super::Cluster;
+use super::errors::first_error;
 
 #[test]
 fn output_matches_cpython() {
@@ -37,4 +42,29 @@ fn output_matches_cpython() {
         }
         assert_eq!(printed, read("txt"), "in {name}.py");
     }
+}
+
+/// Each line of `valid.txt` has code that CPython runs, and then what it prints, unless that depends
+/// on the implementation. `tests/cpython/record_valid.py` derives the lines from CPython's own lists.
+#[test]
+fn valid_python_runs_correctly_or_is_unsupported() {
+    let mut failures = Vec::new();
+    for line in include_str!("../cpython/valid.txt").lines() {
+        let (code, expected) = line.split_once('\t').unwrap_or((line, ""));
+        let code = code.replace('¶', "\n");
+        let program = format!("{code}\nclass Node:\n    def start(self): pass\n");
+        match first_error(&program) {
+            Some((_, _, ErrorCategory::Unsupported)) => {}
+            Some((_, message, _)) => {
+                failures.push(format!("{line}: {}", render(&message, Lang::En)));
+            }
+            None => {
+                let printed = Cluster::start(&program, 1).log.join(" ");
+                if !expected.is_empty() && printed != expected {
+                    failures.push(format!("{line}: printed {printed}"));
+                }
+            }
+        }
+    }
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_core::i18n::TextKey;
+use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::key;
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_python::bytecode::line_column;
@@ -18,29 +18,14 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("x = 1", 1, "no_class"),
     ("class Node: pass", 1, "no_class"),
     (
-        "class Node:\n def write(key, value):\n  return True",
+        "class Node:\n def write(key, value):\n  self.a = 1",
         2,
         "no_self",
-    ),
-    (
-        "class Node:\n def a(self): pass\n def a(self): pass",
-        3,
-        "duplicate_name",
     ),
     (
         "class Node:\n def a(self, x=1, y): pass",
         2,
         "default_order",
-    ),
-    (
-        "class Node:\n def a(self): pass\n if 1: pass",
-        3,
-        "class_body",
-    ),
-    (
-        "class A: pass\nclass A:\n def a(self): pass",
-        2,
-        "duplicate_name",
     ),
     // Exceptions
     ("raise", 1, "bare_raise"),
@@ -67,7 +52,7 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("if 1 && 2: pass", 1, "symbol.foreign"),
     ("a = 1\na++\na = 2", 2, "symbol.foreign"),
     ("if 1: pass\nelse if 2: pass", 2, "symbol.foreign"),
-    ("a = 99999999999999999999", 1, "number"),
+    ("a = 1e", 1, "number"),
     ("a = 'x", 1, "string.open"),
     ("while True\n    pass", 1, "missing"),
     ("for 3 i in 4: pass", 1, "missing"),
@@ -81,8 +66,6 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("a = 1\nif a = 1: pass", 2, "equals"),
     ("class = 1", 1, "missing.name"),
     ("a = in", 1, "keyword"),
-    ("a = 1\na == 2", 2, "unused_comparison"),
-    ("self.start", 1, "not_called"),
     ("1 = 2", 1, "no_target"),
     ("break", 1, "no_loop"),
     (
@@ -93,11 +76,6 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("a = 1\nelse: a = 2", 2, "no_if"),
     ("a = {1: 2, 3}", 1, "mixed_dict_and_set"),
     ("a = nodes[]", 1, "empty_index"),
-    (
-        "a = ((((((((((((((((((((((((((((((((((((((((((1))))))))))))))))))))))))))))))))))))))))))",
-        1,
-        "nesting_too_deep",
-    ),
     // Name resolution
     ("if 2 > majorty: pass", 1, "did_you_mean"),
     ("a = something", 1, "undefined_name"),
@@ -173,7 +151,6 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
         "memory_limit",
     ),
     ("a = 'ab' * 9000", 1, "too_large"),
-    ("a = tuple(range(2000))", 1, "large_tuple"),
     // Assertions
     (
         "a = 2\nassert a < 2, f'{a} is too much'",
@@ -185,6 +162,30 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
 
 /// Valid Python that the interpreter lacks, in the format of [`ERROR_CASES`].
 const UNSUPPORTED_CASES: &[(&str, usize, &str)] = &[
+    (
+        "class Node:\n def a(self): pass\n def a(self): pass",
+        3,
+        "duplicate_name",
+    ),
+    (
+        "class Node:\n def a(self): pass\n if 1: pass",
+        3,
+        "class_body",
+    ),
+    (
+        "class A: pass\nclass A:\n def a(self): pass",
+        2,
+        "duplicate_name",
+    ),
+    ("a = 99999999999999999999", 1, "number"),
+    ("a = 1\na == 2", 2, "unused_comparison"),
+    ("self.start", 1, "not_called"),
+    (
+        "a = ((((((((((((((((((((((((((((((((((((((((((1))))))))))))))))))))))))))))))))))))))))))",
+        1,
+        "nesting_too_deep",
+    ),
+    ("a = tuple(range(2000))", 1, "large_tuple"),
     ("with nodes: pass", 1, "unsupported"),
     ("yield 1", 1, "unsupported"),
     ("a = await self.start()", 1, "unsupported"),
@@ -289,6 +290,13 @@ fn every_error_is_reported_at_its_line() {
     let missing = known.filter(|key| !found.contains(key) && !key.starts_with("python.kind."));
     failures.extend(missing.map(|key| format!("no test case triggers {key}")));
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+#[test]
+fn failed_assertion_is_quoted_without_its_comment() {
+    let program = "class Node:\n def start(self):\n  assert self.id == '#1'  # it's #2\n";
+    let (_, message, _) = first_error(program).expect("the assertion fails");
+    assert_eq!(render(&message, Lang::En), "`self.id == '#1'` is false.");
 }
 
 #[test]
