@@ -102,6 +102,9 @@ pub(super) struct Requests {
     /// The commands to choose from. Repeating one makes it more likely.
     pub commands: Vec<CommandKind>,
     pub count: u8,
+    /// The number of further requests in the middle of a run that repeat the first kind of command
+    /// on one key.
+    pub streak: u8,
     /// The maximum number of different keys.
     pub keys: u8,
     /// The maximum number of requests in progress.
@@ -126,6 +129,10 @@ pub(super) struct Faults {
     pub duplicates: u8,
     pub disk_losses: u8,
     pub byzantine: u8,
+    /// Calls of a request that are held back while another client's request runs.
+    pub preemptions: u8,
+    /// Restarts of a node halfway through sending the calls of a request.
+    pub interruptions: u8,
     /// Whether any number of timers may fire early.
     pub early_timers: bool,
 }
@@ -176,6 +183,7 @@ impl Default for Requests {
         Requests {
             commands: vec![CommandKind::Write, CommandKind::Read],
             count: 8,
+            streak: 0,
             keys: 1,
             concurrency: 1,
             overwrite: true,

@@ -1,18 +1,18 @@
 //! The checks that simulate the task's own scenario instead of generated runs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::msg;
 use quorate_core::op::Response;
 use quorate_protocol_api::{Input, MessageBody, PropertyId, Protocol};
-use quorate_python::protocol::{ScriptedProtocol, Volatile};
-use quorate_python::vm::{DurableState, Timer};
+use quorate_python::protocol::{Message, ScriptedProtocol, Volatile};
+use quorate_python::vm::DurableState;
 use quorate_run::expect::check_expectations;
 use quorate_run::view_model::violations::describe_invariant_violation;
 use quorate_run::{first_new_violation, open};
-use quorate_sim::delay::{Delay, MAX_DELAY};
+use quorate_sim::delay::Delay;
 use quorate_sim::observer::{Observer, SentMessage};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::Expectations;
@@ -23,24 +23,26 @@ use quorate_sim::world::World;
 use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay};
 use super::trial::{EVENT_COST, GraderRng, excess_input_cost};
 
-const SEEDS: u32 = 5;
-/// How much longer than the program's longest pause a message takes.
-const EXTRA_DELAY: Micros = Micros::from_millis(50);
+/// The message delays of the slow runs. Each run adds a random amount, up to as much again.
+const SLOW_DELAYS_MS: [u64; 10] = [50, 100, 200, 400, 800, 1_600, 3_200, 7_000, 15_000, 30_000];
+const SLOW_RUNS: usize = 60;
+/// The requests of a slow run start within this many message delays.
+const START_DELAYS: u64 = 3;
 /// The length of a slow run, in message delays.
-const HORIZON_DELAYS: u64 = 60;
+const HORIZON_DELAYS: u64 = 100;
+/// A slow run ends early once every contacted node has made this many rounds of calls.
+const MAX_ROUNDS: usize = 24;
+/// Fewer rounds than this show no pattern.
+const MIN_ROUNDS: usize = 8;
 /// The work limit of one run, in events.
-const MAX_EVENTS: u64 = 5_000;
-/// How many of a node's latest pauses must be equal for its backoff to count as constant. Earlier
-/// ones are ignored, because a random pause before the first attempt breaks only the first tie.
-const COMPARED_PAUSES: usize = 2;
-
-/// The duration of a `sleep`, or `None` if it is random.
-type Pause = Option<Micros>;
+const MAX_EVENTS: u64 = 2_000;
 
 #[derive(Default)]
 struct Recorder {
-    /// The pauses that have ended at each node, in order.
-    pauses: BTreeMap<NodeId, Vec<Pause>>,
+    /// For each node that a client has contacted, the times at which it has made calls since.
+    rounds: BTreeMap<NodeId, Vec<Micros>>,
+    /// The node that has made calls in the current step.
+    caller: Option<NodeId>,
     /// Some node has sent a client a result.
     has_answered: bool,
     work: u64,
@@ -75,7 +77,7 @@ pub(super) fn run_example(
     }
     let unmet = check_expectations(&mut run, expect).into_iter().next();
     if let Some(status) = first_new_violation(&[], &run.properties()) {
-        let (world, _) = simulate(protocol, &run.scenario(), expect.until);
+        let (world, _) = simulate(protocol, &run.scenario(), expect.until, |_| false);
         let kind =
             runtime_error(&world, &run.scenario()).map_or(FailureKind::Wrong, |error| error.kind);
         let line = status
@@ -94,51 +96,53 @@ pub(super) fn run_example(
     CheckResult::Passed(bounds)
 }
 
-/// Rejects a constant backoff, however long it is.
+/// Rejects a program whose competing requests retry in lockstep forever.
 ///
-/// Competing nodes that all pause equally long before a retry get out of each other's way only if
-/// messages are faster than the pause. This check first measures the program's pauses, and then
-/// repeats the scenario with messages that take longer.
+/// Nodes that pause equally long before each retry get out of each other's way only if messages are
+/// faster than the pause. This check repeats the scenario on ever slower networks. It looks only at
+/// when messages are sent, so it does not matter how the program waits.
 pub(super) fn run_slow_network(
     protocol: &ScriptedProtocol,
     scenario: &Scenario,
-    mut seeds: GraderRng,
+    mut rng: GraderRng,
 ) -> CheckResult {
     let mut bounds = Bounds::default();
-    let mut scenario = scenario.clone();
-    scenario.clients.timeout = CLIENT_TIMEOUT_RANGE.1;
-    let usual_delay = scenario.network.delay;
-    for _ in 0..SEEDS {
-        scenario.seed = seeds.seed();
-        scenario.network.delay = usual_delay;
-        let (world, usual) = simulate(protocol, &scenario, CLIENT_TIMEOUT_RANGE.1);
+    for delay_ms in SLOW_DELAYS_MS.into_iter().cycle().take(SLOW_RUNS) {
+        let delay = rng.duration(delay_ms, 2 * delay_ms);
+        let scenario = slow_variant(scenario, delay, &mut rng);
+        let until = Micros(delay.0 * HORIZON_DELAYS);
+        let (world, recorder) = simulate(protocol, &scenario, until, Recorder::is_conclusive);
         if let Some(failure) = runtime_error(&world, &scenario) {
             return CheckResult::Failed(failure);
         }
         bounds.add_run(protocol.nodes, world.steps());
-        let Some(longest) = usual.pauses.values().flatten().flatten().max() else {
-            continue;
-        };
-        let delay = longest.saturating_add(EXTRA_DELAY).min(MAX_DELAY);
-        scenario.network.delay = Delay::Fixed(delay);
-        let (world, slow) = simulate(protocol, &scenario, Micros(delay.0 * HORIZON_DELAYS));
-        if let Some(failure) = runtime_error(&world, &scenario) {
-            return CheckResult::Failed(failure);
-        }
-        bounds.add_run(protocol.nodes, world.steps());
-        if let Some(pause) = slow.constant_pause().filter(|_| !slow.has_answered) {
+        if !recorder.has_answered && recorder.is_in_lockstep(delay) {
+            let at = world.now();
             return CheckResult::Failed(Failure {
                 kind: FailureKind::Wrong,
-                reason: msg!("grader.constant_backoff", pause = pause, delay = delay),
+                reason: msg!("grader.constant_backoff", delay = delay),
                 line: None,
-                replay: Some(Replay {
-                    scenario,
-                    at: world.now(),
-                }),
+                replay: Some(Replay { scenario, at }),
             });
         }
     }
     CheckResult::Passed(bounds)
+}
+
+/// Returns the scenario with this delay for every message, and with its requests at random times.
+fn slow_variant(scenario: &Scenario, delay: Micros, rng: &mut GraderRng) -> Scenario {
+    let mut scenario = scenario.clone();
+    scenario.seed = rng.seed();
+    scenario.network.delay = Delay::Fixed(delay);
+    scenario.clients.timeout = CLIENT_TIMEOUT_RANGE.1;
+    for entry in &mut scenario.schedule {
+        if entry.action.as_request().is_some() {
+            let wait = rng.duration(0, START_DELAYS * delay.0 / 1_000);
+            entry.at = entry.at.saturating_add(wait);
+        }
+    }
+    scenario.schedule.sort_by_key(|entry| entry.at);
+    scenario
 }
 
 /// Returns the failure for a node's runtime error or failed assertion, if there is one.
@@ -164,11 +168,12 @@ fn simulate(
     protocol: &ScriptedProtocol,
     scenario: &Scenario,
     until: Micros,
+    is_done: impl Fn(&Recorder) -> bool,
 ) -> (World<ScriptedProtocol>, Recorder) {
     let mut recorder = Recorder::default();
     let mut world = World::new(Rc::new(protocol.clone()), scenario, &mut recorder);
     let mut stepper = Stepper::new(&scenario.schedule);
-    while recorder.work < MAX_EVENTS * EVENT_COST {
+    while recorder.work < MAX_EVENTS * EVENT_COST && !is_done(&recorder) {
         let is_event = stepper.next_action(&world).is_none();
         if !stepper.step_if_due(&mut world, until, &mut recorder) {
             break;
@@ -176,29 +181,50 @@ fn simulate(
         if is_event {
             recorder.work += EVENT_COST;
         }
+        let caller = recorder.caller.take();
+        if let Some(rounds) = caller.and_then(|node| recorder.rounds.get_mut(&node)) {
+            rounds.push(world.now());
+        }
     }
     (world, recorder)
 }
 
 impl Recorder {
-    /// Returns the pause that all nodes have settled on, if there is one.
-    fn constant_pause(&self) -> Pause {
-        let pauses = self.pauses.values();
-        let mut latest = pauses.flat_map(|pauses| pauses.iter().rev().take(COMPARED_PAUSES));
-        let first = *latest.next()?;
-        first.filter(|_| latest.all(|pause| *pause == first))
+    fn is_conclusive(&self) -> bool {
+        let mut rounds = self.rounds.values();
+        self.has_answered || (rounds.len() > 1 && rounds.all(|times| times.len() >= MAX_ROUNDS))
+    }
+
+    /// Returns whether all contacted nodes pause for the same times, late in the run as early on.
+    fn is_in_lockstep(&self, delay: Micros) -> bool {
+        // The time between two rounds is a pause plus some number of message delays.
+        let pauses = |times: &[Micros]| -> BTreeSet<u64> {
+            let gaps = times.windows(2).map(|pair| pair[1].0 - pair[0].0);
+            let pauses = gaps.map(|gap| gap % delay.0);
+            pauses.filter(|pause| *pause > 0).collect()
+        };
+        let Some(first) = self.rounds.values().next().map(|times| pauses(times)) else {
+            return false;
+        };
+        self.rounds.len() > 1
+            && self.rounds.values().all(|times| {
+                times.len() >= MIN_ROUNDS
+                    && pauses(times) == first
+                    && pauses(&times[times.len() / 2..]) == first
+            })
     }
 }
 
 impl Observer<ScriptedProtocol> for Recorder {
     fn on_send(&mut self, message: SentMessage<'_, ScriptedProtocol>) {
-        self.has_answered |= matches!(
-            message.body,
+        match message.body {
+            MessageBody::Protocol(Message::Call { .. }) => self.caller = message.key.from.node(),
             MessageBody::Response {
                 response: Response::Done { .. } | Response::Swapped { .. } | Response::Failed,
                 ..
-            }
-        );
+            } => self.has_answered = true,
+            _ => {}
+        }
     }
 
     fn on_input(
@@ -209,16 +235,8 @@ impl Observer<ScriptedProtocol> for Recorder {
         input: &Input<ScriptedProtocol>,
     ) {
         self.work += excess_input_cost(volatile);
-        let Input::Timeout(timer) = input else { return };
-        let mut timers = volatile.memory.timers.iter();
-        let Some(fired) = timers.find(|pending| pending.timer == *timer) else {
-            return;
-        };
-        let is_random = fired.min_ms != fired.max_ms;
-        // A timeout counts only if it is random, because it then breaks ties like a random pause.
-        if is_random || matches!(timer, Timer::Sleep(_)) {
-            let pause = (!is_random).then(|| Micros::from_millis(fired.max_ms as u64));
-            self.pauses.entry(node).or_default().push(pause);
+        if let Input::Request { .. } = input {
+            self.rounds.entry(node).or_default();
         }
     }
 }

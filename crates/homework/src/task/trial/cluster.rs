@@ -7,6 +7,7 @@ use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::{Input, MessageBody, ProtocolEvent};
 use quorate_python::ast::Symbol;
+use quorate_python::introspect::CoroutineView;
 use quorate_python::protocol::{Message, ScriptedProtocol, Volatile};
 use quorate_python::value::Obj;
 use quorate_python::vm::{Caller, DurableState, WaitState};
@@ -70,6 +71,12 @@ pub(super) struct ObservationBuffer {
     pub sent: Vec<Sent>,
     /// The node that handled the last input.
     pub active_node: Option<NodeId>,
+    /// The sender of that input, if it was another node.
+    pub last_sender: Option<NodeId>,
+    /// That input made it answer a client.
+    pub has_answered: bool,
+    /// The nodes that have restarted or changed their disks.
+    pub changed_nodes: NodeSet,
 }
 
 impl ObservationBuffer {
@@ -119,6 +126,7 @@ impl Cluster {
 
     pub fn step(&mut self) {
         self.buffer.active_node = None;
+        self.buffer.has_answered = false;
         self.world.step(&mut self.buffer);
         self.event_count += 1;
         self.work += EVENT_COST;
@@ -134,14 +142,15 @@ impl Cluster {
         if known != disk {
             known.clone_from(disk);
             *changed_at = self.world.now();
+            self.buffer.changed_nodes.insert(node);
         }
     }
 
-    /// Applies an action, unless the simulator rejects it. All events at the current time must
-    /// have been processed, because that is when a replay applies it.
-    pub fn apply(&mut self, action: Action) {
+    /// Applies an action, or returns `false` if the simulator rejects it. All events at the current
+    /// time must have been processed, because that is when a replay applies it.
+    pub fn apply(&mut self, action: Action) -> bool {
         if self.world.apply_action(action, &mut self.buffer).is_err() {
-            return;
+            return false;
         }
         self.schedule.push(TimedAction {
             at: self.now(),
@@ -151,6 +160,7 @@ impl Cluster {
             self.work += EVENT_COST;
             self.after_input(node);
         }
+        true
     }
 
     pub fn has_room_for_actions(&self) -> bool {
@@ -231,8 +241,8 @@ impl Cluster {
         Some(self.world.protocol.program.line_column(offset.0).0 as u32)
     }
 
-    /// Returns the source line at which a client's request is waiting.
-    pub fn waiting_line(&self, client: ClientId) -> Option<u32> {
+    /// Returns where a client's request is waiting.
+    pub fn waiting_request(&self, client: ClientId) -> Option<CoroutineView<'_>> {
         let node = self.handling(|sender, _| sender == client).iter().next()?;
         let state = &self.world.nodes[node.index()];
         let memory = &state.volatile.memory;
@@ -240,7 +250,7 @@ impl Cluster {
         let (_, view) = memory.coroutines.iter().zip(views).find(
             |(coroutine, _)| matches!(coroutine.caller, Caller::Client(caller, _) if caller == client.0),
         )?;
-        Some(view.line as u32)
+        Some(view)
     }
 }
 
@@ -266,6 +276,7 @@ impl Observer<ScriptedProtocol> for ObservationBuffer {
                 });
             }
             (Endpoint::Node(node), _, MessageBody::Response { id, response }) => {
+                self.has_answered = true;
                 self.observations
                     .push(Observation::Answered(node, id.client, *response));
             }
@@ -281,6 +292,10 @@ impl Observer<ScriptedProtocol> for ObservationBuffer {
         input: &Input<ScriptedProtocol>,
     ) {
         self.active_node = Some(node);
+        self.last_sender = match input {
+            Input::Message { from, .. } => Some(*from),
+            _ => None,
+        };
         self.observations.push(match input {
             Input::Message { from, message } => Observation::Received {
                 node,
@@ -297,6 +312,7 @@ impl Observer<ScriptedProtocol> for ObservationBuffer {
     }
 
     fn on_restart(&mut self, node: NodeId) {
+        self.changed_nodes.insert(node);
         self.observations.push(Observation::Restarted(node));
     }
 

@@ -5,7 +5,6 @@
 //! counterexample be simplified one delay at a time.
 
 use quorate_core::ids::{Micros, NodeSet};
-use quorate_sim::action::MessageKey;
 use quorate_sim::delay::MAX_DELAY;
 
 use super::cluster::{Cluster, MessageKind, Sent};
@@ -19,6 +18,8 @@ const SCALES_MS: [u64; 10] = [
 const MAX_BOUNDED_DELAY_MS: u64 = 2_000;
 /// The share of methods that [`Strategy::StarvedMethods`] starves.
 const STARVED_PERCENT: u64 = 45;
+/// The share of runs with interruptions in which other messages are delayed too.
+const BARE_QUORUMS_PERCENT: u64 = 65;
 
 #[derive(Clone, Copy)]
 enum Strategy {
@@ -30,6 +31,9 @@ enum Strategy {
     /// Like `BareQuorums`, but the calls of some methods reach only a fixed minority. For example,
     /// updates stall halfway while queries go through.
     StarvedMethods,
+    /// Holds back the messages between two halves of the cluster, either of which is enough for a
+    /// quorum that is too small.
+    Halves,
     /// Divides time into periods, and holds back some groups of messages until the end of each.
     Outages { scope: Scope, percent: u64 },
 }
@@ -55,14 +59,13 @@ enum QuorumChoice {
     LikeSender,
 }
 
-const QUORUM_CHOICES: [&[QuorumChoice]; 3] = [
-    &[QuorumChoice::Random],
-    &[QuorumChoice::Random, QuorumChoice::Stalest],
-    &[
-        QuorumChoice::LikeSender,
-        QuorumChoice::LikeSender,
-        QuorumChoice::Stalest,
-    ],
+const RANDOM: &[QuorumChoice] = &[QuorumChoice::Random];
+const STALEST: &[QuorumChoice] = &[QuorumChoice::Stalest];
+const MIXED: &[QuorumChoice] = &[QuorumChoice::Random, QuorumChoice::Stalest];
+const LIKE_SENDER: &[QuorumChoice] = &[
+    QuorumChoice::LikeSender,
+    QuorumChoice::LikeSender,
+    QuorumChoice::Stalest,
 ];
 
 /// Whether a run's delays must be short enough to wait for.
@@ -82,6 +85,8 @@ pub(super) struct Delays {
     longest_percent: u64,
     /// The ways to choose a bare majority, of which each broadcast draws one.
     quorum_choices: &'static [QuorumChoice],
+    /// How often a delayed message arrives right after its recipient has changed.
+    ambush_percent: u64,
 }
 
 impl Delays {
@@ -92,14 +97,15 @@ impl Delays {
             DelayRange::Unbounded => MAX_DELAY.0 / 1_000,
         };
         let outages = |scope, percent| Strategy::Outages { scope, percent };
-        let strategy = match rng.between(1, 12) {
+        let strategy = match rng.between(0, 14) {
+            0 => Strategy::Halves,
             1 => Strategy::Independent {
                 percent: rng.pick(&[15, 30, 50]),
             },
             2 => outages(Scope::Link, rng.pick(&[30, 50])),
             3 => outages(Scope::Node, 35),
             4 => outages(Scope::Method, rng.pick(&[25, 40])),
-            5..=7 => Strategy::StarvedMethods,
+            5..=9 => Strategy::StarvedMethods,
             _ => Strategy::BareQuorums {
                 stall_percent: rng.pick(&[10, 20, 30]),
             },
@@ -109,13 +115,36 @@ impl Delays {
             strategy,
             scale_ms: rng.pick(&SCALES_MS).min(longest_ms),
             longest: Micros::from_millis(longest_ms),
-            longest_percent: rng.pick(&[0, 50, 100, 100]),
-            quorum_choices: rng.pick(&QUORUM_CHOICES),
+            longest_percent: rng.pick(&[0, 50, 100, 100, 100]),
+            quorum_choices: rng.pick(&[RANDOM, MIXED, MIXED, LIKE_SENDER, STALEST]),
+            ambush_percent: rng.pick(&[0, 0, 0, 30, 100]),
         }
     }
 
+    /// Returns the delays for a run whose requests are interrupted, and so need not stall as well.
+    /// Either every broadcast reaches a bare majority first, or nothing is delayed.
+    pub fn between_interruptions(seed: u64) -> Option<Delays> {
+        let mut rng = Stream::Quorum.rng(seed);
+        rng.chance(BARE_QUORUMS_PERCENT).then(|| Delays {
+            strategy: Strategy::BareQuorums { stall_percent: 0 },
+            quorum_choices: rng.pick(&[MIXED, MIXED, MIXED, LIKE_SENDER, STALEST, STALEST]),
+            ambush_percent: rng.pick(&[0, 30, 100, 100]),
+            longest_percent: 100,
+            ..Delays::new(seed, DelayRange::Bounded)
+        })
+    }
+
+    /// Returns whether a delayed message arrives now that its recipient has changed. An old message
+    /// does most harm right then: it may undo an update, or pass for the answer to a new call.
+    pub fn ambushes(&self, message: &Sent, now: Micros) -> bool {
+        let subject = Stream::Ambush.subject(message.link());
+        let counter = now.0.wrapping_add(u64::from(message.key.number) << 40);
+        self.ambush_percent > 0
+            && GraderRng::new(self.seed, subject, counter).chance(self.ambush_percent)
+    }
+
     /// Returns the extra delays for the messages that have just been sent.
-    pub fn choose(&self, cluster: &Cluster) -> Vec<(MessageKey, Micros)> {
+    pub fn choose(&self, cluster: &Cluster) -> Vec<(Sent, Micros)> {
         let mut delays = Vec::new();
         for batch in cluster
             .buffer
@@ -130,7 +159,7 @@ impl Delays {
                         .contains(message.to)
                 };
                 let delay = self.choose_for(message, cluster, is_in_quorum);
-                delays.extend(delay.map(|delay| (message.key, delay)));
+                delays.extend(delay.map(|delay| (*message, delay)));
             }
         }
         delays
@@ -148,6 +177,12 @@ impl Delays {
                 return rng
                     .chance(percent)
                     .then(|| self.delay(&mut rng, self.longest_percent / 2));
+            }
+            Strategy::Halves => {
+                let mut rng = self.period_rng(0, cluster);
+                let half = rng.subset(cluster.nodes(), cluster.size() / 2);
+                let crosses = half.contains(message.from) != half.contains(message.to);
+                return crosses.then_some(self.longest);
             }
             Strategy::Outages { scope, percent } => {
                 return self.outage(message, scope, percent, cluster.now());
@@ -201,8 +236,7 @@ impl Delays {
         let MessageKind::Call(method) = kind else {
             return None;
         };
-        let period = cluster.now().0 / self.longest.0;
-        let mut rng = GraderRng::new(self.seed, Stream::Outage.subject([method.0, 0]), period);
+        let mut rng = self.period_rng(method.0, cluster);
         rng.chance(STARVED_PERCENT).then(|| {
             let count = rng.between(0, cluster.minority().into()) as u8;
             rng.subset(cluster.nodes(), count)
@@ -228,6 +262,12 @@ impl Delays {
             (Scope::Method, MessageKind::Call(method)) => delay_of_group([from, method.0]),
             (Scope::Method, MessageKind::Reply) => None,
         }
+    }
+
+    /// Returns choices that stay the same for as long as the longest delay.
+    fn period_rng(&self, subject: u16, cluster: &Cluster) -> GraderRng {
+        let period = cluster.now().0 / self.longest.0;
+        GraderRng::new(self.seed, Stream::Outage.subject([subject, 0]), period)
     }
 
     fn rng_for(&self, stream: Stream, message: &Sent) -> GraderRng {

@@ -8,8 +8,9 @@ use quorate_sim::action::{Action, TimedAction};
 
 use super::clients::Clients;
 use super::cluster::Cluster;
+use super::judge::Leader;
 use super::{GraderRng, Stream};
-use crate::task::check::{Faults, MaxDown, Requests};
+use crate::task::check::{Faults, MaxDown, Property, RandomRuns};
 
 /// The share of runs in which nodes are down from the start.
 const INITIAL_CRASH_PERCENT: u64 = 30;
@@ -25,8 +26,8 @@ const MAX_QUICK_DOWNTIME_MS: u64 = 3;
 const MAX_DOWNTIME_MS: u64 = 1_500;
 const MAX_PARTITION_MS: u64 = 8_000;
 
-/// The share of opportunities that [`CrashStyle::Interruption`] takes.
-const INTERRUPTION_PERCENT: u64 = 40;
+/// The share of opportunities that [`CrashStyle::AfterCalls`] takes.
+const AFTER_CALLS_PERCENT: u64 = 40;
 
 /// The way in which a run crashes nodes. Mixed crashes tend to end the very requests that would
 /// expose a loss of memory, so the other styles each concentrate on one kind of loss.
@@ -37,7 +38,11 @@ enum CrashStyle {
     /// A node that is not waiting for replies restarts after this share of its inputs.
     Amnesia { percent: u64 },
     /// Once in the run, a node restarts right after it has sent calls.
-    Interruption,
+    AfterCalls,
+    /// All nodes restart together after this share of the answers to clients.
+    Blackout { percent: u64 },
+    /// Each new leader restarts as soon as it is elected.
+    Leaders,
 }
 
 #[derive(Clone, Copy)]
@@ -66,17 +71,21 @@ pub(super) struct FaultInjector {
 }
 
 impl FaultInjector {
-    pub fn new(seed: u64, faults: Faults, nodes: u8, requests: &Requests) -> FaultInjector {
+    pub fn new(seed: u64, faults: Faults, nodes: u8, check: &RandomRuns) -> FaultInjector {
         let mut rng = Stream::Faults.rng(seed);
         let amnesia = CrashStyle::Amnesia {
             percent: rng.pick(&[25, 60, 100]),
         };
-        let style = match faults.max_down {
-            MaxDown::All if faults.restarts == 0 => CrashStyle::Mixed,
-            MaxDown::All if requests.concurrency == 1 => rng.pick(&[CrashStyle::Mixed, amnesia]),
-            MaxDown::All => rng.pick(&[CrashStyle::Mixed, amnesia, CrashStyle::Interruption]),
-            MaxDown::Minority => CrashStyle::Mixed,
+        let blackout = CrashStyle::Blackout {
+            percent: rng.pick(&[30, 100]),
         };
+        let mut styles = vec![CrashStyle::Mixed];
+        if faults.max_down == MaxDown::All && faults.restarts > 0 {
+            styles.extend([amnesia, blackout]);
+            styles.extend((check.requests.concurrency > 1).then_some(CrashStyle::AfterCalls));
+            styles.extend(check.has(Property::Election).then_some(CrashStyle::Leaders));
+        }
+        let style = rng.pick(&styles);
         let early_timer_percent = rng.pick(&[0, 15, 25, 25, 30, 30]);
         FaultInjector {
             // A larger cluster needs more inputs for the same work.
@@ -121,10 +130,12 @@ impl FaultInjector {
         cluster: &mut Cluster,
         clients: &mut Clients<'_>,
         active: NodeId,
-        leader: Option<NodeId>,
+        leader: Option<Leader>,
     ) {
         let action_count = cluster.schedule.len();
-        self.crash_in_style(cluster, clients, active);
+        let is_elected = leader.is_some_and(|leader| leader.elected_at == cluster.now());
+        let leader = leader.map(|leader| leader.node);
+        self.crash_in_style(cluster, clients, active, is_elected);
         self.fire_timers_early(cluster);
         if self.rng.between(0, 999) < self.rate_permille {
             self.inject_any_fault(cluster, clients, active, leader);
@@ -134,12 +145,23 @@ impl FaultInjector {
         }
     }
 
-    fn crash_in_style(&mut self, cluster: &mut Cluster, clients: &mut Clients<'_>, active: NodeId) {
+    fn crash_in_style(
+        &mut self,
+        cluster: &mut Cluster,
+        clients: &mut Clients<'_>,
+        active: NodeId,
+        is_elected: bool,
+    ) {
         let percent = match self.style {
-            CrashStyle::Amnesia { percent } if !cluster.awaits_replies(active) => percent,
-            CrashStyle::Interruption if cluster.buffer.has_calls_from(active) => {
-                INTERRUPTION_PERCENT
+            CrashStyle::Blackout { percent } => {
+                if cluster.buffer.has_answered && self.rng.chance(percent) {
+                    self.crash_all(cluster, clients, None);
+                }
+                return;
             }
+            CrashStyle::Leaders if is_elected => 100,
+            CrashStyle::Amnesia { percent } if !cluster.awaits_replies(active) => percent,
+            CrashStyle::AfterCalls if cluster.buffer.has_calls_from(active) => AFTER_CALLS_PERCENT,
             _ => return,
         };
         if self.remaining.crashes > 0
@@ -147,7 +169,7 @@ impl FaultInjector {
             && self.victims(cluster, clients).contains(active)
         {
             self.crash(cluster, clients, Some(active));
-            if self.style == CrashStyle::Interruption {
+            if self.style == CrashStyle::AfterCalls {
                 self.remaining.crashes = 0;
             }
         }
@@ -170,9 +192,7 @@ impl FaultInjector {
         match kind {
             FaultKind::Crash if self.style != CrashStyle::Mixed => {}
             FaultKind::Crash if self.rng.chance(MASS_CRASH_PERCENT) => {
-                for _ in 0..cluster.size() {
-                    self.crash(cluster, clients, target);
-                }
+                self.crash_all(cluster, clients, target);
             }
             FaultKind::Crash => self.crash(cluster, clients, target),
             FaultKind::Partition => self.partition(cluster, target.unwrap_or(active)),
@@ -237,6 +257,18 @@ impl FaultInjector {
         {
             self.remaining.crashes -= 1;
             self.take_down(cluster, clients, node, Action::Kill(node));
+        }
+    }
+
+    /// Crashes as many nodes as possible, starting with `first`.
+    fn crash_all(
+        &mut self,
+        cluster: &mut Cluster,
+        clients: &mut Clients<'_>,
+        first: Option<NodeId>,
+    ) {
+        for _ in 0..cluster.size() {
+            self.crash(cluster, clients, first);
         }
     }
 

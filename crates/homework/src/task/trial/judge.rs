@@ -15,6 +15,12 @@ use super::election::Election;
 use crate::task::FailureKind;
 use crate::task::check::{Property, RandomRuns};
 
+#[derive(Clone, Copy)]
+pub(super) struct Leader {
+    pub node: NodeId,
+    pub elected_at: Micros,
+}
+
 pub(super) struct Judge {
     history: Option<ConsistencyMonitor>,
     monitor: Monitor,
@@ -23,7 +29,7 @@ pub(super) struct Judge {
     consensus: Option<Consensus>,
     election: Option<Election>,
     /// The node that most recently called `lead`.
-    pub latest_leader: Option<NodeId>,
+    pub latest_leader: Option<Leader>,
     /// The source line of the last response to each client.
     answer_lines: [Option<u32>; MAX_CLIENTS as usize],
 }
@@ -124,7 +130,8 @@ impl Judge {
         let property = match event {
             ProtocolEvent::Decided { .. } => self.checks_agreement.then_some(PropertyId::Agreement),
             ProtocolEvent::BecameLeader { .. } => {
-                self.latest_leader = Some(node);
+                let elected_at = cluster.now();
+                self.latest_leader = Some(Leader { node, elected_at });
                 self.checks_one_leader.then_some(PropertyId::ElectionSafety)
             }
             _ => None,

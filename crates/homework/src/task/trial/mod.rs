@@ -11,10 +11,11 @@ mod consensus;
 mod delays;
 mod election;
 mod faults;
+mod interference;
 mod judge;
 mod rng;
 
-use quorate_core::ids::{MAX_CLIENTS, Micros};
+use quorate_core::ids::{MAX_CLIENTS, Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::params::ParamValue;
@@ -25,10 +26,11 @@ use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
 
 use self::clients::Clients;
-use self::cluster::{Cluster, Observation};
+use self::cluster::{Cluster, Observation, Sent};
 pub(super) use self::cluster::{EVENT_COST, excess_input_cost};
 use self::delays::{DelayRange, Delays};
 use self::faults::FaultInjector;
+use self::interference::Interference;
 use self::judge::Judge;
 pub(super) use self::rng::GraderRng;
 use super::check::{Faults, NetworkModel, RandomRuns};
@@ -46,9 +48,15 @@ const TIMELY_SCALE_MS: u64 = 1_500;
 /// The number of events after which a run without a progress requirement is cut off. It does not
 /// depend on their cost, so a program cannot end a run early by computing a lot.
 const MAX_SAFETY_EVENTS: u64 = 1_500;
+/// The share of such runs on an asynchronous network that are cut off earlier. A program that keeps
+/// retrying would otherwise spend most of its runs waiting for outages to end.
+const SHORT_RUN_PERCENT: u64 = 70;
+const SHORT_RUN_EVENTS_PER_NODE: u64 = 70;
 /// The work after which any run is cut off, in events. A request that still needs a result then
 /// counts as stalled.
 const MAX_RUN_WORK_EVENTS: u64 = 30_000;
+/// Both limits are multiplied by one more for each this many requests of a streak, or preemptions.
+const REQUESTS_PER_LIMIT: u64 = 20;
 /// How long ordinary requests may remain unanswered before the final ones begin anyway.
 const MAX_WAIT_FOR_RECOVERY: Micros = Micros::from_millis(10_000);
 
@@ -63,6 +71,9 @@ enum Stream {
     Message,
     Quorum,
     Outage,
+    Ambush,
+    Interference,
+    Length,
 }
 
 impl Stream {
@@ -139,12 +150,7 @@ impl Trial<'_> {
             ..self.protocol.clone()
         };
         let cluster = Cluster::new(protocol, &self.settings());
-        let range = match self.check.progress {
-            Some(_) => DelayRange::Bounded,
-            None => DelayRange::Unbounded,
-        };
-        let is_asynchronous = self.check.network == NetworkModel::Asynchronous;
-        let delays = is_asynchronous.then(|| Delays::new(self.seed, range));
+        let delays = self.delays();
         let scale_ms = delays
             .as_ref()
             .map_or(TIMELY_SCALE_MS, |delays| delays.scale_ms);
@@ -157,12 +163,16 @@ impl Trial<'_> {
             check: self.check,
             omitted_delays: &omissions.delays,
             clients: Clients::new(self.seed, self.check, &cluster, scale_ms),
-            faults: FaultInjector::new(self.seed, faults, self.nodes, &self.check.requests),
+            faults: FaultInjector::new(self.seed, faults, self.nodes, self.check),
+            interference: Interference::new(self.seed, faults, delays.is_some()),
             judge: Judge::new(self.check, self.nodes),
             cluster,
             delays,
             phase: Phase::Requests,
+            max_safety_events: self.max_safety_events(),
             delayed_until: Micros::ZERO,
+            delayed: Vec::new(),
+            released: Vec::new(),
         };
         let violation = driver.run().err();
         let cluster = driver.cluster;
@@ -173,6 +183,31 @@ impl Trial<'_> {
             work: cluster.work,
             schedule: cluster.schedule,
         }
+    }
+
+    fn max_safety_events(&self) -> u64 {
+        let is_short = self.check.network == NetworkModel::Asynchronous
+            && self.check.faults.interruptions == 0
+            && Stream::Length.rng(self.seed).chance(SHORT_RUN_PERCENT);
+        if is_short {
+            SHORT_RUN_EVENTS_PER_NODE * u64::from(self.nodes)
+        } else {
+            MAX_SAFETY_EVENTS
+        }
+    }
+
+    fn delays(&self) -> Option<Delays> {
+        if self.check.network != NetworkModel::Asynchronous {
+            return None;
+        }
+        if self.check.faults.interruptions > 0 {
+            return Delays::between_interruptions(self.seed);
+        }
+        let range = match self.check.progress {
+            Some(_) => DelayRange::Bounded,
+            None => DelayRange::Unbounded,
+        };
+        Some(Delays::new(self.seed, range))
     }
 
     /// Returns the scenario that reproduces a run of this trial.
@@ -249,10 +284,16 @@ struct Driver<'a> {
     clients: Clients<'a>,
     faults: FaultInjector,
     delays: Option<Delays>,
+    interference: Interference,
     judge: Judge,
     phase: Phase,
+    max_safety_events: u64,
     /// The end of the longest delay so far.
     delayed_until: Micros,
+    /// The messages that are being held back, and until when.
+    delayed: Vec<(Sent, Micros)>,
+    /// The delayed messages to deliver at the current time.
+    released: Vec<MessageKey>,
 }
 
 impl Driver<'_> {
@@ -274,8 +315,11 @@ impl Driver<'_> {
     }
 
     fn is_cut_off(&self) -> bool {
-        self.cluster.work >= MAX_RUN_WORK_EVENTS * EVENT_COST
-            || (self.check.progress.is_none() && self.cluster.event_count >= MAX_SAFETY_EVENTS)
+        let (check, cluster) = (self.check, &self.cluster);
+        let extra_requests = u64::from(check.requests.streak) + u64::from(check.faults.preemptions);
+        let scale = 1 + extra_requests / REQUESTS_PER_LIMIT;
+        cluster.work >= scale * MAX_RUN_WORK_EVENTS * EVENT_COST
+            || (check.progress.is_none() && cluster.event_count >= scale * self.max_safety_events)
     }
 
     /// Applies the faults, requests and delays of the current moment.
@@ -289,7 +333,12 @@ impl Driver<'_> {
         }
         self.update_phase();
         self.clients.send_requests(&mut self.cluster);
+        self.release_delayed_messages();
         self.delay_sent_messages();
+        // A replay delivers this message before it applies any later action, so it must come last.
+        while let Some(message) = self.released.pop()
+            && !self.cluster.apply(Action::DeliverNow(message))
+        {}
         self.judge_observations()
     }
 
@@ -365,19 +414,42 @@ impl Driver<'_> {
         self.faults.last_change_at = self.cluster.now();
     }
 
+    /// Ends the delays of the messages that ambush a node, or that waited for another request.
+    fn release_delayed_messages(&mut self) {
+        let (buffer, now) = (&self.cluster.buffer, self.cluster.now());
+        let is_released = |message: &Sent| match &self.delays {
+            Some(delays) => {
+                (buffer.changed_nodes.contains(message.to) || buffer.has_calls_from(message.to))
+                    && buffer.last_sender != Some(message.from)
+                    && delays.ambushes(message, now)
+            }
+            None => buffer.has_answered,
+        };
+        self.delayed.retain(|(_, until)| *until > now);
+        if self.cluster.has_room_for_actions() {
+            let released = self.delayed.extract_if(.., |(sent, _)| is_released(sent));
+            self.released.extend(released.map(|(sent, _)| sent.key));
+        }
+        self.cluster.buffer.changed_nodes = NodeSet::EMPTY;
+    }
+
     fn delay_sent_messages(&mut self) {
-        let may_delay = self.phase == Phase::Requests && self.cluster.has_room_for_actions();
-        if let Some(delays) = self.delays.as_ref().filter(|_| may_delay) {
-            for (message, by) in delays.choose(&self.cluster) {
+        let cluster = &mut self.cluster;
+        if self.phase == Phase::Requests && cluster.has_room_for_actions() {
+            let mut chosen = self.interference.strike(cluster, &mut self.clients);
+            if let Some(delays) = self.delays.as_ref().filter(|_| chosen.is_empty()) {
+                chosen = delays.choose(cluster);
+            }
+            for (sent, by) in chosen {
+                let (message, until) = (sent.key, cluster.now().saturating_add(by));
                 if !self.omitted_delays.contains(&message) {
-                    self.cluster.apply(Action::Delay { message, by });
-                    self.delayed_until = self
-                        .delayed_until
-                        .max(self.cluster.now().saturating_add(by));
+                    cluster.apply(Action::Delay { message, by });
+                    self.delayed.push((sent, until));
+                    self.delayed_until = self.delayed_until.max(until);
                 }
             }
         }
-        self.cluster.buffer.sent.clear();
+        cluster.buffer.sent.clear();
     }
 
     fn judge_observations(&mut self) -> Result<(), Violation> {

@@ -22,6 +22,8 @@ const PATIENT_PERCENT: u64 = 50;
 /// The share of requests lost in a crash that are followed by a similar one at the same node, which
 /// may have forgotten how far it got.
 const REPEAT_AFTER_CRASH_PERCENT: u64 = 75;
+/// The share of runs in which one node gets all requests of the streak.
+const ONE_NODE_STREAK_PERCENT: u64 = 40;
 
 /// A request in progress, which may span several attempts.
 struct Pending {
@@ -46,8 +48,10 @@ pub(super) struct Clients<'a> {
     fails_over: bool,
     /// The longest pause between two requests.
     max_gap_ms: u64,
-    /// The number of requests that have not been sent.
-    unsent_count: u8,
+    /// No more ordinary requests are sent.
+    is_stopped: bool,
+    /// The node that gets the requests of the streak while it is available.
+    streak_node: Option<NodeId>,
     /// The next command, while it waits for a node that can take it.
     next_command: Option<Command>,
     /// The node for the next request, if it is available then.
@@ -73,12 +77,15 @@ impl<'a> Clients<'a> {
         let mut rng = Stream::Clients.rng(seed);
         Clients {
             check,
-            max_gap_ms: rng.pick(&[0, 100, 300, 300, scale_ms / 2, scale_ms]),
+            max_gap_ms: rng.pick(&[0, 0, 100, 300, 300, scale_ms / 2, scale_ms]),
             after_response_percent: rng.pick(&AFTER_RESPONSE_PERCENTS),
+            streak_node: rng
+                .node(cluster.nodes())
+                .filter(|_| rng.chance(ONE_NODE_STREAK_PERCENT)),
             rng,
             commands: Commands::new(seed, check),
             fails_over: cluster.world.protocol.retry_writes,
-            unsent_count: check.requests.count,
+            is_stopped: false,
             next_command: None,
             next_node: None,
             final_nodes: None,
@@ -94,8 +101,25 @@ impl<'a> Clients<'a> {
 
     pub fn is_done(&self) -> bool {
         self.pending.is_empty()
-            && self.unsent_count == 0
+            && !self.has_unsent_requests()
             && self.final_nodes.is_none_or(NodeSet::is_empty)
+    }
+
+    fn has_unsent_requests(&self) -> bool {
+        !self.is_stopped && !self.commands.is_exhausted()
+    }
+
+    /// Returns whether more of the writes with which the run opens are yet to be sent.
+    pub fn is_in_opening(&self) -> bool {
+        self.commands.is_in_opening()
+    }
+
+    /// Returns the client and the node of the request in progress, if there is exactly one.
+    pub fn lone_request(&self) -> Option<(ClientId, NodeId)> {
+        match &self.pending[..] {
+            [request] => Some((request.client, request.node)),
+            _ => None,
+        }
     }
 
     pub fn awaits_required_result(&self) -> bool {
@@ -117,7 +141,7 @@ impl<'a> Clients<'a> {
     /// Gives up on the ordinary requests.
     pub fn stop(&mut self) {
         self.pending.clear();
-        self.unsent_count = 0;
+        self.is_stopped = true;
     }
 
     /// Starts sending one request to each of `nodes` in turn.
@@ -156,15 +180,11 @@ impl<'a> Clients<'a> {
         self.has_lost_request |= !lost.is_empty();
         if let Some((_, command)) = lost.first()
             && self.check.requests.overwrite
+            && !self.commands.has_stopped_writing()
             && self.rng.chance(REPEAT_AFTER_CRASH_PERCENT)
         {
             self.next_command = Some(self.commands.for_next_attempt(*command));
-            self.next_node = Some(node);
-            // Let the messages that the node sent before the crash arrive first.
-            self.not_before = cluster
-                .now()
-                .saturating_add(Micros::from_millis(MAX_DELAY_MS));
-            self.awaits_response_until = Micros::ZERO;
+            self.continue_at(Some(node), cluster.now());
         }
         self.pending
             .retain(|request| lost.iter().all(|(id, _)| id.client != request.client));
@@ -174,6 +194,13 @@ impl<'a> Clients<'a> {
                 request.liveness = None;
             }
         }
+    }
+
+    /// Sends the next request to `node` if there is one, once the messages that are in flight have arrived.
+    pub fn continue_at(&mut self, node: Option<NodeId>, now: Micros) {
+        self.next_node = node;
+        self.not_before = now.saturating_add(Micros::from_millis(MAX_DELAY_MS));
+        self.awaits_response_until = Micros::ZERO;
     }
 
     /// Sends the requests that are due.
@@ -205,31 +232,49 @@ impl<'a> Clients<'a> {
             && (self.awaits_response_until <= now || self.pending.is_empty())
             && let Some((client, node, command)) = self.next_request(cluster)
         {
-            let needs_result = self.final_nodes.is_some() || self.check.recovery_pause().is_none();
-            let nodes_down = cluster.nodes().difference(cluster.running());
-            let has_majority = self.fails_over || nodes_down.len() <= cluster.minority();
-            let request = Pending {
-                client,
-                node,
-                command,
-                sent_at: now,
-                attempt: 1,
-                retry_at: None,
-                liveness: self.check.progress.filter(|_| needs_result && has_majority),
-                nodes_down,
-            };
-            let action = self.action_for(&request);
-            if cluster.world.validate_action(&action).is_err() {
-                continue;
-            }
-            cluster.apply(action);
-            self.pending.push(request);
-            self.sent_count += 1;
-            self.last_sent_at = now;
-            if !self.is_sequential() {
+            if self.send(cluster, client, node, command) && !self.is_sequential() {
                 self.plan_next_request(command, now);
             }
         }
+    }
+
+    /// Sends a request that competes with the one in progress, in addition to the ordinary ones.
+    pub fn send_rival(&mut self, cluster: &mut Cluster) {
+        let idle = cluster.running().difference(cluster.handling(|_, _| true));
+        if let (Some(node), Some(client)) = (self.rng.node(idle), self.choose_client(cluster)) {
+            let command = self.commands.rival_of(self.pending[0].command);
+            self.send(cluster, client, node, command);
+        }
+    }
+
+    /// Returns `false` if the simulator rejects the request.
+    fn send(
+        &mut self,
+        cluster: &mut Cluster,
+        client: ClientId,
+        node: NodeId,
+        command: Command,
+    ) -> bool {
+        let needs_result = self.final_nodes.is_some() || self.check.recovery_pause().is_none();
+        let nodes_down = cluster.nodes().difference(cluster.running());
+        let has_majority = self.fails_over || nodes_down.len() <= cluster.minority();
+        let request = Pending {
+            client,
+            node,
+            command,
+            sent_at: cluster.now(),
+            attempt: 1,
+            retry_at: None,
+            liveness: self.check.progress.filter(|_| needs_result && has_majority),
+            nodes_down,
+        };
+        if !cluster.apply(self.action_for(&request)) {
+            return false;
+        }
+        self.pending.push(request);
+        self.sent_count += 1;
+        self.last_sent_at = cluster.now();
+        true
     }
 
     /// Decides how much the next request may overlap the one that has just been sent.
@@ -247,7 +292,9 @@ impl<'a> Clients<'a> {
     }
 
     fn pause(&mut self, now: Micros) {
-        self.not_before = now.saturating_add(self.rng.duration(0, self.max_gap_ms));
+        if !self.commands.is_in_streak() {
+            self.not_before = now.saturating_add(self.rng.duration(0, self.max_gap_ms));
+        }
     }
 
     fn action_for(&self, request: &Pending) -> Action {
@@ -275,7 +322,7 @@ impl<'a> Clients<'a> {
     fn next_request(&mut self, cluster: &Cluster) -> Option<(ClientId, NodeId, Command)> {
         let candidates = match self.final_nodes {
             Some(nodes) => nodes,
-            None if self.unsent_count > 0 => cluster.running(),
+            None if self.has_unsent_requests() => cluster.running(),
             None => return None,
         };
         let command = *self
@@ -292,23 +339,29 @@ impl<'a> Clients<'a> {
             busy = busy.union(cluster.handling(|_, command| is_write(command)));
         }
         let node = self.choose_node(cluster, candidates.difference(busy))?;
-        // Use either of the first two free clients, so that few clients appear in a counterexample.
-        let free = (0..MAX_CLIENTS)
-            .map(ClientId)
-            .filter(|client| self.is_free(cluster, *client));
-        let free: Vec<ClientId> = free.take(2).collect();
-        let client = (!free.is_empty()).then(|| self.rng.pick(&free))?;
+        let client = self.choose_client(cluster)?;
         match &mut self.final_nodes {
             Some(nodes) => nodes.remove(node),
-            None => self.unsent_count -= 1,
+            None => self.commands.on_sent(command),
         }
         self.next_command = None;
         Some((client, node, command))
     }
 
+    /// Uses either of the first two free clients, so that few clients appear in a counterexample.
+    fn choose_client(&mut self, cluster: &Cluster) -> Option<ClientId> {
+        let free = (0..MAX_CLIENTS)
+            .map(ClientId)
+            .filter(|client| self.is_free(cluster, *client));
+        let free: Vec<ClientId> = free.take(2).collect();
+        (!free.is_empty()).then(|| self.rng.pick(&free))
+    }
+
     /// Prefers the nodes that are furthest ahead or behind, since they are the likeliest to disagree.
     fn choose_node(&mut self, cluster: &Cluster, nodes: NodeSet) -> Option<NodeId> {
-        if let Some(node) = self.next_node.take().filter(|node| nodes.contains(*node)) {
+        let streak_node = self.streak_node.filter(|_| self.commands.is_in_streak());
+        let planned = self.next_node.take().or(streak_node);
+        if let Some(node) = planned.filter(|node| nodes.contains(*node)) {
             return Some(node);
         }
         let preferred = match self.rng.between(1, 3) {

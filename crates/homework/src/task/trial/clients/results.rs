@@ -5,6 +5,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, Response};
 
 use super::{Clients, Pending};
+use crate::task::FailureKind;
 use crate::task::check::Property;
 use crate::task::trial::Violation;
 use crate::task::trial::cluster::Cluster;
@@ -101,6 +102,15 @@ impl Clients<'_> {
         let Some(request) = self.pending.iter().find(is_late) else {
             return Ok(());
         };
+        let waiting = cluster.waiting_request(request.client);
+        let line = waiting.as_ref().map(|waiting| waiting.line as u32);
+        if let Some(builtin) = waiting.and_then(|waiting| waiting.eager_builtin) {
+            let reason = msg!("python.unsupported", word = format!("{builtin}(ask(…))"));
+            return Err(Violation {
+                kind: FailureKind::Unsupported,
+                ..Violation::new(reason, line)
+            });
+        }
         let reason = msg!(
             "grader.no_answer",
             client = request.client,
@@ -108,10 +118,7 @@ impl Clients<'_> {
             node = request.node,
             time = now.saturating_sub(request.sent_at)
         );
-        Err(Violation::stall(
-            reason,
-            cluster.waiting_line(request.client),
-        ))
+        Err(Violation::stall(reason, line))
     }
 
     /// Checks, at the end of a run, that the proposals were not simply all refused.
