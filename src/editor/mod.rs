@@ -79,7 +79,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
     let word = use_state_eq(String::new);
-    // Narrow windows show either the program or the stage.
+    // The stage has its own tab in narrow windows, and in a task.
     let shows_program = use_state_eq(|| true);
     let tab = |open: bool, key: TextKey, id: &'static str| {
         let shows_program = shows_program.clone();

@@ -1,4 +1,4 @@
-//! The description and hints of a programming task, shown above the editor.
+//! The description and hints of a programming task, shown with the editor.
 
 use quorate_core::key;
 use quorate_session::Intent;

@@ -36,6 +36,17 @@ test("on a phone, a failed check keeps the editor and offers its counterexample"
   await expectText(page.getByTestId("check-detail"), /\d+ runs/);
 });
 
+test("on a laptop, the editor keeps 20 lines beside the statement and the results", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await openApp(page, TASK_URL);
+  expect(await checkProgram(page)).toBe("wrong");
+  const lines = await page.locator(".code").evaluate((code) => code.clientHeight / parseFloat(getComputedStyle(code).lineHeight));
+  expect(lines).toBeGreaterThanOrEqual(20);
+  for (const id of ["program-task", "check-results"]) await expect(page.getByTestId(id)).toBeInViewport({ ratio: 0.99 });
+  await page.getByTestId("check-watch").first().click();
+  await expect(page.getByTestId("stage")).toBeVisible();
+});
+
 test("a check can be stopped, and repeated after its workers have failed", SOAK, async ({ page, pageErrors }) => {
   // Workers that receive no job, so that the check stays in progress.
   await page.addInitScript(() => {
