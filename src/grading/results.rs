@@ -59,6 +59,7 @@ pub(super) fn GradingResults(props: &GradingResultsProps) -> Html {
                 </Button>
             </div>
             { render_table(&table, &context) }
+            <p class="muted">{ render(&gradebook.settings(), lang) }</p>
         </>
     }
 }

@@ -8,7 +8,7 @@ use quorate_content::Content;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_homework::task::{self, CheckResult, Report, Task};
+use quorate_homework::task::{self, CheckResult, Report, Seeds, Task};
 use quorate_run::Deadline;
 use quorate_run::search::{
     Counterexample, CounterexampleSearch, Coverage, STATES_PER_BATCH, SearchJob, SearchProgress,
@@ -27,7 +27,7 @@ pub const MAX_PARALLEL_JOBS: usize = 4;
 pub enum Job {
     /// Runs the task's check with this index.
     Check(TaskProgram, usize),
-    /// Runs all of the task's checks.
+    /// Runs all of the task's checks, with a class's seeds from the given one on.
     Grade(TaskProgram),
     Practice(PracticeJob),
     /// Searches for counterexamples. Resumable.
@@ -115,7 +115,8 @@ impl JobRunner {
                 JobOutput::Check(Box::new(result))
             }
             Job::Grade(program) => {
-                JobOutput::Grade(program.task().grade(&program.source, program.seed))
+                let seeds = Seeds::starting_at(program.seed);
+                JobOutput::Grade(program.task().grade(&program.source, seeds))
             }
             Job::Practice(job) => JobOutput::Practice(job.run()),
             Job::Search(job) => {

@@ -67,7 +67,7 @@ async function expectNativeVerdicts(page, taskId, names) {
   await openApp(page, `?task=${taskId}`);
   for (const name of names) {
     const path = join(SUBMISSIONS, taskId, name);
-    const native = JSON.parse(gradeNatively("--json", "--task", taskId, path));
+    const native = JSON.parse(gradeNatively("--json", "--seeds", "1", "--task", taskId, path));
     await chooseFiles(page, () => page.getByTestId("program-open").click(), path);
     await expect(page.getByTestId("check-results")).toHaveCount(0);
     await expectText(page.getByTestId("notice"), "File opened");

@@ -4,6 +4,7 @@ use std::fs;
 
 use assert_cmd::assert::Assert;
 use predicates::str::{contains, ends_with, starts_with};
+use quorate_homework::gradebook::VERSION;
 use quorate_run::{Deadline, ReplayOutcome};
 use quorate_sim::scenario::permalink;
 use serde_json::json;
@@ -53,6 +54,9 @@ fn table_explains_failures_and_exits_with_1() {
     .stdout(contains("\n张三     张三.py    durability  wrong    0"))
     .stdout(contains("\n    https://a.example/#s="))
     .stdout(contains("\n         notes.txt              skipped\n"))
+    .stdout(contains(format!(
+        "Quorate {VERSION} with the seeds 1, 2, 3."
+    )))
     .stdout(ends_with(
         "1 of 2 submissions solved. 1 file was not graded.\n",
     ));
@@ -80,6 +84,10 @@ fn json_has_one_line_per_program_and_skipped_files_go_to_stderr() {
         [&json!("ann.py"), &json!(true)]
     );
     assert_eq!(ann["score"], ann["checks"].as_array().unwrap().len());
+    assert_eq!(
+        [&ann["seeds"], &ann["version"]],
+        [&json!([1, 2, 3]), &json!(VERSION)]
+    );
     assert_eq!(robert["solved"], false);
     assert_eq!(robert["result"], "does_not_compile");
     assert_eq!(robert["line"], 4);
@@ -90,16 +98,16 @@ fn unreadable_file_exits_with_2_and_others_are_still_graded() {
     let directory = directory_with(&[]);
     let gbk = [b"# Student: \xd5\xc5\xc8\xfd\n", solution().as_bytes()].concat();
     fs::write(directory.path().join("a.py"), b"\xff\xff\xff").unwrap();
-    fs::write(directory.path().join("b.py"), gbk).unwrap();
+    fs::write(directory.path().join("durability.py"), gbk).unwrap();
     grade(
         &directory,
-        &["durability", "a.py", "b.py", "--format", "csv"],
+        &["durability", "a.py", "durability.py", "--format", "csv"],
     )
     .code(2)
     .stdout(starts_with(
         "\u{feff}Student,File,Task,Result,Score,Out of,",
     ))
-    .stdout(contains("\r\n张三,b.py,durability,solved,"))
+    .stdout(contains("\r\n张三,durability.py,durability,solved,"))
     .stdout(contains("\r\n,a.py,,not graded,"));
 }
 
@@ -116,7 +124,7 @@ fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
         ("class/bob/quorate-progress.json", &progress.to_string()),
     ]);
     let inputs = ["class/bob/quorate-progress.json", "class"];
-    let options = ["--totals", "--format", "csv", "-o", "totals.csv"];
+    let options = ["--totals", "-o", "totals.csv"];
     grade(&directory, &[&inputs[..], &options].concat())
         .code(1)
         .stdout("");
@@ -127,8 +135,8 @@ fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
     assert_eq!(
         read(directory.path().join("totals.csv")),
         format!(
-            "\u{feff}Student,durability,Total,Out of,Notes\r\n\
-             ann,{max},{max},{max},\r\nbob,0,0,{max},\r\n"
+            "\u{feff}Student,durability,Total,Out of,Notes,Seeds,Version\r\n\
+             ann,{max},{max},{max},,1 2 3,{VERSION}\r\nbob,0,0,{max},,1 2 3,{VERSION}\r\n"
         )
     );
 }
@@ -197,6 +205,24 @@ fn submitted_file_cannot_become_the_task() {
     grade(&directory, &["class/aaron.json", "class/ann.py"])
         .code(2)
         .stderr(contains("--task"));
+}
+
+#[test]
+fn output_cannot_overwrite_an_input_but_replaces_earlier_results() {
+    let task = read(repo_path("static/tasks/01-durability.json"));
+    let files = [
+        ("class/ann.py", "pass"),
+        ("task.json", &task),
+        ("class/grades.json", "{}"),
+    ];
+    let directory = directory_with(&files);
+    let grade_to = |out| grade(&directory, &["task.json", "class", "-o", out]);
+    for (input, contents) in &files[..2] {
+        grade_to(*input).code(2).stderr(contains("overwrite"));
+        assert_eq!(read(directory.path().join(input)), *contents);
+    }
+    grade_to("class/grades.json").code(1);
+    assert!(read(directory.path().join("class/grades.json")).contains("\"student\":\"ann\""));
 }
 
 #[cfg(unix)]

@@ -1,11 +1,11 @@
 //! The `results.json` file that a Gradescope autograder writes for one student.
 
-use quorate_core::i18n::render;
-use quorate_core::msg;
+use quorate_core::i18n::{render, t};
+use quorate_core::{key, msg};
 use serde_json::{Value, json};
 
-use super::{Entry, Format, Gradebook, max_score};
-use crate::task::Task;
+use super::{Entry, Format, Gradebook, VERSION, max_score};
+use crate::task::{FailureKind, Task, Verdict};
 
 impl Gradebook {
     /// Returns Gradescope's `results.json`, with one test for each check.
@@ -13,24 +13,39 @@ impl Gradebook {
     /// All files are taken to be from one student, and the best submission for each task counts.
     pub fn to_gradescope(&self, format: &Format) -> String {
         let (mut score, mut tests) = (0, Vec::new());
+        let (mut unsupported, mut output) = (Vec::new(), Vec::new());
         for task in &self.tasks {
             let entries = self.entries().filter(|entry| entry.task.id == task.id);
             let best = entries.max_by_key(Entry::score);
             score += best.and_then(|entry| entry.score()).unwrap_or(0);
+            if best.is_some_and(|entry| entry.verdict() == Some(Verdict::Unsupported)) {
+                let note = msg!("gradebook.note.unsupported", task = task.id.as_str());
+                output.push(render(&note, format.lang));
+                unsupported.push(&task.id);
+            }
             match best {
                 Some(entry) if entry.report.is_ok() => tests.extend(check_tests(entry, format)),
                 _ => tests.push(ungraded_test(task, best, format)),
             }
         }
         let notices = self.notices.iter();
-        let notices: Vec<String> = notices
-            .map(|notice| format!("{}: {}", notice.file, render(&notice.reason, format.lang)))
-            .collect();
+        output.extend(
+            notices
+                .map(|notice| format!("{}: {}", notice.file, render(&notice.reason, format.lang))),
+        );
         let results = json!({
             "score": score,
-            "output": notices.join("\n"),
+            "output": output.join("\n"),
             "output_format": "text",
             "test_output_format": "text",
+            "visibility": "visible",
+            "stdout_visibility": "hidden",
+            // The seeds may be private, so they are not in any text for students.
+            "extra_data": {
+                "seeds": self.seeds.iter().collect::<Vec<_>>(),
+                "version": VERSION,
+                "unsupported": unsupported,
+            },
             "tests": tests,
         });
         format!("{results:#}\n")
@@ -47,8 +62,17 @@ fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
         {
             output = format!("{output}\n{link}");
         }
+        let name = format!("{title}: {}", check.name.in_lang(format.lang));
+        // Such a check has neither passed nor failed, so it gets no score.
+        if result
+            .failure()
+            .is_some_and(|failure| failure.kind == FailureKind::Unsupported)
+        {
+            let label = t(format.lang, key!("gradebook.result.unsupported"));
+            return json!({ "name": format!("{name} ({label})"), "max_score": 1, "output": output });
+        }
         json!({
-            "name": format!("{title}: {}", check.name.in_lang(format.lang)),
+            "name": name,
             "score": entry.points_for(result),
             "max_score": 1,
             "status": if result.is_passed() { "passed" } else { "failed" },

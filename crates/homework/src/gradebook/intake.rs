@@ -28,8 +28,22 @@ pub struct Submission {
     /// The path within the folder that contains all files.
     pub file: String,
     pub student: String,
+    /// The name in the file, if the path names someone else.
+    pub other_name: Option<String>,
     pub task_id: String,
     pub source: String,
+}
+
+impl Submission {
+    /// Returns a note if the file and its path name different students.
+    pub fn warning(&self) -> Option<LocalizedMsg> {
+        Some(msg!(
+            "gradebook.note.other_name",
+            file = self.file.as_str(),
+            name = self.other_name.as_deref()?,
+            student = self.student.as_str()
+        ))
+    }
 }
 
 /// A file, or a program in a progress file, that is not graded.
@@ -169,8 +183,8 @@ impl Intake<'_> {
         }
     }
 
-    /// Attributes each program to the student that its file names, or else to one derived from its
-    /// path.
+    /// Attributes each program to the student that its path names. Anyone can write any name into a
+    /// file, so that name counts only if the path has none.
     fn submissions(&self) -> Vec<Submission> {
         let hints = self.programs.iter();
         let hints: Vec<_> = hints
@@ -184,26 +198,29 @@ impl Intake<'_> {
                 group_folders.insert(hints.folder.as_str());
             }
         }
-        let student_at =
-            |path: &str, hints: &AuthorHints| match (hints.folder.as_str(), hints.file.as_str()) {
-                ("", "") if self.root.is_empty() => path.to_owned(),
+        let programs = self.programs.iter().zip(&hints);
+        let submissions = programs.map(|((path, program), hints)| {
+            let is_in_group = group_folders.contains(hints.folder.as_str());
+            let mut stated = program.student.clone();
+            let student = match (hints.folder.as_str(), hints.file.as_str()) {
+                ("", _) if !hints.file_names_someone && stated.is_some() => {
+                    stated.take().unwrap_or_default()
+                }
+                ("", "") if self.root.is_empty() => path.clone(),
                 ("", "") => self.root.clone(),
                 ("", name) | (name, "") => name.to_owned(),
-                (folder, file) if group_folders.contains(folder) => format!("{folder}/{file}"),
+                (folder, file) if is_in_group => format!("{folder}/{file}"),
                 (folder, _) => folder.to_owned(),
             };
-        let programs = self.programs.iter().zip(&hints);
-        programs
-            .map(|((path, program), hints)| Submission {
+            Submission {
                 file: path.clone(),
-                student: program
-                    .student
-                    .clone()
-                    .unwrap_or_else(|| student_at(path, hints)),
+                other_name: stated.filter(|name| !paths::is_same_student(&student, name)),
+                student,
                 task_id: program.task_id.clone(),
                 source: program.source.clone(),
-            })
-            .collect()
+            }
+        });
+        submissions.collect()
     }
 }
 

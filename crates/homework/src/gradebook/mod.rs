@@ -21,14 +21,18 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
 use crate::program_file::GbkDecoder;
-use crate::task::{self, Check, CheckResult, Failure, Report, Task, Verdict};
+use crate::task::{self, Check, CheckResult, Failure, Report, Seeds, Task, Verdict};
 use intake::Intake;
 pub use intake::{Notice, NoticeKind, Submission, SubmittedFile};
 pub use paths::{is_hidden, read_limit};
 pub use table::{Cell, Table};
 
+/// The version of the grader. Another version may generate other runs from the same seeds.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+
 #[derive(Clone, PartialEq, Debug)]
 pub struct Gradebook {
+    seeds: Seeds,
     /// The tasks that count towards the totals. Every submission is for one of them.
     tasks: Vec<Content<Task>>,
     submissions: Vec<Submission>,
@@ -63,6 +67,7 @@ impl Gradebook {
     pub fn new(
         files: Vec<SubmittedFile>,
         mut tasks: Vec<Content<Task>>,
+        seeds: Seeds,
         decode_gbk: GbkDecoder,
     ) -> Gradebook {
         let assigned: Vec<&str> = tasks.iter().map(|task| task.id.as_str()).collect();
@@ -74,11 +79,28 @@ impl Gradebook {
             }));
         }
         Gradebook {
+            seeds,
             tasks,
             outcomes: vec![None; submissions.len()],
             submissions,
             notices,
         }
+    }
+
+    /// Returns the seeds to grade with.
+    pub fn seeds(&self) -> Seeds {
+        self.seeds
+    }
+
+    fn seed_list(&self, separator: &str) -> String {
+        let seeds: Vec<String> = self.seeds.iter().map(|seed| seed.to_string()).collect();
+        seeds.join(separator)
+    }
+
+    /// Returns a sentence with the seeds and the version, which reproduce the grades.
+    pub fn settings(&self) -> LocalizedMsg {
+        let seeds = self.seed_list(", ");
+        msg!("gradebook.settings", version = VERSION, seeds = seeds)
     }
 
     /// Returns the submissions, ordered by path.
@@ -131,6 +153,15 @@ impl Gradebook {
             solved = self.entries().filter(Entry::is_solved).count() as u32,
             total = self.graded_count() as u32
         );
+        let warnings = self.submissions.iter().filter_map(Submission::warning);
+        let solved = match warnings.count() as u32 {
+            0 => solved,
+            count => msg!(
+                "gradebook.summary.other_names",
+                summary = solved,
+                count = count
+            ),
+        };
         match self.notices.len() as u32 {
             0 => solved,
             count => msg!(

@@ -47,6 +47,8 @@ pub(super) fn task_in<'a>(path: &str, task_ids: &[&'a str]) -> Option<&'a str> {
 pub(super) struct AuthorHints {
     pub folder: String,
     pub file: String,
+    /// The file name is more than the one that the download had.
+    pub file_names_someone: bool,
 }
 
 impl AuthorHints {
@@ -56,16 +58,27 @@ impl AuthorHints {
         let file = remove_word(stem(file_name), &[task_ids, &[progress_stem]].concat());
         let folders = folders.split('/').map(|name| remove_word(name, task_ids));
         let folders: Vec<String> = folders.filter(|name| !name.is_empty()).collect();
+        // Browsers number downloads of the same name, as in `paxos (2).py`.
+        let is_numbered = file.starts_with('(');
         AuthorHints {
             folder: folders.join("/"),
-            // Browsers number downloads of the same name, as in `paxos (2).py`.
-            file: if file.starts_with('(') {
+            file_names_someone: !is_numbered && !file.is_empty(),
+            file: if is_numbered {
                 file_name.to_owned()
             } else {
                 file
             },
         }
     }
+}
+
+/// Returns whether the name from a path, such as `ann_lee_20417`, agrees with the one in a file. It
+/// must have every word of that name, or be one of them.
+pub(super) fn is_same_student(from_path: &str, stated: &str) -> bool {
+    let (from_path, stated) = (from_path.to_lowercase(), stated.to_lowercase());
+    let words = stated.split(|c: char| !c.is_alphanumeric());
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    words.contains(&from_path.as_str()) || words.iter().all(|word| from_path.contains(word))
 }
 
 fn stem(file_name: &str) -> &str {

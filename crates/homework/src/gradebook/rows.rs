@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 
-use super::{Cell, Entry, Format, Gradebook, NoticeKind, Table, max_score};
+use super::{Cell, Entry, Format, Gradebook, NoticeKind, Submission, Table, VERSION, max_score};
 use crate::task::{Check, Task, Verdict};
 
 const LEADING_COLUMNS: [TextKey; 6] = [
@@ -46,22 +46,19 @@ impl Gradebook {
         header.push(t(lang, key!("gradebook.replay")));
 
         let mut rows = Vec::new();
-        let mut push =
-            |mut row: Vec<Cell>, details: Option<&LocalizedMsg>, link: Option<String>| {
-                row.resize(details_column, Cell::EMPTY);
-                row.push(details.map_or(Cell::EMPTY, |details| Cell::text(&render(details, lang))));
-                row.push(link.map_or(Cell::EMPTY, Cell::Link));
-                rows.push(row);
-            };
+        let mut push = |mut row: Vec<Cell>, details: &[LocalizedMsg], link: Option<String>| {
+            row.resize(details_column, Cell::EMPTY);
+            row.push(sentences(details, lang));
+            row.push(link.map_or(Cell::EMPTY, Cell::Link));
+            rows.push(row);
+        };
         for entry in self.entries() {
             let link = entry
                 .main_failure()
                 .and_then(|failure| format.replay_link(failure));
-            push(
-                score_cells(entry, check_columns, lang),
-                entry.explanation(),
-                link,
-            );
+            let warning = entry.submission.warning().into_iter();
+            let details: Vec<_> = warning.chain(entry.explanation().cloned()).collect();
+            push(score_cells(entry, check_columns, lang), &details, link);
         }
         for notice in &self.notices {
             let result = match notice.kind {
@@ -69,7 +66,7 @@ impl Gradebook {
                 NoticeKind::Skipped => key!("gradebook.result.skipped"),
             };
             let cells = ["", &notice.file, "", t(lang, result)].map(Cell::text);
-            push(cells.into(), Some(&notice.reason), None);
+            push(cells.into(), std::slice::from_ref(&notice.reason), None);
         }
         let header = header.into_iter().map(str::to_owned).collect();
         Table { header, rows }
@@ -100,6 +97,18 @@ impl Gradebook {
         }
     }
 
+    /// Returns one of the tables as CSV, with the seeds and the version in every row.
+    pub fn to_csv(&self, mut table: Table, lang: Lang) -> String {
+        let columns = [key!("gradebook.seeds"), key!("gradebook.version")];
+        table
+            .header
+            .extend(columns.map(|key| t(lang, key).to_owned()));
+        for row in &mut table.rows {
+            row.extend([Cell::text(&self.seed_list(" ")), Cell::text(VERSION)]);
+        }
+        table.to_csv()
+    }
+
     fn student_row(&self, student: &str, by_task: &SubmissionsByTask, lang: Lang) -> Vec<Cell> {
         let mut row = vec![Cell::text(student)];
         let (mut total, mut notes) = (0, Vec::new());
@@ -109,11 +118,10 @@ impl Gradebook {
             total += best.unwrap_or(0);
             row.push(best.map_or(Cell::EMPTY, Cell::Number));
         }
-        let notes: Vec<String> = notes.iter().map(|note| render(note, lang)).collect();
         row.extend([
             Cell::Number(total),
             Cell::Number(self.tasks.iter().map(|task| max_score(task)).sum()),
-            Cell::text(&notes.join(" ")),
+            sentences(&notes, lang),
         ]);
         row
     }
@@ -130,6 +138,8 @@ impl Gradebook {
             .filter_map(|index| self.outcomes[*index].as_ref());
         let reports: Vec<_> = outcomes.flatten().collect();
         let id = task.id.as_str();
+        let submissions = indices.iter().map(|index| &self.submissions[*index]);
+        notes.extend(submissions.filter_map(Submission::warning));
         if indices.len() > 1 {
             let count = indices.len() as u32;
             notes.push(msg!("gradebook.note.several", task = id, count = count));
@@ -145,6 +155,11 @@ impl Gradebook {
         }
         reports.iter().map(|report| report.score()).max()
     }
+}
+
+fn sentences(messages: &[LocalizedMsg], lang: Lang) -> Cell {
+    let texts: Vec<String> = messages.iter().map(|text| render(text, lang)).collect();
+    Cell::text(&texts.join(" "))
 }
 
 /// Returns the leading cells of an entry's row and the scores of its checks.

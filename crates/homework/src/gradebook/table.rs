@@ -47,7 +47,7 @@ impl fmt::Display for Cell {
 impl Table {
     /// Returns the table as CSV (RFC 4180). It starts with a byte order mark, without which Excel
     /// does not read UTF-8.
-    pub fn to_csv(&self) -> String {
+    pub(super) fn to_csv(&self) -> String {
         let header = self.header.iter().map(|name| Cell::text(name)).collect();
         let mut csv = String::from('\u{feff}');
         for row in std::iter::once(&header).chain(&self.rows) {

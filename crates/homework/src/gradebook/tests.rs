@@ -20,7 +20,12 @@ fn gradebook(task_ids: &[&str], files: &[(&str, &str)]) -> Gradebook {
         contents: Ok(text.as_bytes().to_vec()),
     });
     let tasks = task_ids.iter().map(|id| task::built_in_by_id(id).unwrap());
-    Gradebook::new(files.collect(), tasks.collect(), &|_| None)
+    Gradebook::new(
+        files.collect(),
+        tasks.collect(),
+        Seeds::starting_at(7),
+        &|_| None,
+    )
 }
 
 /// Returns `student: task` for each submission.
@@ -129,20 +134,57 @@ fn programs_for_one_task_in_one_folder_are_from_different_students() {
 }
 
 #[test]
-fn header_takes_precedence_over_the_path_and_the_chosen_folder() {
+fn task_in_header_takes_precedence_over_the_path_and_the_chosen_folder() {
     let header = "# Quorate task: leader-election\n# Student: 张三\n";
     let gradebook = gradebook(
         &[],
         &[
-            ("durability/1_durability.py", header),
+            ("durability/durability.py", header),
             ("durability/ann.py", ""),
         ],
     );
     assert_eq!(
         attributions(&gradebook),
-        ["张三: leader-election", "ann: durability"]
+        ["ann: durability", "张三: leader-election"]
     );
-    assert_eq!(gradebook.submissions()[1].file, "ann.py");
+    assert_eq!(gradebook.submissions()[0].file, "ann.py");
+}
+
+#[test]
+fn name_in_a_file_is_reported_and_cannot_change_the_mark_of_another_student() {
+    let by_bob = "# Student: bob\n";
+    let progress = progress_file(Some("bob"), &["durability"]);
+    for (forged, text, own) in [
+        ("hw/mallory/durability.py", by_bob, "hw/bob/durability.py"),
+        ("hw/mallory/bob.py", by_bob, "hw/bob/durability.py"),
+        ("hw/mallory/quorate-progress.json", &progress, "hw/bob/a.py"),
+        ("hw/mallory.py", by_bob, "hw/bob.py"),
+    ] {
+        let mut gradebook = gradebook(&["durability"], &[(forged, text), (own, by_bob)]);
+        gradebook.record(0, report("durability", Some(FailureKind::Wrong)));
+        gradebook.record(1, report("durability", None));
+        let max = out_of("durability");
+        let [bob, mallory] = &gradebook.totals(Lang::En).rows[..] else {
+            panic!("{forged}");
+        };
+        assert_eq!(bob[..2], [Cell::text("bob"), Cell::Number(max - 1)]);
+        assert_eq!(bob.last(), Some(&Cell::EMPTY));
+        assert_eq!(mallory[..2], [Cell::text("mallory"), Cell::Number(max)]);
+        let is_warning = |cell: &Cell| cell.to_string().contains("says that it is by bob");
+        assert!(mallory.iter().any(is_warning), "{forged}");
+        assert!(gradebook.table(&FORMAT).rows[1].iter().any(is_warning));
+    }
+}
+
+#[test]
+fn name_that_agrees_with_the_path_is_not_reported() {
+    let paths = ["hw/Ann Lee_20417_file/a.py", "hw/ann.py", "hw/leeann_3.py"];
+    let gradebook = gradebook(
+        &["durability"],
+        &paths.map(|path| (path, "# Student: Ann Lee")),
+    );
+    let submissions = gradebook.submissions().iter();
+    assert_eq!(submissions.filter_map(Submission::warning).count(), 0);
 }
 
 #[test]
@@ -167,13 +209,13 @@ fn progress_file_gives_one_submission_per_program_and_no_credit_for_flags() {
     let named = progress_file(Some("Ann Lee"), &["leader-election", "durability"]);
     let unnamed = progress_file(None, &["leader-election"]);
     let files = [
-        ("a.json", named.as_str()),
+        ("quorate-progress.json", named.as_str()),
         ("bob_quorate-progress.json", &unnamed),
     ];
     let expected = [
+        "bob: leader-election",
         "Ann Lee: durability",
         "Ann Lee: leader-election",
-        "bob: leader-election",
     ];
     assert_eq!(attributions(&gradebook(&[], &files)), expected);
 
@@ -241,16 +283,16 @@ fn totals_count_the_best_submission_and_note_what_needs_review() {
     let mut gradebook = gradebook(
         &[],
         &[
-            ("1_durability.py", by_ann),
-            ("2_durability.py", by_ann),
+            ("durability (1).py", by_ann),
+            ("durability (2).py", by_ann),
             ("ann_leader-election.py", ""),
             ("bob_durability.py", ""),
         ],
     );
-    gradebook.record(0, report("durability", None));
-    gradebook.record(1, report("durability", Some(FailureKind::Wrong)));
-    gradebook.record(2, report("leader-election", Some(FailureKind::Unsupported)));
-    gradebook.record_error(3, key!("gradebook.grader_failed").into());
+    gradebook.record(0, report("leader-election", Some(FailureKind::Unsupported)));
+    gradebook.record_error(1, key!("gradebook.grader_failed").into());
+    gradebook.record(2, report("durability", None));
+    gradebook.record(3, report("durability", Some(FailureKind::Wrong)));
     let (durability, election) = (out_of("durability"), out_of("leader-election"));
     let (max, ann_election) = (durability + election, election - 1);
     let expected = format!(
@@ -282,4 +324,19 @@ fn gradescope_results_include_tasks_without_a_submission() {
     assert_eq!(tests[1]["status"], "failed");
     assert!(tests[1]["output"].as_str().unwrap().contains("/#s="));
     assert!(results["output"].as_str().unwrap().starts_with("a.txt: "));
+}
+
+#[test]
+fn gradescope_results_leave_an_unsupported_check_without_a_score() {
+    let mut gradebook = gradebook(&["durability"], &[("durability.py", "")]);
+    gradebook.record(0, report("durability", Some(FailureKind::Unsupported)));
+    let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
+    let test = results["tests"][1].as_object().unwrap();
+    assert!(!test.contains_key("score") && !test.contains_key("status"));
+    assert!(results["output"].as_str().unwrap().contains("by hand"));
+    assert_eq!(results["visibility"], "visible");
+    assert_eq!(
+        results["extra_data"],
+        serde_json::json!({ "seeds": [7, 8, 9], "version": VERSION, "unsupported": ["durability"] })
+    );
 }

@@ -1,5 +1,7 @@
 //! Runs a task's checks on a program.
 
+use std::num::NonZeroU8;
+
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_python::bytecode::line_column;
@@ -17,8 +19,35 @@ use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report};
 use super::scenario_checks::{run_example, run_slow_network};
 use super::trial::{self, EVENT_COST, GraderRng, Omissions, Trial, Violation};
 
-/// The seed of the checks in the app, and on the command line unless another is given.
+/// The seed of a student's checks in the app, and the first seed of a class unless another is given.
 pub const DEFAULT_SEED: u64 = 1;
+
+/// The consecutive seeds with which a program is graded. It must pass with each of them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Seeds {
+    pub first: u64,
+    pub count: NonZeroU8,
+}
+
+impl Seeds {
+    /// A bug that one seed misses in 5% of the cases then slips through once in 8,000.
+    pub const DEFAULT_COUNT: NonZeroU8 = NonZeroU8::new(3).expect("it is not zero");
+
+    /// Returns the seeds with which a class is graded by default.
+    pub fn starting_at(first: u64) -> Seeds {
+        let count = Seeds::DEFAULT_COUNT;
+        Seeds { first, count }
+    }
+
+    pub fn only(first: u64) -> Seeds {
+        let count = NonZeroU8::MIN;
+        Seeds { first, count }
+    }
+
+    pub fn iter(self) -> impl Iterator<Item = u64> {
+        (0..self.count.get()).map(move |offset| self.first.wrapping_add(offset.into()))
+    }
+}
 
 /// The work spent on simplifying a counterexample, in events.
 const MAX_SHRINK_EVENTS: u64 = 20_000;
@@ -46,12 +75,24 @@ pub fn check_syntax(program: &str) -> Result<(), Failure> {
 }
 
 impl Task {
-    /// Runs every check.
-    pub fn grade(&self, program: &str, seed: u64) -> Report {
-        let results = (0..self.checks.len()).map(|index| self.run_check(index, program, seed));
+    /// Runs every check with every seed.
+    pub fn grade(&self, program: &str, seeds: Seeds) -> Report {
+        let results = (0..self.checks.len()).map(|index| self.grade_check(index, program, seeds));
         Report {
             results: results.collect(),
         }
+    }
+
+    /// Returns the first failure of a check with any of the seeds, or else the bounds of all runs.
+    pub fn grade_check(&self, index: usize, program: &str, seeds: Seeds) -> CheckResult {
+        let mut total = Bounds::default();
+        for seed in seeds.iter() {
+            match self.run_check(index, program, seed) {
+                CheckResult::Passed(bounds) => total.add(bounds),
+                failed => return failed,
+            }
+        }
+        CheckResult::Passed(total)
     }
 
     /// Runs the checks in order until one fails.

@@ -29,7 +29,7 @@ use serde::{Deserialize, Deserializer};
 
 pub use check::Check;
 use check::{Method, implied_name};
-pub use grader::{DEFAULT_SEED, check_syntax};
+pub use grader::{DEFAULT_SEED, Seeds, check_syntax};
 pub use report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report, Verdict};
 
 /// The maximum number of checks, and also of requirements.

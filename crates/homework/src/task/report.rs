@@ -155,14 +155,23 @@ impl Bounds {
     }
 
     pub(super) fn add_run(&mut self, nodes: u8, events: u64) {
-        self.min_nodes = if self.runs == 0 {
-            nodes
-        } else {
-            self.min_nodes.min(nodes)
-        };
-        self.max_nodes = self.max_nodes.max(nodes);
-        self.runs += 1;
-        self.events += events;
+        self.add(Bounds {
+            runs: 1,
+            events,
+            min_nodes: nodes,
+            max_nodes: nodes,
+            hit_work_limit: false,
+        });
+    }
+
+    pub(super) fn add(&mut self, other: Bounds) {
+        if self.runs == 0 || other.min_nodes < self.min_nodes {
+            self.min_nodes = other.min_nodes;
+        }
+        self.max_nodes = self.max_nodes.max(other.max_nodes);
+        self.runs += other.runs;
+        self.events += other.events;
+        self.hit_work_limit |= other.hit_work_limit;
     }
 }
 

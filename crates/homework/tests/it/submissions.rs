@@ -1,59 +1,110 @@
 //! Grades the labelled programs in `tests/fixtures/submissions/<task id>/{right,wrong}_*.py`.
 
+use std::path::PathBuf;
+
 use quorate_core::i18n::{Lang, render};
-use quorate_homework::task::{DEFAULT_SEED, Verdict};
-use quorate_test_support::{list_repo_dir, par_map};
+use quorate_homework::task::{DEFAULT_SEED, FailureKind, Seeds, Task, Verdict};
+use quorate_test_support::{list_repo_dir, par_map, tier};
 
 use crate::tasks::load_tasks;
 
-/// Grades the submissions that `select` accepts, given their task's id and expected verdict.
-fn assert_labels(select: impl Fn(&str, Verdict) -> bool) {
+/// Calls `find_mismatch` with each program that has this label, for the tasks that `select` accepts.
+fn assert_no_mismatch(
+    label: &str,
+    select: impl Fn(&str) -> bool,
+    find_mismatch: impl Fn(&Task, &str) -> Option<String> + Sync + Send,
+) {
     let tasks = load_tasks();
-    let mut submissions = Vec::new();
-    for (_, task) in &tasks {
-        for path in list_repo_dir(format!(
-            "crates/homework/tests/fixtures/submissions/{}",
-            task.id
-        )) {
-            let name = path
-                .file_name()
-                .expect("the path names a file")
-                .to_string_lossy();
-            let label = match name.split('_').next() {
-                Some("right") => Verdict::Passed,
-                Some("wrong") => Verdict::Wrong,
-                _ => panic!("{name} has no label"),
-            };
-            if select(&task.id, label) {
-                submissions.push((task, path, label));
+    let mut submissions: Vec<(&Task, PathBuf)> = Vec::new();
+    for (_, task) in tasks.iter().filter(|(_, task)| select(&task.id)) {
+        let folder = format!("crates/homework/tests/fixtures/submissions/{}", task.id);
+        for path in list_repo_dir(folder) {
+            let name = path.file_name().expect("the path names a file");
+            let name = name.to_string_lossy();
+            let (found, _) = name.split_once('_').unwrap_or_default();
+            assert!(["right", "wrong"].contains(&found), "{name} has no label");
+            if found == label {
+                submissions.push((task, path));
             }
         }
     }
     assert!(!submissions.is_empty());
-    let mismatches = par_map(submissions, |(task, path, label)| {
+    let mismatches = par_map(submissions, |(task, path)| {
         let program = std::fs::read_to_string(&path).expect("the file is readable");
-        let report = task.grade_until_failure(&program, DEFAULT_SEED);
-        let reason = report
-            .first_failure()
-            .map(|(_, failure)| render(&failure.reason, Lang::En));
-        let verdict = report.verdict();
-        (verdict != label).then(|| format!("{}: {verdict:?} {reason:?}", path.display()))
+        find_mismatch(task, &program).map(|mismatch| format!("{}: {mismatch}", path.display()))
     });
     let mismatches: Vec<String> = mismatches.into_iter().flatten().collect();
     assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
+fn find_rejection(task: &Task, program: &str, seeds: Seeds) -> Option<String> {
+    let report = task.grade(program, seeds);
+    let (_, failure) = report.first_failure()?;
+    Some(render(&failure.reason, Lang::En))
+}
+
 #[test]
-fn submissions_that_are_quick_to_grade_get_their_labels() {
-    assert_labels(|task, label| match task {
-        "durability" => true,
-        "replication" | "majority-quorums" | "one-vote-per-node" => label == Verdict::Wrong,
-        _ => false,
-    });
+fn right_submissions_that_are_quick_to_grade_pass() {
+    assert_no_mismatch(
+        "right",
+        |task| task == "durability",
+        |task, program| find_rejection(task, program, Seeds::only(DEFAULT_SEED)),
+    );
+}
+
+#[test]
+fn wrong_submissions_that_are_quick_to_grade_fail() {
+    let quick = [
+        "durability",
+        "replication",
+        "majority-quorums",
+        "one-vote-per-node",
+    ];
+    assert_no_mismatch(
+        "wrong",
+        |task| quick.contains(&task),
+        |task, program| {
+            let verdict = task.grade_until_failure(program, DEFAULT_SEED).verdict();
+            (verdict != Verdict::Wrong).then(|| format!("{verdict:?}"))
+        },
+    );
 }
 
 #[test]
 #[ignore = "soak"]
-fn all_submissions_get_their_labels() {
-    assert_labels(|_, _| true);
+fn right_submissions_pass_in_any_class() {
+    let seeds = Seeds::starting_at(tier::base_seed());
+    assert_no_mismatch(
+        "right",
+        |_| true,
+        |task, program| find_rejection(task, program, seeds),
+    );
+}
+
+#[test]
+#[ignore = "soak"]
+fn wrong_submissions_fail_in_ten_classes() {
+    assert_no_mismatch(
+        "wrong",
+        |_| true,
+        |task, program| {
+            let mut checks: Vec<usize> = (0..task.checks.len()).collect();
+            let escapes = |first_seed: &u64| {
+                let failed = checks.iter().position(|index| {
+                    let result = task.grade_check(*index, program, Seeds::starting_at(*first_seed));
+                    result
+                        .failure()
+                        .is_some_and(|failure| failure.kind == FailureKind::Wrong)
+                });
+                // Try that check first next time, since those that pass take longest.
+                failed
+                    .inspect(|position| checks.rotate_left(*position))
+                    .is_none()
+            };
+            let first_seed = (DEFAULT_SEED..DEFAULT_SEED + 10).find(escapes)?;
+            Some(format!(
+                "it is not rejected with the seeds from {first_seed}"
+            ))
+        },
+    );
 }

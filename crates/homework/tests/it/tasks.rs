@@ -4,7 +4,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_homework::mutation::mutants;
-use quorate_homework::task::{self, CheckResult, DEFAULT_SEED, Report, Task, Verdict};
+use quorate_homework::task::{self, CheckResult, DEFAULT_SEED, Report, Seeds, Task, Verdict};
 use quorate_sim::scenario::assertions::PropertyStatus;
 use quorate_sim::scenario::permalink;
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
@@ -95,19 +95,17 @@ fn solutions_pass_their_first_check() {
 
 #[test]
 fn counterexamples_replay_the_violation_from_a_link() {
-    for id in [
-        "durability",
-        "versioned-values",
-        "read-write-back",
-        "fencing-tokens",
+    for (id, check_id, submission) in [
+        ("durability", "long-history", "wrong_log_cap_20"),
+        ("versioned-values", "delays", "wrong_local_version"),
+        ("read-write-back", "interruptions", "wrong_back_if_stale"),
+        ("fencing-tokens", "preemption", "wrong_false_after_20_tries"),
     ] {
         let task = load_task(id);
-        let mut checks = task.checks.iter();
-        let index = checks
-            .position(|check| Some(&check.id) == task.starter.check.as_ref())
-            .unwrap();
-        let result = task.run_check(index, &task.starter.program, DEFAULT_SEED);
-        let failure = result.failure().expect("the starter fails");
+        let index = task.checks.iter().position(|check| check.id == check_id);
+        let path = format!("crates/homework/tests/fixtures/submissions/{id}/{submission}.py");
+        let result = task.run_check(index.unwrap(), &read_repo_file(&path), DEFAULT_SEED);
+        let failure = result.failure().expect("the program is wrong");
         let replay = failure.replay.as_ref().expect("the program ran");
         let scenario = permalink::decode(&permalink::encode(&replay.scenario)).unwrap();
         let mut run = quorate_run::open(&scenario).unwrap();
@@ -126,8 +124,8 @@ fn counterexamples_replay_the_violation_from_a_link() {
 #[test]
 fn report_survives_a_worker_message() {
     let task = load_task("durability");
-    let report = task.grade(&task.starter.program, DEFAULT_SEED);
-    assert_eq!((report.score(), report.results.len()), (1, 2));
+    let report = task.grade(&task.starter.program, Seeds::only(DEFAULT_SEED));
+    assert_eq!((report.score(), report.results.len()), (1, 3));
     let bytes = quorate_run::worker_protocol::to_bytes(&report);
     assert_eq!(
         quorate_run::worker_protocol::from_bytes::<Report>(&bytes),
@@ -138,7 +136,7 @@ fn report_survives_a_worker_message() {
 #[test]
 fn program_that_never_answers_scores_nothing() {
     let program = "class Node:\n    def write(self, key, value):\n        pass\n";
-    let report = load_task("one-vote-per-node").grade(program, DEFAULT_SEED);
+    let report = load_task("one-vote-per-node").grade(program, Seeds::only(DEFAULT_SEED));
     assert!(report.results.iter().any(CheckResult::is_passed));
     assert_eq!(report.score(), 0);
 }
@@ -172,6 +170,32 @@ fn verdict_distinguishes_unsupported_from_wrong() {
         assert_eq!(report.verdict(), verdict, "{statement}");
         let reason = render(&report.results[0].message(), Lang::En);
         assert!(reason.contains(named), "{statement}: {reason}");
+    }
+}
+
+#[test]
+fn request_that_hangs_in_a_lazy_builtin_is_unsupported() {
+    let task = load_task("majority-quorums");
+    let calls = "ask(nodes).store(key, value)";
+    let program = task
+        .solution
+        .replace(calls, &format!("zip(range(majority), {calls})"));
+    let report = task.grade_until_failure(&program, DEFAULT_SEED);
+    assert_eq!(report.verdict(), Verdict::Unsupported);
+}
+
+#[test]
+fn check_fails_if_it_fails_with_any_seed() {
+    let one_run = documented_example().replace("\"runs\": 200", "\"runs\": 1");
+    let task = task::parse(one_run.as_bytes()).expect("the example is valid");
+    let passes = |seeds| {
+        task.grade_check(1, &task.starter.program, seeds)
+            .is_passed()
+    };
+    let alone: Vec<bool> = (0..22).map(|seed| passes(Seeds::only(seed))).collect();
+    assert!(alone.contains(&true) && alone.contains(&false));
+    for (first, window) in (0..).zip(alone.windows(3)) {
+        assert_eq!(passes(Seeds::starting_at(first)), window == [true; 3]);
     }
 }
 

@@ -10,7 +10,7 @@ use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_homework::gradebook::{Format, Gradebook, SubmittedFile};
-use quorate_homework::task::{self, Task};
+use quorate_homework::task::{self, Seeds, Task};
 
 use crate::jobs::{Job, JobId, JobIds, JobOutput, JobResult, MAX_PARALLEL_JOBS, TaskProgram};
 use crate::{BrowserEffect, DecodeGbk};
@@ -88,7 +88,7 @@ impl ClassGrading {
         &self.seed_text
     }
 
-    /// Returns `None` if the text of the seed field is invalid.
+    /// Returns the first seed, or `None` if the text of the seed field is invalid.
     pub fn seed(&self) -> Option<u64> {
         match self.seed_text.trim() {
             "" => Some(task::DEFAULT_SEED),
@@ -141,9 +141,10 @@ impl ClassGrading {
         let task = self
             .selected_task
             .map(|index| self.tasks().swap_remove(index));
-        let files = self.files.as_ref().filter(|_| self.seed().is_some());
-        let gradebook =
-            files.map(|files| Gradebook::new(files.to_vec(), Vec::from_iter(task), &decode_gbk));
+        let gradebook = self.files.as_ref().zip(self.seed()).map(|(files, seed)| {
+            let seeds = Seeds::starting_at(seed);
+            Gradebook::new(files.to_vec(), Vec::from_iter(task), seeds, &decode_gbk)
+        });
         let count = gradebook
             .as_ref()
             .map_or(0, |gradebook| gradebook.submissions().len());
@@ -212,7 +213,7 @@ impl ClassGrading {
         };
         Some(BrowserEffect::SaveFile {
             name: name.to_owned(),
-            text: table.to_csv(),
+            text: gradebook.to_csv(table, format.lang),
         })
     }
 }

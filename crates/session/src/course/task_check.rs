@@ -48,7 +48,7 @@ impl CheckStatus {
 }
 
 impl TaskCheck {
-    /// Starts all checks, with the seed that `quorate grade` uses by default.
+    /// Starts all checks, with the first of the seeds that `quorate grade` uses by default.
     pub(crate) fn start(
         task: &Content<Task>,
         source: &str,

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result};
 use quorate_core::msg;
 use quorate_homework::gradebook::{self, SubmittedFile};
+use quorate_homework::progress::is_progress_file;
 use walkdir::WalkDir;
 
 pub fn decode_gbk(bytes: &[u8]) -> Option<String> {
@@ -55,6 +56,20 @@ pub fn read_all(paths: &[&Path]) -> Result<Vec<SubmittedFile>> {
             .map_err(|error| msg!("gradebook.unreadable", reason = error.to_string())),
     });
     Ok(files.collect())
+}
+
+/// Returns whether `file` is one of `paths`, or a program or a progress file below one. The results
+/// of an earlier run in the same folder are neither.
+pub fn is_input(file: &Path, paths: &[&Path]) -> bool {
+    let Ok(file) = fs::canonicalize(file) else {
+        return false;
+    };
+    let is_submission = file
+        .extension()
+        .is_some_and(|extension| extension.eq_ignore_ascii_case("py"))
+        || read(&file).is_ok_and(|bytes| is_progress_file(&bytes));
+    let mut paths = paths.iter().filter_map(|path| fs::canonicalize(path).ok());
+    paths.any(|path| path == file || (is_submission && file.starts_with(path)))
 }
 
 /// Makes a path absolute. A file keeps its name even if it is a symbolic link.

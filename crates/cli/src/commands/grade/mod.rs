@@ -4,6 +4,7 @@ mod files;
 mod report;
 
 use std::io::Write;
+use std::num::NonZeroU8;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
@@ -13,7 +14,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::msg;
 use quorate_homework::gradebook::{Format, Gradebook, NoticeKind};
 use quorate_homework::progress::is_progress_file;
-use quorate_homework::task::{self, Task};
+use quorate_homework::task::{self, Seeds, Task};
 
 use crate::args::{JobsOption, LangOption, unknown_name};
 use crate::input::Input;
@@ -39,12 +40,15 @@ pub struct Args {
     /// A task to grade, instead of a TASK argument. Repeat it for several tasks
     #[arg(long = "task", value_name = "TASK")]
     tasks: Vec<Input>,
-    /// Seed of the generated workloads. The default is the one that students check with
+    /// First seed of the generated workloads. The default is the one that students check with
     #[arg(long, value_name = "N", default_value_t = task::DEFAULT_SEED)]
     seed: u64,
-    /// Output format
-    #[arg(long, value_enum, default_value_t = OutputFormat::Table)]
-    format: OutputFormat,
+    /// Number of consecutive seeds that a program must pass with
+    #[arg(long, value_name = "COUNT", default_value_t = Seeds::DEFAULT_COUNT)]
+    seeds: NonZeroU8,
+    /// Output format [default: csv or json if --out has that extension, otherwise table]
+    #[arg(long, value_enum)]
+    format: Option<OutputFormat>,
     /// Short for `--format json`
     #[arg(long, conflicts_with = "format")]
     json: bool,
@@ -75,13 +79,27 @@ enum OutputFormat {
     Gradescope,
 }
 
+impl Args {
+    fn out_file(&self) -> Option<&Path> {
+        self.out.as_deref().filter(|path| path.as_os_str() != "-")
+    }
+
+    fn output_format(&self) -> OutputFormat {
+        let extension = self.out_file().and_then(Path::extension);
+        let extension = extension.unwrap_or_default().to_ascii_lowercase();
+        match (self.format, extension.to_str()) {
+            (Some(format), _) => format,
+            _ if self.json => OutputFormat::Json,
+            (None, Some("csv")) => OutputFormat::Csv,
+            (None, Some("json" | "jsonl")) => OutputFormat::Json,
+            (None, _) => OutputFormat::Table,
+        }
+    }
+}
+
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let lang = args.lang.lang;
-    let output_format = if args.json {
-        OutputFormat::Json
-    } else {
-        args.format
-    };
+    let output_format = args.output_format();
     ensure!(
         !args.totals || matches!(output_format, OutputFormat::Table | OutputFormat::Csv),
         "--totals needs --format table or --format csv"
@@ -102,14 +120,16 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         page_url: args.page.as_deref().unwrap_or_default(),
     };
     let text = match output_format {
-        OutputFormat::Table if args.totals => report::totals_text(&gradebook, lang),
+        OutputFormat::Table if args.totals => {
+            report::totals_text(&gradebook, lang) + &report::footer(&gradebook, lang)
+        }
         OutputFormat::Table => report::text(&gradebook, &format),
-        OutputFormat::Csv if args.totals => gradebook.totals(lang).to_csv(),
-        OutputFormat::Csv => gradebook.table(&format).to_csv(),
+        OutputFormat::Csv if args.totals => gradebook.to_csv(gradebook.totals(lang), lang),
+        OutputFormat::Csv => gradebook.to_csv(gradebook.table(&format), lang),
         OutputFormat::Json => report::json_lines(&gradebook, &format),
         OutputFormat::Gradescope => gradebook.to_gradescope(&format),
     };
-    let out_file = args.out.as_ref().filter(|path| path.as_os_str() != "-");
+    let out_file = args.out_file();
     match out_file {
         Some(path) => output::write_file(path, &text)?,
         None => out.write_all(text.as_bytes())?,
@@ -160,8 +180,20 @@ fn open_gradebook(args: &Args) -> Result<Gradebook> {
     }
     let paths: Option<Vec<&Path>> = inputs.iter().map(Input::path).collect();
     let paths = paths.context("only a task can be read from standard input")?;
+    if let Some(out) = args.out_file() {
+        let task_paths: Vec<&Path> = task_inputs.iter().filter_map(Input::path).collect();
+        ensure!(
+            !files::is_input(out, &[&paths[..], &task_paths].concat()),
+            "--out would overwrite {}, which is an input",
+            out.display()
+        );
+    }
     let files = files::read_all(&paths)?;
-    Ok(Gradebook::new(files, tasks, &files::decode_gbk))
+    let seeds = Seeds {
+        first: args.seed,
+        count: args.seeds,
+    };
+    Ok(Gradebook::new(files, tasks, seeds, &files::decode_gbk))
 }
 
 /// Returns the folder that an argument's path starts with, if any.
@@ -210,12 +242,13 @@ fn grade_all(gradebook: &mut Gradebook, args: &Args) -> Result<()> {
     let programs: Vec<(&Task, &str)> = submissions
         .map(|submission| (&**gradebook.task_of(submission), submission.source.as_str()))
         .collect();
+    let seeds = gradebook.seeds();
     let pool = args.jobs.thread_pool()?;
     interrupt::install_handler()?;
     let reports =
         progress::map_until_interrupted(&pool, &programs, "programs", |(task, source)| {
             // A bug that one program triggers must not cost the rest of the class their results.
-            catch_unwind(AssertUnwindSafe(|| task.grade(source, args.seed)))
+            catch_unwind(AssertUnwindSafe(|| task.grade(source, seeds)))
         });
     for (index, report) in reports.into_iter().enumerate() {
         match report {

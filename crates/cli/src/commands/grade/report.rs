@@ -1,7 +1,9 @@
 //! The text and JSON forms of a gradebook.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_homework::gradebook::{Cell, Entry, Format, Gradebook, NoticeKind, Table, max_score};
+use quorate_homework::gradebook::{
+    Cell, Entry, Format, Gradebook, NoticeKind, Submission, Table, VERSION, max_score,
+};
 use quorate_homework::task::{FailureKind, Verdict};
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr;
@@ -13,19 +15,30 @@ use crate::output;
 pub fn text(gradebook: &Gradebook, format: &Format) -> String {
     let mut rows = align(&gradebook.table(format), Gradebook::LEADING_COLUMN_COUNT).into_iter();
     let mut lines: Vec<String> = rows.next().into_iter().collect();
-    let entry_details = gradebook.entries().map(|entry| details(entry, format));
+    let entry_details = gradebook.entries().map(|entry| {
+        let warning = entry.submission.warning().into_iter();
+        let warning = warning.map(|warning| render(&warning, format.lang));
+        warning.chain(details(entry, format)).collect()
+    });
     let notices = gradebook.notices().iter();
     let notice_details = notices.map(|notice| vec![render(&notice.reason, format.lang)]);
     for (row, details) in rows.zip(entry_details.chain(notice_details)) {
         lines.push(row);
         lines.extend(details.iter().map(|line| format!("  {}", printable(line))));
     }
-    let mut text = lines.join("\n") + "\n\n";
+    let mut text = lines.join("\n") + "\n";
     if gradebook.totals(format.lang).rows.len() < gradebook.submissions().len() {
-        text += &totals_text(gradebook, format.lang);
         text += "\n";
+        text += &totals_text(gradebook, format.lang);
     }
-    text + &render(&gradebook.summary(), format.lang) + "\n"
+    text + &footer(gradebook, format.lang)
+}
+
+/// Returns the lines below a table: how it was graded, and a summary.
+pub fn footer(gradebook: &Gradebook, lang: Lang) -> String {
+    let [settings, summary] =
+        [gradebook.settings(), gradebook.summary()].map(|line| render(&line, lang));
+    format!("\n{settings}\n{summary}\n")
 }
 
 pub fn totals_text(gradebook: &Gradebook, lang: Lang) -> String {
@@ -92,8 +105,18 @@ fn printable(text: &str) -> String {
     text.replace(char::is_control, " ")
 }
 
-/// Reports the files that are not graded on standard error.
+/// Reports the files that are not graded, or that name another student, on standard error.
 pub fn print_notices(gradebook: &Gradebook, lang: Lang) {
+    for warning in gradebook
+        .submissions()
+        .iter()
+        .filter_map(Submission::warning)
+    {
+        output::note(format_args!(
+            "warning: {}",
+            printable(&render(&warning, lang))
+        ));
+    }
     for notice in gradebook.notices() {
         let label = match notice.kind {
             NoticeKind::Unreadable => "not graded",
@@ -119,7 +142,11 @@ pub fn json_lines(gradebook: &Gradebook, format: &Format) -> String {
     let entries = gradebook.entries().map(|entry| entry_json(entry, format));
     entries
         .chain(unreadable)
-        .map(|object| object.to_string() + "\n")
+        .map(|mut object| {
+            object["seeds"] = gradebook.seeds().iter().collect();
+            object["version"] = VERSION.into();
+            object.to_string() + "\n"
+        })
         .collect()
 }
 
@@ -149,6 +176,9 @@ fn entry_json(entry: Entry, format: &Format) -> Value {
         "max_score": max_score(entry.task),
         "checks": checks.collect::<Vec<_>>(),
     });
+    if let Some(name) = &entry.submission.other_name {
+        object["other_name"] = name.as_str().into();
+    }
     if let Some(explanation) = entry.explanation() {
         object["explanation"] = render(explanation, format.lang).into();
     }

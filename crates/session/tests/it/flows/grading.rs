@@ -38,18 +38,19 @@ fn drop_files(files: Vec<SubmittedFile>) -> TestUser {
 }
 
 fn csv_without_session(seed: u64) -> String {
-    let mut gradebook = Gradebook::new(class_files(), Vec::new(), &decode_gbk);
+    let seeds = task::Seeds::starting_at(seed);
+    let mut gradebook = Gradebook::new(class_files(), Vec::new(), seeds, &decode_gbk);
     for (index, submission) in gradebook.submissions().to_vec().iter().enumerate() {
         let report = gradebook
             .task_of(submission)
-            .grade(&submission.source, seed);
+            .grade(&submission.source, seeds);
         gradebook.record(index, report);
     }
     let format = Format {
         lang: Lang::En,
         page_url: PAGE,
     };
-    gradebook.table(&format).to_csv()
+    gradebook.to_csv(gradebook.table(&format), format.lang)
 }
 
 fn ungraded_count(user: &TestUser) -> usize {
@@ -73,7 +74,8 @@ fn changing_the_seed_grades_again_with_it() {
     user.run_jobs();
     let (name, csv) = user.download(DOWNLOAD);
     assert_eq!((&*name, &csv), ("grades.csv", &csv_without_session(7)));
-    assert_ne!(csv, csv_without_session(task::DEFAULT_SEED));
+    let other_seed = csv_without_session(task::DEFAULT_SEED);
+    assert_ne!(csv, other_seed.replace(",1 2 3,", ",7 8 9,"));
 }
 
 #[test]

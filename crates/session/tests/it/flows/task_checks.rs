@@ -54,7 +54,7 @@ fn failure_is_the_graders_and_its_counterexample_plays_on_request() {
     let (task, starter) = (first_task(), &first_task().starter.program);
     let mut user = start_check(starter);
     user.run_jobs();
-    let report = task.grade(starter, task::DEFAULT_SEED);
+    let report = task.grade(starter, task::Seeds::only(task::DEFAULT_SEED));
     let results = check(&user).statuses.iter().filter_map(CheckStatus::result);
     assert!(results.eq(&report.results));
     assert_eq!(
