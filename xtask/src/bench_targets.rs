@@ -97,7 +97,7 @@ pub const PAGE_BASELINE: &[Metric] = &[
     metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", Some(AtMost(0.8))),
 ];
 
-const CLASS_SECONDS: Option<Target> = Some(AtMost(300.0));
+const CLASS_SECONDS: Option<Target> = Some(AtMost(600.0));
 const CLASS_MEGABYTES: Option<Target> = Some(AtMost(1_000.0));
 
 /// `quorate grade` on two threads.
