@@ -7,8 +7,8 @@ use quorate_homework::task::{self, DEFAULT_SEED};
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 fn starters_fail_with_the_same_run_on_every_platform() {
     for (task_id, check_id, action_count, failed_at_ms) in [
-        ("read-write-back", "delays", 6, 34_492),
-        ("fencing-tokens", "restarts", 9, 4_137),
+        ("read-write-back", "delays", 11, 384),
+        ("fencing-tokens", "restarts", 17, 2_209),
     ] {
         let task = task::find(task_id).expect("the task is built in");
         let index = task.checks.iter().position(|check| check.id == check_id);

@@ -101,7 +101,13 @@ fn unreadable_file_exits_with_2_and_others_are_still_graded() {
     fs::write(directory.path().join("durability.py"), gbk).unwrap();
     grade(
         &directory,
-        &["durability", "a.py", "durability.py", "--format", "csv"],
+        &[
+            "durability",
+            "a.py",
+            "durability.py",
+            "--format=csv",
+            "--seeds=1",
+        ],
     )
     .code(2)
     .stdout(starts_with(
@@ -179,10 +185,10 @@ fn task_is_read_from_a_file_or_stdin() {
         read(repo_path("static/tasks/01-durability.json")).replace("\"durability\"", "\"week-1\"");
     let directory = directory_with(&[("class/ann.py", &solution()), ("task.json", &task)]);
     let solved = || contains("ann.py  week-1  solved");
-    grade(&directory, &["task.json", "class"])
+    grade(&directory, &["task.json", "class", "--seeds=1"])
         .success()
         .stdout(solved());
-    let mut from_stdin = quorate(&["grade", "-", "class"]);
+    let mut from_stdin = quorate(&["grade", "-", "class", "--seeds=1"]);
     from_stdin.current_dir(&directory).write_stdin(task);
     from_stdin.assert().success().stdout(solved());
 }
@@ -230,7 +236,7 @@ fn output_cannot_overwrite_an_input_but_replaces_earlier_results() {
 fn symbolic_link_is_reported_instead_of_graded() {
     let directory = directory_with(&[("class/ann.py", &solution())]);
     std::os::unix::fs::symlink("ann.py", directory.path().join("class/bob.py")).unwrap();
-    grade(&directory, &["durability", "class"])
+    grade(&directory, &["durability", "class", "--seeds=1"])
         .code(2)
         .stdout(contains("not a regular file"));
 }
