@@ -210,7 +210,7 @@ impl IncrementalChecker {
             .expect("the key has a recorded call");
         assert!(tracked.open_count > 0, "the key has an open operation");
         tracked.open_count -= 1;
-        if tracked.status == KeyStatus::Linearizable {
+        if tracked.status == KeyStatus::Linearizable && !tracked.try_apply_alone(&self.history) {
             if let Some(op_id) = completed {
                 tracked.check(&self.history, op_id, self.step_budget);
             }
@@ -223,6 +223,23 @@ impl IncrementalChecker {
 }
 
 impl TrackedKey {
+    /// Makes a cut without a search, if the only operation since the last one has completed and
+    /// obviously follows from the only possible state. Returns whether it did.
+    fn try_apply_alone(&mut self, history: &History) -> bool {
+        let (&[op_id], [start]) = (&self.operations[..], &mut self.initial_states[..]) else {
+            return false;
+        };
+        let operation = &history.operations[op_id];
+        match operation.action {
+            _ if operation.returned.is_none() => return false,
+            Action::Read(observed) if observed == Some(start.state) => {}
+            Action::Write(value) => start.state = value,
+            _ => return false,
+        }
+        self.operations.clear();
+        true
+    }
+
     /// Updates the status after a response. Operations that are still open are treated as optional.
     fn check(&mut self, history: &History, completed: OperationId, mut steps: u64) {
         let spans = spans(history, &self.operations);
