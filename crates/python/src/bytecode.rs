@@ -221,6 +221,8 @@ pub struct Program {
     pub globals: Vec<Symbol>,
     /// The top-level statements, if any. They run before `__init__` and `start`.
     pub module: Option<u16>,
+    /// The offsets of the loops of those generator expressions that are evaluated as lists.
+    pub eager_generators: Vec<SourceOffset>,
 
     /// The length of the first tuple expression that contains the value parameter of `write`, and
     /// the parameter's position in it. Used to find the client's value in stored tuples.

@@ -11,8 +11,8 @@ pub struct CoroutineView<'a> {
     /// The 1-based source line at which it is suspended.
     pub line: usize,
     pub wait: WaitState,
-    /// The built-in for which it awaits all replies, although CPython would take them one at a time.
-    pub eager_builtin: Option<&'static str>,
+    /// The construct in which it awaits all replies, although CPython may take them one at a time.
+    pub eager_construct: Option<String>,
     /// The live local variables and their formatted values. Inner frames shadow outer ones.
     pub locals: Vec<(&'a str, String)>,
 }
@@ -62,18 +62,28 @@ fn coroutine_view<'a>(
         method: program.resolve(program.code(outer.code).name?),
         line: program.line_column(offset.0).0,
         wait: coroutine.wait,
-        eager_builtin: eager_builtin(inner, program)
+        eager_construct: eager_construct(inner, program)
             .filter(|_| coroutine.wait == WaitState::Replies),
         locals,
     })
 }
 
-fn eager_builtin(frame: &CallFrame, program: &Program) -> Option<&'static str> {
-    let Instruction::Call(args, _) = program.code(frame.code).ops.get(frame.pc as usize)? else {
-        return None;
+fn eager_construct(frame: &CallFrame, program: &Program) -> Option<String> {
+    let (code, pc) = (program.code(frame.code), frame.pc as usize);
+    let builtin_at = |depth: usize| match frame.vals.iter().nth_back(depth) {
+        Some(Val::Builtin(function)) => Some(*function),
+        _ => None,
     };
-    match frame.vals.iter().nth_back(usize::from(*args))? {
-        Val::Builtin(function) if function.is_lazy_in_cpython() => Some(function.name()),
+    match code.ops.get(pc)? {
+        Instruction::Call(args, _) => builtin_at(usize::from(*args))
+            .filter(|function| function.is_lazy_in_cpython())
+            .map(|function| format!("{}(ask(…))", function.name())),
+        Instruction::NextItem(_) if program.eager_generators.contains(&code.offsets[pc]) => {
+            // The function that takes the generator is below its list, its sequence and its position.
+            // One such as `sum` would read all of it in CPython too.
+            let may_stop_early = builtin_at(3).is_none_or(|taker| taker.is_lazy_in_cpython());
+            may_stop_early.then(|| "(… for … in ask(…))".to_owned())
+        }
         _ => None,
     }
 }

@@ -174,14 +174,21 @@ fn verdict_distinguishes_unsupported_from_wrong() {
 }
 
 #[test]
-fn request_that_hangs_in_a_lazy_builtin_is_unsupported() {
+fn request_that_hangs_only_because_iteration_is_eager_is_unsupported() {
     let task = load_task("majority-quorums");
     let calls = "ask(nodes).store(key, value)";
-    let program = task
-        .solution
-        .replace(calls, &format!("zip(range(majority), {calls})"));
-    let report = task.grade_until_failure(&program, DEFAULT_SEED);
-    assert_eq!(report.verdict(), Verdict::Unsupported);
+    for (expression, verdict) in [
+        ("zip(range(majority), CALLS)", Verdict::Unsupported),
+        ("(ok for ok in CALLS if ok)", Verdict::Unsupported),
+        ("list(ok for ok in CALLS if ok)", Verdict::Wrong),
+        ("[ok for ok in CALLS if ok]", Verdict::Wrong),
+    ] {
+        let program = task
+            .solution
+            .replace(calls, &expression.replace("CALLS", calls));
+        let report = task.grade_until_failure(&program, DEFAULT_SEED);
+        assert_eq!(report.verdict(), verdict, "{expression}");
+    }
 }
 
 #[test]

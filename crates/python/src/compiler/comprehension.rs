@@ -22,6 +22,10 @@ impl Compiler {
             ComprehensionKind::Dict => Instruction::BuildDict(0),
         };
         self.builder.emit(offset, empty);
+        if comprehension.kind == ComprehensionKind::Generator {
+            let outer_loop = comprehension.clauses[0].iterable.offset;
+            self.program.eager_generators.push(outer_loop);
+        }
         // Each loop keeps two values on the stack, above the collection being built.
         let depth = 2 * comprehension.clauses.len() as u16;
         self.compile_clauses(&comprehension.clauses, &mut |compiler| {

@@ -104,8 +104,8 @@ impl Clients<'_> {
         };
         let waiting = cluster.waiting_request(request.client);
         let line = waiting.as_ref().map(|waiting| waiting.line as u32);
-        if let Some(builtin) = waiting.and_then(|waiting| waiting.eager_builtin) {
-            let reason = msg!("python.unsupported", word = format!("{builtin}(ask(…))"));
+        if let Some(construct) = waiting.and_then(|waiting| waiting.eager_construct) {
+            let reason = msg!("python.unsupported", word = construct);
             return Err(Violation {
                 kind: FailureKind::Unsupported,
                 ..Violation::new(reason, line)
