@@ -7,7 +7,9 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::msg;
 use quorate_core::op::Response;
 use quorate_protocol_api::{Input, MessageBody, PropertyId, Protocol};
+use quorate_python::ast::Symbol;
 use quorate_python::protocol::{Message, ScriptedProtocol, Volatile};
+use quorate_python::value::Packet;
 use quorate_python::vm::DurableState;
 use quorate_run::expect::check_expectations;
 use quorate_run::view_model::violations::describe_invariant_violation;
@@ -39,9 +41,11 @@ const MAX_EVENTS: u64 = 2_000;
 
 #[derive(Default)]
 struct Recorder {
-    /// For each node that a client has contacted, the times at which it has made calls since.
+    /// For each node that a client has contacted, the times at which it has made new calls since.
     rounds: BTreeMap<NodeId, Vec<Micros>>,
-    /// The node that has made calls in the current step.
+    /// Each node's last call. Sending it again is a retransmission, which needs no backoff.
+    last_calls: BTreeMap<NodeId, (Symbol, Packet)>,
+    /// The node that has made a new call in the current step.
     caller: Option<NodeId>,
     /// Some node has sent a client a result.
     has_answered: bool,
@@ -218,7 +222,14 @@ impl Recorder {
 impl Observer<ScriptedProtocol> for Recorder {
     fn on_send(&mut self, message: SentMessage<'_, ScriptedProtocol>) {
         match message.body {
-            MessageBody::Protocol(Message::Call { .. }) => self.caller = message.key.from.node(),
+            MessageBody::Protocol(Message::Call {
+                method, payload, ..
+            }) => {
+                let call = (*method, payload.clone());
+                let is_new =
+                    |node: &NodeId| self.last_calls.insert(*node, call.clone()) != Some(call);
+                self.caller = message.key.from.node().filter(is_new).or(self.caller);
+            }
             MessageBody::Response {
                 response: Response::Done { .. } | Response::Swapped { .. } | Response::Failed,
                 ..
