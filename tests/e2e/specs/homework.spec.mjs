@@ -45,6 +45,11 @@ test("on a laptop, the editor keeps 20 lines beside the statement and the result
   for (const id of ["program-task", "check-results"]) await expect(page.getByTestId(id)).toBeInViewport({ ratio: 0.99 });
   await page.getByTestId("check-watch").first().click();
   await expect(page.getByTestId("stage")).toBeVisible();
+
+  for (const { id } of readTasks()) {
+    await openApp(page, `?task=${id}`);
+    await expect(page.getByTestId("program-task").getByRole("listitem").last(), id).toBeInViewport({ ratio: 0.99 });
+  }
 });
 
 test("a check can be stopped, and repeated after its workers have failed", SOAK, async ({ page, pageErrors }) => {
