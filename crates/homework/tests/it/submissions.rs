@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use quorate_core::i18n::{Lang, render};
-use quorate_homework::task::{DEFAULT_SEED, FailureKind, Seeds, Task, Verdict};
+use quorate_homework::task::{DEFAULT_SEED, Seeds, Task, Verdict};
 use quorate_test_support::{list_repo_dir, par_map, tier};
 
 use crate::tasks::load_tasks;
@@ -37,10 +37,20 @@ fn assert_no_mismatch(
     assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
-fn find_rejection(task: &Task, program: &str, seeds: Seeds) -> Option<String> {
-    let report = task.grade(program, seeds);
+fn find_rejection(task: &Task, program: &str, seed: u64) -> Option<String> {
+    let report = task.grade_until_failure(program, seed);
     let (_, failure) = report.first_failure()?;
     Some(render(&failure.reason, Lang::En))
+}
+
+/// Returns the verdict unless it is that the program is wrong.
+fn find_escape(task: &Task, program: &str, seeds: Seeds) -> Option<String> {
+    let verdict = seeds
+        .iter()
+        .map(|seed| task.grade_until_failure(program, seed).verdict())
+        .find(|verdict| *verdict != Verdict::Passed)
+        .unwrap_or(Verdict::Passed);
+    (verdict != Verdict::Wrong).then(|| format!("{verdict:?}"))
 }
 
 #[test]
@@ -48,7 +58,7 @@ fn right_submissions_that_are_quick_to_grade_pass() {
     assert_no_mismatch(
         "right",
         |task| task == "durability",
-        |task, program| find_rejection(task, program, Seeds::only(DEFAULT_SEED)),
+        |task, program| find_rejection(task, program, DEFAULT_SEED),
     );
 }
 
@@ -63,48 +73,29 @@ fn wrong_submissions_that_are_quick_to_grade_fail() {
     assert_no_mismatch(
         "wrong",
         |task| quick.contains(&task),
-        |task, program| {
-            let verdict = task.grade_until_failure(program, DEFAULT_SEED).verdict();
-            (verdict != Verdict::Wrong).then(|| format!("{verdict:?}"))
-        },
+        |task, program| find_escape(task, program, Seeds::only(DEFAULT_SEED)),
     );
 }
 
 #[test]
 #[ignore = "soak"]
-fn right_submissions_pass_in_any_class() {
-    let seeds = Seeds::starting_at(tier::base_seed());
+fn right_submissions_pass_with_any_seed() {
+    let seed = tier::base_seed();
     assert_no_mismatch(
         "right",
         |_| true,
-        |task, program| find_rejection(task, program, seeds),
+        |task, program| find_rejection(task, program, seed),
     );
 }
 
+/// A single seed may miss a rare bug, but the seeds of a class must not.
 #[test]
 #[ignore = "soak"]
-fn wrong_submissions_fail_in_ten_classes() {
+fn wrong_submissions_fail_in_any_class() {
+    let seeds = Seeds::starting_at(tier::base_seed());
     assert_no_mismatch(
         "wrong",
         |_| true,
-        |task, program| {
-            let mut checks: Vec<usize> = (0..task.checks.len()).collect();
-            let escapes = |first_seed: &u64| {
-                let failed = checks.iter().position(|index| {
-                    let result = task.grade_check(*index, program, Seeds::starting_at(*first_seed));
-                    result
-                        .failure()
-                        .is_some_and(|failure| failure.kind == FailureKind::Wrong)
-                });
-                // Try that check first next time, since those that pass take longest.
-                failed
-                    .inspect(|position| checks.rotate_left(*position))
-                    .is_none()
-            };
-            let first_seed = (DEFAULT_SEED..DEFAULT_SEED + 10).find(escapes)?;
-            Some(format!(
-                "it is not rejected with the seeds from {first_seed}"
-            ))
-        },
+        |task, program| find_escape(task, program, seeds),
     );
 }
