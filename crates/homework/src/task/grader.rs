@@ -35,13 +35,17 @@ impl Seeds {
 
     /// Returns the seeds with which a class is graded by default.
     pub fn starting_at(first: u64) -> Seeds {
-        let count = Seeds::DEFAULT_COUNT;
-        Seeds { first, count }
+        Seeds {
+            first,
+            count: Seeds::DEFAULT_COUNT,
+        }
     }
 
     pub fn only(first: u64) -> Seeds {
-        let count = NonZeroU8::MIN;
-        Seeds { first, count }
+        Seeds {
+            first,
+            count: NonZeroU8::MIN,
+        }
     }
 
     pub fn iter(self) -> impl Iterator<Item = u64> {

@@ -35,9 +35,11 @@ pub(super) struct Commands<'a> {
     repeated_value_percent: u64,
     /// In a run that opens with writes, the number of those that are left.
     opening: Option<u8>,
-    /// The number of commands that are left before the streak, in it, and in all.
+    /// The number of commands that are left before the streak.
     before_streak: u8,
+    /// The number of commands that are left in the streak.
     in_streak: u8,
+    /// The number of commands that are left in all.
     remaining: u16,
     /// Every value that a command has tried to store.
     written: Vec<(Key, u32)>,
@@ -53,11 +55,12 @@ impl<'a> Commands<'a> {
             vec![Key(0)]
         } else {
             // Most bugs need several requests for one key, so prefer few keys.
-            let fewest = if requests.overwrite { 1 } else { 2 };
-            let fewest = if requests.streak > 0 {
-                requests.keys
-            } else {
-                fewest
+            let fewest = match requests {
+                Requests { streak: 1.., .. } => requests.keys,
+                Requests {
+                    overwrite: true, ..
+                } => 1,
+                _ => 2,
             };
             let count = rng.pick(&[fewest, fewest, 2, requests.keys]);
             let first = rng.between(0, (Key::COUNT - 1).into()) as u8;

@@ -47,10 +47,8 @@ pub(super) struct Interference {
 }
 
 impl Interference {
-    pub fn new(seed: u64, mut faults: Faults, has_delays: bool) -> Interference {
+    pub fn new(seed: u64, faults: Faults, has_delays: bool) -> Interference {
         let mut rng = Stream::Interference.rng(seed);
-        let most = u64::from(faults.interruptions);
-        faults.interruptions = rng.between(most.div_ceil(2), most) as u8;
         Interference {
             remaining: faults,
             has_delays,
@@ -131,6 +129,8 @@ impl Interference {
                 next_node = recipient;
             }
         }
-        clients.continue_at(Some(next_node).filter(|_| !self.has_delays), cluster.now());
+        if !clients.repeats_last_write() {
+            clients.continue_at((!self.has_delays).then_some(next_node), cluster.now());
+        }
     }
 }

@@ -36,6 +36,7 @@ const MIN_DELAY_MS: u64 = 10;
 const MAX_DELAY_MS: u64 = 48;
 /// The share of runs on a timely network in which all messages take equally long.
 const CONSTANT_DELAY_PERCENT: u64 = 35;
+
 /// The independent sequences of random choices in a trial.
 #[derive(Clone, Copy)]
 enum Stream {

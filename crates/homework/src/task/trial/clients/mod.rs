@@ -22,6 +22,9 @@ const PATIENT_PERCENT: u64 = 50;
 /// The share of requests lost in a crash that are followed by a similar one at the same node, which
 /// may have forgotten how far it got.
 const REPEAT_AFTER_CRASH_PERCENT: u64 = 75;
+/// The same for a write after which the run only reads. Those reads reveal a version that the node
+/// has used for both values.
+const REPEAT_LAST_WRITE_PERCENT: u64 = 20;
 /// The share of runs in which one node gets all requests of the streak.
 const ONE_NODE_STREAK_PERCENT: u64 = 40;
 
@@ -114,6 +117,12 @@ impl<'a> Clients<'a> {
         self.commands.is_in_opening()
     }
 
+    /// Returns whether the next request repeats a lost write, although the run otherwise only reads.
+    pub fn repeats_last_write(&self) -> bool {
+        self.commands.has_stopped_writing()
+            && matches!(self.next_command, Some(Command::Write { .. }))
+    }
+
     /// Returns the client and the node of the request in progress, if there is exactly one.
     pub fn lone_request(&self) -> Option<(ClientId, NodeId)> {
         match &self.pending[..] {
@@ -178,10 +187,14 @@ impl<'a> Clients<'a> {
         }
         let lost = &cluster.volatile(node).requests;
         self.has_lost_request |= !lost.is_empty();
+        let repeat_percent = |command| match command {
+            _ if !self.commands.has_stopped_writing() => REPEAT_AFTER_CRASH_PERCENT,
+            Command::Write { .. } => REPEAT_LAST_WRITE_PERCENT,
+            _ => 0,
+        };
         if let Some((_, command)) = lost.first()
             && self.check.requests.overwrite
-            && !self.commands.has_stopped_writing()
-            && self.rng.chance(REPEAT_AFTER_CRASH_PERCENT)
+            && self.rng.chance(repeat_percent(*command))
         {
             self.next_command = Some(self.commands.for_next_attempt(*command));
             self.continue_at(Some(node), cluster.now());
