@@ -82,6 +82,13 @@ pub enum BinaryOp {
 }
 
 impl BinaryOp {
+    pub(crate) fn applies_to_sets(self) -> bool {
+        matches!(
+            self,
+            Self::BitAnd | Self::BitOr | Self::BitXor | Self::Subtract
+        )
+    }
+
     /// Returns the operator as written in Python.
     pub(crate) fn symbol(self) -> &'static str {
         match self {

@@ -83,7 +83,9 @@ fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> Vm
         Some(obj) => matches!(obj, Obj::Dict(_, DictKind::Counter)),
         None => matches!(val, Val::Class(_) | Val::Builtin(_)),
     };
-    if may_have_operator(a) || may_have_operator(b) || is_list_and_set(vm, a, b) {
+    let may_be_set = |val| matches!(as_object(&vm.heap, val), Some(Obj::List(_) | Obj::Set(_)));
+    let may_be_set_operation = operator.applies_to_sets() && may_be_set(a) && may_be_set(b);
+    if may_have_operator(a) || may_have_operator(b) || may_be_set_operation {
         return unsupported(&format!("… {} …", operator.symbol()));
     }
     let (a, b) = (vm.type_name(a), vm.type_name(b));

@@ -327,10 +327,8 @@ impl Compiler {
 /// Returns `keys` or `items` if `expr` applies a set operator or a comparison to the result of that
 /// method. It is a list here, and a set in CPython.
 fn view_used_as_set(expr: &Expr) -> Option<&str> {
-    use BinaryOp::{BitAnd, BitOr, BitXor, Subtract};
-    let is_set_operator = |op| matches!(op, BitAnd | BitOr | BitXor | Subtract);
     let operands: Vec<&Expr> = match &expr.kind {
-        ExprKind::Binary(first, rest) if rest.iter().all(|(_, op, _)| is_set_operator(*op)) => rest
+        ExprKind::Binary(first, rest) if rest.iter().all(|(_, op, _)| op.applies_to_sets()) => rest
             .iter()
             .map(|(.., next)| next)
             .chain([&**first])
