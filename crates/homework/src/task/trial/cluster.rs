@@ -62,6 +62,8 @@ pub(super) struct Sent {
     pub from: NodeId,
     pub to: NodeId,
     pub kind: MessageKind,
+    /// The message is a call to the node whose call the sender is handling, so it serves as a reply.
+    pub is_callback: bool,
 }
 
 /// Simulator events that the trial has not processed yet.
@@ -73,6 +75,10 @@ pub(super) struct ObservationBuffer {
     pub active_node: Option<NodeId>,
     /// The sender of that input, if it was another node.
     pub last_sender: Option<NodeId>,
+    /// That input, if it was a call.
+    last_call: Option<MessageKind>,
+    /// The calls that the program has been seen to answer with a callback.
+    pub answered_by_callback: Vec<MessageKind>,
     /// That input made it answer a client.
     pub has_answered: bool,
     /// The nodes that have restarted or changed their disks.
@@ -80,10 +86,13 @@ pub(super) struct ObservationBuffer {
 }
 
 impl ObservationBuffer {
+    /// Returns whether `node` has just sent calls other than callbacks.
     pub fn has_calls_from(&self, node: NodeId) -> bool {
+        let is_call = |message: &&Sent| message.kind != MessageKind::Reply && !message.is_callback;
         self.sent
             .iter()
-            .any(|message| message.from == node && message.kind != MessageKind::Reply)
+            .filter(is_call)
+            .any(|call| call.from == node)
     }
 }
 
@@ -268,11 +277,18 @@ impl Observer<ScriptedProtocol> for ObservationBuffer {
             (Endpoint::Node(from), Endpoint::Node(to), MessageBody::Protocol(body))
                 if message.lost.is_none() =>
             {
+                let kind = kind_of(body);
+                let calls_back = kind != MessageKind::Reply && self.last_sender == Some(to);
+                let answered = self.last_call.filter(|_| calls_back);
+                let newly_answered =
+                    answered.filter(|call| !self.answered_by_callback.contains(call));
+                self.answered_by_callback.extend(newly_answered);
                 self.sent.push(Sent {
                     key,
                     from,
                     to,
-                    kind: kind_of(body),
+                    kind,
+                    is_callback: answered.is_some(),
                 });
             }
             (Endpoint::Node(node), _, MessageBody::Response { id, response }) => {
@@ -292,9 +308,12 @@ impl Observer<ScriptedProtocol> for ObservationBuffer {
         input: &Input<ScriptedProtocol>,
     ) {
         self.active_node = Some(node);
-        self.last_sender = match input {
-            Input::Message { from, .. } => Some(*from),
-            _ => None,
+        (self.last_sender, self.last_call) = match input {
+            Input::Message { from, message } => {
+                let call = Some(kind_of(message)).filter(|kind| *kind != MessageKind::Reply);
+                (Some(*from), call)
+            }
+            _ => (None, None),
         };
         self.observations.push(match input {
             Input::Message { from, message } => Observation::Received {

@@ -20,6 +20,8 @@ const MAX_BOUNDED_DELAY_MS: u64 = 2_000;
 const STARVED_PERCENT: u64 = 45;
 /// The share of runs with interruptions in which other messages are delayed too.
 const BARE_QUORUMS_PERCENT: u64 = 65;
+/// The share of runs in which callbacks are held back.
+const HELD_CALLBACKS_PERCENT: u64 = 50;
 
 #[derive(Clone, Copy)]
 enum Strategy {
@@ -87,6 +89,9 @@ pub(super) struct Delays {
     quorum_choices: &'static [QuorumChoice],
     /// How often a delayed message arrives right after its recipient has changed.
     ambush_percent: u64,
+    /// Where the program answers calls with callbacks, those are delayed instead of the calls, and
+    /// always ambush. Unlike a reply, a late callback can pass for the answer to a later call.
+    holds_callbacks: bool,
 }
 
 impl Delays {
@@ -118,6 +123,7 @@ impl Delays {
             longest_percent: rng.pick(&[0, 50, 100, 100, 100]),
             quorum_choices: rng.pick(&[RANDOM, MIXED, MIXED, LIKE_SENDER, STALEST]),
             ambush_percent: rng.pick(&[0, 0, 0, 30, 100]),
+            holds_callbacks: rng.chance(HELD_CALLBACKS_PERCENT),
         }
     }
 
@@ -137,6 +143,9 @@ impl Delays {
     /// Returns whether a delayed message arrives now that its recipient has changed. An old message
     /// does most harm right then: it may undo an update, or pass for the answer to a new call.
     pub fn ambushes(&self, message: &Sent, now: Micros) -> bool {
+        if self.holds_callbacks && message.is_callback {
+            return true;
+        }
         let subject = Stream::Ambush.subject(message.link());
         let counter = now.0.wrapping_add(u64::from(message.key.number) << 40);
         self.ambush_percent > 0
@@ -171,6 +180,15 @@ impl Delays {
         cluster: &Cluster,
         is_in_quorum: impl FnOnce() -> bool,
     ) -> Option<Micros> {
+        if self.holds_callbacks && message.is_callback {
+            let others = cluster.nodes().without(message.to);
+            let mut rng = self.period_rng(message.to.0.into(), cluster);
+            let quorum = rng.subset(others, cluster.size() / 2);
+            return (!quorum.contains(message.from)).then_some(self.longest);
+        }
+        if self.holds_callbacks && cluster.buffer.answered_by_callback.contains(&message.kind) {
+            return None;
+        }
         let mut rng = self.rng_for(Stream::Message, message);
         let stall_percent = match self.strategy {
             Strategy::Independent { percent } => {
