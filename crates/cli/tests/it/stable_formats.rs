@@ -47,7 +47,7 @@ fn scenario_gives_the_same_run() {
 
 #[test]
 fn progress_file_is_graded() {
-    let actual = succeed("grade --json --task content/task.json progress.json").json();
+    let actual = succeed("grade --json --task content/task.json quorate-progress.json").json();
     let pinned = parse_json(&read(repo_path(FIXTURES).join("grade.json")));
     assert_extends(&actual, &pinned, "");
 }
