@@ -18,8 +18,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
-      - name: Install the archivers
-        run: sudo apt-get update -q && sudo apt-get install -y -q brotli zip
+      - name: Install zip
+        run: sudo apt-get update -q && sudo apt-get install -y -q zip
       - name: Test
         run: cargo xtask test native
       - name: Build the site and the Linux command

@@ -85,12 +85,14 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
     Ok(())
 }
 
-/// Measures the files in `dist/`, all of which a first visit downloads.
+/// Measures the files that a first visit downloads, which are all but the precompressed copies.
 fn bundle_size(sh: &Shell) -> Result<Vec<Row>> {
     build::release(sh, &build::Args::default())?;
+    let mut files = paths::files_below(&paths::dist(), &[])?;
+    files.retain(|file| file.extension().is_none_or(|it| it != "gz" && it != "br"));
     let mut rows = Vec::new();
     let mut total = 0;
-    for file in paths::files_below(&paths::dist(), &[])? {
+    for file in files {
         let size = cmd!(sh, "gzip -9 --stdout {file}").output()?.stdout.len();
         total += size;
         rows.push(Row {

@@ -84,7 +84,9 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
         if args.one_file {
             one_file::write(sh, &dist)?;
         }
-        service_worker::write_file_list(sh, &dist)
+        service_worker::write_file_list(sh, &dist)?;
+        // Last, because the service worker must not cache the copies.
+        Ok(cmd!(sh, "node xtask/src/precompress.mjs {dist}").run()?)
     })?;
     Ok(sh.write_file(stamp_file, stamp()?)?)
 }

@@ -15,9 +15,6 @@ const LINUX_TARGET: &str = "x86_64-unknown-linux-musl";
 
 const LICENSES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
 
-/// The extensions of the site's files whose format is compressed already.
-const COMPRESSED_FORMATS: [&str; 2] = ["png", "woff2"];
-
 #[derive(clap::Args)]
 pub struct Args {
     /// Fail unless this Git tag names the workspace's version
@@ -33,7 +30,7 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
         cfg!(all(target_os = "linux", target_arch = "x86_64")),
         "a release is built on x86-64 Linux; `cargo xtask build` builds the site on any system"
     );
-    system::install(sh, &[system::ARCHIVERS])?;
+    system::install(sh, &[system::ZIP])?;
     build::release(sh, &build::Args::with_one_file())?;
     let cli = build_cli(sh)?;
 
@@ -79,24 +76,7 @@ fn package_site(sh: &Shell, out: &Path) -> Result<()> {
     let staging = sh.create_temp_dir()?;
     let site = staging.path().join(format!("quorate-{VERSION}-site"));
     copy_files(sh, &files, &site)?;
-    precompress(sh, &site)?;
     write_tarball(sh, &site, out)
-}
-
-/// Writes a `.gz` and a `.br` file next to each compressible file, for hosts that can serve them.
-fn precompress(sh: &Shell, site: &Path) -> Result<()> {
-    let mut files = sh.read_dir(site)?;
-    files.retain(|file| is_compressible(file));
-    let files = &files;
-    cmd!(sh, "gzip --best --keep --no-name {files...}")
-        .quiet()
-        .run()?;
-    Ok(cmd!(sh, "brotli --best --keep {files...}").quiet().run()?)
-}
-
-fn is_compressible(file: &Path) -> bool {
-    let extension = file.extension().and_then(|extension| extension.to_str());
-    extension.is_some_and(|extension| !COMPRESSED_FORMATS.contains(&extension))
 }
 
 fn package_cli(sh: &Shell, cli: &Path, out: &Path) -> Result<()> {
@@ -158,12 +138,5 @@ mod tests {
         assert!(check_tag(&format!("v{VERSION}")).is_ok());
         assert!(check_tag(VERSION).is_err());
         assert!(check_tag(&format!("v{VERSION}-rc.1")).is_err());
-    }
-
-    #[test]
-    fn only_uncompressed_assets_are_precompressed() {
-        let names = ["a.wasm", "a.txt", "a.png", "a.woff2", "LICENSE-MIT"];
-        let compressible = names.map(|name| is_compressible(Path::new(name)));
-        assert_eq!(compressible, [true, true, false, false, false]);
     }
 }

@@ -82,11 +82,11 @@ pub const NAMESPACE_TOOLS: Requirement = Requirement {
     is_installed: |_| ["ip", "unshare", "nsenter"].into_iter().all(on_path),
 };
 
-pub const ARCHIVERS: Requirement = Requirement {
-    name: "`brotli` and `zip`",
-    debian_packages: &["brotli", "zip"],
+pub const ZIP: Requirement = Requirement {
+    name: "`zip`",
+    debian_packages: &["zip"],
     hint: None,
-    is_installed: |_| ["brotli", "zip"].into_iter().all(on_path),
+    is_installed: |_| on_path("zip"),
 };
 
 pub const REDIS: Requirement = Requirement {

@@ -2,7 +2,7 @@
 
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { brotliDecompressSync, gunzipSync, gzipSync } from "node:zlib";
 import { LINKS } from "../bench/corpus.mjs";
 import { EXPLORE, expectText, openApp, waitForRun } from "../support/app.mjs";
 import { CHINESE_TEXT } from "../support/data.mjs";
@@ -11,6 +11,9 @@ import { DIST, HASHED_NAME } from "../support/server.mjs";
 
 /** The limit for all files of the build after gzip. A first visit downloads all of them. */
 const MAX_DOWNLOAD_KB = 2_500;
+
+/** Returns the names of the build's files, without their precompressed copies. */
+const siteFiles = async () => (await readdir(DIST)).filter((name) => !/\.(gz|br)$/.test(name));
 
 test("the app starts under a sub-path and fetches each file once", async ({ page, server }) => {
   await openApp(page, `index.html${EXPLORE}`);
@@ -24,7 +27,7 @@ test("the app starts under a sub-path and fetches each file once", async ({ page
 
 for (const [locale, message] of [["en-GB", "could not start"], ["zh-CN", "无法启动"]]) {
   test(`a missing wasm file is reported in ${locale}`, async ({ newUserPage, server, pageErrors }) => {
-    const wasmFile = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
+    const wasmFile = (await siteFiles()).find((name) => name.endsWith(".wasm"));
     server.overrides.set(wasmFile, null);
     const page = await newUserPage({ locale });
     await page.goto("./");
@@ -36,7 +39,7 @@ for (const [locale, message] of [["en-GB", "could not start"], ["zh-CN", "无法
   });
 }
 
-const findInDist = async (prefix) => (await readdir(DIST)).find((name) => name.startsWith(prefix));
+const findInDist = async (prefix) => (await siteFiles()).find((name) => name.startsWith(prefix));
 
 /** Removes the reports of a missing file. The service worker requests every file too, at a time of its own. */
 function ignoreMissingFile(pageErrors, file) {
@@ -93,13 +96,22 @@ test.describe("without JavaScript", () => {
 });
 
 test("all files except the entry points have content-hashed names", async () => {
-  const unhashed = (await readdir(DIST)).filter((name) => !HASHED_NAME.test(name));
+  const unhashed = (await siteFiles()).filter((name) => !HASHED_NAME.test(name));
   expect(unhashed.sort()).toEqual(["index.html", "sw.js"]);
+});
+
+test("files that are not compressed already have up-to-date precompressed copies", async () => {
+  for (const name of (await siteFiles()).filter((name) => !/\.(png|woff2)$/.test(name))) {
+    const [contents, gzip, brotli] = await Promise.all(["", ".gz", ".br"].map((suffix) => readFile(join(DIST, name + suffix))));
+    expect(gunzipSync(gzip).equals(contents), `${name}.gz`).toBe(true);
+    expect(brotliDecompressSync(brotli).equals(contents), `${name}.br`).toBe(true);
+  }
+  expect(await readFile(join(DIST, "sw.js"), "utf8"), "the copies are not cached").not.toMatch(/\.(gz|br)"/);
 });
 
 test("a first visit stays within the size limit", async () => {
   let kilobytes = 0;
-  for (const name of await readdir(DIST)) {
+  for (const name of await siteFiles()) {
     kilobytes += gzipSync(await readFile(join(DIST, name)), { level: 9 }).length / 1000;
   }
   console.log(`First visit: ${kilobytes.toFixed(1)} kB gzipped (limit: ${MAX_DOWNLOAD_KB} kB)`);
