@@ -1,4 +1,4 @@
-//! Packs the built-in lessons, tasks and library entries into the format that `src/bundle.rs` reads.
+//! Packs the built-in course and library into the format that `src/bundle.rs` reads.
 //! Used by the build script, and by `cargo xtask build` for the files that the web app downloads.
 
 use std::fmt::Write as _;
@@ -8,7 +8,7 @@ use std::{fs, io};
 use serde_json::Value;
 
 /// The folders of `static` that make up the bundle.
-pub const FOLDERS: [&str; 3] = ["lessons", "library", "tasks"];
+pub const FOLDERS: [&str; 4] = ["lessons", "lectures", "library", "tasks"];
 
 /// Returns one line for each JSON file in `folders`, in path order: `folder/name`, a space and the
 /// minified file.

@@ -1,4 +1,4 @@
-//! The bundle: the JSON files of the built-in lessons, tasks and library entries, one per line.
+//! The bundle: the JSON files of the built-in lessons, lecture, tasks and library, one per line.
 //!
 //! It is normally embedded. With the `external-content` feature only the first lesson is, and the
 //! other content appears once the web app has downloaded the bundle and called [`install`].

@@ -6,6 +6,7 @@
 use std::fmt;
 use std::sync::LazyLock;
 
+use quorate_content::bundle;
 use quorate_content::validate::prefix_path;
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
@@ -206,12 +207,15 @@ impl Lecture {
     }
 }
 
-/// Returns the built-in lecture. Its slides refer to lessons, so the [bundle](quorate_content::bundle) must be
-/// complete.
+/// Returns the built-in lecture.
+///
+/// # Panics
+///
+/// Panics unless the [`bundle`] is complete.
 pub fn built_in() -> &'static Lecture {
     static LECTURE: LazyLock<Lecture> = LazyLock::new(|| {
-        let text = include_str!("../../../static/lectures/quorums.json");
-        parse::parse_bundled("quorums", text)
+        let mut lectures = bundle::parse_files("lectures/quorums");
+        lectures.next().expect("the bundle is complete")
     });
     &LECTURE
 }
