@@ -6,7 +6,7 @@ use quorate_content::bundle;
 use quorate_core::InvalidDownloadError;
 use quorate_core::i18n::{self, Lang};
 use quorate_run::catalog;
-use quorate_session::download::url_needs_download;
+use quorate_session::download::{Part, parts_for_url};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Response, Storage};
@@ -16,46 +16,33 @@ use super::{dom, prefs, url};
 /// The start of every key that the app uses in browser storage.
 const STORAGE_KEY_PREFIX: &str = "quorate-";
 
-/// A file that `cargo xtask build` writes next to the app.
-#[derive(Clone, Copy)]
-enum Part {
-    Chinese,
-    Scenarios,
-    Course,
+fn is_installed(part: Part) -> bool {
+    match part {
+        Part::Chinese => i18n::is_available(Lang::Zh),
+        Part::Scenarios => catalog::is_complete(),
+        Part::Course => bundle::is_complete(),
+    }
 }
 
-impl Part {
-    /// The course comes after the scenarios, because it refers to them.
-    const ALL: [Part; 3] = [Part::Chinese, Part::Scenarios, Part::Course];
-
-    fn is_installed(self) -> bool {
-        match self {
-            Part::Chinese => i18n::is_available(Lang::Zh),
-            Part::Scenarios => catalog::is_complete(),
-            Part::Course => bundle::is_complete(),
-        }
+/// Returns the name of the `<meta>` tag that holds a part's URL.
+fn meta_name(part: Part) -> &'static str {
+    match part {
+        Part::Chinese => "quorate-chinese",
+        Part::Scenarios => "quorate-scenarios",
+        Part::Course => "quorate-course",
     }
+}
 
-    /// Returns the name of the `<meta>` tag that holds the file's URL.
-    fn meta_name(self) -> &'static str {
-        match self {
-            Part::Chinese => "quorate-chinese",
-            Part::Scenarios => "quorate-scenarios",
-            Part::Course => "quorate-course",
-        }
-    }
-
-    fn install(self, text: String) -> Result<(), InvalidDownloadError> {
-        match self {
-            Part::Chinese => i18n::install_chinese(text),
-            Part::Scenarios => catalog::install(&text),
-            Part::Course => bundle::install(text),
-        }
+fn install(part: Part, text: String) -> Result<(), InvalidDownloadError> {
+    match part {
+        Part::Chinese => i18n::install_chinese(text),
+        Part::Scenarios => catalog::install(&text),
+        Part::Course => bundle::install(text),
     }
 }
 
 pub(crate) fn is_complete() -> bool {
-    Part::ALL.into_iter().all(Part::is_installed)
+    Part::ALL.into_iter().all(is_installed)
 }
 
 /// Downloads the content that the first screen needs.
@@ -65,19 +52,21 @@ pub(crate) fn is_complete() -> bool {
 pub async fn for_first_screen() -> Result<(), JsValue> {
     let storages = [window().local_storage(), window().session_storage()];
     let is_returning = storages.iter().flatten().flatten().any(has_saved_data);
-    if is_returning || is_needed_by_url() {
+    if is_returning {
         everything().await
-    } else if prefs::language() == Lang::Zh {
-        download(&[Part::Chinese]).await
     } else {
-        Ok(())
+        download(&needed_parts()).await
     }
 }
 
 /// Returns `true` if the current URL may refer to content that is still missing.
 pub(crate) fn is_needed_by_url() -> bool {
+    !is_complete() && !needed_parts().into_iter().all(is_installed)
+}
+
+fn needed_parts() -> Vec<Part> {
     let query = window().location().search().unwrap_or_default();
-    !is_complete() && url_needs_download(&query, &url::fragment())
+    parts_for_url(&query, &url::fragment(), prefs::language())
 }
 
 /// Downloads all missing content.
@@ -87,17 +76,17 @@ pub(crate) async fn everything() -> Result<(), JsValue> {
 
 /// Requests the missing parts in parallel, and installs them in order.
 async fn download(parts: &[Part]) -> Result<(), JsValue> {
-    let missing = parts.iter().filter(|part| !part.is_installed());
+    let missing = parts.iter().filter(|&&part| !is_installed(part));
     let requests: Vec<_> = missing.map(|&part| (part, request(part))).collect();
     for (part, request) in requests {
         let text = read_text(request).await?;
-        part.install(text).map_err(|error| error.to_string())?;
+        install(part, text).map_err(|error| error.to_string())?;
     }
     Ok(())
 }
 
 fn request(part: Part) -> JsFuture {
-    let tag = document().query_selector(&format!("meta[name={}]", part.meta_name()));
+    let tag = document().query_selector(&format!("meta[name={}]", meta_name(part)));
     let url = tag
         .ok()
         .flatten()

@@ -2,11 +2,14 @@
 //! build fetches after showing its first screen. An intent that needs this content is postponed
 //! until the download has finished.
 
+use quorate_core::i18n::Lang;
 use quorate_python::protocol as scripted;
+use quorate_sim::scenario::permalink;
 
 use crate::course::grading::GradingIntent;
 use crate::files::FilesIntent;
 use crate::share::ShareTab;
+use crate::share::url::UrlFragment;
 use crate::{Intent, Tool, View};
 
 /// A change in the state of the download.
@@ -63,8 +66,40 @@ impl ContentDownload {
     }
 }
 
-/// Returns `true` if a URL with this query and fragment may refer to downloaded content, which is
-/// assumed for every URL except those of the intro and the sandbox.
-pub fn url_needs_download(query: &str, fragment: &str) -> bool {
-    !fragment.is_empty() || !matches!(query, "" | "?view=explore")
+/// A file that a release build downloads instead of embedding it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Part {
+    Chinese,
+    Scenarios,
+    Course,
+}
+
+impl Part {
+    /// The course comes after the scenarios, because it refers to them.
+    pub const ALL: [Part; 3] = [Part::Chinese, Part::Scenarios, Part::Course];
+}
+
+/// Returns the parts that must be installed before a URL with this query and fragment is opened.
+pub fn parts_for_url(query: &str, fragment: &str, lang: Lang) -> Vec<Part> {
+    let link = UrlFragment::parse(fragment);
+    let needs_course =
+        !matches!(query, "" | "?view=explore") || link.as_ref().is_some_and(refers_to_course);
+    let link_lang = link.as_ref().and_then(|link| link.lang);
+    let is_needed = |part: &Part| match part {
+        _ if needs_course => true,
+        Part::Chinese => lang == Lang::Zh || link_lang == Some(Lang::Zh),
+        // The run of a link may be a built-in scenario, which has a title and captions.
+        Part::Scenarios => link.is_some(),
+        Part::Course => false,
+    };
+    Part::ALL.into_iter().filter(is_needed).collect()
+}
+
+/// Returns `true` if a link opens a question, a task, or the editor, which lists the tasks.
+fn refers_to_course(link: &UrlFragment) -> bool {
+    link.question.is_some()
+        || link.narration.is_some()
+        || link.task.is_some()
+        || permalink::decode_tree(&link.scenario)
+            .is_ok_and(|tree| tree.scenario(0).protocol == scripted::PROTOCOL_ID)
 }

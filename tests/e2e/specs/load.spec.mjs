@@ -4,7 +4,7 @@ import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliDecompressSync, gunzipSync, gzipSync } from "node:zlib";
 import { LINKS } from "../bench/corpus.mjs";
-import { EXPLORE, expectText, openApp, waitForRun } from "../support/app.mjs";
+import { EXPLORE, SINGLE_WRITE, expectText, openApp, waitForRun } from "../support/app.mjs";
 import { CHINESE_TEXT } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { DIST, HASHED_NAME } from "../support/server.mjs";
@@ -77,6 +77,21 @@ test("the sandbox works without the scenarios, and example programs appear after
   await expect(page.getByTestId("program-examples").locator("option").nth(1)).toBeAttached();
   await expect(retry).toBeHidden();
   ignoreMissingFile(pageErrors, scenariosFile);
+});
+
+test("a link to a run plays without the course", async ({ page, server, pageErrors }) => {
+  const courseFile = await findInDist("course-");
+  server.overrides.set(courseFile, null);
+  await page.goto(SINGLE_WRITE);
+  const retry = page.getByRole("button", { name: "Retry" });
+  await expect(retry).toBeVisible();
+  await expectText(page.getByTestId("status-headline"), "Committed");
+  pageErrors.splice(0);
+
+  server.overrides.delete(courseFile);
+  await retry.click();
+  await expect(page.getByTestId("run")).toHaveAttribute("data-has-all-content", "true");
+  ignoreMissingFile(pageErrors, courseFile);
 });
 
 test("a slow replay shows its progress and can be canceled", async ({ page }) => {

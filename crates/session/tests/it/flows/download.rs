@@ -2,8 +2,10 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::key;
-use quorate_session::download::DownloadIntent;
+use quorate_run::catalog;
+use quorate_session::download::{DownloadIntent, Part, parts_for_url};
 use quorate_session::{BrowserEffect, Intent, Modal, Tool, View};
+use quorate_sim::scenario::permalink;
 
 use super::user::{Launch, TestUser};
 
@@ -66,4 +68,40 @@ fn python_sandbox_waits_for_its_example_programs() {
 
     user.dispatch(Intent::Download(DownloadIntent::Finished));
     assert!(user.session.active_run().program().is_some());
+}
+
+#[test]
+fn url_waits_only_for_the_parts_that_it_can_show() {
+    use Part::{Chinese, Scenarios};
+
+    let link = |protocol, rest| {
+        let run = permalink::encode(&catalog::default_for_protocol(protocol));
+        format!("#s={run}{rest}")
+    };
+    let cases: [(&str, String, Lang, &[Part]); 10] = [
+        ("", String::new(), Lang::En, &[]),
+        ("?view=explore", String::new(), Lang::Zh, &[Chinese]),
+        ("?lesson=partitions", String::new(), Lang::En, &Part::ALL),
+        ("", link("raft", "&lang=en&play"), Lang::En, &[Scenarios]),
+        (
+            "",
+            link("raft", "&lang=en"),
+            Lang::Zh,
+            &[Chinese, Scenarios],
+        ),
+        (
+            "",
+            link("raft", "&lang=zh"),
+            Lang::En,
+            &[Chinese, Scenarios],
+        ),
+        ("", link("raft", "&question=a/1"), Lang::En, &Part::ALL),
+        ("", link("raft", "&narration=a"), Lang::En, &Part::ALL),
+        ("", link("raft", "&task=a"), Lang::En, &Part::ALL),
+        ("", link("python", ""), Lang::En, &Part::ALL),
+    ];
+    for (query, fragment, lang, expected) in cases {
+        let parts = parts_for_url(query, &fragment, lang);
+        assert_eq!(parts, expected, "{query}{fragment} in {lang:?}");
+    }
 }
