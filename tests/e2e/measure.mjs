@@ -2,6 +2,7 @@
 // docs/performance.md describes the method.
 //
 // Usage: node measure.mjs [--baseline DIR] [load] [frames] [stalls] [checks] [figures] [searches]
+// To measure another build than dist/, set QUORATE_DIST.
 
 import { parseArgs } from "node:util";
 import { chromium } from "@playwright/test";
@@ -20,7 +21,7 @@ const BENCHMARKS = {
 
 const { values, positionals } = parseArgs({ options: { baseline: { type: "string" } }, allowPositionals: true });
 const server = await startServer({ gzip: true });
-const baselineServer = values.baseline ? await startServer({ root: values.baseline }) : undefined;
+const baselineServer = values.baseline ? await startServer({ root: values.baseline, gzip: true }) : undefined;
 const browser = await chromium.launch(chromiumOptions());
 try {
   for (const name of positionals.length > 0 ? positionals : Object.keys(BENCHMARKS)) {

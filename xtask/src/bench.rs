@@ -16,7 +16,7 @@ use crate::{bench_grading, build, e2e, paths, system, test, tools};
 pub struct Args {
     /// The parts to run [default: all]
     parts: Vec<Part>,
-    /// The dist/ directory of another release build, to compare frame times with
+    /// The dist/ directory of another release build, to compare load and frame times with
     #[arg(long, value_name = "DIR")]
     baseline: Option<PathBuf>,
 }

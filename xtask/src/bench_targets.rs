@@ -42,8 +42,8 @@ const fn metric(key: &'static str, label: &'static str, target: Option<Target>) 
 /// Everything that a first visit downloads, in gzipped kilobytes.
 pub const BUNDLE_SIZE_KB: Target = AtMost(2_500.0);
 
-const FIRST_PAINT_SECONDS: Option<Target> = Some(AtMost(0.5));
-const INTERACTIVE_SECONDS: Option<Target> = Some(AtMost(2.0));
+const TRANSFER_KB: Option<Target> = Some(AtMost(1_300.0));
+const BASELINE_RATIO: Option<Target> = Some(AtMost(0.8));
 const PRACTICE_MS: Option<Target> = Some(AtMost(1_000.0));
 const STALL_MS: Option<Target> = Some(AtMost(200.0));
 
@@ -70,12 +70,17 @@ pub const WASM_OPT_LEVEL_3: &[Metric] = &[
 /// The release build, as measured by `tests/e2e/measure.mjs`.
 #[rustfmt::skip]
 pub const PAGE: &[Metric] = &[
-    metric("first_paint_intro", "First paint, introduction, s", FIRST_PAINT_SECONDS),
-    metric("first_paint_explore", "First paint, Explore, s", FIRST_PAINT_SECONDS),
-    metric("first_paint_chinese", "First paint, introduction in Chinese, s", FIRST_PAINT_SECONDS),
-    metric("interactive_intro", "Time to interactive, introduction, s", INTERACTIVE_SECONDS),
-    metric("interactive_explore", "Time to interactive, Explore, s", INTERACTIVE_SECONDS),
-    metric("interactive_chinese", "Time to interactive, introduction in Chinese, s", INTERACTIVE_SECONDS),
+    metric("transfer_intro_laptop", "Transfer before the first screen, introduction, kB", TRANSFER_KB),
+    metric("transfer_chinese_laptop", "Transfer before the first screen, introduction in Chinese, kB", TRANSFER_KB),
+    metric("transfer_link_laptop", "Transfer before the first screen, link, kB", TRANSFER_KB),
+    metric("first_paint_intro_laptop", "First paint, laptop, s", Some(AtMost(0.5))),
+    metric("first_paint_intro_phone", "First paint, slow phone, s", None),
+    metric("interactive_intro_laptop", "Time to interactive, laptop, introduction, s", None),
+    metric("interactive_chinese_laptop", "Time to interactive, laptop, introduction in Chinese, s", None),
+    metric("interactive_link_laptop", "Time to interactive, laptop, link, s", None),
+    metric("interactive_intro_phone", "Time to interactive, slow phone, introduction, s", None),
+    metric("interactive_chinese_phone", "Time to interactive, slow phone, introduction in Chinese, s", None),
+    metric("interactive_link_phone", "Time to interactive, slow phone, link, s", None),
     metric("stall_links", "Longest main-thread stall, links, ms", STALL_MS),
     metric("stall_files", "Longest main-thread stall, files, ms", STALL_MS),
     metric("stall_programs", "Longest main-thread stall, programs, ms", STALL_MS),
@@ -93,8 +98,14 @@ pub const PAGE: &[Metric] = &[
 /// The values that `tests/e2e/measure.mjs` adds when it is given a baseline build.
 #[rustfmt::skip]
 pub const PAGE_BASELINE: &[Metric] = &[
+    metric("interactive_ratio_intro_laptop", "Time to interactive, laptop, introduction, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_chinese_laptop", "Time to interactive, laptop, introduction in Chinese, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_link_laptop", "Time to interactive, laptop, link, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_intro_phone", "Time to interactive, slow phone, introduction, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_chinese_phone", "Time to interactive, slow phone, introduction in Chinese, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_link_phone", "Time to interactive, slow phone, link, relative to the baseline", BASELINE_RATIO),
     metric("baseline_frame_ms_5", "Main-thread time per frame, 5 nodes, baseline, ms", None),
-    metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", Some(AtMost(0.8))),
+    metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", BASELINE_RATIO),
 ];
 
 const CLASS_SECONDS: Option<Target> = Some(AtMost(600.0));

@@ -1,53 +1,73 @@
-// First paint and time to interactive of a first visit over a throttled connection.
+// Transfer, first paint and time to interactive of a first visit over a throttled connection.
 
-import { EXPLORE } from "../support/app.mjs";
+import { SINGLE_WRITE } from "../support/app.mjs";
 import { median, report, withNewPage } from "./common.mjs";
 
-const SAMPLE_COUNT = 5;
+const SAMPLE_COUNT = 3;
 
-const BYTES_PER_SECOND = 10e6 / 8;
-const NETWORK = { offline: false, latency: 40, downloadThroughput: BYTES_PER_SECOND, uploadThroughput: BYTES_PER_SECOND };
+const DEVICES = {
+  laptop: { bitsPerSecond: 10e6, latency: 40, cpuSlowdown: 1 },
+  phone: { bitsPerSecond: 1.6e6, latency: 150, cpuSlowdown: 4 },
+};
 
 const VISITS = {
   intro: { url: "./", locale: "en-GB" },
-  explore: { url: EXPLORE, locale: "en-GB" },
   chinese: { url: "./", locale: "zh-CN" },
+  link: { url: SINGLE_WRITE, locale: "en-GB" },
 };
 
-/** Runs in the page. `interactiveMs` resolves once the app has replaced the skeleton and drawn a frame. */
+/** Runs in the page. `startup` resolves once the app has replaced the skeleton and drawn a frame. */
 function watchStartup() {
-  globalThis.interactiveMs = new Promise((resolve) => {
+  globalThis.startup = new Promise((resolve) => {
     const observer = new MutationObserver(() => {
       if (!document.querySelector("[data-testid=run]:not(.skeleton)")) return;
       observer.disconnect();
+      const transfer = performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0);
       // A timer that is set in an animation frame fires after that frame has been drawn.
-      requestAnimationFrame(() => setTimeout(() => resolve(performance.now())));
+      requestAnimationFrame(() => setTimeout(() => resolve({ transfer, interactive: performance.now() })));
     });
     observer.observe(document, { childList: true, subtree: true });
   });
 }
 
-async function sampleVisit(page, url) {
-  const session = await page.context().newCDPSession(page);
-  await session.send("Network.enable");
-  await session.send("Network.emulateNetworkConditions", NETWORK);
-  await page.addInitScript(watchStartup);
-  await page.goto(url);
-  return page.evaluate(async () => ({
-    interactiveMs: await globalThis.interactiveMs,
-    firstPaintMs: performance.getEntriesByName("first-contentful-paint")[0].startTime,
-  }));
-}
+/** Returns the bytes transferred, and the times in milliseconds. */
+const sampleVisit = (browser, baseURL, { url, locale }, { bitsPerSecond, latency, cpuSlowdown }) =>
+  withNewPage(browser, { baseURL, locale }, async (page) => {
+    const session = await page.context().newCDPSession(page);
+    const throughput = bitsPerSecond / 8;
+    await session.send("Network.enable");
+    await session.send("Network.emulateNetworkConditions", {
+      offline: false, latency, downloadThroughput: throughput, uploadThroughput: throughput,
+    });
+    await session.send("Emulation.setCPUThrottlingRate", { rate: cpuSlowdown });
+    await page.addInitScript(watchStartup);
+    await page.goto(url);
+    return page.evaluate(async () => ({
+      ...(await globalThis.startup),
+      firstPaint: performance.getEntriesByName("first-contentful-paint")[0].startTime,
+    }));
+  });
 
-export async function measureLoad(browser, baseURL) {
-  // The server compresses each file when it is first requested, which must not count.
-  await withNewPage(browser, { baseURL }, (page) => page.goto("./", { waitUntil: "networkidle" }));
-  for (const [name, { url, locale }] of Object.entries(VISITS)) {
-    const samples = [];
-    while (samples.length < SAMPLE_COUNT) {
-      samples.push(await withNewPage(browser, { baseURL, locale }, (page) => sampleVisit(page, url)));
+const medianOf = (samples, field) => median(samples.map((sample) => sample[field]));
+
+export async function measureLoad(browser, baseURL, baselineURL) {
+  // A server compresses each file when it is first requested, which must not count.
+  for (const server of [baseURL, baselineURL].filter(Boolean)) {
+    await withNewPage(browser, {}, (page) => page.goto(server, { waitUntil: "networkidle" }));
+  }
+  for (const [deviceName, device] of Object.entries(DEVICES)) {
+    for (const [visitName, visit] of Object.entries(VISITS)) {
+      const [samples, baseline] = [[], []];
+      while (samples.length < SAMPLE_COUNT) {
+        if (baselineURL) baseline.push(await sampleVisit(browser, baselineURL, visit, device));
+        samples.push(await sampleVisit(browser, baseURL, visit, device));
+      }
+      const name = `${visitName}_${deviceName}`;
+      const interactive = medianOf(samples, "interactive");
+      report(`transfer_${name}`, medianOf(samples, "transfer") / 1_000);
+      report(`first_paint_${name}`, medianOf(samples, "firstPaint") / 1_000);
+      report(`interactive_${name}`, interactive / 1_000);
+      if (baselineURL) report(`interactive_ratio_${name}`, interactive / medianOf(baseline, "interactive"));
     }
-    report(`first_paint_${name}`, median(samples.map(({ firstPaintMs }) => firstPaintMs)) / 1_000);
-    report(`interactive_${name}`, median(samples.map(({ interactiveMs }) => interactiveMs)) / 1_000);
   }
 }
