@@ -25,6 +25,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{BroadcastChannel, KeyboardEvent, MessageEvent};
 use yew::prelude::*;
 
+use crate::app::deferred::DEFERRED;
 use crate::app::is_app_shortcut;
 use crate::browser::prefs;
 use crate::context::AppContext;
@@ -137,12 +138,24 @@ pub fn open() {
         .ok();
 }
 
-pub enum Msg {
+enum Msg {
     Received(SpeakerMessage),
     Tick,
 }
 
-pub struct SpeakerWindow {
+/// The root component of the speaker window.
+#[component]
+pub fn SpeakerWindow() -> Html {
+    DEFERRED
+        .get()
+        .map_or_else(Html::default, |code| (code.speaker_window)())
+}
+
+pub(crate) fn speaker_view() -> Html {
+    html! { <SpeakerView /> }
+}
+
+struct SpeakerView {
     lang: Lang,
     channel: Option<Rc<SpeakerChannel>>,
     state: Option<PresentationState>,
@@ -154,7 +167,7 @@ pub struct SpeakerWindow {
     _listeners: (EventListener, Interval),
 }
 
-impl Component for SpeakerWindow {
+impl Component for SpeakerView {
     type Message = Msg;
     type Properties = ();
 
@@ -175,7 +188,7 @@ impl Component for SpeakerWindow {
             }
         });
         let tick = ctx.link().callback(|()| Msg::Tick);
-        SpeakerWindow {
+        SpeakerView {
             lang,
             channel,
             state: None,
@@ -223,7 +236,7 @@ impl Component for SpeakerWindow {
     }
 }
 
-impl SpeakerWindow {
+impl SpeakerView {
     fn load_content(&mut self, content: PresentationContent) {
         self.lecture = content.lecture.map(Rc::new);
         self.lesson = content.lesson.map(Rc::new).map(Content::Loaded);

@@ -6,14 +6,14 @@ const MESSAGES = {
     title: "Quorate could not start",
     help: "It needs a current browser with WebAssembly. Reload the page; if that does not help, try another browser or ask whoever hosts it to serve .wasm files.",
     cause: "The browser says:",
-    downloadFailed: "The lessons and translations could not be downloaded. Check your connection.",
+    downloadFailed: "Part of Quorate could not be downloaded. Check your connection.",
     retry: "Retry",
   },
   zh: {
     title: "Quorate 无法启动",
     help: "它需要支持 WebAssembly 的新版浏览器。请重新加载页面；如果仍然不行，请换一个浏览器，或请网站管理员确认 .wasm 文件可以访问。",
     cause: "浏览器的提示：",
-    downloadFailed: "课程和译文下载失败，请检查网络连接。",
+    downloadFailed: "Quorate 的部分内容下载失败，请检查网络连接。",
     retry: "重试",
   },
 };

@@ -46,6 +46,9 @@ jobs:
       - name: Lint xtask/bindgen
         working-directory: xtask/bindgen
         run: cargo fmt --check && cargo clippy --locked -- -Dwarnings
+      - name: Lint xtask/split
+        working-directory: xtask/split
+        run: cargo fmt --check && cargo clippy --locked -- -Dwarnings
 
   deny:
     runs-on: ubuntu-latest

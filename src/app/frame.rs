@@ -6,6 +6,7 @@
 
 use gloo::render::request_animation_frame;
 
+use super::deferred::DEFERRED;
 use super::{App, Msg};
 use crate::browser::crash;
 use crate::shell::clock_text;
@@ -88,18 +89,15 @@ impl App {
         if self.session.active_run().is_replaying() {
             return;
         }
-        self.post_state_changes();
-        self.update_speaker();
+        if let Some(code) = DEFERRED.get() {
+            (code.paint)(self);
+        }
         let session = &self.session;
         let run = session.active_run().run();
         self.stage.paint(run);
         if let Some(second) = session.active_run().comparison.second() {
             self.second_stage.paint(second.active_run.run());
         }
-        if session.has_diagram() {
-            self.diagram.paint(run);
-        }
-        self.sequence.paint(session.active_run().focused().run());
         self.timeline.paint(session.active_run().focused().run());
         // Changing text forces a layout, so the clock updates less often than the canvases.
         let now_ms = performance_now();
@@ -110,6 +108,17 @@ impl App {
         if let Some(clock) = self.clock.cast::<web_sys::Element>() {
             clock.set_text_content(Some(&clock_text(run.position().at, session.lang())));
         }
+    }
+
+    /// The deferred part of [`App::paint`].
+    pub(super) fn paint_panels(&mut self) {
+        self.post_state_changes();
+        self.update_speaker();
+        let active = self.session.active_run();
+        if self.session.has_diagram() {
+            self.diagram.paint(active.run());
+        }
+        self.sequence.paint(active.focused().run());
     }
 }
 

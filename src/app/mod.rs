@@ -4,6 +4,7 @@
 mod announcements;
 mod bars;
 mod compare;
+pub(crate) mod deferred;
 mod dialogs;
 mod effects;
 mod embedded;
@@ -41,6 +42,7 @@ use crate::shell;
 use crate::speaker::SpeakerMessage;
 use crate::stage::StageHandle;
 use crate::worker::pool::{JobHandle, WorkerPool};
+use deferred::DEFERRED;
 use embedded::ParentWindow;
 use focus::FocusTracker;
 pub(crate) use frame::performance_now;
@@ -142,7 +144,7 @@ impl Component for App {
     fn create(ctx: &Context<Self>) -> Self {
         let scope = ctx.link();
         // Do this before reading the URL fragment, because it restores the link in the address bar.
-        let saved = reload::take_saved_state();
+        let saved = DEFERRED.get().and_then(|code| (code.take_saved_state)());
         let parent = ParentWindow::connect(scope);
         let start_ms = saved.as_ref().map(|saved| saved.presentation_start_ms);
         let (session, effects) = Session::start(StartupParams {
@@ -214,8 +216,8 @@ impl Component for App {
             return false;
         }
         let changed = self.handle(msg);
-        if changed {
-            self.refresh_export();
+        if changed && let Some(code) = DEFERRED.get() {
+            (code.refresh_export)(self);
         }
         changed
     }

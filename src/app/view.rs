@@ -34,7 +34,7 @@ pub(super) struct RunAttributes {
 impl App {
     pub(super) fn render_root(&self) -> Html {
         let content = match self.parent {
-            Some(_) => self.render_embedded(),
+            Some(_) => self.deferred(|code| code.embedded),
             None => self.render_page(),
         };
         let replay_percent = self.session.active_run().replay_percent();
@@ -75,7 +75,7 @@ impl App {
                 .intersection
                 .is_some()
                 .then_some("with-intersection"),
-            self.editor().is_some().then_some("with-editor"),
+            self.editor_text().is_some().then_some("with-editor"),
             practice.map(|_| "with-practice"),
             is_in_round.then_some("in-round"),
             matches!(hidden, Hidden::UnknownTo(_)).then_some("at-decision"),
@@ -98,14 +98,8 @@ impl App {
                     if view == View::Explore { { self.toolbar() } }
                     { self.caption_area(Html::default()) }
                     { self.stages() }
-                    { if session.has_diagram() { self.diagram() } else { Html::default() } }
-                    if intro_prompt.is_none() {
-                        { self.left_panel() }
-                        if view == View::Learn { { self.received_values_card() } }
-                        if view == View::Present { { slide_card(session, &self.context()) } }
-                        <>{ practice.map(|practice| practice_card(practice, &self.context())) }</>
-                        { self.side_panel() }
-                    }
+                    { if session.has_diagram() { self.deferred(|code| code.diagram) } else { Html::default() } }
+                    if intro_prompt.is_none() { { self.deferred(|code| code.panels) } }
                 </main>
                 if let Some(prompt) = intro_prompt {
                     { intro::intro_footer(session, &prompt, &self.context()) }
@@ -114,13 +108,41 @@ impl App {
                 }
                 <p class="sr-only" aria-live="polite" data-testid="live-status">{ &self.live_status.text }</p>
                 <p class="sr-only" aria-live="polite" data-testid="announcement">{ &self.announcement }</p>
+                { self.deferred(|code| code.overlays) }
+            </div>
+        }
+    }
+
+    /// Renders the cards and panels beside the stage.
+    pub(super) fn panels(&self) -> Html {
+        let (session, context) = (&self.session, self.context());
+        html! {
+            <>
+                { self.left_panel() }
+                if session.view() == View::Learn { { self.received_values_card() } }
+                if session.view() == View::Present { { slide_card(session, &context) } }
+                <>{ session.practice().map(|practice| practice_card(practice, &context)) }</>
+                { self.side_panel() }
+            </>
+        }
+    }
+
+    /// Renders everything that can cover the page.
+    pub(super) fn overlays(&self) -> Html {
+        let session = &self.session;
+        html! {
+            <>
                 if let Some(lecture) = session.closing_lecture() {
                     { closing_slide(lecture, session.public_page(), &self.context()) }
                 }
                 { self.intersection() }
                 { self.dialogs() }
-            </div>
+            </>
         }
+    }
+
+    pub(super) fn figure(&self) -> Html {
+        html! { if let Some(figure) = self.session.figure() { <FigureStage figure={figure.clone()} /> } }
     }
 
     pub(super) fn run_attributes(&self) -> RunAttributes {
@@ -139,8 +161,8 @@ impl App {
     /// Renders the stage, or two stages side by side.
     pub(super) fn stages(&self) -> Html {
         let session = &self.session;
-        if let Some(figure) = session.figure() {
-            return html! { <FigureStage figure={figure.clone()} /> };
+        if session.figure().is_some() {
+            return self.deferred(|code| code.figure);
         }
         let Some(second) = session.active_run().comparison.second() else {
             return self.render_stage(&session.active_run().panels, &self.stage);
@@ -228,14 +250,17 @@ impl App {
         }
     }
 
-    /// Renders the editor if the run uses a protocol written in Python and the view allows editing.
+    /// Returns the editor's text if the run uses a protocol written in Python and the view allows
+    /// editing.
+    fn editor_text(&self) -> Option<&str> {
+        let text = self.session.active_run().editor_text();
+        text.filter(|_| self.session.view() != View::Learn)
+    }
+
     fn editor(&self) -> Option<Html> {
         let session = &self.session;
         let active = session.active_run();
-        let text = active
-            .editor_text()
-            .filter(|_| session.view() != View::Learn)?
-            .to_owned();
+        let text = self.editor_text()?.to_owned();
         let draft = active.editor.draft();
         let nodes = active.panels.cluster.nodes.iter();
         let active_lines = nodes.flat_map(|node| {

@@ -12,6 +12,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Response, Storage};
 
 use super::{dom, prefs, url};
+use crate::app::deferred;
 
 /// The start of every key that the app uses in browser storage.
 const STORAGE_KEY_PREFIX: &str = "quorate-";
@@ -78,6 +79,9 @@ pub(crate) async fn everything() -> Result<(), JsValue> {
 async fn download(parts: &[Part]) -> Result<(), JsValue> {
     let missing = parts.iter().filter(|&&part| !is_installed(part));
     let requests: Vec<_> = missing.map(|&part| (part, request(part))).collect();
+    if parts.contains(&Part::Course) {
+        deferred::load().await.map_err(|error| error.to_string())?;
+    }
     for (part, request) in requests {
         let text = read_text(request).await?;
         install(part, text).map_err(|error| error.to_string())?;

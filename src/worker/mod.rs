@@ -16,6 +16,8 @@ use serde::{Deserialize, Serialize};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
+use crate::app::deferred::{self, DEFERRED};
+
 /// How long a resumable job works before it reports its progress.
 const SLICE_MS: f64 = 250.0;
 
@@ -50,11 +52,21 @@ fn scope() -> Option<DedicatedWorkerGlobalScope> {
     js_sys::global().dyn_into().ok()
 }
 
-/// Installs the worker's message handler and reports that the worker is ready.
+/// Loads the code of the jobs and starts to serve them.
 pub fn start() {
     panic::set_hook(Box::new(|info| {
         post_message(&Reply::failure(info.to_string()));
     }));
+    wasm_bindgen_futures::spawn_local(async {
+        match deferred::load().await {
+            Ok(()) => (DEFERRED.get().expect("the code is loaded").serve_jobs)(),
+            Err(error) => post_message(&Reply::failure(error.to_string())),
+        }
+    });
+}
+
+/// Installs the worker's message handler and reports that the worker is ready.
+pub(crate) fn serve_jobs() {
     let Some(scope) = scope() else {
         return;
     };

@@ -1,8 +1,8 @@
-//! Makes the output of wasm-bindgen acceptable to Trunk's JavaScript minifier.
+//! Adds steps before and after wasm-bindgen, where Trunk has no hooks.
 //!
-//! The minifier cannot parse `export { name as default }`, and Trunk has no hook between the two
-//! steps. A release build therefore puts a copy of xtask on the `PATH` as `wasm-bindgen`. The copy
-//! runs the real command and then rewrites that export.
+//! A release build puts a copy of xtask on the `PATH` as `wasm-bindgen`. The copy [splits](split)
+//! the module, runs the real command, and then rewrites `export { name as default }`, which Trunk's
+//! JavaScript minifier cannot parse.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, ensure};
 use xshell::{Shell, cmd};
 
-use crate::paths;
+use crate::{paths, split};
 
 const PROGRAM: &str = "wasm-bindgen";
 
@@ -37,7 +37,14 @@ pub fn run() -> Result<()> {
     let sh = Shell::new()?;
     let real_dir = paths::from_env(REAL_DIR_VARIABLE).context("the wrapper is only for Trunk")?;
     let program = real_dir.join(PROGRAM);
-    let args: Vec<String> = env::args().skip(1).collect();
+    let mut args: Vec<String> = env::args().skip(1).collect();
+    let split_tool_dir = paths::from_env(split::TOOL_DIR_VARIABLE);
+    let module = args.iter_mut().find(|arg| arg.ends_with(".wasm"));
+    if let (Some(tool_dir), Some(module)) = (&split_tool_dir, module) {
+        *module = split::run(&sh, tool_dir, module)?.display().to_string();
+        // The second module imports the function table.
+        args.push("--keep-lld-exports".to_owned());
+    }
     cmd!(sh, "{program}").args(&args).quiet().run()?;
 
     let option = |name| args.iter().find_map(|arg| arg.strip_prefix(name));
@@ -45,7 +52,10 @@ pub fn run() -> Result<()> {
         return Ok(());
     };
     let path = Path::new(dir).join(format!("{name}.js"));
-    let script = sh.read_file(&path)?;
+    let mut script = sh.read_file(&path)?;
+    if split_tool_dir.is_some() {
+        script = split::add_loader(&sh, &script)?;
+    }
     ensure!(script.contains(EXPORTS), "{name}.js lacks `{EXPORTS}`");
     Ok(sh.write_file(path, script.replace(EXPORTS, PARSABLE_EXPORTS))?)
 }

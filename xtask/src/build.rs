@@ -7,7 +7,7 @@ use xshell::{Cmd, Shell, cmd};
 
 use crate::step::step;
 use crate::{
-    bindgen_wrapper, external_content, one_file, paths, service_worker, stylesheets, tools,
+    bindgen_wrapper, external_content, one_file, paths, service_worker, split, stylesheets, tools,
 };
 
 /// Everything that can affect the contents of `dist/`.
@@ -72,11 +72,13 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
             "--public-url={}/",
             public_url.trim_end_matches('/')
         ))
-        .env("CARGO_ENCODED_RUSTFLAGS", remap_path_flags()?)
+        .env("CARGO_ENCODED_RUSTFLAGS", rustflags()?)
+        .env(split::TOOL_DIR_VARIABLE, tools::wasm_split(sh)?)
         .arg("--dist")
         .arg(&dist);
     step("Release build", || {
         trunk.run()?;
+        split::publish(sh, &dist)?;
         service_worker::add_content_hashes(sh, &dist)?;
         remove_nonce_placeholders(sh)?;
         stylesheets::merge(sh, &dist)?;
@@ -122,16 +124,20 @@ pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, mode: TrunkMode) -> Result<Cmd
         .env("TRUNK_SKIP_VERSION_CHECK", "true"))
 }
 
-/// Returns rustc flags that remove the build machine's directories from panic locations.
+/// Returns rustc flags that keep the relocations, which splitting the module needs, and remove the
+/// build machine's directories from panic locations.
 ///
 /// Workspace sources have relative paths already. Leaving the workspace root out of the flags lets
 /// checkouts that share a target directory reuse each other's compiled dependencies.
-fn remap_path_flags() -> Result<String> {
+fn rustflags() -> Result<String> {
     let mappings = [
         (paths::cargo_home()?.join("registry/src"), "crates"),
         (paths::target(), "target"),
     ];
-    let flags = mappings.map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display()));
+    let remappings =
+        mappings.map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display()));
+    let mut flags = Vec::from(remappings);
+    flags.push("-Clink-arg=--emit-relocs".to_owned());
     Ok(flags.join(RUSTFLAGS_SEPARATOR))
 }
 

@@ -27,6 +27,7 @@ mod serve;
 mod service_worker;
 mod setup;
 mod soak;
+mod split;
 mod step;
 mod stylesheets;
 mod system;

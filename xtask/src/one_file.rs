@@ -50,14 +50,19 @@ pub fn bundle(sh: &Shell, dist: &Path) -> Result<String> {
         } else if tag.contains("boot-script") {
             ("boot", "text/javascript")
         } else if tag.contains("rel=stylesheet") {
-            let css = inline_fonts(sh, dist, sh.read_file(file)?)?;
+            let css = inline_files(sh, dist, sh.read_file(file)?, ".woff2", "font/woff2")?;
             write!(html, "<style>{css}</style>")?;
             continue;
         } else {
             // The icon and the web app manifest are left out.
             continue;
         };
-        let data = BASE64.encode(sh.read_binary_file(file)?);
+        let data = if id == "script" {
+            let script = sh.read_file(file)?;
+            BASE64.encode(inline_files(sh, dist, script, ".wasm", "application/wasm")?)
+        } else {
+            BASE64.encode(sh.read_binary_file(file)?)
+        };
         writeln!(
             embedded,
             r#"<script type="text/plain" id="packed-{id}" data-kind="{mime_type}">{data}</script>"#
@@ -78,16 +83,22 @@ fn inline_external_content(sh: &Shell, dist: &Path, tag: &str) -> Result<Option<
     )))
 }
 
-/// Replaces references to the fonts in `dist` with data URLs.
-fn inline_fonts(sh: &Shell, dist: &Path, mut css: String) -> Result<String> {
+/// Replaces references to the files in `dist` that have this extension with data URLs.
+fn inline_files(
+    sh: &Shell,
+    dist: &Path,
+    mut text: String,
+    extension: &str,
+    mime_type: &str,
+) -> Result<String> {
     for path in sh.read_dir(dist)? {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        if name.ends_with(".woff2") && css.contains(&*name) {
+        if name.ends_with(extension) && text.contains(&*name) {
             let data = BASE64.encode(sh.read_binary_file(&path)?);
-            css = css.replace(&*name, &format!("data:font/woff2;base64,{data}"));
+            text = text.replace(&*name, &format!("data:{mime_type};base64,{data}"));
         }
     }
-    Ok(css)
+    Ok(text)
 }
 
 /// Returns the URL that a `<link>` or `<script>` tag loads.
@@ -151,6 +162,20 @@ mod tests {
         assert!(html.starts_with(
             r#"<meta name=quorate-course content="data:text/plain;base64,Zm9vYg==">"#
         ));
+    }
+
+    #[test]
+    fn bundle_inlines_the_module_that_the_script_loads() {
+        let dist = tempfile::tempdir().unwrap();
+        let sh = Shell::new().unwrap();
+        sh.change_dir(dist.path());
+        sh.write_file("a.js", "fetch('b.wasm')").unwrap();
+        sh.write_file("b.wasm", "foob").unwrap();
+        sh.write_file("index.html", "<link href=./a.js rel=modulepreload>")
+            .unwrap();
+
+        let script = BASE64.encode("fetch('data:application/wasm;base64,Zm9vYg==')");
+        assert!(bundle(&sh, dist.path()).unwrap().contains(&script));
     }
 
     #[test]

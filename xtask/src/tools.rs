@@ -20,6 +20,9 @@ const TRUNK_VERSION: &str = "0.21.14";
 /// Debian's Binaryen is too old for the compiler's output, so wasm-opt comes from npm.
 const BINARYEN_VERSION: &str = "132";
 
+/// The version of the package in `xtask/split`.
+const WASM_SPLIT_VERSION: &str = "0.2.4";
+
 /// The crates in which wasm-bindgen spends its time. No other part of any tool is optimized,
 /// because that would cost more build time than it saves.
 const OPTIMIZED_CRATES: [&str; 6] = [
@@ -166,6 +169,18 @@ fn wasm_bindgen_version(sh: &Shell) -> Result<String> {
         .rsplit_once('@')
         .with_context(|| format!("no version in package id `{id}`"))?;
     Ok(version.to_owned())
+}
+
+pub fn wasm_split(sh: &Shell) -> Result<PathBuf> {
+    let tool = Tool {
+        program: "wasm-split",
+        version: WASM_SPLIT_VERSION,
+    };
+    let root = paths::tool(tool.program, tool.version)?;
+    match tool.find(sh, &[&root]) {
+        Some(dir) => Ok(dir),
+        None => tool.cargo_install(sh, &root, &["--path", "xtask/split"], &[]),
+    }
 }
 
 pub fn wasm_opt(sh: &Shell) -> Result<PathBuf> {

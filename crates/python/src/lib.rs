@@ -19,6 +19,7 @@ pub mod builtins;
 pub mod bytecode;
 pub mod class;
 pub mod compiler;
+mod deferred;
 pub mod error;
 pub mod introspect;
 pub mod lexer;
@@ -26,3 +27,5 @@ mod parser;
 pub mod protocol;
 pub mod value;
 pub mod vm;
+
+pub use deferred::install_deferred;

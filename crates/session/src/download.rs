@@ -1,16 +1,15 @@
-//! Tracks the download of the course, the scenarios and the Chinese translations, which a release
-//! build fetches after showing its first screen. An intent that needs this content is postponed
-//! until the download has finished.
+//! Tracks the download of the course, the scenarios, the Chinese translations and the
+//! [deferred](quorate_core::Deferred) code, which a release build fetches after showing its first
+//! screen. An intent that needs any of them is postponed until the download has finished.
 
 use quorate_core::i18n::Lang;
 use quorate_python::protocol as scripted;
-use quorate_sim::scenario::permalink;
+use quorate_sim::scenario::{Scenario, permalink};
 
-use crate::course::grading::GradingIntent;
 use crate::files::FilesIntent;
-use crate::share::ShareTab;
+pub use crate::session::deferred::install_deferred;
 use crate::share::url::UrlFragment;
-use crate::{Intent, Tool, View};
+use crate::{Intent, View};
 
 /// A change in the state of the download.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,31 +37,34 @@ pub(crate) struct ContentDownload {
 }
 
 impl ContentDownload {
-    /// Returns `true` if `intent` may show or create a lesson, a task, a library entry, an example
-    /// program or text in another language, and these are still missing.
+    /// Returns `true` if the download is incomplete and `intent` needs more than the intro and the
+    /// sandbox of a built-in protocol in the current language.
     pub(crate) fn must_wait(&self, intent: &Intent) -> bool {
         self.status != DownloadStatus::Complete
-            && matches!(
-                intent,
+            && match intent {
+                // A drag ends after the drop, whose intent it must not replace.
+                Intent::Files(intent) => !matches!(intent, FilesIntent::Dragging(_)),
                 Intent::Language(_)
-                    | Intent::OverrideLanguage(_)
-                    | Intent::View(View::Learn | View::Present)
-                    | Intent::OpenTool(
-                        Tool::Library
-                            | Tool::Share(ShareTab::Slides | ShareTab::Files)
-                            | Tool::Progress
-                            | Tool::Grading
-                    )
-                    | Intent::OpenProgramEditor
-                    | Intent::OpenSandbox(scripted::PROTOCOL_ID)
-                    | Intent::Files(
-                        FilesIntent::Read(_) | FilesIntent::ReadProgram(_) | FilesIntent::Export(_)
-                    )
-                    | Intent::Learn(_)
-                    | Intent::Lecture(_)
-                    | Intent::Task(_)
-                    | Intent::Grading(GradingIntent::Read(_))
-            )
+                | Intent::OverrideLanguage(_)
+                | Intent::View(View::Learn | View::Present)
+                | Intent::Panel(Some(_))
+                | Intent::OpenTool(_)
+                | Intent::OpenProgramEditor
+                | Intent::OpenSandbox(scripted::PROTOCOL_ID)
+                | Intent::Branches(_)
+                | Intent::Intersection(_)
+                | Intent::Share(_)
+                | Intent::Program(_)
+                | Intent::Progress(_)
+                | Intent::Task(_)
+                | Intent::Grading(_)
+                | Intent::Learn(_)
+                | Intent::Practice(_)
+                | Intent::Figure(_)
+                | Intent::Lecture(_)
+                | Intent::Search(_) => true,
+                _ => false,
+            }
     }
 }
 
@@ -71,6 +73,7 @@ impl ContentDownload {
 pub enum Part {
     Chinese,
     Scenarios,
+    /// Comes with the deferred code.
     Course,
 }
 
@@ -82,11 +85,11 @@ impl Part {
 /// Returns the parts that must be installed before a URL with this query and fragment is opened.
 pub fn parts_for_url(query: &str, fragment: &str, lang: Lang) -> Vec<Part> {
     let link = UrlFragment::parse(fragment);
-    let needs_course =
-        !matches!(query, "" | "?view=explore") || link.as_ref().is_some_and(refers_to_course);
+    let needs_all =
+        !matches!(query, "" | "?view=explore") || link.as_ref().is_some_and(needs_everything);
     let link_lang = link.as_ref().and_then(|link| link.lang);
     let is_needed = |part: &Part| match part {
-        _ if needs_course => true,
+        _ if needs_all => true,
         Part::Chinese => lang == Lang::Zh || link_lang == Some(Lang::Zh),
         // The run of a link may be a built-in scenario, which has a title and captions.
         Part::Scenarios => link.is_some(),
@@ -95,11 +98,18 @@ pub fn parts_for_url(query: &str, fragment: &str, lang: Lang) -> Vec<Part> {
     Part::ALL.into_iter().filter(is_needed).collect()
 }
 
-/// Returns `true` if a link opens a question, a task, or the editor, which lists the tasks.
-fn refers_to_course(link: &UrlFragment) -> bool {
-    link.question.is_some()
-        || link.narration.is_some()
-        || link.task.is_some()
+/// Returns `true` unless a link has only one run of a built-in protocol, shown on the stage.
+fn needs_everything(link: &UrlFragment) -> bool {
+    let is_program_or_figure = |scenario: Scenario| {
+        scenario.protocol == scripted::PROTOCOL_ID || scenario.initial_state.is_some()
+    };
+    let extras = [
+        &link.question,
+        &link.narration,
+        &link.task,
+        &link.comparison,
+    ];
+    extras.into_iter().any(Option::is_some)
         || permalink::decode_tree(&link.scenario)
-            .is_ok_and(|tree| tree.scenario(0).protocol == scripted::PROTOCOL_ID)
+            .is_ok_and(|tree| is_program_or_figure(tree.scenario(0)))
 }

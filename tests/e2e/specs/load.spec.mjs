@@ -1,6 +1,6 @@
 // Start-up, start-up failures and download size.
 
-import { readFile, readdir } from "node:fs/promises";
+import { readFile, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliDecompressSync, gunzipSync, gzipSync } from "node:zlib";
 import { LINKS } from "../bench/corpus.mjs";
@@ -11,6 +11,8 @@ import { DIST, HASHED_NAME } from "../support/server.mjs";
 
 /** The limit for all files of the build after gzip. A first visit downloads all of them. */
 const MAX_DOWNLOAD_KB = 2_500;
+/** The limit for the wasm module that the first screen waits for, after gzip. */
+const MAX_MAIN_MODULE_KB = 1_300;
 
 /** Returns the names of the build's files, without their precompressed copies. */
 const siteFiles = async () => (await readdir(DIST)).filter((name) => !/\.(gz|br)$/.test(name));
@@ -27,7 +29,7 @@ test("the app starts under a sub-path and fetches each file once", async ({ page
 
 for (const [locale, message] of [["en-GB", "could not start"], ["zh-CN", "无法启动"]]) {
   test(`a missing wasm file is reported in ${locale}`, async ({ newUserPage, server, pageErrors }) => {
-    const wasmFile = (await siteFiles()).find((name) => name.endsWith(".wasm"));
+    const wasmFile = (await siteFiles()).find((name) => name.endsWith("_bg.wasm"));
     server.overrides.set(wasmFile, null);
     const page = await newUserPage({ locale });
     await page.goto("./");
@@ -79,19 +81,20 @@ test("the sandbox works without the scenarios, and example programs appear after
   ignoreMissingFile(pageErrors, scenariosFile);
 });
 
-test("a link to a run plays without the course", async ({ page, server, pageErrors }) => {
-  const courseFile = await findInDist("course-");
-  server.overrides.set(courseFile, null);
+test("a link to a run plays without the deferred code, and the library opens after a retry", async ({ page, server, pageErrors }) => {
+  const deferredFile = await findInDist("deferred-");
+  server.overrides.set(deferredFile, null);
   await page.goto(SINGLE_WRITE);
-  const retry = page.getByRole("button", { name: "Retry" });
-  await expect(retry).toBeVisible();
+  await expect(page.getByRole("button", { name: "Retry" })).toBeVisible();
   await expectText(page.getByTestId("status-headline"), "Committed");
+  await expect(page.getByTestId("sequence")).toHaveCount(0);
   pageErrors.splice(0);
 
-  server.overrides.delete(courseFile);
-  await retry.click();
-  await expect(page.getByTestId("run")).toHaveAttribute("data-has-all-content", "true");
-  ignoreMissingFile(pageErrors, courseFile);
+  server.overrides.delete(deferredFile);
+  await page.getByTestId("library").click();
+  await expect(page.getByTestId("library-search")).toBeVisible();
+  await expect(page.getByTestId("sequence-row").first()).toBeAttached();
+  ignoreMissingFile(pageErrors, deferredFile);
 });
 
 test("a slow replay shows its progress and can be canceled", async ({ page }) => {
@@ -122,6 +125,12 @@ test("files that are not compressed already have up-to-date precompressed copies
     expect(brotliDecompressSync(brotli).equals(contents), `${name}.br`).toBe(true);
   }
   expect(await readFile(join(DIST, "sw.js"), "utf8"), "the copies are not cached").not.toMatch(/\.(gz|br)"/);
+});
+
+test("the main module stays within its size limit", async () => {
+  const name = (await siteFiles()).find((name) => name.endsWith("_bg.wasm"));
+  const { size } = await stat(join(DIST, `${name}.gz`));
+  expect(size / 1000, "a direct call may have pulled deferred code into it").toBeLessThanOrEqual(MAX_MAIN_MODULE_KB);
 });
 
 test("a first visit stays within the size limit", async () => {

@@ -20,6 +20,7 @@ fn main() -> Result<()> {
             ("--out-name", name) => _ = bindgen.out_name(name),
             ("--no-typescript", _) => _ = bindgen.typescript(false),
             ("--keep-debug", _) => _ = bindgen.keep_debug(true),
+            ("--keep-lld-exports", _) => _ = bindgen.keep_lld_exports(true),
             ("--no-demangle", _) => _ = bindgen.demangle(false),
             (option, _) if option.starts_with('-') => bail!("unsupported option {arg}"),
             _ => _ = bindgen.input_path(&arg),

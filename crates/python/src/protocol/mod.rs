@@ -23,6 +23,7 @@ use quorate_protocol_api::{
 };
 
 use crate::ast::{SourceOffset, Symbol};
+use crate::deferred::interpreter;
 use crate::error::ErrorCategory;
 use crate::value::{Obj, Packet, Replies, Val, display_string, str_value};
 use crate::vm::{
@@ -175,13 +176,13 @@ impl Protocol for ScriptedProtocol {
             volatile: &mut volatile,
             clock: Micros::ZERO,
         };
-        StepContext {
+        let mut cx = StepContext {
             config: self,
             me,
             state,
             out,
-        }
-        .start();
+        };
+        (interpreter().start)(&mut cx);
         volatile
     }
 
@@ -192,21 +193,7 @@ impl Protocol for ScriptedProtocol {
             state,
             out,
         };
-        match input {
-            Input::Request { id, command } => cx.on_request(id, command),
-            Input::Message { from, message } => cx.run(|vm| match message {
-                Message::Call {
-                    call_id,
-                    method,
-                    payload,
-                } => {
-                    vm.call(method, payload, RemoteCaller::Node(from.0, call_id));
-                }
-                Message::Reply { call_id, payload } => vm.on_reply(from.0, call_id, payload),
-            }),
-            Input::Timeout(timer) => cx.run(|vm| vm.fire_timer(timer)),
-            Input::Admin(_) => {} // Membership is fixed, and leadership is up to the program.
-        }
+        (interpreter().step)(&mut cx, input);
     }
 
     fn default_node(&self, client: ClientId) -> NodeId {
@@ -264,7 +251,7 @@ impl Protocol for ScriptedProtocol {
 }
 
 /// Everything that a handler needs during one step.
-struct StepContext<'a> {
+pub(crate) struct StepContext<'a> {
     config: &'a ScriptedProtocol,
     me: NodeId,
     state: State<'a, ScriptedProtocol>,
@@ -272,11 +259,29 @@ struct StepContext<'a> {
 }
 
 impl StepContext<'_> {
-    fn start(&mut self) {
+    pub(crate) fn start(&mut self) {
         let was_error_free = self.state.durable.error.is_none();
         let program = &self.config.program;
         let vm = Vm::start(program, self.me.0, self.config.nodes, self.state.durable);
         self.finish(vm, &[], was_error_free);
+    }
+
+    pub(crate) fn step(&mut self, input: Input<ScriptedProtocol>) {
+        match input {
+            Input::Request { id, command } => self.on_request(id, command),
+            Input::Message { from, message } => self.run(|vm| match message {
+                Message::Call {
+                    call_id,
+                    method,
+                    payload,
+                } => {
+                    vm.call(method, payload, RemoteCaller::Node(from.0, call_id));
+                }
+                Message::Reply { call_id, payload } => vm.on_reply(from.0, call_id, payload),
+            }),
+            Input::Timeout(timer) => self.run(|vm| vm.fire_timer(timer)),
+            Input::Admin(_) => {} // Membership is fixed, and leadership is up to the program.
+        }
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {

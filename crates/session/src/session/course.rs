@@ -187,7 +187,7 @@ impl Session {
             SearchIntent::Configure,
             SearchIntent::Start,
         ] {
-            if let Err(error) = self.on_search(intent) {
+            if let Err(error) = self.route_deferred(Intent::Search(intent)) {
                 self.toasts.error(error);
             }
         }

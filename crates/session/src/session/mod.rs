@@ -6,6 +6,7 @@
 mod actions;
 mod clicker;
 mod course;
+pub(crate) mod deferred;
 mod download;
 mod figure;
 mod frame;

@@ -55,10 +55,8 @@ impl Session {
         if let Intent::Download(intent) = intent {
             return self.on_download(intent);
         }
-        if let Intent::JobEnded(id, result) = intent {
-            self.on_job_ended(id, *result);
-            self.refresh();
-            return;
+        if let Intent::JobEnded(..) = intent {
+            return self.route_and_refresh(intent);
         }
         if !matches!(intent, Intent::UpdateAvailable | Intent::CloseToast(_)) {
             self.is_menu_open = false;
@@ -82,6 +80,10 @@ impl Session {
         if !matches!(intent, Intent::Learn(_)) {
             self.active_run.requested_stop = None;
         }
+        self.route_and_refresh(intent);
+    }
+
+    fn route_and_refresh(&mut self, intent: Intent) {
         if let Err(error) = self.route(intent) {
             self.toasts.error(error);
         }
@@ -202,21 +204,21 @@ impl Session {
             Intent::ShowIntro => self.show_intro(),
 
             Intent::OpenTool(tool) => self.open_tool(tool)?,
-            Intent::Branches(intent) => self.on_branches(intent)?,
-            Intent::Intersection(intent) => self.on_intersection(intent),
             Intent::Download(intent) => self.on_download(intent),
-            Intent::JobEnded(id, result) => self.on_job_ended(id, *result),
-            Intent::Files(intent) => self.on_files(intent),
-            Intent::Share(intent) => self.on_share(intent),
-            Intent::Program(intent) => self.on_program(intent),
-            Intent::Progress(intent) => self.on_progress(intent),
-            Intent::Task(intent) => self.on_task(intent)?,
-            Intent::Grading(intent) => self.on_grading(intent),
             Intent::Learn(intent) => self.on_learn(intent),
-            Intent::Practice(intent) => self.on_practice(intent)?,
-            Intent::Figure(intent) => self.on_figure(intent),
-            Intent::Lecture(intent) => self.on_lecture(intent)?,
-            Intent::Search(intent) => self.on_search(intent)?,
+            Intent::Branches(_)
+            | Intent::Intersection(_)
+            | Intent::JobEnded(..)
+            | Intent::Files(_)
+            | Intent::Share(_)
+            | Intent::Program(_)
+            | Intent::Progress(_)
+            | Intent::Task(_)
+            | Intent::Grading(_)
+            | Intent::Practice(_)
+            | Intent::Figure(_)
+            | Intent::Lecture(_)
+            | Intent::Search(_) => self.route_deferred(intent)?,
         }
         Ok(())
     }
@@ -248,7 +250,7 @@ impl Session {
             Tool::Grading => self.open_file_dialog(Modal::Grading),
             Tool::Progress => self.open_file_dialog(Modal::Progress),
             Tool::Experiments => self.open_experiments(),
-            Tool::Search => self.on_search(SearchIntent::Open)?,
+            Tool::Search => self.route_deferred(Intent::Search(SearchIntent::Open))?,
         }
         Ok(())
     }
@@ -310,7 +312,7 @@ impl Session {
         Ok(())
     }
 
-    fn on_branches(&mut self, intent: BranchIntent) -> Result<(), LocalizedMsg> {
+    pub(super) fn on_branches(&mut self, intent: BranchIntent) -> Result<(), LocalizedMsg> {
         let active = &mut self.active_run;
         let close = match intent {
             BranchIntent::Close => true,
@@ -334,7 +336,7 @@ impl Session {
         Ok(())
     }
 
-    fn on_intersection(&mut self, intent: IntersectionIntent) {
+    pub(super) fn on_intersection(&mut self, intent: IntersectionIntent) {
         let active = &mut self.active_run;
         match intent {
             IntersectionIntent::OpenTutorial => {

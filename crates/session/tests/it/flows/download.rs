@@ -4,6 +4,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::key;
 use quorate_run::catalog;
 use quorate_session::download::{DownloadIntent, Part, parts_for_url};
+use quorate_session::files::FilesIntent;
 use quorate_session::{BrowserEffect, Intent, Modal, Tool, View};
 use quorate_sim::scenario::permalink;
 
@@ -71,6 +72,18 @@ fn python_sandbox_waits_for_its_example_programs() {
 }
 
 #[test]
+fn dropped_file_is_opened_after_the_download() {
+    let mut user = first_visit();
+    let file = br#"{"version": 2, "protocol": "zab"}"#;
+    user.dispatch(Intent::Files(FilesIntent::Read(file[..].into())));
+    user.dispatch(Intent::Files(FilesIntent::Dragging(false)));
+    assert!(user.session.activity().is_intro());
+
+    user.dispatch(Intent::Download(DownloadIntent::Finished));
+    assert_eq!(user.session.active_run().initial_scenario.protocol, "zab");
+}
+
+#[test]
 fn url_waits_only_for_the_parts_that_it_can_show() {
     use Part::{Chinese, Scenarios};
 
@@ -78,7 +91,7 @@ fn url_waits_only_for_the_parts_that_it_can_show() {
         let run = permalink::encode(&catalog::default_for_protocol(protocol));
         format!("#s={run}{rest}")
     };
-    let cases: [(&str, String, Lang, &[Part]); 10] = [
+    let cases: [(&str, String, Lang, &[Part]); 11] = [
         ("", String::new(), Lang::En, &[]),
         ("?view=explore", String::new(), Lang::Zh, &[Chinese]),
         ("?lesson=partitions", String::new(), Lang::En, &Part::ALL),
@@ -98,6 +111,7 @@ fn url_waits_only_for_the_parts_that_it_can_show() {
         ("", link("raft", "&question=a/1"), Lang::En, &Part::ALL),
         ("", link("raft", "&narration=a"), Lang::En, &Part::ALL),
         ("", link("raft", "&task=a"), Lang::En, &Part::ALL),
+        ("", link("raft", "&compare=a"), Lang::En, &Part::ALL),
         ("", link("python", ""), Lang::En, &Part::ALL),
     ];
     for (query, fragment, lang, expected) in cases {

@@ -1,0 +1,17 @@
+// Replaces the loader that wasm_split generates, which imports wasm-bindgen's script under a name
+// that Trunk changes. This text becomes part of that script, which defines `wasm` and `__wbg_load`.
+
+const import1 = { __wasm_split_load_deferred: loadDeferred };
+
+function loadDeferred(callbackIndex, callbackData) {
+  const report = (isLoaded) => wasm.__indirect_function_table.get(callbackIndex)(callbackData, isLoaded);
+  fetch(new URL("deferred.wasm", import.meta.url))
+    .then((response) => __wbg_load(response, { __wasm_split: wasm }))
+    .then(
+      () => report(true),
+      (error) => {
+        console.error(error);
+        report(false);
+      },
+    );
+}
