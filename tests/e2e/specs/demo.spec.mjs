@@ -42,6 +42,30 @@ async function expectBothVerdicts(page) {
   for (const testId of ["status-body", "second-body"]) await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
 }
 
+async function playDemo(page, { activate, addNode, selectNode }) {
+  await activate("explore");
+  for (const node of [6, 7]) {
+    await addNode();
+    await expectNodeState(page, node, "up");
+  }
+  await activate("write-A");
+  await expectVerdict(page, "committed");
+
+  await activate("tool-partition");
+  for (const node of [5, 6, 7]) await selectNode(node);
+  await activate("partition-confirm");
+  await expectPartitions(page, "1 2 3 4|5 6 7");
+  await activate("write-A");
+  await activate("write-B");
+  await expectBothVerdicts(page);
+  for (const testId of ["status-detail", "step-back", "step-forward", "timeline"]) {
+    await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
+  }
+
+  await activate("heal");
+  await expectPartitions(page, "1 2 3 4 5 6 7");
+}
+
 for (const [device, options, createInput] of [
   ["a mouse", { viewport: LAPTOP }, pointerInput("click")],
   ["a touch screen", { viewport: PHONE, hasTouch: true, isMobile: true }, pointerInput("tap")],
@@ -51,34 +75,21 @@ for (const [device, options, createInput] of [
     test.use(options);
 
     test(`the demo takes at most ${MAX_ACTIVATIONS} activations from a first visit`, async ({ page }) => {
-      const { activate, addNode, selectNode } = createInput(page);
       await page.addInitScript(countActivations);
       await openApp(page, "./");
-      await activate("explore");
-      for (const node of [6, 7]) {
-        await addNode();
-        await expectNodeState(page, node, "up");
-      }
-      await activate("write-A");
-      await expectVerdict(page, "committed");
-
-      await activate("tool-partition");
-      for (const node of [5, 6, 7]) await selectNode(node);
-      await activate("partition-confirm");
-      await expectPartitions(page, "1 2 3 4|5 6 7");
-      await activate("write-A");
-      await activate("write-B");
-      await expectBothVerdicts(page);
-      for (const testId of ["status-detail", "step-back", "step-forward", "timeline"]) {
-        await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
-      }
-
-      await activate("heal");
-      await expectPartitions(page, "1 2 3 4 5 6 7");
+      await playDemo(page, createInput(page));
       expect(await page.evaluate(() => globalThis.activations)).toBeLessThanOrEqual(MAX_ACTIVATIONS);
     });
   });
 }
+
+test("the demo works while the rest of the app is still downloading", async ({ page }) => {
+  await page.setViewportSize(LAPTOP);
+  await page.route(/\/(deferred|course|scenarios|chinese)-/, () => {});
+  await page.goto("./");
+  await playDemo(page, pointerInput("click")(page));
+  await expect(page.getByTestId("run")).toHaveAttribute("data-has-all-content", "false");
+});
 
 /** Returns the visible text that is smaller than `minPx` on the screen. */
 const findSmallText = (scope, minPx) =>
