@@ -86,8 +86,8 @@ test("verdicts and bounds equal the native ones for a few submissions", ({ page 
 
 for (const { id } of TASKS) {
   test(`verdicts and bounds equal the native ones for every submission to ${id}`, SOAK, ({ page }) => {
-    test.slow();
     const names = readdirSync(join(SUBMISSIONS, id)).filter((name) => name.endsWith(".py"));
+    test.setTimeout(names.length * 60_000);
     return expectNativeVerdicts(page, id, names);
   });
 }
