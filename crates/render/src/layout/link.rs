@@ -3,7 +3,7 @@
 use quorate_core::ids::{Endpoint, NodeId};
 
 use super::{LabelPlaces, MAX_MESH_NODES, StageLayout, logs};
-use crate::geometry::{Point, QuadBezier, point};
+use crate::geometry::{Point, QuadBezier, point, segments_intersect};
 
 /// How far a message's path deviates from its link, as a fraction of its length.
 const BEND_RATIO: f64 = 0.04;
@@ -168,7 +168,15 @@ impl StageLayout {
                 .clients
                 .iter()
                 .filter(|card| !ends.iter().any(|end| card.contains(*end)));
+            let crosses = |[a, b]: &[Point; 2]| {
+                curve
+                    .segments()
+                    .any(|(p, q)| segments_intersect(p, q, *a, *b))
+            };
+            // A block tree has cracks, but no regions.
+            let mut cracks = self.cracks.iter().filter(|_| self.block_tree.is_some());
             region.contains(curve.point_at(0.5))
+                && !cracks.any(crosses)
                 && nodes.all(|disc| curve.distance(disc.center) > disc.r + CLEARANCE)
                 && cards.all(|card| curve.segments().all(|(p, _)| !card.contains(p)))
         };
