@@ -8,8 +8,8 @@ use crate::geometry::{Point, QuadBezier, Rect, point};
 const HEIGHT: f64 = 17.0;
 /// The distance from the center of a marker to the edge of its label.
 const MARKER_GAP: f64 = 8.5;
-/// A link is short if a label on it could move less than this.
-const MIN_TRAVEL: f64 = 3.0 * HEIGHT;
+/// A steep link is short if a label on it could move less than this.
+const MIN_TRAVEL: f64 = 4.5 * HEIGHT;
 
 impl StageLayout {
     /// Returns the box of the label for a `marker` on `path`. The label rides above the marker, from
@@ -32,7 +32,9 @@ impl StageLayout {
         let forward = (path.end - path.start).normalize();
         let travel = |p: Point| (sender.exit(p, forward), -receiver.exit(p, forward * -1.0));
         let (min, max) = travel(path.start);
-        let center = if max - min >= MIN_TRAVEL {
+        let is_flat = forward.x.abs() > 2.0 * forward.y.abs();
+        let min_travel = if is_flat { 0.0 } else { MIN_TRAVEL };
+        let center = if max - min >= min_travel {
             let lift = point(0.0, MARKER_GAP + HEIGHT / 2.0);
             let (min, max) = travel(marker - lift);
             let above = marker - lift + forward * min.max(0.0).min(max);
@@ -53,11 +55,10 @@ impl StageLayout {
                         (_, Endpoint::Client(_)) => max.min(0.0),
                         _ => 0.0,
                     };
-            let is_flat = forward.x.abs() > 2.0 * forward.y.abs();
             let outward = if is_flat {
                 point(0.0, -1.0)
             } else {
-                path.outward(region.center())
+                point(path.outward(region.center()).x.signum(), 0.0)
             };
             let own = grown(
                 Rect::from_center(start, 2.0 * MARKER_GAP, 2.0 * MARKER_GAP),
