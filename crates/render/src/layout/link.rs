@@ -175,7 +175,7 @@ impl StageLayout {
             };
             // A block tree has cracks, but no regions.
             let mut cracks = self.cracks.iter().filter(|_| self.block_tree.is_some());
-            region.contains(curve.point_at(0.5))
+            curve.segments().all(|(p, _)| region.contains(p))
                 && !cracks.any(crosses)
                 && nodes.all(|disc| curve.distance(disc.center) > disc.r + CLEARANCE)
                 && cards.all(|card| curve.segments().all(|(p, _)| !card.contains(p)))
