@@ -12,7 +12,6 @@ use quorate_run::view_model::spacetime::{
 };
 use quorate_run::view_model::{FaultInterval, LeaderTerm};
 
-use super::labels::LabelPlacer;
 use super::{DiagramConfig, DiagramOptions, MessageArrow};
 use crate::diagram::spacetime::{BAND_HEIGHT, BAND_TOP, FOOTER_HEIGHT, Lifelines};
 use crate::geometry::{Point, Rect, point};
@@ -44,7 +43,8 @@ enum Emphasis {
 
 pub(crate) struct DiagramPainter<'a> {
     pub picture: &'a mut Picture,
-    pub placer: LabelPlacer,
+    /// The areas that further text must not cover.
+    pub occupied: Vec<Rect>,
     pub lifelines: Lifelines,
     pub config: &'a DiagramConfig,
     pub options: DiagramOptions<'a>,
@@ -65,8 +65,9 @@ impl DiagramPainter<'_> {
             w: width,
             h: style.size,
         };
-        let is_free = self.placer.try_reserve(rect);
+        let is_free = !self.occupied.iter().any(|other| other.overlaps(rect));
         if is_free {
+            self.occupied.push(rect);
             self.picture.text(baseline, text, style);
         }
         is_free
@@ -244,7 +245,7 @@ impl DiagramPainter<'_> {
             .filter(|(_, _, arrow)| arrow.end_visible && arrow.message.arrow.lost)
         {
             self.picture.cross(arrow.to, 4.0, ColorToken::Danger);
-            self.placer.reserve(Rect::from_center(arrow.to, 9.0, 9.0));
+            self.occupied.push(Rect::from_center(arrow.to, 9.0, 9.0));
         }
         for (emphasis, color, arrow) in strokes {
             if emphasis != Emphasis::Faint && arrow.end_visible && !arrow.message.arrow.lost {
@@ -297,18 +298,13 @@ impl DiagramPainter<'_> {
         }
     }
 
-    /// Labels the arrows where there is space.
+    /// Labels each arrow at the upper right of its middle, unless other text is already there.
     pub(crate) fn draw_labels(&mut self, arrows: &[MessageArrow], labels: &[LocalizedMsg]) {
+        let options = self.options;
         let candidates = arrows.iter().filter(|arrow| {
             !arrow.message.arrow.background
-                && self.options.message_relation(&arrow.message) != Some(CausalRelation::Concurrent)
+                && options.message_relation(&arrow.message) != Some(CausalRelation::Concurrent)
         });
-        let bounds = Rect {
-            x: self.lifelines.left,
-            y: BAND_TOP + BAND_HEIGHT,
-            w: self.lifelines.right - self.lifelines.left,
-            h: self.config.dimensions.1 - FOOTER_HEIGHT - BAND_TOP - BAND_HEIGHT,
-        };
         let mut labeled = Vec::new();
         for arrow in candidates {
             // A broadcast is labeled only once.
@@ -321,19 +317,11 @@ impl DiagramPainter<'_> {
                 continue;
             };
             let text = render(label, self.options.lang);
-            let width = text_width(&text, FONT_SIZE) + 4.0;
-            // Try the midpoint, then closer to the head, where a sender's arrows are farthest
-            // apart.
-            let anchors = [0.5, 0.72, 0.3].map(|fraction| arrow.from.lerp(arrow.to, fraction));
-            let free = anchors.into_iter().find_map(|position| {
-                self.placer
-                    .place_near(position, width, FONT_SIZE + 3.0, bounds)
-            });
-            if let Some(rect) = free {
+            let baseline = arrow.from.lerp(arrow.to, 0.5) + point(7.0, -6.0);
+            let span = self.lifelines.left..self.lifelines.right - text_width(&text, FONT_SIZE);
+            let style = TextStyle::new(FONT_SIZE, Anchor::Start, arrow.color());
+            if span.contains(&baseline.x) && self.try_draw_text(baseline, &text, style) {
                 labeled.push(broadcast_key);
-                let style = TextStyle::new(FONT_SIZE, Anchor::Start, arrow.color());
-                self.picture
-                    .text(point(rect.x + 2.0, rect.y + FONT_SIZE - 1.0), &text, style);
             }
         }
     }

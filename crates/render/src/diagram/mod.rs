@@ -6,7 +6,6 @@
 //! as a crash or an election.
 
 mod drawing;
-mod labels;
 mod markers;
 pub mod spacetime;
 pub mod timescale;
@@ -23,7 +22,6 @@ use crate::geometry::{Point, Rect, distance_to_segment, point};
 use crate::interaction::hit::HitTarget;
 use crate::picture::{ColorToken, Picture};
 use drawing::{DiagramPainter, MIN_PITCH_FOR_LABELS};
-use labels::LabelPlacer;
 use spacetime::{DiagramSize, Lifelines};
 use timescale::TimeWindow;
 
@@ -167,7 +165,7 @@ impl Diagram {
         markers::remove_hidden(&mut diagram.markers);
         let mut painter = DiagramPainter {
             picture: &mut diagram.picture,
-            placer: LabelPlacer::default(),
+            occupied: Vec::new(),
             lifelines,
             config,
             options,
@@ -178,8 +176,8 @@ impl Diagram {
             // Reserve space for the markers first. Labels use what is left.
             for (marker_position, _) in &diagram.markers {
                 painter
-                    .placer
-                    .reserve(Rect::from_center(*marker_position, 13.0, 13.0));
+                    .occupied
+                    .push(Rect::from_center(*marker_position, 13.0, 13.0));
             }
             painter.draw_grid(&content.services);
             painter.draw_fault_bands(&faults);
