@@ -1,5 +1,3 @@
-//! The error for content that the release build of the web app downloads instead of embedding.
-
 //! Support for the parts of the web app that a release build downloads after its first screen.
 
 use std::fmt;
