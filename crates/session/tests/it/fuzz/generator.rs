@@ -195,7 +195,7 @@ impl<'a> Generator<'a> {
         }
     }
 
-    #[allow(
+    #[expect(
         unreachable_patterns,
         reason = "`Apply` is listed once for each intent"
     )]
