@@ -276,7 +276,7 @@ fn majority_protocols_get_the_same_diagnosis() {
         (
             5,
             partition(4..=5),
-            "Only nodes 1, 2 and 3 can still accept writes. If node 1, 2 or 3 fails, writes stop.",
+            "Only nodes 1, 2 and 3 can still complete writes. If node 1, 2 or 3 fails, writes stop.",
         ),
         (4, partition(3..=4), "To commit x = 9, heal the network."),
         (31, vec![], "The cluster can survive 15 failures."),
