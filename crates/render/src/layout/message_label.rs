@@ -28,7 +28,13 @@ impl StageLayout {
             Rect::from_center(rect.center(), rect.w + sign * width, rect.h + sign * HEIGHT)
         };
         let [sender, receiver] = [from, to].map(|end| grown(self.footprint(end), 1.0));
-        let region = self.common_region(from, to);
+        // A message to another side ends at the crack, so its label must not cross it either.
+        let last = if self.are_separated(from, to) {
+            from
+        } else {
+            to
+        };
+        let region = self.common_region(from, last);
         let forward = (path.end - path.start).normalize();
         let travel = |p: Point| (sender.exit(p, forward), -receiver.exit(p, forward * -1.0));
         let (min, max) = travel(path.start);
