@@ -144,7 +144,11 @@ impl NodePainter<'_> {
                     point(label.bounds.w / 2.0 - 3.0, 0.0),
                 );
                 let strike = Outline::line(center - half, center + half);
-                let group = label.draw(group, chip_paint(ColorToken::Danger), ColorToken::Danger);
+                let group = label.draw(
+                    group,
+                    chip_paint(ColorToken::Danger),
+                    ColorToken::Foreground,
+                );
                 Some(group.with_shape(strike, Paint::line(ColorToken::Danger, 1.4)))
             }
             None => {
