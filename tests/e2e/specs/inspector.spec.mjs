@@ -47,9 +47,12 @@ test("a link can be degraded, cut in each direction and healed", async ({ page }
   await expectLinkFaults(page, 1);
   await expectStatus(linkDirection(page, 1, 3), "cut");
   await expectStatus(linkDirection(page, 3, 1), "healthy");
-  const marker = await page.locator(".cut-link path:nth-child(1):nth-last-child(2)").boundingBox();
-  const distanceTo = ({ x, y }) => Math.hypot(marker.x - x, marker.y - y);
-  expect(distanceTo(node3), "the marker is at the receiving end").toBeLessThan(distanceTo(node1));
+  const distanceFromSender = async (path) => {
+    const { x, y, width, height } = await page.locator(`.cut-link path${path}`).boundingBox();
+    return Math.hypot(x + width / 2 - node1.x, y + height / 2 - node1.y);
+  };
+  const arrowhead = await distanceFromSender(":nth-child(1):nth-last-child(2)");
+  expect(arrowhead, "the arrowhead runs into the break").toBeLessThan(await distanceFromSender(":nth-child(2)"));
 
   await linkDirection(page, 3, 1).getByTestId("cut-one-way").click();
   await expectLinkFaults(page, 2);
