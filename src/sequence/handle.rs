@@ -17,6 +17,7 @@ struct Inner {
     /// Set while the diagram is mounted.
     on_frame: RefCell<Option<Callback<Rc<SequenceFrame>>>>,
     on_repaint: RefCell<Callback<()>>,
+    on_next_frame: RefCell<Option<Callback<SequenceFrame>>>,
 }
 
 /// A shared handle to the sequence diagram's state. The root component creates it, so the rows
@@ -49,6 +50,9 @@ impl SequenceHandle {
             return;
         };
         let frame = self.0.viewport.borrow_mut().frame(run);
+        if let Some(callback) = self.0.on_next_frame.take() {
+            callback.emit(frame.clone());
+        }
         if self.0.frame.borrow().as_deref() != Some(&frame) {
             let frame = Rc::new(frame);
             self.0.frame.replace(Some(Rc::clone(&frame)));
@@ -68,6 +72,12 @@ impl SequenceHandle {
     /// Mutates the viewport and requests a repaint.
     pub(super) fn update_viewport(&self, change: impl FnOnce(&mut SequenceViewport)) {
         change(&mut self.0.viewport.borrow_mut());
+        self.request_repaint();
+    }
+
+    /// Calls `callback` with the next frame. Unlike the rendered one, it reflects all earlier input.
+    pub(super) fn with_next_frame(&self, callback: Callback<SequenceFrame>) {
+        self.0.on_next_frame.replace(Some(callback));
         self.request_repaint();
     }
 

@@ -56,8 +56,8 @@ pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
         ontouch,
     } = use_scrolling(handle, &list, &frame, scale);
     let onkeydown = {
-        let (handle, frame, context) = (handle.clone(), Rc::clone(&frame), context.clone());
-        move |event: KeyboardEvent| on_key_down(&event, &handle, &frame, &context)
+        let (handle, context) = (handle.clone(), context.clone());
+        move |event: KeyboardEvent| on_key_down(&event, &handle, &context)
     };
     let follow = use_callback(
         (handle.clone(), list.clone()),
@@ -124,12 +124,7 @@ fn use_frame(handle: &SequenceHandle, height: f64) -> Rc<SequenceFrame> {
     Rc::clone(&*frame)
 }
 
-fn on_key_down(
-    event: &KeyboardEvent,
-    handle: &SequenceHandle,
-    frame: &SequenceFrame,
-    context: &AppContext,
-) {
+fn on_key_down(event: &KeyboardEvent, handle: &SequenceHandle, context: &AppContext) {
     if event.ctrl_key() || event.alt_key() || event.meta_key() {
         return;
     }
@@ -141,15 +136,21 @@ fn on_key_down(
         "Home" => FocusMove::First,
         "End" => FocusMove::Last,
         "Enter" => {
-            if let Some((index, row)) = frame.focused() {
-                event.prevent_default();
-                activate(index, row, handle, context);
-            }
-            return;
+            event.prevent_default();
+            return activate_focused_row(handle, context);
         }
         _ => return,
     };
     // This also keeps the key from acting as a global shortcut.
     event.prevent_default();
     handle.update_viewport(|viewport| viewport.move_focus(movement));
+}
+
+fn activate_focused_row(handle: &SequenceHandle, context: &AppContext) {
+    let (target, context) = (handle.clone(), context.clone());
+    handle.with_next_frame(Callback::from(move |frame: SequenceFrame| {
+        if let Some((index, row)) = frame.focused() {
+            activate(index, row, &target, &context);
+        }
+    }));
 }

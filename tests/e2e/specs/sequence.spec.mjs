@@ -2,7 +2,7 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  openApp, openScenario, pause, press, readRun, setMaxSpeed, waitForFrames, waitForRun,
+  openApp, openScenario, pause, readRun, setMaxSpeed, waitForFrames, waitForRun,
 } from "../support/app.mjs";
 import { CLIPBOARD_PERMISSIONS } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
@@ -75,7 +75,10 @@ test("the sequence diagram follows the run, seeks and copies itself as Mermaid",
   await page.getByTestId("sequence-every-message").click();
   await expect(rows.first()).toHaveAccessibleName(/^Nodes 4 and 5 crash/);
   await list.focus();
-  await press(page, "Home", "Enter");
+  // Both keys arrive before the next frame is rendered.
+  await list.evaluate((list) => {
+    for (const key of ["Home", "Enter"]) list.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+  });
   await waitForRun(page, ({ step }) => step < afterClick.step);
   await expect(rows).toHaveCount(1);
 
