@@ -2,7 +2,7 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{document, window};
-use quorate_session::Intent;
+use quorate_session::{Intent, Modal};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, HtmlInputElement, HtmlSelectElement, KeyboardEvent};
 use yew::html::Scope;
@@ -23,11 +23,11 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
                 let Some(event) = event.dyn_ref::<KeyboardEvent>() else {
                     return;
                 };
-                if !is_app_shortcut(event) {
+                let app = scope.get_component();
+                if !is_app_shortcut(event) || app.as_deref().is_some_and(has_open_dialog) {
                     return;
                 }
                 let (key, shift) = (event.key(), event.shift_key());
-                let app = scope.get_component();
                 if app.is_some_and(|app| app.session.intent_for_key(&key, shift).is_some()) {
                     event.prevent_default();
                 }
@@ -124,11 +124,14 @@ pub(crate) fn is_app_shortcut(event: &KeyboardEvent) -> bool {
     let target = event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok());
-    // An open dialog receives all keys, wherever the focus is.
-    let dialog = document().query_selector("dialog[open]").ok().flatten();
-    let is_consumed =
-        dialog.is_some() || target.is_some_and(|target| consumes_key(&target, &event.key()));
+    let is_consumed = target.is_some_and(|target| consumes_key(&target, &event.key()));
     !handled && !has_modifier && !is_consumed
+}
+
+/// Returns whether a dialog receives all keys, wherever the focus is. One that the session has
+/// closed does not, although its element stays open until the next render.
+fn has_open_dialog(app: &App) -> bool {
+    *app.session.modal() != Modal::None && dom::query::<Element>("dialog[open]").is_some()
 }
 
 fn consumes_key(target: &Element, key: &str) -> bool {

@@ -58,6 +58,11 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
   await press(page, "1", "6", "Enter");
   await expectText(page.getByTestId("step-counter"), "16 / 16");
   await press(page, "g");
+  // On a slow machine, the next key arrives before the dialog's element has closed.
+  await page.getByTestId("slide-list-dialog").evaluate((dialog) => {
+    const close = dialog.close.bind(dialog);
+    dialog.close = () => addEventListener("keyup", () => close(), { once: true });
+  });
   await page.getByTestId("go-to-slide-7").click();
   await press(page, "PageDown");
   await expectSlideQuestion(page, HEAL_QUESTION);
