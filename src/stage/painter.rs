@@ -9,7 +9,7 @@ use quorate_render::geometry::outline::Outline;
 use quorate_render::interaction::hit::HitTarget;
 use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Paint};
-use quorate_render::stage::{DrawContext, MESSAGE_RADIUS, MessageLayer, Ripple};
+use quorate_render::stage::{DrawContext, Foreground, MESSAGE_RADIUS, MessageLayer, Ripple};
 use quorate_run::Run;
 use quorate_run::view_model::MessageId;
 
@@ -18,6 +18,7 @@ use crate::browser::canvas::{Palette, Surface};
 #[derive(Default)]
 pub(crate) struct StagePainter {
     pub surface: Option<Surface>,
+    pub foreground: Foreground,
     pub ripples: Vec<Ripple>,
     pub layout: Option<Rc<StageLayout>>,
     pub palette: Palette,
@@ -52,6 +53,7 @@ impl StagePainter {
         };
         let draw_context = DrawContext {
             layout,
+            foreground: &self.foreground,
             lang: self.lang,
             reduced_motion: self.reduced_motion,
             ripples: &self.ripples,

@@ -8,7 +8,7 @@ use quorate_core::msg;
 use quorate_course::figure::Grid;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::stage::{
-    Focus, GroupKind, GroupOwner, NetworkView, Ripple, ShapeGroup, draw_cluster,
+    Focus, Foreground, GroupKind, GroupOwner, NetworkView, Ripple, ShapeGroup, draw_cluster,
 };
 use quorate_render::viewport::Viewport;
 use quorate_run::view_model::{ClusterView, MessageId};
@@ -103,7 +103,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         played: props.played_node,
     };
     let groups = draw_cluster(cluster, &stage_layout, focus, lang);
-    use_painter(props, &canvas, &stage_layout);
+    use_painter(props, &canvas, &stage_layout, Foreground::new(&groups));
 
     let handlers = StageHandlers {
         wrapper: wrapper.clone(),
@@ -261,7 +261,12 @@ fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>) -> Rc<StageLayou
 
 /// Connects the painter to `canvas`, and keeps it up to date.
 #[hook]
-fn use_painter(props: &StageViewProps, canvas: &NodeRef, layout: &Rc<StageLayout>) {
+fn use_painter(
+    props: &StageViewProps,
+    canvas: &NodeRef,
+    layout: &Rc<StageLayout>,
+    foreground: Foreground,
+) {
     let handle = props.handle.clone();
     use_effect_with((canvas.clone(), handle.clone()), |(canvas, handle)| {
         handle.update_painter(|painter| {
@@ -283,11 +288,12 @@ fn use_painter(props: &StageViewProps, canvas: &NodeRef, layout: &Rc<StageLayout
         props.incoming_message,
         props.reduced_motion,
     );
-    let inputs = (handle, layout.clone(), ripples, options);
-    use_effect_with(inputs, |(handle, layout, ripples, options)| {
+    let inputs = (handle, layout.clone(), foreground, ripples, options);
+    use_effect_with(inputs, |(handle, layout, foreground, ripples, options)| {
         let (lang, selection, incoming_message, reduced_motion) = *options;
         handle.update_painter(|painter| {
             painter.layout = Some(layout.clone());
+            painter.foreground.clone_from(foreground);
             painter.ripples.clone_from(ripples);
             (painter.lang, painter.reduced_motion) = (lang, reduced_motion);
             (painter.selected, painter.selected_node) = match selection {

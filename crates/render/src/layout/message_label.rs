@@ -14,14 +14,14 @@ const MIN_TRAVEL: f64 = 4.5 * HEIGHT;
 impl StageLayout {
     /// Returns the box of the label for a `marker` on `path`. The label rides above the marker, from
     /// just beyond the sender to just before the receiver. On a short link, it rides beside the
-    /// marker instead. Returns `None` while that place is beneath a node or card.
+    /// marker instead.
     pub(crate) fn message_label(
         &self,
         [from, to]: [Endpoint; 2],
         path: QuadBezier,
         marker: Point,
         width: f64,
-    ) -> Option<Rect> {
+    ) -> Rect {
         let label = |center| Rect::from_center(center, width, HEIGHT);
         // The label is clear of a box while its center is outside of the grown box.
         let grown = |rect: Rect, sign: f64| {
@@ -80,18 +80,7 @@ impl StageLayout {
                         .map(|end| end.exit(beside, outward))
                         .fold(0.0, f64::max)
         };
-        let bounds = label(grown(region, -1.0).clamp(center));
-        (!self.is_covered(bounds.inflate(-3.0))).then_some(bounds)
-    }
-
-    fn is_covered(&self, label: Rect) -> bool {
-        let tallies = self.tally_areas.iter().map(|area| &area.bounds);
-        let mut cards = self.clients.iter().chain(tallies);
-        cards.any(|card| card.overlaps(label))
-            || self
-                .nodes
-                .iter()
-                .any(|disc| label.distance(disc.center) < disc.r)
+        label(grown(region, -1.0).clamp(center))
     }
 
     /// Returns the box of a client, or of a node with the middle part of its labels.

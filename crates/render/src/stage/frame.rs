@@ -4,7 +4,9 @@ use quorate_core::i18n::Lang;
 use quorate_run::Run;
 use quorate_run::view_model::ClusterView;
 
-use super::{DrawContext, Focus, MessageLayer, NetworkView, Ripple, ShapeGroup, draw_cluster};
+use super::{
+    DrawContext, Focus, Foreground, MessageLayer, NetworkView, Ripple, ShapeGroup, draw_cluster,
+};
 use crate::layout::StageLayout;
 use crate::picture::Shape;
 
@@ -31,6 +33,7 @@ impl StageFrame {
         let (ground, rest): (Vec<_>, Vec<_>) = parts.partition(|group| group.kind.is_ground());
         groups.extend(ground);
         let ground_len = groups.len();
+        let foreground = Foreground::new(&rest);
         groups.extend(rest);
         let ripples = if is_still {
             Vec::new()
@@ -39,6 +42,7 @@ impl StageFrame {
         };
         let context = DrawContext {
             layout,
+            foreground: &foreground,
             ripples: &ripples,
             lang,
             reduced_motion: false,

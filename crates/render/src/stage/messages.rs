@@ -17,8 +17,8 @@ use quorate_protocol_api::view_model::SemanticColor;
 use quorate_run::Run;
 use quorate_run::view_model::{InFlightMessage, MessageId};
 
-use super::Ripple;
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
+use super::{Foreground, Ripple};
 use crate::geometry::outline::{CircularArc, MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::{Arrangement, Disc, StageLayout};
@@ -28,6 +28,8 @@ use crate::text_metrics::text_width;
 /// The maximum radius of a message marker, in logical units (before viewport scaling).
 pub const MESSAGE_RADIUS: f64 = 7.5;
 const LABEL_FONT_SIZE: f64 = 13.0;
+/// The margin of a label that holds no text.
+const LABEL_PADDING: f64 = 2.0;
 /// With more messages in flight than this, none are labeled.
 const MAX_LABELED_MESSAGES: usize = 60;
 /// Spacing of messages queued at a paused node.
@@ -57,6 +59,7 @@ const SEMANTIC_COLORS: [SemanticColor; 7] = [
 #[derive(Clone, Copy)]
 pub struct DrawContext<'a> {
     pub layout: &'a StageLayout,
+    pub foreground: &'a Foreground,
     pub ripples: &'a [Ripple],
     pub lang: Lang,
     /// Omits message trails and ripples for users who prefer reduced motion.
@@ -186,15 +189,7 @@ impl MessageLayer {
                 draw_trail(&mut self.picture, message, *path);
             }
         }
-        // Keep messages smaller than nodes, especially in the tightly packed block tree layout.
-        let relative_size = if context.layout.block_tree.is_some() {
-            0.18
-        } else {
-            0.4
-        };
-        let r = MESSAGE_RADIUS
-            .min(context.layout.node_radius() * relative_size)
-            .max(3.2);
+        let r = marker_radius(context.layout);
         for PlacedMessage {
             message, position, ..
         } in placed
@@ -251,7 +246,8 @@ impl MessageLayer {
     }
 
     /// Labels each broadcast and each round of replies once, preferably on its longest path, where
-    /// there is the most room. Of two labels that meet, only the first is drawn.
+    /// there is the most room. A label is left out while it would meet an earlier one, the marker
+    /// of a message that is not periodic, or the foreground.
     fn draw_labels(&mut self, placed: &mut [PlacedMessage], context: DrawContext) {
         let layout = context.layout;
         let is_selected = |message: &InFlightMessage| context.selected == Some(message.message);
@@ -260,6 +256,11 @@ impl MessageLayer {
             let length = path.start.distance(path.end) as u32;
             Reverse((is_selected(message), arrives, length, message.message))
         });
+        let r = marker_radius(layout);
+        let covers_marker = |label: Rect| {
+            let mut others = placed.iter().filter(|other| !other.message.background);
+            others.any(|other| label.distance(other.position) < r)
+        };
         let mut drawn: Vec<(&InFlightMessage, Rect)> = Vec::new();
         for PlacedMessage {
             message,
@@ -283,12 +284,14 @@ impl MessageLayer {
             };
             let bounds =
                 layout.message_label([message.from, message.to], *path, *position, label.width);
-            let Some(bounds) =
-                bounds.filter(|bounds| !drawn.iter().any(|(_, other)| other.overlaps(*bounds)))
-            else {
+            let text_bounds = bounds.inflate(-LABEL_PADDING);
+            if drawn.iter().any(|(_, other)| other.overlaps(bounds))
+                || covers_marker(text_bounds)
+                || context.foreground.overlaps(text_bounds)
+            {
                 continue;
-            };
-            drawn.push((message, bounds.inflate(-3.0)));
+            }
+            drawn.push((message, text_bounds));
             let opacity = message
                 .lost
                 .map_or(1.0, |visibility| f64::from(visibility).max(0.25));
@@ -304,6 +307,16 @@ impl MessageLayer {
             );
         }
     }
+}
+
+/// Keeps markers smaller than nodes, especially in the tightly packed block tree layout.
+fn marker_radius(layout: &StageLayout) -> f64 {
+    let relative_size = if layout.block_tree.is_some() {
+        0.18
+    } else {
+        0.4
+    };
+    (layout.node_radius() * relative_size).clamp(3.2, MESSAGE_RADIUS)
 }
 
 /// Puts a message on its path, or in the queue of a paused node. `queues` has their lengths so far.

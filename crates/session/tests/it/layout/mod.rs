@@ -2,6 +2,7 @@
 //! lecture slide and real-system example, on several screens and in both languages.
 
 mod bounds;
+mod messages;
 mod partitions;
 mod screens;
 mod states;

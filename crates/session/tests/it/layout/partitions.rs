@@ -1,14 +1,11 @@
 //! Tests how the stage divides into sides, and what a line drawn across it does.
 
-use std::collections::BTreeSet;
-
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_render::geometry::{Point, point};
 use quorate_render::interaction::cut::{CutEffect, cut_effect};
 use quorate_render::layout::StageLayout;
-use quorate_render::picture::Shape;
 use quorate_render::stage::{Focus, GroupKind, StageFrame, draw_cluster};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
@@ -103,32 +100,6 @@ fn messages_do_not_cross_the_crack() {
         (crack - 25.0..=crack + 0.01).contains(&furthest),
         "{furthest} and {crack}"
     );
-}
-
-#[test]
-fn messages_are_labeled_clear_of_the_nodes_in_flight() {
-    let mut demo = open("vote", 5);
-    demo.write(0);
-    let layout = layout(&demo);
-    let mut seen = BTreeSet::new();
-    for _ in 0..100 {
-        demo.wait(3);
-        let frame = StageFrame::draw(&demo.run, &demo.run.cluster_view(), &layout, Lang::En, true);
-        for shape in &frame.moving.picture.shapes {
-            let (Shape::Text { text, .. }, Some(bounds)) = (shape, shape.text_bounds()) else {
-                continue;
-            };
-            let mut nodes = layout.nodes.iter();
-            assert!(
-                nodes.all(|disc| bounds.distance(disc.center) > disc.r),
-                "“{text}” is beneath a node"
-            );
-            seen.insert(text.clone());
-        }
-    }
-    for label in ["write x = 2", "Propose x = 2", "Yes", "Commit x = 2"] {
-        assert!(seen.contains(label), "{label} in {seen:?}");
-    }
 }
 
 #[test]

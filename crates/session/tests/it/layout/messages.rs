@@ -1,0 +1,82 @@
+//! Tests the labels of messages in flight, frame by frame.
+
+use std::collections::BTreeSet;
+
+use quorate_core::i18n::Lang;
+use quorate_render::geometry::outline::Outline;
+use quorate_render::picture::Shape;
+use quorate_render::stage::StageFrame;
+use quorate_sim::scenario::file::LayoutName;
+
+use super::bounds::DrawingArea;
+use super::states::Demo;
+use super::{LAPTOP, PHONE, PROJECTOR};
+
+/// Plays the next 300 ms and returns the labels that were shown. Panics if one meets a node, a
+/// badge, a tag, a chip, a card or a marker.
+fn watch_labels(demo: &mut Demo, area: DrawingArea) -> BTreeSet<String> {
+    let mut seen = BTreeSet::new();
+    let mut in_flight = Vec::new();
+    for _ in 0..100 {
+        demo.wait(3);
+        let cluster = demo.run.cluster_view();
+        let layout = area.layout(&cluster, LayoutName::Ring);
+        let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En, true);
+        demo.run.in_flight_messages(&mut in_flight);
+        in_flight.retain(|message| !message.background);
+        for shape in &frame.moving.picture.shapes {
+            let (Shape::Text { text, .. }, Some(bounds)) = (shape, shape.text_bounds()) else {
+                continue;
+            };
+            let bounds = bounds.inflate(-2.0);
+            for group in frame.groups.iter().filter(|group| !group.kind.is_ground()) {
+                let meets = match group.shapes.first() {
+                    Some(Shape::Path(Outline::Circle(center, r), _)) => {
+                        bounds.distance(*center) < *r
+                    }
+                    Some(Shape::Path(Outline::Rect(rect, _), _)) => rect.overlaps(bounds),
+                    _ => false,
+                };
+                assert!(!meets, "“{text}” is beneath a {:?}", group.kind);
+            }
+            for (id, position) in &frame.moving.positions {
+                let is_periodic = in_flight.iter().all(|message| message.message != *id);
+                assert!(
+                    is_periodic || !bounds.contains(*position),
+                    "“{text}” covers a marker"
+                );
+            }
+            seen.insert(text.clone());
+        }
+    }
+    seen
+}
+
+#[test]
+fn every_kind_of_message_in_a_write_is_labeled() {
+    for nodes in [3, 5, 7, 15] {
+        for area in [LAPTOP, PROJECTOR, PHONE] {
+            let mut demo = Demo::open("vote", nodes).expect("the vote allows any size");
+            demo.write(0);
+            let seen = watch_labels(&mut demo, area);
+            for label in ["Propose x = 2", "Yes", "Commit x = 2"] {
+                assert!(seen.contains(label), "{label} in {seen:?}");
+            }
+            // Elsewhere, the client's link can be shorter than the label.
+            if nodes == 5 && area.size == LAPTOP.size {
+                assert!(seen.contains("write x = 2"), "{seen:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn labels_stay_clear_during_a_partition() {
+    for protocol in ["vote", "raft", "paxos", "register"] {
+        for area in [LAPTOP, PROJECTOR, PHONE] {
+            let mut demo = Demo::open(protocol, 7).expect("the protocol allows seven nodes");
+            demo.write_on_both_sides();
+            assert!(!watch_labels(&mut demo, area).is_empty(), "{protocol}");
+        }
+    }
+}
