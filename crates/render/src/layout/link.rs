@@ -1,6 +1,6 @@
 //! The curves of network links, and of the messages that travel along them.
 
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 
 use super::{LabelPlaces, MAX_MESH_NODES, StageLayout, logs};
 use crate::geometry::{Point, QuadBezier, point, segments_intersect};
@@ -34,6 +34,13 @@ impl StageLayout {
     pub fn links_path(&self, links: impl IntoIterator<Item = (Endpoint, Endpoint)>) -> String {
         let curves = links.into_iter().filter_map(|(a, b)| self.link(a, b));
         curves.map(QuadBezier::svg_path).collect()
+    }
+
+    /// Returns whether a link passes beneath no node or client other than its endpoints and the
+    /// `allowed` nodes.
+    pub(crate) fn is_link_clear(&self, a: Endpoint, b: Endpoint, allowed: NodeSet) -> bool {
+        let route = self.route(a, b);
+        route.is_some_and(|curve| self.passes_others(curve, allowed, 0.0))
     }
 
     /// Returns whether there is room for thick lines from `hub` to the other nodes on its side.
@@ -159,15 +166,6 @@ impl StageLayout {
             })
         };
         let is_clear = |curve: &QuadBezier| {
-            let ends = [curve.start, curve.end];
-            let mut nodes = self
-                .nodes
-                .iter()
-                .filter(|disc| !ends.contains(&disc.center));
-            let mut cards = self
-                .clients
-                .iter()
-                .filter(|card| !ends.iter().any(|end| card.contains(*end)));
             let crosses = |[a, b]: &[Point; 2]| {
                 curve
                     .segments()
@@ -177,11 +175,27 @@ impl StageLayout {
             let mut cracks = self.cracks.iter().filter(|_| self.block_tree.is_some());
             curve.segments().all(|(p, _)| region.contains(p))
                 && !cracks.any(crosses)
-                && nodes.all(|disc| curve.distance(disc.center) > disc.r + CLEARANCE)
-                && cards.all(|card| curve.segments().all(|(p, _)| !card.contains(p)))
+                && self.passes_others(*curve, NodeSet::EMPTY, CLEARANCE)
         };
         let ratios = DETOURS.into_iter().flat_map(|ratio| [ratio, -ratio]);
         ratios.skip(1).filter_map(bent).find(is_clear)
+    }
+
+    /// Returns whether a curve between two anchors misses all other clients, and keeps `clearance`
+    /// from all other nodes except the `allowed` ones.
+    fn passes_others(&self, curve: QuadBezier, allowed: NodeSet, clearance: f64) -> bool {
+        let ends = [curve.start, curve.end];
+        let others = NodeSet::all(self.nodes.len() as u8).difference(allowed);
+        let mut nodes = others
+            .iter()
+            .map(|node| self.nodes[node.index()])
+            .filter(|disc| !ends.contains(&disc.center));
+        let mut cards = self
+            .clients
+            .iter()
+            .filter(|card| !ends.iter().any(|end| card.contains(*end)));
+        nodes.all(|disc| curve.distance(disc.center) > disc.r + clearance)
+            && cards.all(|card| curve.segments().all(|(p, _)| !card.contains(p)))
     }
 
     /// Returns the distance from an endpoint's anchor at which a marker is clear of it and of its

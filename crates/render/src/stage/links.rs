@@ -5,7 +5,7 @@
 //! different endpoints.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_run::view_model::{ClusterView, LinkFault};
 use quorate_sim::action::LinkOverride;
@@ -106,9 +106,12 @@ impl NetworkView {
         links.map(|(a, b)| (a.into(), b.into()))
     }
 
+    /// Leaves out a link that would seem to end at another node or client.
     fn requests(&self, layout: &StageLayout) -> impl Iterator<Item = LinkEnds> {
         let links = self.pending_requests.iter().copied();
-        links.filter(|(a, b)| !layout.are_separated(*a, *b))
+        links.filter(|(a, b)| {
+            !layout.are_separated(*a, *b) && layout.is_link_clear(*a, *b, NodeSet::EMPTY)
+        })
     }
 
     pub fn draw(&self, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {

@@ -126,8 +126,11 @@ pub(super) fn draw(
         && cluster.running_nodes().contains(collector)
     {
         let voters = placed.voters.without(collector).iter();
-        let path =
-            Outline::Path(layout.links_path(voters.map(|node| (collector.into(), node.into()))));
+        // In a crowded ring, a spoke could seem to end at a node that has not voted.
+        let links = voters
+            .map(|node| (collector.into(), node.into()))
+            .filter(|(a, b)| layout.is_link_clear(*a, *b, placed.voters));
+        let path = Outline::Path(layout.links_path(links));
         if !layout.has_thick_spokes(collector) {
             let width = (layout.node_radius() * 0.1).min(2.0);
             spokes.draw(path, Paint::line(color, width).with_opacity(0.5));

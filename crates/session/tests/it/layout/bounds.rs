@@ -2,9 +2,9 @@
 //! wrong nodes.
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_render::geometry::outline::Outline;
-use quorate_render::geometry::{Point, Rect};
+use quorate_render::geometry::{Point, QuadBezier, Rect, point};
 use quorate_render::layout::{Arrangement, Disc, StageLayout};
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup, StageFrame};
@@ -76,6 +76,7 @@ impl<'a> RenderedStage<'a> {
         self.check_overlaps(&marks, &mut problems);
         self.check_regions(&marks, &mut problems);
         self.check_voters(&mut problems);
+        self.check_lines(&mut problems);
         problems
     }
 
@@ -211,4 +212,45 @@ impl<'a> RenderedStage<'a> {
             }
         }
     }
+
+    /// A client's link may touch only its own node, and a spoke only the nodes of a tally.
+    fn check_lines(&self, problems: &mut Vec<String>) {
+        let tallies = self.cluster.tallies.iter().map(|shown| &shown.tally);
+        let voters: NodeSet = tallies
+            .flat_map(|tally| tally.yes.with(tally.collector).iter())
+            .collect();
+        for group in &self.groups {
+            let allowed = match group.kind {
+                GroupKind::PendingRequest => NodeSet::EMPTY,
+                GroupKind::Spokes => voters,
+                _ => continue,
+            };
+            let Some(Shape::Path(Outline::Path(path), _)) = group.shapes.first() else {
+                continue;
+            };
+            for curve in parse_curves(path) {
+                let is_crossed = |Disc { center, r }: &Disc| {
+                    let ends = [curve.start, curve.end];
+                    let is_own = ends.iter().any(|end| end.distance(*center) < r + 1.0);
+                    !is_own && curve.distance(*center) < 0.8 * r
+                };
+                let mut others = self.discs().filter(|(node, _)| !allowed.contains(*node));
+                if let Some((node, _)) = others.find(|(_, disc)| is_crossed(disc)) {
+                    problems.push(format!("{:?} passes beneath {node:?}", group.kind));
+                }
+            }
+        }
+    }
+}
+
+/// Parses SVG path data that consists of quadratic curves.
+fn parse_curves(path: &str) -> Vec<QuadBezier> {
+    let numbers = path.split(['M', 'Q', ' ', ',']).filter(|s| !s.is_empty());
+    let numbers: Vec<f64> = numbers.map(|s| s.parse().expect("a number")).collect();
+    let curve = |n: &[f64]| QuadBezier {
+        start: point(n[0], n[1]),
+        control: point(n[2], n[3]),
+        end: point(n[4], n[5]),
+    };
+    numbers.chunks(6).map(curve).collect()
 }
