@@ -222,7 +222,7 @@ async fn majority_commits_minority_blocks_and_nodes_converge() {
         let label = format!("[data-testid=node-{node}][aria-label*='x = 2']");
         select(&label).await;
     }
-    expect_text("second-headline", "Discarded").await;
+    expect_text("second-headline", "Will never commit").await;
     write('B', 4, "ok").await;
 }
 

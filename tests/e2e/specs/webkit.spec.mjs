@@ -44,7 +44,7 @@ async function playDemo(page, url, screenshotPath) {
   await writeFile(screenshotPath, await page.screenshot());
 
   // Healing before the minority gives up would let its write commit too.
-  await expectText("status-line", "Discarded");
+  await expectText("status-line", "Will never commit");
   await click("heal");
   for (const node of [5, 6, 7]) await expectText(`node-${node}`, "x = 2");
   expect(await page.evaluate(() => globalThis.errors)).toEqual([]);

@@ -124,7 +124,7 @@ fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
         let after = lines(&run);
         assert_eq!(after[0], during[0], "{setup:?}");
         assert!(
-            after[1].starts_with("Discarded. x = 3"),
+            after[1].starts_with("Will never commit. x = 3"),
             "{setup:?}: {after:?}"
         );
     }
@@ -217,7 +217,7 @@ fn write_that_found_no_leader_keeps_its_reason_after_healing() {
         wait(&mut run, 5_000);
         assert_eq!(
             lines(&run),
-            ["Discarded. x = 3 could reach only 3 of 7 nodes: no majority."]
+            ["Will never commit. x = 3 could reach only 3 of 7 nodes: no majority."]
         );
     }
 }

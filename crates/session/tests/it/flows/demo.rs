@@ -225,7 +225,7 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
     if protocol == "register" && status_text(&presenter.user.session).contains(&took_effect) {
         presenter.watch_convergence(blocked, &took_effect);
     } else {
-        presenter.watch_convergence(committed, "Discarded.");
+        presenter.watch_convergence(committed, "Will never commit.");
     }
     assert!(presenter.inputs <= MAX_INPUTS);
     assert!(
@@ -398,7 +398,7 @@ fn failed_votes_neither_take_effect_nor_block_later_writes() {
             presenter.write_without_majority(presenter.client_on(minority));
         }
         presenter.heal();
-        presenter.watch_convergence(committed, "Discarded.");
+        presenter.watch_convergence(committed, "Will never commit.");
 
         // The rest of the former majority now needs a vote from the former minority.
         let last = NodeId(NODE_COUNT - 1);
