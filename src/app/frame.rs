@@ -42,19 +42,20 @@ impl App {
         let mut changed = self.refresh_recovery_link(now_ms) && self.parent.is_some();
         changed |= self.session.tick(frame_ms);
         changed |= self.update_live_status(now_ms);
-        if !changed {
-            // If anything changed, `App::rendered` paints after the render instead.
-            self.paint();
+        self.last_frame_ms = Some(now_ms);
+        if changed {
+            // `App::rendered` paints and requests the next frame. Yew calls it only when no update
+            // is waiting, so requesting one here could postpone it indefinitely on a slow machine.
+            return true;
         }
-        // Stop the loop when idle. After a change, run one more frame to announce the new status.
+        self.paint();
         let status_pending = self.live_status.text != self.live_status.pending;
-        if changed || self.session.is_busy() || self.link_is_stale || status_pending {
-            self.last_frame_ms = Some(now_ms);
+        if self.session.is_busy() || self.link_is_stale || status_pending {
             self.request_frame();
         } else {
             self.last_frame_ms = None;
         }
-        changed
+        false
     }
 
     /// Refreshes a stale recovery link, subject to the rate limit, and returns whether it did.

@@ -243,6 +243,7 @@ impl Component for App {
         self.stage.mark_differing(differing);
         self.second_stage.mark_differing(differing);
         self.paint();
+        self.request_frame();
     }
 }
 

@@ -2,7 +2,7 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  openApp, openScenario, pause, readRun, setMaxSpeed, waitForFrames, waitForRun,
+  openApp, openScenario, pause, readRun, setMaxSpeed, slowDownRendering, waitForFrames, waitForRun,
 } from "../support/app.mjs";
 import { CLIPBOARD_PERMISSIONS } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
@@ -172,4 +172,19 @@ test.describe("with a touch screen", () => {
     await swipe(-100);
     await expectFollowing(page);
   });
+});
+
+test("the diagram keeps up on a machine so slow that every frame renders late", async ({ page }) => {
+  await openApp(page);
+  await openScenario(page, { version: 2, protocol: "vote", params: { nodes: 31 }, clients: { count: 8, request_interval: "10ms" } });
+  await page.getByTestId("tab-sequence").click();
+  await page.getByTestId("sequence-every-message").click();
+  await page.getByTestId("speed").selectOption("4×");
+  await waitForRun(page, ({ at }) => at > 300_000);
+  await slowDownRendering(page);
+  const { at } = await readRun(page);
+  const newestRow = () => page.getByTestId("sequence-list").getByRole("option").last().getAttribute("id");
+  await waitForRun(page, (run) => run.at > at + 100_000);
+  const before = await newestRow();
+  await expect.poll(newestRow).not.toBe(before);
 });

@@ -220,6 +220,20 @@ export async function skipAnimation(page) {
 
 // ---- Rendering ----
 
+/** Imitates a slow machine: frames take 50 ms, and Yew yields whenever it can until after the next one. */
+export const slowDownRendering = (page) =>
+  page.evaluate(() => {
+    const [now, setTimeout] = [Date.now, globalThis.setTimeout];
+    let calls = 0;
+    Date.now = () => now() + 20 * ++calls;
+    globalThis.setTimeout = (callback, ms) => setTimeout(callback, ms || 120);
+    const waste = (start) => {
+      while (performance.now() < start + 50);
+      requestAnimationFrame(waste);
+    };
+    requestAnimationFrame(waste);
+  });
+
 export const waitForFrames = (page, count) =>
   page.evaluate(async (count) => {
     for (let frame = 0; frame < count; frame += 1) await new Promise(requestAnimationFrame);
