@@ -1,5 +1,7 @@
 //! The modal dialog component.
 
+use std::cell::Cell;
+
 use quorate_core::key;
 use quorate_session::Intent;
 use web_sys::{HtmlDialogElement, HtmlElement};
@@ -24,10 +26,14 @@ pub(crate) struct DialogProps {
 pub(crate) fn Dialog(props: &DialogProps) -> Html {
     let context = use_app_context();
     let node = use_node_ref();
-    use_effect_with((props.open, node.clone()), |(open, node)| {
-        if let Some(dialog) = node.cast::<HtmlDialogElement>() {
+    // The browser also closes the element, so it is compared with `open` after every render. The
+    // session may have reopened the dialog without `open` ever being rendered as false.
+    let rerender = use_force_update();
+    let (open, element) = (props.open, node.clone());
+    use_effect(move || {
+        if let Some(dialog) = element.cast::<HtmlDialogElement>() {
             // Fails only if the element is detached, which is harmless.
-            match (*open, dialog.open()) {
+            match (open, dialog.open()) {
                 (true, false) => dialog.show_modal().unwrap_or_default(),
                 (false, true) => dialog.close(),
                 _ => {}
@@ -36,21 +42,34 @@ pub(crate) fn Dialog(props: &DialogProps) -> Html {
     });
     let title_id = format!("{}-title", props.id);
     let label = context.t(key!("dialog.close"));
-    // Escape fires `cancel` immediately, which updates the session before the next key. A browser
-    // may also close the dialog with only a `close` event. If the app closed it, `open` is already
-    // false.
-    let onclose = {
-        let (open, close_intent) = (props.open, props.close_intent.clone());
-        move |_: Event| {
-            if open {
-                commit_focused_field();
-                context.dispatch(close_intent.clone());
+    let close_intent = props.close_intent.clone();
+    let request_close = Callback::from(move |()| {
+        commit_focused_field();
+        context.dispatch(close_intent.clone());
+    });
+    // Escape fires `cancel` immediately, which updates the session before the next key.
+    let is_canceled = use_memo((), |()| Cell::new(false));
+    let oncancel = {
+        let (is_canceled, request_close) = (is_canceled.clone(), request_close.clone());
+        move |event: Event| {
+            // Dismissing a file picker fires `cancel` too, on the input.
+            if event.target_dyn_into::<HtmlDialogElement>().is_some() {
+                is_canceled.set(true);
+                request_close.emit(());
             }
         }
     };
+    // A browser may also close the dialog with only a `close` event. If the app closed it, `open`
+    // is already false.
+    let onclose = move |_: Event| {
+        if !is_canceled.take() && open {
+            request_close.emit(());
+        }
+        rerender.force_update();
+    };
     html! {
         <dialog aria-labelledby={title_id.clone()} data-testid={props.id} ref={node}
-            oncancel={onclose.clone()} {onclose}>
+            {oncancel} {onclose}>
             <div class="dialog-head">
                 <h2 id={title_id}>{ &props.title }</h2>
                 <Button id="close-dialog" intent={props.close_intent.clone()} {label} class="quiet square">

@@ -5,7 +5,7 @@ import { expectAccessible } from "../support/accessibility.mjs";
 import {
   closeDialog, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPaused, expectPressed,
   expectRun, expectText, expectVerdict, openApp, openLibraryRun, openPaused, openScenario, pause, press, readRun,
-  repeat, setMaxSpeed, shareLink, switchBranch, waitForRun,
+  repeat, setMaxSpeed, shareLink, slowDownRendering, switchBranch, waitForFrames, waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CLIPBOARD_PERMISSIONS, PHONE, QUIZ_SCENARIO } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -179,4 +179,17 @@ test.describe("on a phone in Chinese", () => {
     await page.getByTestId("close-dialog").filter({ visible: true }).tap();
     await expect(page.getByTestId("share-link")).toBeHidden();
   });
+});
+
+test("a dialog that is closed and opened again before the next render is shown", async ({ page }) => {
+  await openPaused(page);
+  await slowDownRendering(page);
+  await press(page, "e");
+  const format = page.getByTestId("export-sequence");
+  for (let round = 0; round < 3; round += 1) {
+    await expect(format).toBeVisible();
+    await press(page, "Escape", "e");
+    await waitForFrames(page, 15);
+  }
+  await expect(format).toBeVisible();
 });
