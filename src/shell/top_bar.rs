@@ -36,7 +36,8 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
     html! {
         <header class="top-bar">
             <a class="skip-link" href="#stage-area">{ context.t(key!("header.skip")) }</a>
-            <h1 class="brand">
+            // The label remains when a narrow screen hides the button.
+            <h1 class="brand" aria-label="Quorate">
                 <Button id="home" class="quiet" intent={Intent::ShowIntro} hint={context.t(key!("bar.home"))}>{ logo() }<span>{ "Quorate" }</span></Button>
             </h1>
             <Button id="library" class="quiet" intent={Intent::OpenTool(Tool::Library)} label={context.t(key!("bar.library"))}>
