@@ -2,7 +2,7 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  FAST_POLL, expectText, openPaused, press, readRun, readText, repeat, waitForFrames, waitForRun,
+  FAST_POLL, expectText, openPaused, openTab, press, readRun, readText, repeat, waitForFrames, waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
@@ -14,6 +14,7 @@ const expectMessageCount = (page) => expect.poll(() => countMessages(page), { ..
 test.beforeEach(async ({ page }) => {
   await openPaused(page);
   await press(page, ...repeat("ArrowRight", 20));
+  await openTab(page, "sequence");
   await page.getByTestId("sequence-spacetime").click();
   await expect(page.getByTestId("diagram")).toBeVisible();
   await expectMessageCount(page).toBeGreaterThan(5);

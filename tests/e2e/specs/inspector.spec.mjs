@@ -1,7 +1,7 @@
 // Actions on a selected link or node, by mouse and by keyboard.
 
 import {
-  expectLinkFaults, expectNodeState, expectPartitions, expectText, midpoint, nodeCenter, openPaused, press,
+  expectLinkFaults, expectNodeState, expectPartitions, expectText, midpoint, nodeCenter, openPaused, press, tabTo,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
@@ -106,7 +106,9 @@ test.describe("in Chinese", () => {
     await expect(badge).toBeVisible();
     await expect(skew.locator("option:checked")).toHaveText("偏快：定时器缩短 20%");
     await tabToAndPress(page, page.getByTestId("menu"), "Enter");
-    await tabToAndPress(page, page.getByTestId("undo"), "Enter");
+    await tabTo(page, page.getByTestId("undo"));
+    await press(page, "Enter");
     await expect(badge).toHaveCount(0);
+    await expect(page.getByTestId("menu"), "the menu has closed").toBeFocused();
   });
 });
