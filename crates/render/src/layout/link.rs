@@ -115,7 +115,6 @@ impl StageLayout {
         let start = self.anchor(from, self.position(to)?)?;
         let end = self.anchor(to, self.position(from)?)?;
         let straight = QuadBezier::bent(start, end, 0.0);
-        let mut may_cross_nodes = true;
         if let (Endpoint::Node(a), Endpoint::Node(b)) = (from, to) {
             // In a large ring, a straight line to a near node would pass through those in between.
             let mut rings = self.large_rings.iter();
@@ -127,11 +126,8 @@ impl StageLayout {
                     ..straight
                 });
             }
-            // The rings of a partition are flatter than a whole one.
-            may_cross_nodes = self.chart.is_some() || self.regions.len() > 1;
         }
-        let detour = may_cross_nodes.then(|| self.detour(from, to, straight));
-        Some(detour.flatten().unwrap_or(straight))
+        Some(self.detour(from, to, straight).unwrap_or(straight))
     }
 
     /// Returns the center of a node, or the point of a client's card that faces `target`.
@@ -272,6 +268,14 @@ mod tests {
                     );
                 }
             }
+        }
+    }
+
+    #[test]
+    fn links_in_a_flat_ring_pass_the_nodes_in_between() {
+        let layout = StageLayout::new(Viewport::from_pixels(1152., 880.), Arrangement::Ring, 7, 2);
+        for (a, b) in layout.links(None) {
+            assert_clear(&layout, a.into(), b.into());
         }
     }
 
