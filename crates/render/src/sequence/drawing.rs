@@ -25,6 +25,8 @@ const IN_FLIGHT_OPACITY: f64 = 0.35;
 const ARROWHEAD_SIZE: f64 = 8.0;
 const CROSS_RADIUS: f64 = 3.8;
 const DOT_RADIUS: f64 = 2.8;
+/// The size of the dots on a note's upper border.
+const PIN_RADIUS: f64 = 3.5;
 /// The length of the line for messages that stay within one lifeline.
 const STUB_LENGTH: f64 = 18.0;
 const NOTE_HEIGHT: f64 = 24.0;
@@ -181,12 +183,9 @@ impl Columns {
         } else {
             color
         };
-        picture.rect(
-            Rect::from_center(center, width, NOTE_HEIGHT),
-            6.0,
-            fill,
-            border,
-        );
+        let bounds = Rect::from_center(center, width, NOTE_HEIGHT);
+        picture.rect(bounds, 6.0, fill, border);
+        self.mark_participants(picture, note, bounds, border);
         let style = TextStyle::new(size, Anchor::Middle, color).bold().halo(0.0);
         picture.text(center + point(indent / 2.0, size * 0.35), &text, style);
         if let Some(fold) = fold {
@@ -196,6 +195,28 @@ impl Columns {
             };
             let middle = center - point(width / 2.0 - NOTE_PADDING - TRIANGLE_WIDTH / 2.0, 0.0);
             picture.arrowhead(middle, middle + direction, ARROWHEAD_SIZE, color);
+        }
+    }
+
+    /// Pins a note to the lifelines of its participants, if it also covers that of another node.
+    fn mark_participants(
+        &self,
+        picture: &mut Picture,
+        note: &Note,
+        bounds: Rect,
+        color: ColorToken,
+    ) {
+        let covers_other_node = self.columns.iter().any(|column| {
+            let members = column.lifeline.members;
+            (bounds.x..bounds.right()).contains(&column.center())
+                && !members.nodes.is_empty()
+                && !members.intersects(note.participants)
+        });
+        if covers_other_node {
+            for column in self.of(note.participants) {
+                let pin = Outline::Circle(point(column.center(), bounds.y), PIN_RADIUS);
+                picture.draw(pin, Paint::fill(color));
+            }
         }
     }
 }

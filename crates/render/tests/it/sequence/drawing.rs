@@ -93,3 +93,25 @@ fn shade_and_verdicts_stay_on_their_sides_of_an_interleaved_partition() {
         .collect();
     assert_eq!(middles, [shade.y, shade.y + shade.h]);
 }
+
+#[test]
+fn note_that_covers_other_nodes_is_pinned_to_its_participants() {
+    for (crashed, expected) in [(&[1, 5][..], &["2", "6"][..]), (&[1, 2, 3, 4, 5], &[])] {
+        let mut run = settled_run("vote", 7);
+        for node in crashed {
+            act(&mut run, Action::Kill(NodeId(*node)));
+        }
+        let sequence = log_of(&run, Detail::Summary, usize::MAX).to_sequence(&run);
+        let columns = Columns::new(&sequence.lifelines, PANEL_WIDTH, Lang::En);
+        let mut rows = sequence.rows.iter();
+        let note = rows.rfind(|row| is_note(row, NoteKind::Crash));
+        let shapes = columns.draw(note.expect("the crashes have a note"));
+        let pinned = shapes.iter().filter_map(|shape| match shape {
+            Shape::Path(Outline::Circle(center, r), _) => {
+                Some(lifelines_in(&columns, Rect::from_center(*center, *r, *r)))
+            }
+            _ => None,
+        });
+        assert_eq!(pinned.collect::<Vec<_>>(), expected);
+    }
+}
