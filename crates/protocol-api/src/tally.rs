@@ -158,7 +158,7 @@ impl Tally {
             Subject::Value {
                 kind: VoteKind::Prepare | VoteKind::Commit | VoteKind::Echo | VoteKind::Ready,
                 ..
-            }
+            } | Subject::ViewChange { .. }
         );
         let is_grid = matches!(self.requirement, Requirement::Quorum(Quorum::Sets(_)));
         let count = self.count();

@@ -3,6 +3,7 @@
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::quorum::majority;
 
 use crate::cursor::Cursor;
@@ -46,11 +47,17 @@ impl Cursor {
         if serves(reachable.len()) {
             return None;
         }
+        // Three of four nodes are a majority, but that is not why a Byzantine protocol needs three.
+        let intersections = protocol.info().intersections;
+        let is_byzantine = intersections.iter().any(|rule| rule.max_byzantine > 0);
         Some(QuorumShortage {
             reachable,
             voters,
             has_non_voters: voters.len() < protocol.size(),
-            needs_majority: reachable.len() < majority && serves(majority) && !serves(majority - 1),
+            needs_majority: !is_byzantine
+                && reachable.len() < majority
+                && serves(majority)
+                && !serves(majority - 1),
         })
     }
 

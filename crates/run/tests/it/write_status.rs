@@ -430,3 +430,21 @@ fn failure_on_either_side_is_hidden_before_a_question() {
         (vec![StatusLine::Quiz], None)
     );
 }
+
+#[test]
+fn byzantine_quorum_is_not_called_a_majority() {
+    let mut run = open(&catalog::default_for_protocol("pbft")).expect("the scenario is valid");
+    wait(&mut run, 5_000);
+    for node in [2, 3] {
+        act(&mut run, Action::Kill(NodeId(node)));
+    }
+    write(&mut run, A, 3);
+    for _ in 0..40 {
+        wait(&mut run, 250);
+        let text = lines(&run).join(" ");
+        assert!(
+            text.contains("2 of 4") && !text.contains("majority"),
+            "{text}"
+        );
+    }
+}
