@@ -44,17 +44,6 @@ const MAX_SHAPED_MARKERS: usize = 1_500;
 /// An election timer is shown once this fraction of the longest timeout is left.
 const TIMER_WARNING: f64 = 0.25;
 
-/// Every semantic color, in discriminant order.
-const SEMANTIC_COLORS: [SemanticColor; 7] = [
-    SemanticColor::Neutral,
-    SemanticColor::Accent,
-    SemanticColor::Success,
-    SemanticColor::Danger,
-    SemanticColor::Pending,
-    SemanticColor::Inactive,
-    SemanticColor::Client,
-];
-
 /// The context in which moving objects are drawn.
 #[derive(Clone, Copy)]
 pub struct DrawContext<'a> {
@@ -155,21 +144,25 @@ impl MessageLayer {
         } else {
             4.0
         };
-        let mut by_color = SEMANTIC_COLORS.map(|_| Vec::new());
-        for placed_message in &not_lost {
-            by_color[placed_message.message.color as usize].push(placed_message.position);
+        let mut batches: Vec<((SemanticColor, ColorToken), Vec<Point>)> = Vec::new();
+        for PlacedMessage {
+            message, position, ..
+        } in &not_lost
+        {
+            let look = (message.color, message_color(message));
+            match batches.iter_mut().find(|(known, _)| *known == look) {
+                Some((_, positions)) => positions.push(*position),
+                None => batches.push((look, vec![*position])),
+            }
         }
-        for (color, positions) in SEMANTIC_COLORS.into_iter().zip(by_color) {
+        for ((meaning, color), positions) in batches {
             let (shape, size) = if not_lost.len() > MAX_SHAPED_MARKERS {
                 (MarkerShape::Square, r)
             } else {
-                marker_for(color, r)
+                marker_for(meaning, r)
             };
-            if !positions.is_empty() {
-                let markers = Outline::Markers(shape, size, positions);
-                self.picture
-                    .draw(markers, Paint::fill(ColorToken::from_semantic(color)));
-            }
+            let markers = Outline::Markers(shape, size, positions);
+            self.picture.draw(markers, Paint::fill(color));
         }
         if !lost.is_empty() {
             let crosses = lost

@@ -1,10 +1,10 @@
-//! Tests the labels of messages in flight, frame by frame.
+//! Tests the labels and colors of messages in flight, frame by frame.
 
 use std::collections::BTreeSet;
 
 use quorate_core::i18n::Lang;
 use quorate_render::geometry::outline::Outline;
-use quorate_render::picture::Shape;
+use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::StageFrame;
 use quorate_sim::scenario::file::LayoutName;
 
@@ -79,4 +79,33 @@ fn labels_stay_clear_during_a_partition() {
             assert!(!watch_labels(&mut demo, area).is_empty(), "{protocol}");
         }
     }
+}
+
+#[test]
+fn votes_are_amber_in_a_large_cluster_too() {
+    let mut demo = Demo::open("vote", 101).expect("the vote allows any size");
+    demo.write(0);
+    let mut colors = Vec::new();
+    for _ in 0..30 {
+        demo.wait(5);
+        let cluster = demo.run.cluster_view();
+        let layout = LAPTOP.layout(&cluster, LayoutName::Ring);
+        let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En, true);
+        colors.extend(
+            frame
+                .moving
+                .picture
+                .shapes
+                .iter()
+                .filter_map(|shape| match shape {
+                    Shape::Path(Outline::Markers(_, _, positions), paint)
+                        if positions.len() > 30 =>
+                    {
+                        Some(paint.fill)
+                    }
+                    _ => None,
+                }),
+        );
+    }
+    assert!(colors.contains(&ColorToken::Pending) && !colors.contains(&ColorToken::Success));
 }
