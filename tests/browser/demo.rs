@@ -285,10 +285,15 @@ async fn partition_and_both_verdicts_stay_in_view() {
         expect_text("status-body", "x = 2 got 4 of 7").await;
         expect_text("second-body", "3 of 7").await;
         let rows = diagram_rows_in_view();
+        // Without a leader on its side, the write gets no votes to count.
+        let failure = match protocol {
+            "raft" | "paxos" => "Only 3 of 7 reachable (x = 3)",
+            _ => "3 of 7: no majority (x = 3)",
+        };
         for expected in [
             "Partition: 1 2 3 4 | 5 6 7",
             &format!("{decided} (x = 2)"),
-            "3 of 7: no majority (x = 3)",
+            failure,
         ] {
             let is_shown = rows.iter().any(|row| row.contains(expected));
             assert!(is_shown, "{protocol}: {expected} is not in {rows:#?}");

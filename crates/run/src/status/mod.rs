@@ -21,7 +21,7 @@ use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::view_model::blocktree::Confirmation;
 pub use quorate_sim::scenario::assertions::StatusKind;
-pub(crate) use reason_text::{shortage_reason, shortfall_reason};
+pub(crate) use reason_text::shortfall_reason;
 pub use text::{LineText, StatusText};
 
 use crate::Run;

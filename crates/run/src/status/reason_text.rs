@@ -98,7 +98,7 @@ pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
 }
 
 /// Says why the reachable nodes are too few.
-pub(crate) fn shortage_reason(shortage: QuorumShortage) -> LocalizedMsg {
+fn shortage_reason(shortage: QuorumShortage) -> LocalizedMsg {
     if shortage.needs_majority {
         msg!("status.reason.no_majority")
     } else {

@@ -16,7 +16,7 @@ use super::event::EventContext;
 use super::story::Topic;
 use super::{Note, NoteKind};
 use crate::record::{MarkerEvent, Operation, TraceMarker};
-use crate::status::{shortage_reason, shortfall_reason};
+use crate::status::shortfall_reason;
 
 /// The number of earlier markers to search when checking whether a decision has already been
 /// noted.
@@ -270,7 +270,7 @@ impl StoryBuilder {
         let (count, total) = (shortage.reachable.len(), shortage.voters.len());
         let count = msg!("area.count", count = count, total = total);
         let value = msg!("value.command", command = operation.command);
-        let text = about(value, labeled(count, shortage_reason(shortage)));
+        let text = about(value, msg!("sequence.reachable", count = count));
         let client = Endpoint::Client(operation.id.client);
         let participants = EndpointSet::from(shortage.reachable).with(client);
         let note = Note::new(NoteKind::Shortfall, participants, text);

@@ -268,7 +268,15 @@ fn diagram_keeps_the_partition_and_both_verdicts_in_view() {
             }
             presenter.user.wait_ms(25_000.0);
             let rows = rows_in_view(presenter.user.session.active_run().run());
-            for expected in ["Partition", "4 of 7: c", "3 of 7: no majority"] {
+            // A write that finds no leader gets no votes to count.
+            let is_unsent = rows.iter().any(|row| row.contains("reachable"));
+            assert!(!is_unsent || ["raft", "paxos"].contains(&protocol));
+            let failure = if is_unsent {
+                "Only 3 of 7 reachable"
+            } else {
+                "3 of 7: no majority"
+            };
+            for expected in ["Partition", "4 of 7: c", failure] {
                 let is_shown = rows.iter().any(|row| row.contains(expected));
                 assert!(is_shown, "{protocol}: {expected} is not in {rows:#?}");
             }
