@@ -158,9 +158,7 @@ impl<'a> Tallies<'a> {
                         || record.tally.outcome.is_open()
                         || is_stranded(record))
             };
-            let running = side.nodes.intersection(self.cluster.running_nodes());
-            let internal = running.iter().flat_map(|node| self.attempts(node));
-            let internal = internal.filter(|record| record.tally.request.is_none());
+            let internal = self.internal_attempts(side.nodes);
             let mut attempts = SideAttempts {
                 nodes: side.nodes,
                 for_requests: for_requests.iter().copied().filter(is_current).collect(),
@@ -171,6 +169,21 @@ impl<'a> Tallies<'a> {
             shown.extend(chosen.map(|record| self.show(record, &attempts.for_requests)));
         }
         shown
+    }
+
+    /// Returns the internal votes of the running nodes. The votes of a node disappear when it
+    /// crashes, but must not uncover the finished ones that its last success had replaced.
+    fn internal_attempts(&self, nodes: NodeSet) -> impl Iterator<Item = &'a TallyRecord> {
+        let attempts = move |nodes: NodeSet| {
+            let records = nodes.iter().flat_map(move |node| self.attempts(node));
+            records.filter(|record| record.tally.request.is_none())
+        };
+        let running = nodes.intersection(self.cluster.running_nodes());
+        let successes =
+            attempts(nodes.difference(running)).filter(|record| record.tally.outcome.is_success());
+        let since = successes.map(|record| record.step).max().unwrap_or(0);
+        attempts(running)
+            .filter(move |record| record.step >= since || record.tally.outcome.is_open())
     }
 
     fn choose(

@@ -163,3 +163,21 @@ fn selected_node_shows_its_own_count_when_every_node_counts() {
         assert_eq!(title, Some(expected.as_str()));
     }
 }
+
+#[test]
+fn crash_of_a_leader_brings_back_no_earlier_election() {
+    for protocol in ["raft", "paxos", "zab"] {
+        let mut demo = open(protocol, 7);
+        demo.write_on_both_sides();
+        demo.wait(10_000);
+        demo.act(Action::HealAll);
+        demo.wait(10_000);
+        let before = demo.run.shown_tallies();
+        let leader = demo.run.cluster_view().coordinator;
+        demo.act(Action::Kill(leader.expect("there is a leader")));
+        for view in demo.run.shown_tallies() {
+            let was_shown = before.iter().any(|other| other.tally == view.tally);
+            assert!(was_shown, "{protocol}: {:?}", view.tally);
+        }
+    }
+}
