@@ -131,6 +131,7 @@ fn progress(
         Fate::Discarded => Progress::Discarded {
             cause: discard_cause(request, write, facts),
             lacks_quorum: request.shortage.is_some(),
+            is_client_unaware: response == Some(Response::Indeterminate),
         },
         _ => Progress::Committed(commit(request, response)),
     }

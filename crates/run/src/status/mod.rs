@@ -105,6 +105,8 @@ pub enum Progress {
         cause: DiscardCause,
         /// The nodes on its side still lack a quorum.
         lacks_quorum: bool,
+        /// Its client has stopped waiting without learning the outcome.
+        is_client_unaware: bool,
     },
     Lost {
         replaced_by: Option<Command>,

@@ -10,7 +10,7 @@ use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::view_model::blocktree::Confirmation;
 
 use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
-use super::{Commit, Progress, Status, StatusKind, StatusLine, Vocabulary};
+use super::{Commit, DiscardCause, Obstacle, Progress, Status, StatusKind, StatusLine, Vocabulary};
 use crate::view_model::violations::describe_value;
 
 /// A status in one language.
@@ -161,10 +161,19 @@ fn describe_progress(
             msg!("status.failed.body", client = client, request = request),
         ),
         Progress::Committed(commit) => describe_commit(commit, client, request, vocabulary),
-        Progress::Discarded { cause, .. } => (
-            msg!("status.discarded"),
-            describe_discard(cause, request, vocabulary),
-        ),
+        Progress::Discarded {
+            cause,
+            is_client_unaware,
+            ..
+        } => {
+            let mut body = describe_discard(cause, request, vocabulary);
+            // The sentence about a stale leader fills the line.
+            let is_full = matches!(cause, DiscardCause::Obstacle(Obstacle::StaleLeader { .. }));
+            if *is_client_unaware && !is_full {
+                body = sentences(body, msg!("status.client_unaware", client = client));
+            }
+            (msg!("status.discarded"), body)
+        }
         Progress::Lost { replaced_by } => {
             let body = match replaced_by.filter(|other| other.is_write()) {
                 Some(other) => msg!(

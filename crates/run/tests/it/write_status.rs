@@ -217,7 +217,10 @@ fn write_that_found_no_leader_keeps_its_reason_after_healing() {
         wait(&mut run, 5_000);
         assert_eq!(
             lines(&run),
-            ["Will never commit. x = 3 could reach only 3 of 7 nodes: no majority."]
+            [
+                "Will never commit. x = 3 could reach only 3 of 7 nodes: no majority. \
+                 Client A doesn't know this."
+            ]
         );
     }
 }

@@ -139,8 +139,16 @@ impl Evidence<'_> {
                 ensure!(self.destroyed_at(write).is_none(), "no node has it");
                 self.check_commit(write, response, commit)?;
             }
-            Progress::Discarded { cause, .. } => {
+            Progress::Discarded {
+                cause,
+                is_client_unaware,
+                ..
+            } => {
                 ensure!(!is_acknowledged(request), "it was acknowledged");
+                ensure!(
+                    *is_client_unaware == (response == Some(Response::Indeterminate)),
+                    "the client was told {response:?}"
+                );
                 match cause {
                     DiscardCause::Obstacle(obstacle) => check_obstacle(self, id, obstacle)?,
                     DiscardCause::Refused(_) => {
