@@ -188,6 +188,26 @@ fn retries_and_failed_elections_add_no_rows() {
 }
 
 #[test]
+fn failed_elections_show_the_highest_count_of_votes() {
+    let mut run = settled_run("raft", 31);
+    let leader = run.cluster_view().coordinator;
+    let followers = (0..31).map(NodeId).filter(|node| Some(*node) != leader);
+    write_on_both_sides(&mut run, followers.take(15).collect());
+    advance_ms(&mut run, 10_000);
+    let mut counts = Vec::new();
+    for _ in 0..20 {
+        advance_ms(&mut run, 500);
+        let texts = texts(&rows_of(&run, Detail::Summary));
+        let mut folds = texts.iter().filter_map(|text| {
+            let (_, count) = text.split_once("failed elections: ")?;
+            count.split_whitespace().next()?.parse::<u8>().ok()
+        });
+        counts.push(folds.next_back().expect("the minority holds elections"));
+    }
+    assert!(counts.is_sorted(), "{counts:?}");
+}
+
+#[test]
 fn write_that_a_partition_interrupts_stays_unfolded() {
     let mut run = settled_run("vote", 5);
     write(&mut run);

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::ids::{EndpointSet, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::RequestId;
-use quorate_protocol_api::tally::Subject;
+use quorate_protocol_api::tally::{Subject, Tally};
 
 use super::{Note, NoteKind, RowContent, SequenceRow};
 
@@ -46,6 +46,8 @@ pub(super) struct Story {
     /// The number of attempts that had too few votes.
     pub failures: u32,
     pub last_failure: Option<Subject>,
+    /// The failed attempt that came closest to a quorum.
+    pub best_failure: Option<Rc<Tally>>,
     /// The request's client has stopped waiting.
     pub is_answered: bool,
     /// The request's events alternate with another's at some node, so their order matters.
@@ -62,6 +64,7 @@ impl Story {
             verdict: None,
             failures: 0,
             last_failure: None,
+            best_failure: None,
             is_answered: false,
             is_racing: false,
         }

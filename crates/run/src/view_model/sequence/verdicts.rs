@@ -128,7 +128,13 @@ impl StoryBuilder {
         let is_shared = matches!(tally.subject, Subject::ViewChange { .. });
         let previous = story.last_failure.replace(tally.subject);
         story.failures += u32::from(!is_shared || previous != Some(tally.subject));
-        let (count, votes) = (story.failures, tally.count_label());
+        // After a split vote, the last attempt to fail may have had the fewest votes.
+        let earlier = story.best_failure.take();
+        let best = earlier
+            .filter(|best| best.count().missing() < tally.count().missing())
+            .unwrap_or_else(|| Rc::new(tally.clone()));
+        let (count, votes) = (story.failures, best.count_label());
+        story.best_failure = Some(best);
         let text = match story.topic {
             Topic::Elections(_) => msg!("sequence.failed_elections", count = count, votes = votes),
             Topic::Reattempts(_) => msg!("sequence.failed_attempts", count = count, votes = votes),
