@@ -6,12 +6,12 @@ use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
 
 use crate::step::step;
-use crate::{build, one_file, paths, system, tools};
+use crate::{build, one_file, paths, system};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// Links statically, so that the command runs on any distribution.
-const LINUX_TARGET: &str = "x86_64-unknown-linux-musl";
+/// With musl's allocator, grading takes more than three times as long.
+const LINUX_TARGET: &str = "x86_64-unknown-linux-gnu";
 
 const LICENSES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
 
@@ -55,15 +55,16 @@ fn check_tag(tag: &str) -> Result<()> {
     Ok(())
 }
 
+/// Links statically, so that the command runs on any distribution.
 fn build_cli(sh: &Shell) -> Result<PathBuf> {
-    tools::rust_target(sh, LINUX_TARGET)?;
     let build = cmd!(
         sh,
         "cargo build --locked --release --package quorate-cli --target {LINUX_TARGET}"
     );
-    step("Build the command", || {
-        Ok(build.env("CARGO_PROFILE_RELEASE_STRIP", "true").run()?)
-    })?;
+    let build = build
+        .env("RUSTFLAGS", "-Ctarget-feature=+crt-static")
+        .env("CARGO_PROFILE_RELEASE_STRIP", "true");
+    step("Build the command", || Ok(build.run()?))?;
     Ok(paths::target().join(LINUX_TARGET).join("release/quorate"))
 }
 

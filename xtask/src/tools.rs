@@ -36,19 +36,14 @@ const OPTIMIZED_CRATES: [&str; 6] = [
 
 /// Adds the wasm target explicitly, since rustup's automatic installation may be turned off.
 pub fn wasm_target(sh: &Shell) -> Result<()> {
-    rust_target(sh, WASM_TARGET)
-}
-
-/// Adds the standard library for a compilation target, unless it is installed.
-pub fn rust_target(sh: &Shell, target: &str) -> Result<()> {
-    let libdir = cmd!(sh, "rustc --print target-libdir --target {target}").read()?;
+    let libdir = cmd!(sh, "rustc --print target-libdir --target {WASM_TARGET}").read()?;
     if Path::new(&libdir).is_dir() {
         return Ok(());
     }
-    step(&format!("Install the {target} target"), || {
-        cmd!(sh, "rustup target add {target}")
+    step(&format!("Install the {WASM_TARGET} target"), || {
+        cmd!(sh, "rustup target add {WASM_TARGET}")
             .run()
-            .with_context(|| format!("please install rustup or the {target} target"))
+            .with_context(|| format!("please install rustup or the {WASM_TARGET} target"))
     })
 }
 
