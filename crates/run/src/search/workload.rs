@@ -221,7 +221,25 @@ fn default_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase
         });
     };
 
+    let a_writes = |value| (CLIENT_A, first, write(value));
+    let b_writes = |node, value| (CLIENT_B, node, write(value));
+    let a_reads = |node| (CLIENT_A, node, READ);
+    let b_reads = |node| (CLIENT_B, node, READ);
+    let swap = |to| Command::CompareAndSwap {
+        key: KEY,
+        from: None,
+        to,
+    };
+    let append = |digit| Command::Append { key: KEY, digit };
+    let competing = |a, b| [(CLIENT_A, first, a), (CLIENT_B, last, b), a_reads(first)];
+    let swaps = info.supports_swap.then(|| competing(swap(4), swap(7)));
+    let appends = info
+        .supports_append
+        .then(|| competing(append(4), append(7)));
+    let updates = [swaps, appends].into_iter().flatten();
+
     if !protocol.capabilities().accepts_writes {
+        updates.for_each(|requests| add(Goal::Safety, timeouts(1), &requests));
         // Elections need timeouts, and fail when a restarted node forgets its state.
         add(Goal::Safety, restart_and_timeouts(4), &[]);
         add(Goal::DeepSafety, timeouts(MANY_TIMEOUTS), &[]);
@@ -229,10 +247,6 @@ fn default_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase
         return cases;
     }
 
-    let a_writes = |value| (CLIENT_A, first, write(value));
-    let b_writes = |node, value| (CLIENT_B, node, write(value));
-    let a_reads = |node| (CLIENT_A, node, READ);
-    let b_reads = |node| (CLIENT_B, node, READ);
     // A read misses a completed write.
     add(Goal::Safety, Budgets::NONE, &[a_writes(4), b_reads(last)]);
     // Two concurrent writers, each of which then reads.
@@ -243,20 +257,7 @@ fn default_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase
         b_reads(last),
     ];
     add(Goal::Safety, Budgets::NONE, &requests);
-
-    let swap = |to| Command::CompareAndSwap {
-        key: KEY,
-        from: None,
-        to,
-    };
-    let append = |digit| Command::Append { key: KEY, digit };
-    let competing = |a, b| [(CLIENT_A, first, a), (CLIENT_B, last, b), a_reads(first)];
-    if info.supports_swap {
-        add(Goal::Safety, timeouts(1), &competing(swap(4), swap(7)));
-    }
-    if info.supports_append {
-        add(Goal::Safety, timeouts(1), &competing(append(4), append(7)));
-    }
+    updates.for_each(|requests| add(Goal::Safety, timeouts(1), &requests));
     if info.supports_read {
         // A read returns the new value, and a later read the old one.
         let requests = [a_writes(4), b_reads(second), b_reads(last)];

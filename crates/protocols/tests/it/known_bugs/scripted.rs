@@ -62,6 +62,24 @@ fn correct_student_programs_have_no_counterexamples() {
     check_student_programs("crates/protocols/tests/fixtures/programs/right", false);
 }
 
+#[test]
+fn program_without_write_gets_the_updates_that_it_supports() {
+    let methods = [
+        "def swap(self, key, old, new):",
+        "def append(self, key, digit):",
+    ];
+    for method in methods {
+        let program = format!("class Node:\n    {method}\n        assert False\n");
+        let mut scenario = default_for_protocol("python");
+        scenario.set_param("program", ParamValue::Text(program));
+        assert_eq!(
+            first_violation_in(&scenario, method),
+            Some(PropertyId::NoProgramFailure),
+            "{method}"
+        );
+    }
+}
+
 const CORRECT_EXAMPLES: [&str; 3] = ["python-abd", "python-leader-election", "python-paxos"];
 
 #[test]
