@@ -31,7 +31,11 @@ impl StoryBuilder {
         let vote = context.vote();
         let is_background = origin.topic == Topic::Background && vote.is_none();
         if is_background && origin.listing == Listing::IfNeeded {
-            self.add_catch_up(context, id, message);
+            if let Some(place) = self.add_catch_up(context, id, message)
+                && self.has_effect(context, origin, sent)
+            {
+                self.add_actors(place.story, message.key.to.into());
+            }
             return Cause::default();
         }
         let has_effect = !is_background && self.has_effect(context, origin, sent);
@@ -64,7 +68,7 @@ impl StoryBuilder {
         context: EventContext<'_>,
         id: MessageId,
         message: &RecordedMessage,
-    ) {
+    ) -> Option<Place> {
         let was_missed = context.markers().any(|(_, marker)| match marker.event {
             MarkerEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) => {
                 let request = log_command.request;
@@ -75,17 +79,13 @@ impl StoryBuilder {
             }
             _ => false,
         });
-        if was_missed && self.cast.sides.len() == 1 {
-            let group = MessageGroup::single(context.run, id, message);
-            let round = self.find_row(Some(Topic::Other), |row| row.label == group.label);
-            self.add_messages(
-                context,
-                Topic::Other,
-                round.map(|(place, _)| place),
-                group,
-                true,
-            );
+        if !was_missed || self.cast.sides.len() != 1 {
+            return None;
         }
+        let group = MessageGroup::single(context.run, id, message);
+        let round = self.find_row(Some(Topic::Other), |row| row.label == group.label);
+        let round = round.map(|(place, _)| place);
+        Some(self.add_messages(context, Topic::Other, round, group, true))
     }
 
     /// Returns the topic on which `endpoint` acted last.

@@ -16,40 +16,48 @@ const ROWS_IN_VIEW: usize = 12;
 
 #[test]
 fn diagram_is_complete_ordered_and_the_same_after_a_rewind() {
-    check_all(tier::seed_range(3, 200), |protocol, seed| {
-        let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
-        let mut logs = [Detail::Summary, Detail::EveryMessage].map(new_log);
-        let mut history = Vec::new();
-        for value in 1..=ROUNDS {
-            random.request(Command::Write { key: Key(0), value });
-            for has_fault in [value % 2 == 0, false] {
-                let delay = random.random_delay();
-                wait(&mut random.run, delay);
-                let rows = logs.each_mut().map(|log| rows(log, &random.run));
-                history.push((random.run.position().step, rows));
-                if has_fault {
-                    random.random_fault();
-                }
+    check_all(tier::seed_range(3, 200), check_random_run);
+}
+
+/// In this run, a state transfer makes a replica execute a write and reply to its client.
+#[test]
+fn reply_is_below_the_catch_up_that_caused_it() {
+    assert_eq!(check_random_run("pbft", 1_586_231_136), Ok(()));
+}
+
+fn check_random_run(protocol: &str, seed: u64) -> Result<(), String> {
+    let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
+    let mut logs = [Detail::Summary, Detail::EveryMessage].map(new_log);
+    let mut history = Vec::new();
+    for value in 1..=ROUNDS {
+        random.request(Command::Write { key: Key(0), value });
+        for has_fault in [value % 2 == 0, false] {
+            let delay = random.random_delay();
+            wait(&mut random.run, delay);
+            let rows = logs.each_mut().map(|log| rows(log, &random.run));
+            history.push((random.run.position().step, rows));
+            if has_fault {
+                random.random_fault();
             }
         }
-        let run = &mut random.run;
-        let [summary, every_message] = [Detail::Summary, Detail::EveryMessage];
-        check_every_message(run, &unfolded_rows(run, every_message))?;
-        let summary = unfolded_rows(run, summary);
-        check_retries(run, &summary)?;
-        check_order(run, &summary)?;
-        for (step, played) in history.iter().rev().step_by(3) {
-            run.seek_to_step(*step);
-            for (log, played) in logs.iter_mut().zip(played) {
-                let rewound = rows(log, run);
-                let [played, rewound] = [played, &rewound]
-                    .map(|rows| rows.iter().map(|shown| &shown.row).collect::<Vec<_>>());
-                let difference = played.iter().zip(&rewound).find(|(a, b)| a != b);
-                ensure!(played == rewound, "step {step}: {difference:#?}");
-            }
+    }
+    let run = &mut random.run;
+    let [summary, every_message] = [Detail::Summary, Detail::EveryMessage];
+    check_every_message(run, &unfolded_rows(run, every_message))?;
+    let summary = unfolded_rows(run, summary);
+    check_retries(run, &summary)?;
+    check_order(run, &summary)?;
+    for (step, played) in history.iter().rev().step_by(3) {
+        run.seek_to_step(*step);
+        for (log, played) in logs.iter_mut().zip(played) {
+            let rewound = rows(log, run);
+            let [played, rewound] = [played, &rewound]
+                .map(|rows| rows.iter().map(|shown| &shown.row).collect::<Vec<_>>());
+            let difference = played.iter().zip(&rewound).find(|(a, b)| a != b);
+            ensure!(played == rewound, "step {step}: {difference:#?}");
         }
-        Ok(())
-    });
+    }
+    Ok(())
 }
 
 fn new_log(detail: Detail) -> SequenceLog {
