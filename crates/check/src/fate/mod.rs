@@ -34,7 +34,8 @@ pub enum Fate {
     Pending,
     /// It is committed by the protocol's own rule. A later write to the key does not change this.
     Committed,
-    /// It was never acknowledged, and can no longer take effect.
+    /// It has not been acknowledged, and can no longer take effect. If an acknowledgment was already
+    /// in flight when its last copy was destroyed, it becomes `Lost` when that arrives.
     Discarded,
     /// It was acknowledged, and then destroyed.
     Lost,

@@ -59,7 +59,7 @@ fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Fate>, String> {
 
     for (step, writes) in samples.into_iter().rev() {
         for (then, now) in writes.iter().zip(&outcomes) {
-            if fate(then) == Fate::Discarded && fate(now) != Fate::Discarded {
+            if fate(then) == Fate::Discarded && !stays_destroyed(then, now) {
                 return Err(format!("discarded at step {step}, but finally {now:?}"));
             }
         }
@@ -93,6 +93,13 @@ fn checked_writes(run: &Run) -> Vec<RequestState> {
 
 fn fate(write: &RequestState) -> Fate {
     write.fate.expect("a write has a fate").fate
+}
+
+/// Returns whether a discarded write is still discarded, or has only been acknowledged since.
+fn stays_destroyed(then: &RequestState, now: &RequestState) -> bool {
+    let was_stored = then.fate.is_some_and(|it| !it.peak_holders.is_empty());
+    let may_be_acknowledged = was_stored && then.answered.is_none();
+    fate(now) == Fate::Discarded || may_be_acknowledged && fate(now) == Fate::Lost
 }
 
 /// Runs for longer than any delayed message, timeout or confirmation takes.
