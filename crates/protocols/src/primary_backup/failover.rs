@@ -118,7 +118,8 @@ impl StepContext<'_, PrimaryBackup> {
                 votes,
             } if *in_pre_vote == pre_vote => {
                 votes.insert(from);
-                let has_quorum = self.config.is_election_quorum(*votes);
+                let votes = *votes;
+                let has_quorum = self.config.is_election_quorum(votes);
                 self.report_election(has_quorum);
                 if !has_quorum {
                     return;
@@ -128,15 +129,16 @@ impl StepContext<'_, PrimaryBackup> {
                     let pre_vote = false;
                     self.campaign(pre_vote);
                 } else {
-                    self.become_primary();
+                    self.become_primary(votes);
                 }
             }
             _ => {}
         }
     }
 
-    /// Becomes primary after an election, or resumes as primary after a restart.
-    pub(super) fn become_primary(&mut self) {
+    /// Becomes primary after an election, or resumes as primary after a restart. Only `peers` count
+    /// as reachable before they have answered a heartbeat.
+    pub(super) fn become_primary(&mut self, peers: NodeSet) {
         let replicas = vec![ReplicaProgress::default(); self.config.nodes.into()];
         self.volatile.role = Role::Primary {
             replicas,
@@ -149,7 +151,7 @@ impl StepContext<'_, PrimaryBackup> {
         self.out.cancel_timer(Timer::Election);
         let term = self.durable.term;
         self.out.emit(ProtocolEvent::BecameLeader { term });
-        for node in self.config.monitored_nodes().without(self.me).iter() {
+        for node in peers.without(self.me).iter() {
             self.mark_reachable(node);
         }
         // Entries from earlier terms commit only together with an entry of the current term.

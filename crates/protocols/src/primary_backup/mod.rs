@@ -340,7 +340,7 @@ impl Protocol for PrimaryBackup {
         };
         let mut cx = StepContext::new(self, me, state, out);
         if cx.durable.primary == Some(me) {
-            cx.become_primary();
+            cx.become_primary(self.monitored_nodes());
         } else {
             cx.reset_election_timer();
         }

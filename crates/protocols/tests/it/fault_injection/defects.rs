@@ -109,7 +109,7 @@ fn defects() -> Vec<Defect> {
         // model checker.
         variants("kafka_isr", "unclean_election", &[0]),
         variants("kafka_isr", "truncate_to_high_watermark", &[8]),
-        variants("primary_backup", "vote_twice", &[11, 118]),
+        variants("primary_backup", "vote_twice", &[6, 34]),
         variants("primary_backup", "vote_for_anyone", &[0]),
         variants("zab", "skip_sync", &[34, 40]),
         variants("zab", "ignore_zxid", &[0, 4]),

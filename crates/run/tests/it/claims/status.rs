@@ -1,7 +1,9 @@
 //! Checks the status throughout random runs with faults, membership changes and rewinds.
 
-use quorate_core::op::{Command, Key};
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
@@ -50,6 +52,34 @@ fn predictions_are_true_after_each_admin_command() {
             "{action:?}"
         );
     }
+}
+
+/// If it accepted writes for a moment, a prediction would depend on when the probe writes.
+#[test]
+fn elected_primary_counts_no_replica_that_it_has_not_heard_from() {
+    let params = [
+        ("nodes", "2"),
+        ("voters", "sentinels"),
+        ("min_replicas", "1"),
+    ];
+    let mut run = open_scenario(&scenario_with("primary_backup", &params));
+    let (primary, replica) = (NodeId(0), NodeId(1));
+    wait(&mut run, millis(1_500));
+    run.act(Action::Kill(primary)).expect("it is running");
+    while run.cluster_view().nodes[replica.index()].view.kind != RoleKind::Leader {
+        assert!(run.position().at < millis(20_000), "no primary is elected");
+        wait(&mut run, millis(10));
+    }
+    let (key, value) = (Key(0), 9);
+    let request = Action::Request {
+        client: ClientId(0),
+        node: Some(replica),
+        command: Command::Write { key, value },
+    };
+    run.act(request).expect("the client exists");
+    wait(&mut run, millis(500));
+    let answer = run.requests().last().and_then(|request| request.answered);
+    assert_eq!(answer.map(|(_, response)| response), Some(Response::Failed));
 }
 
 /// The library reaches moments that random runs seldom do, such as Figure 8 of the Raft paper.
