@@ -5,7 +5,6 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 
 use super::Session;
-use crate::intersection::IntersectionIntent;
 use crate::navigation::history::{Arrival, Dialog, History, Visit};
 use crate::navigation::location::Location;
 use crate::navigation::{HistoryEntry, parse_query};
@@ -13,7 +12,7 @@ use crate::share::links::{self, PageUrls};
 use crate::share::url::UrlFragment;
 use crate::share::{ShareState, ShareTab};
 use crate::startup::QueryRequest;
-use crate::{ActiveRun, Activity, BrowserEffect, Intent, Modal, SavedState, View};
+use crate::{ActiveRun, Activity, BrowserEffect, Modal, SavedState, View};
 
 const APP_NAME: &str = "Quorate";
 
@@ -224,10 +223,10 @@ impl Session {
             && !slide.is_some_and(|slide| slide.shows_intersection)
     }
 
-    /// Closes the topmost dialog.
+    /// Closes the topmost dialog. Unlike an intent, this is never postponed or refused.
     fn close_dialog(&mut self) {
         if std::mem::take(&mut self.modal) == Modal::None && self.has_intersection_dialog() {
-            self.apply(Intent::Intersection(IntersectionIntent::Close));
+            self.active_run.intersection = None;
         }
     }
 

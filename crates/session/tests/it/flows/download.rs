@@ -5,6 +5,7 @@ use quorate_core::key;
 use quorate_run::catalog;
 use quorate_session::download::{DownloadIntent, Part, parts_for_url};
 use quorate_session::files::FilesIntent;
+use quorate_session::intersection::IntersectionIntent;
 use quorate_session::{BrowserEffect, Intent, Modal, Tool, View};
 use quorate_sim::scenario::permalink;
 
@@ -58,6 +59,16 @@ fn failed_download_offers_retry_and_keeps_the_request() {
 
     user.dispatch(Intent::Download(DownloadIntent::Finished));
     assert_eq!((user.session.lang(), user.toast_key()), (Lang::Zh, None));
+}
+
+#[test]
+fn back_closes_a_dialog_without_waiting() {
+    let mut user = Launch::default().open();
+    user.dispatch(Intent::View(View::Explore));
+    user.dispatch(Intent::Intersection(IntersectionIntent::OpenTutorial));
+    user.dispatch(Intent::Download(DownloadIntent::Start));
+    user.go_back();
+    assert!(user.session.active_run().intersection.is_none());
 }
 
 #[test]
