@@ -39,8 +39,9 @@ impl StageLayout {
     /// Returns whether a link passes beneath no node or client other than its endpoints and the
     /// `allowed` nodes.
     pub(crate) fn is_link_clear(&self, a: Endpoint, b: Endpoint, allowed: NodeSet) -> bool {
-        let route = self.route(a, b);
-        route.is_some_and(|curve| self.passes_others(curve, allowed, 0.0))
+        let ends: NodeSet = [a, b].into_iter().filter_map(Endpoint::node).collect();
+        let link = self.link(a, b);
+        link.is_some_and(|curve| self.passes_others(curve, allowed.union(ends), 0.0))
     }
 
     /// Returns whether there is room for thick lines from `hub` to the other nodes on its side.
