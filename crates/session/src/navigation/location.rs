@@ -17,7 +17,7 @@ use crate::practice::Round;
 use crate::{ActiveRun, Activity, View, startup};
 
 /// The query parameters that select what is shown.
-pub(crate) const LOCATION_PARAMS: [&str; 11] = [
+pub(crate) const LOCATION_PARAMS: [&str; 12] = [
     "view",
     "lesson",
     "lecture",
@@ -28,6 +28,7 @@ pub(crate) const LOCATION_PARAMS: [&str; 11] = [
     "challenge",
     "sandbox",
     "practice",
+    "after",
     "round",
 ];
 

@@ -226,6 +226,16 @@ fn only_correct_refusal_is_credited_to_a_rule() {
 }
 
 #[test]
+fn leaving_a_reloaded_review_removes_its_query() {
+    let mut user = open_round();
+    user.dispatch_practice(PracticeIntent::ReviewLesson(6));
+    assert!(user.url().contains("after=6"), "{}", user.url());
+    let mut user = user.reload();
+    user.dispatch_practice(PracticeIntent::Leave);
+    assert!(!user.url().contains("after="), "{}", user.url());
+}
+
+#[test]
 fn round_resumes_after_reload_and_back() {
     let mut user = open_round();
     user.choose(Verdict::Correct);
