@@ -2,9 +2,9 @@
 //! repaired and it has settled.
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::op::{Command, Key, Response};
+use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::{PropertyId, Protocol};
+use quorate_protocol_api::{MessageBody, PropertyId, Protocol};
 use quorate_run::Run;
 use quorate_run::view_model::{Fate, RequestState};
 use quorate_sim::action::Action;
@@ -45,7 +45,9 @@ fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Fate>, String> {
             }
             let delay = random.random_delay();
             wait(&mut random.run, delay);
-            samples.push((random.run.position().step, checked_writes(&random.run)));
+            let run = &random.run;
+            let acknowledged = acknowledgments_in_flight(run);
+            samples.push((run.position().step, checked_writes(run), acknowledged));
         }
     }
     let mut run = random.run;
@@ -57,9 +59,12 @@ fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Fate>, String> {
     }
     let outcomes = checked_writes(&run);
 
-    for (step, writes) in samples.into_iter().rev() {
+    for (step, writes, acknowledged) in samples.into_iter().rev() {
         for (then, now) in writes.iter().zip(&outcomes) {
-            if fate(then) == Fate::Discarded && !stays_destroyed(then, now) {
+            // A destroyed write counts as lost once its acknowledgment reaches the client.
+            let stays_destroyed = fate(now) == Fate::Discarded
+                || fate(now) == Fate::Lost && acknowledged.contains(&then.id);
+            if fate(then) == Fate::Discarded && !stays_destroyed {
                 return Err(format!("discarded at step {step}, but finally {now:?}"));
             }
         }
@@ -95,11 +100,18 @@ fn fate(write: &RequestState) -> Fate {
     write.fate.expect("a write has a fate").fate
 }
 
-/// Returns whether a discarded write is still discarded, or has only been acknowledged since.
-fn stays_destroyed(then: &RequestState, now: &RequestState) -> bool {
-    let was_stored = then.fate.is_some_and(|it| !it.peak_holders.is_empty());
-    let may_be_acknowledged = was_stored && then.answered.is_none();
-    fate(now) == Fate::Discarded || may_be_acknowledged && fate(now) == Fate::Lost
+/// Returns the requests for which an acknowledgment is on its way to the client.
+fn acknowledgments_in_flight(run: &Run) -> Vec<RequestId> {
+    let messages = run.cursor().world.in_flight();
+    messages
+        .filter_map(|message| match message.body {
+            MessageBody::Response {
+                id,
+                response: Response::Done { .. },
+            } => Some(id),
+            _ => None,
+        })
+        .collect()
 }
 
 /// Runs for longer than any delayed message, timeout or confirmation takes.
