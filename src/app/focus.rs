@@ -73,9 +73,10 @@ impl FocusTracker {
 
     /// Restores the focus if the last render removed or hid the focused element.
     pub(super) fn restore(&self) {
-        let is_unfocused = document()
-            .active_element()
-            .is_none_or(|active| active.tag_name() == "BODY");
+        // An element that has just been hidden stays active until the browser's next frame.
+        let is_unfocused = document().active_element().is_none_or(|active| {
+            active.tag_name() == "BODY" || matches!(active.closest("[hidden]"), Ok(Some(_)))
+        });
         let is_gone = |last: &LastFocus| !is_visible(&last.element);
         if !is_unfocused || !self.0.borrow().as_ref().is_some_and(is_gone) {
             return;

@@ -3,6 +3,7 @@
 
 import {
   expectLinkFaults, expectNodeState, expectPartitions, expectPaused, expectText, openPaused, press, readText, repeat,
+  tabTo,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
@@ -60,4 +61,14 @@ test("focus moves on when the focused button is replaced", SOAK, async ({ page }
   await page.getByTestId("tool-partition").click();
   await expect(page.getByTestId("partition-prompt")).toBeVisible();
   expect(await page.evaluate(() => document.activeElement.tagName)).toBe("BODY");
+});
+
+test("closing the menu returns the focus to its button, even if nothing else changes", async ({ page }) => {
+  await openPaused(page);
+  const menu = page.getByTestId("menu");
+  await menu.press("Enter");
+  await tabTo(page, page.getByTestId("help"));
+  await press(page, "Escape");
+  await expect(menu).toHaveAttribute("aria-expanded", "false");
+  await expect(menu).toBeFocused();
 });
