@@ -3,6 +3,7 @@
 
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_session::{Announcement, Selection};
+use quorate_view::{last_event, message_detail};
 
 use super::App;
 use crate::inspector;
@@ -15,7 +16,7 @@ impl App {
         match announcement {
             Announcement::Selection => self.describe_selection(),
             Announcement::LastEvent => {
-                let event = self.session.active_run().run().last_event();
+                let event = last_event(self.session.active_run().run());
                 event.map_or(String::new(), |event| {
                     render_capitalized(&event.description, lang)
                 })
@@ -37,7 +38,7 @@ impl App {
                 let client = cluster.clients.get(id.index());
                 client.map(|client| client_aria_label(&[], client, lang))
             }
-            Selection::Message(id) => focused.run().message(id).map(|detail| {
+            Selection::Message(id) => message_detail(focused.run(), id).map(|detail| {
                 let (from, to) = (detail.key.from, detail.key.to);
                 let label = render(&detail.view.label, lang);
                 let (from, to) = (endpoint_name(from, lang), endpoint_name(to, lang));

@@ -8,7 +8,7 @@ use gloo::utils::window;
 use js_sys::{Object, Reflect};
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
-use quorate_run::view_model::RunPosition;
+use quorate_run::RunPosition;
 use quorate_session::LearnIntent;
 use quorate_session::share::embed::{self, EmbedConfig, VERSION};
 use quorate_session::share::url::UrlFragment;

@@ -3,6 +3,8 @@
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::{Intent, Panel, PanelView, Selection, Tool, View};
+use quorate_view::details::{message_contents, node_state};
+use quorate_view::message_detail;
 use yew::prelude::*;
 
 use super::App;
@@ -122,8 +124,10 @@ impl App {
         let panels = &focused.panels;
         let run = focused.run();
         let (node_state, message) = match session.active_run().selection {
-            Selection::Node(id) => (run.node_state(id), None),
-            Selection::Message(id) => (None, run.message(id).zip(run.message_contents(id))),
+            Selection::Node(id) => (node_state(run, id), None),
+            Selection::Message(id) => {
+                (None, message_detail(run, id).zip(message_contents(run, id)))
+            }
             _ => (None, None),
         };
         let props = InspectorProps {

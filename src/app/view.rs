@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_run::view_model::MessageId;
+use quorate_run::MessageId;
 use quorate_session::practice::Practice;
 use quorate_session::{Hidden, Intent, PanelData, PointerMode, Selection, Side, View};
 use yew::prelude::*;

@@ -7,6 +7,7 @@ use quorate_render::diagram::DiagramConfig;
 use quorate_render::diagram::spacetime::{DiagramSize, Lifelines};
 use quorate_render::diagram::timescale::TimeWindow;
 use quorate_run::Run;
+use quorate_view::typical_message_delay;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement, HtmlElement, WheelEvent};
 use yew::prelude::*;
@@ -110,7 +111,7 @@ impl TimeAxis {
             self.now
         };
         if std::mem::take(&mut self.needs_fit) {
-            let delay = run.typical_message_delay().unwrap_or(ASSUMED_MESSAGE_DELAY);
+            let delay = typical_message_delay(run).unwrap_or(ASSUMED_MESSAGE_DELAY);
             self.window = TimeWindow::readable(self.start, focus, delay);
         }
         if !self.pinned {

@@ -10,8 +10,8 @@ use quorate_render::diagram::DiagramHit;
 use quorate_render::diagram::spacetime::FOOTER_HEIGHT;
 use quorate_render::geometry::Point;
 use quorate_render::interaction::hit::HitTarget;
-use quorate_run::view_model::spacetime::DiagramEvent;
 use quorate_session::Intent;
+use quorate_view::spacetime::DiagramEvent;
 use yew::prelude::*;
 
 use super::axis::{TimeAxis, ZOOM_IN, ZOOM_OUT};
@@ -326,7 +326,7 @@ fn across_lifelines(
 #[cfg(test)]
 mod tests {
     use quorate_core::ids::{Micros, NodeId};
-    use quorate_run::view_model::spacetime::DiagramEventKind;
+    use quorate_view::spacetime::DiagramEventKind;
 
     use super::*;
 

@@ -9,9 +9,9 @@ use quorate_render::diagram::timescale::TimeWindow;
 use quorate_render::diagram::{Diagram, DiagramHit, DiagramOptions};
 use quorate_render::geometry::Point;
 use quorate_render::interaction::hit::HitTarget;
-use quorate_run::Run;
-use quorate_run::view_model::EventSummary;
-use quorate_run::view_model::spacetime::{CausalCone, Spacetime, endpoint_label};
+use quorate_run::{Run, endpoint_label};
+use quorate_view::spacetime::{CausalCone, Spacetime, causal_cone, spacetime};
+use quorate_view::{EventSummary, message_detail, retained_event, timeline};
 use web_sys::{Element, HtmlElement};
 
 use super::axis::TimeAxis;
@@ -150,15 +150,15 @@ impl DiagramPainter {
     }
 
     fn draw(&mut self, run: &Run) {
-        self.causal_cone = self.selected.and_then(|step| run.causal_cone(step));
+        self.causal_cone = self.selected.and_then(|step| causal_cone(run, step));
         let config = self.axis.config();
         let TimeWindow { from, to } = config.window;
         let content = match config.size {
             DiagramSize::SingleLine => Spacetime {
-                timeline: run.timeline(from, to),
+                timeline: timeline(run, from, to),
                 ..Spacetime::default()
             },
-            DiagramSize::Large => run.spacetime(from, to),
+            DiagramSize::Large => spacetime(run, from, to),
         };
         if config.size == DiagramSize::Large {
             self.info.recorded = RecordedLanesData::new(run, config, self.axis.scale);
@@ -170,7 +170,7 @@ impl DiagramPainter {
             }
             self.info.selected = self.causal_cone.as_ref().and_then(|causal_cone| {
                 Some(SelectedEvent {
-                    event: run.event(causal_cone.step)?,
+                    event: retained_event(run, causal_cone.step)?,
                     past_count: causal_cone.past_count,
                     future_count: causal_cone.future_count,
                 })
@@ -257,7 +257,7 @@ impl DiagramPainter {
         let lang = self.lang;
         let (at, description) = match self.hover? {
             DiagramHit::Event(event) => {
-                let event = run.event(event.step)?;
+                let event = retained_event(run, event.step)?;
                 (event.at, event.description)
             }
             DiagramHit::Marker(marker) => {
@@ -265,7 +265,7 @@ impl DiagramPainter {
                 (marker.position.at, marker.description.clone())
             }
             DiagramHit::Message(edge) => {
-                let message = run.message(edge.arrow.message)?;
+                let message = message_detail(run, edge.arrow.message)?;
                 let label = msg!(
                     "diagram.message",
                     message = message.view.label,

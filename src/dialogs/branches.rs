@@ -5,8 +5,7 @@
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};
-use quorate_run::Run;
-use quorate_run::view_model::{BranchId, BranchSummary, Retention};
+use quorate_run::{BranchId, BranchSummary, Retention, Run};
 use quorate_session::search::labels::format_thousands;
 use quorate_session::{BranchDialogState, BranchIntent, Intent};
 use quorate_sim::scenario::tree::MAX_BRANCH_NAME_CHARS;
@@ -210,7 +209,7 @@ fn retention_text(retention: Retention, lang: Lang) -> String {
 #[cfg(test)]
 mod tests {
     use quorate_core::ids::Micros;
-    use quorate_run::view_model::RunPosition;
+    use quorate_run::RunPosition;
 
     use super::*;
 

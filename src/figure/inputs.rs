@@ -11,9 +11,9 @@ use quorate_core::{key, msg};
 use quorate_course::figure::{Cell, Grid};
 use quorate_render::geometry::Rect;
 use quorate_render::layout::StageLayout;
-use quorate_run::view_model::ClusterView;
 use quorate_session::Intent;
 use quorate_session::figure::FigureIntent;
+use quorate_view::ClusterView;
 use web_sys::{HtmlElement, HtmlTextAreaElement};
 use yew::prelude::*;
 

@@ -7,10 +7,10 @@ use std::rc::Rc;
 
 use quorate_render::export::TimeSpan;
 use quorate_render::export::options::{ExportContext, ExportKind, ExportOptions};
-use quorate_run::view_model::ClusterView;
 use quorate_session::Session;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::Caption;
+use quorate_view::ClusterView;
 
 use super::preview::ExportContent;
 

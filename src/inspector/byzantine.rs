@@ -7,10 +7,10 @@
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
 use quorate_core::{key, msg};
-use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
 use quorate_sim::byzantine;
+use quorate_view::{ClusterView, NodeDetail};
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};

@@ -7,9 +7,9 @@ use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_run::view_model::ClientDetail;
 use quorate_session::Intent;
 use quorate_sim::action::Action;
+use quorate_view::ClientDetail;
 use yew::prelude::*;
 
 use super::row;

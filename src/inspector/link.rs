@@ -3,9 +3,9 @@
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::Endpoint;
 use quorate_core::{key, msg};
-use quorate_run::view_model::LinkFault;
 use quorate_session::Intent;
 use quorate_sim::action::{Action, LinkOverride};
+use quorate_view::LinkFault;
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};

@@ -4,10 +4,10 @@
 use quorate_core::i18n::{Lang, format_duration, render, render_capitalized, t};
 use quorate_core::ids::Micros;
 use quorate_core::{key, msg};
-use quorate_run::view_model::contents::MessageContents;
-use quorate_run::view_model::{DeliveryStatus, LossReason, MessageDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
+use quorate_view::contents::MessageContents;
+use quorate_view::{DeliveryStatus, LossReason, MessageDetail};
 use yew::prelude::*;
 
 use super::fields::field_list;

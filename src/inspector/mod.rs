@@ -17,9 +17,9 @@ use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::Micros;
 use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_run::view_model::contents::{MessageContents, NodeState};
-use quorate_run::view_model::{ClusterView, MessageDetail};
 use quorate_session::Selection;
+use quorate_view::contents::{MessageContents, NodeState};
+use quorate_view::{ClusterView, MessageDetail};
 use yew::prelude::*;
 
 use crate::context::use_app_context;

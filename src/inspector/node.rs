@@ -6,11 +6,11 @@ use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::view_model::contents::NodeState;
-use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
 use quorate_session::practice::PracticeIntent;
 use quorate_sim::action::Action;
+use quorate_view::contents::NodeState;
+use quorate_view::{ClusterView, NodeDetail};
 use yew::prelude::*;
 
 use super::byzantine::ByzantinePanel;

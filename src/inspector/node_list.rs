@@ -2,8 +2,8 @@
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};
-use quorate_run::view_model::ClusterView;
 use quorate_session::{Intent, Selection};
+use quorate_view::ClusterView;
 use yew::prelude::*;
 
 use crate::context::Button;

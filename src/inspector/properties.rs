@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, format_assignment, format_command, format_duration, render, t};
 use quorate_core::op::{Command, Response};
 use quorate_core::{key, msg};
-use quorate_run::view_model::{ClientOp, PropertyState, PropertyStatus, RunPosition};
+use quorate_run::{ClientOp, PropertyState, PropertyStatus, RunPosition};
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
 

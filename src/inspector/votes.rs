@@ -5,7 +5,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Requirement;
-use quorate_run::view_model::{ClusterView, TallyView};
+use quorate_view::{ClusterView, TallyView};
 use yew::prelude::*;
 
 pub(crate) fn vote_tally(view: &TallyView, cluster: &ClusterView, lang: Lang) -> Html {

@@ -2,8 +2,8 @@
 
 use gloo::timers::callback::Timeout;
 use quorate_core::{key, msg};
-use quorate_run::view_model::sequence::Detail;
 use quorate_session::{Intent, Tool};
+use quorate_view::sequence::Detail;
 use yew::prelude::*;
 
 use super::SequenceHandle;

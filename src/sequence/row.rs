@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use quorate_render::sequence::{Columns, HEADER_HEIGHT, ROW_HEIGHT, row_top};
-use quorate_run::view_model::sequence::{ArrowState, Fold, NoteKind, RowContent, ShownRow};
 use quorate_session::Intent;
+use quorate_view::sequence::{ArrowState, Fold, NoteKind, RowContent, ShownRow};
 use yew::prelude::*;
 
 use super::SequenceHandle;

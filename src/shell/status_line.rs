@@ -2,9 +2,9 @@
 
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::key;
-use quorate_run::status::{LineText, Status, StatusKind, StatusLine};
 use quorate_session::Intent;
 use quorate_session::toast::{Toast, ToastKind};
+use quorate_view::status::{LineText, Status, StatusKind, StatusLine};
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};

@@ -6,7 +6,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_render::picture::Shape;
 use quorate_render::stage::{ShapeGroup, down_label, tally_text};
-use quorate_run::view_model::{ClientDetail, ClusterView, NodeDetail};
+use quorate_view::{ClientDetail, ClusterView, NodeDetail};
 
 /// Describes everything that a node's position, shape and badges convey visually.
 pub(crate) fn node_aria_label(

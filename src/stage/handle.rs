@@ -6,8 +6,7 @@ use std::rc::Rc;
 use quorate_core::ids::NodeSet;
 use quorate_render::geometry::Point;
 use quorate_render::interaction::hit::HitTarget;
-use quorate_run::Run;
-use quorate_run::view_model::MessageId;
+use quorate_run::{MessageId, Run};
 use yew::Callback;
 
 use super::painter::StagePainter;

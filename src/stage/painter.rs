@@ -10,8 +10,7 @@ use quorate_render::interaction::hit::HitTarget;
 use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Paint};
 use quorate_render::stage::{DrawContext, Foreground, MESSAGE_RADIUS, MessageLayer, Ripple};
-use quorate_run::Run;
-use quorate_run::view_model::MessageId;
+use quorate_run::{MessageId, Run};
 
 use crate::browser::canvas::{Palette, Surface};
 

@@ -11,9 +11,10 @@ use quorate_render::stage::{
     Focus, Foreground, GroupKind, GroupOwner, NetworkView, Ripple, ShapeGroup, draw_cluster,
 };
 use quorate_render::viewport::Viewport;
-use quorate_run::view_model::{ClusterView, MessageId};
+use quorate_run::MessageId;
 use quorate_session::Selection;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::ClusterView;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 

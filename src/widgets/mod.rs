@@ -8,7 +8,7 @@ use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Endpoint;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::SemanticColor;
-use quorate_run::status::StatusKind;
+use quorate_view::status::StatusKind;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 

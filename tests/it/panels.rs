@@ -12,6 +12,7 @@ use quorate_run::probe::diagnose;
 use quorate_run::{Run, catalog};
 use quorate_session::{PanelData, Selection};
 use quorate_sim::action::Action;
+use quorate_view::details::node_state;
 use yew::prelude::*;
 
 /// Renders `content` and returns its text, without tags and with whitespace collapsed.
@@ -74,7 +75,7 @@ fn inspector(selection: Selection, run: &Run, lang: Lang) -> String {
     let panel_data = PanelData::capture(run, Some(Rc::new(diagnose(run))));
     let now = panel_data.position.at;
     let node_state = match selection {
-        Selection::Node(id) => run.node_state(id),
+        Selection::Node(id) => node_state(run, id),
         _ => None,
     };
     let props = InspectorProps {

@@ -7,6 +7,7 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
     ("sim", &["protocols", "python"]),
     ("check", &["protocols", "python"]),
     ("protocols", &["python", "sim"]),
+    ("run", &["view"]),
     ("render", &["course", "homework"]),
     ("course", &["homework", "render"]),
     ("homework", &["course", "render"]),

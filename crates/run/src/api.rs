@@ -3,10 +3,9 @@
 //! The cursor is the position in the run that is currently shown. A step is one simulator event;
 //! step numbers count them from the start.
 
-use std::cell::Ref;
+use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
@@ -15,11 +14,13 @@ use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 
+use crate::any::AnyProtocol;
 use crate::branch::retention::MAX_TOTAL_EVENTS;
 use crate::open::protocol_info;
 use crate::probe::{Probe, ProbeCacheKey};
+use crate::record::Trace;
 use crate::tree::Run;
-use crate::view_model::{EventSummary, MessageId, PropertyState, Retention, RunPosition};
+use crate::{Cursor, MessageId, PropertyState, Retention, RunPosition};
 
 /// The approximate size of one node's state in a snapshot, in bytes.
 const BYTES_PER_NODE: usize = 512;
@@ -31,6 +32,31 @@ impl Run {
             schedule: self.branch().schedule.clone(),
             ..self.scenario.clone()
         }
+    }
+
+    /// Returns the scenario that the run was opened with, without the user's actions.
+    pub fn initial_scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
+    pub fn protocol(&self) -> &AnyProtocol {
+        &self.protocol
+    }
+
+    /// Returns the trace of the current branch, which may extend beyond the cursor.
+    pub fn trace(&self) -> &Trace {
+        &self.branch().trace
+    }
+
+    /// Returns an allocation that lets a cache recognize the current branch by pointer equality.
+    pub fn branch_identity(&self) -> &Rc<()> {
+        &self.branch().identity
+    }
+
+    /// Returns the latest saved state from which the event `step` can be replayed.
+    pub fn snapshot_before(&self, step: u64) -> Option<&Cursor> {
+        let mut snapshots = self.branch().snapshots.iter();
+        snapshots.rfind(|snapshot| snapshot.world.steps() <= step)
     }
 
     /// Returns the scheduled and user actions of the current branch, in time order.
@@ -91,20 +117,9 @@ impl Run {
         self.cursor.next_at(&self.branch().schedule)
     }
 
-    /// Returns the event with this zero-based step number on the current branch, if it is retained.
-    pub fn event(&self, step: u64) -> Option<EventSummary> {
-        let is_retained = self.branch().trace.event(step).is_some();
-        is_retained.then(|| self.event_summary(step))
-    }
-
     /// Returns the step number of the oldest retained event.
     pub fn first_step(&self) -> u64 {
         self.branch().trace.first_step()
-    }
-
-    /// Returns the last event before the cursor.
-    pub fn last_event(&self) -> Option<EventSummary> {
-        Some(self.event_summary(self.cursor.world.steps().checked_sub(1)?))
     }
 
     pub fn step_back(&mut self) {
@@ -117,12 +132,6 @@ impl Run {
         } else {
             steps.saturating_sub(1)
         });
-    }
-
-    /// Returns the table of message labels. Each in-flight message refers to its label by an index
-    /// into this table.
-    pub fn labels(&self) -> Ref<'_, [LocalizedMsg]> {
-        Ref::map(self.labels.borrow(), |(_, table)| table.as_slice())
     }
 
     /// Returns the running nodes that have an election timer, each with its remaining time as a

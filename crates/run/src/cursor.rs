@@ -11,9 +11,9 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
+use crate::RunPosition;
 use crate::any::AnyProtocol;
 use crate::record::{Recorder, Trace};
-use crate::view_model::RunPosition;
 
 /// The simulator and its observers at one position in a run.
 ///

@@ -8,47 +8,55 @@
 //! `registry` lists the protocols that a scenario can name, and `catalog` has the built-in
 //! scenarios. The other modules build on runs:
 //!
-//! - `view_model` derives display data from the recorded trace.
-//! - `status` says what became of the latest requests.
 //! - `probe` diagnoses availability by simulating what-if continuations.
 //! - `search` drives the model checker to find replayable counterexamples.
 //! - `sweep` runs a scenario with many seeds and aggregates the results.
-//! - `narration` picks the points at which a presentation should pause.
-//! - `expect` checks a run against the assertions in its scenario file.
+//!
+//! What is derived for display is in `quorate-view`, which reads a run and its [`record::Trace`].
 
 pub mod any;
 mod api;
+mod blame;
 mod branch;
 pub mod catalog;
+mod cluster;
 mod cursor;
 mod deadline;
-pub mod expect;
+mod describe;
 mod forecast;
 mod lint_no_ops;
-mod lookahead;
-mod narration;
+pub mod lookahead;
 pub mod open;
 pub mod probe;
+pub mod properties;
 pub mod record;
 pub mod registry;
 mod replay;
+mod requests;
 pub mod search;
 mod shortage;
-pub mod status;
+pub mod snapshot;
 pub mod sweep;
+pub mod tallies;
 mod tree;
-pub mod view_model;
 pub mod worker_protocol;
 
+pub use branch::list::{BranchId, BranchSummary};
+pub use branch::retention::Retention;
 pub use branch::serialize::{RestoredRun, last_common_position, restore_run, start_restore};
 pub use cursor::Cursor;
 pub use deadline::Deadline;
+pub use describe::{describe_action, describe_command, endpoint_label};
 pub use forecast::Forecast;
 pub use lint_no_ops::find_no_ops;
-pub use narration::{NarrationStop, narrate};
 pub use open::{build_protocol, open, protocol_info};
+pub use properties::{PropertyState, first_new_violation};
+pub use quorate_check::fate::{Fate, WriteFate};
+pub use quorate_sim::scenario::assertions::PropertyStatus;
+pub use quorate_sim::scenario::tree::RunPosition;
+pub use record::{LeaderTerm, MessageId};
 pub use registry::PROTOCOLS;
 pub use replay::{MAX_BLOCKING_EVENTS, Replay, ReplayOutcome};
+pub use requests::{ClientOp, RequestState};
+pub use shortage::QuorumShortage;
 pub use tree::Run;
-pub use view_model::property_status::first_new_violation;
-pub use view_model::timeline::describe_action;

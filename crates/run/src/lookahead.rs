@@ -13,13 +13,13 @@ use crate::any::AnyProtocol;
 const MAX_LOOKAHEAD_EVENTS: u64 = 20_000;
 
 /// A copy of a world, with the scheduled actions that it has not executed yet.
-pub(crate) struct Lookahead<'a> {
+pub struct Lookahead<'a> {
     pub world: World<AnyProtocol>,
     pub stepper: Stepper<'a>,
 }
 
 /// A traced step and the event in which it happened.
-pub(crate) struct TracedEvent {
+pub struct TracedEvent {
     /// The zero-based number of the event.
     pub step: u64,
     pub trace: StepTrace<AnyProtocol>,
@@ -27,7 +27,7 @@ pub(crate) struct TracedEvent {
 
 /// Which steps to trace.
 #[derive(Clone, Copy)]
-pub(crate) enum Tracing {
+pub enum Tracing {
     Off,
     AnyNode,
     Node(NodeId),
@@ -55,7 +55,7 @@ impl Observer<AnyProtocol> for Tracer {
 
 impl Lookahead<'_> {
     /// Executes the next event, if there is one. Returns its trace if a traced node took a step.
-    pub(crate) fn execute_next(&mut self, tracing: Tracing) -> Option<TracedEvent> {
+    pub fn execute_next(&mut self, tracing: Tracing) -> Option<TracedEvent> {
         let step = self.world.steps();
         let mut tracer = Tracer {
             tracing,
@@ -71,7 +71,7 @@ impl Lookahead<'_> {
 
     /// Simulates until a node handles the message in flight with this key. Returns `None` if it is
     /// lost or does not arrive within the limit.
-    pub(crate) fn find_delivery(&mut self, key: MessageKey) -> Option<TracedEvent> {
+    pub fn find_delivery(&mut self, key: MessageKey) -> Option<TracedEvent> {
         let tracing = Tracing::Node(key.to.node()?);
         for _ in 0..MAX_LOOKAHEAD_EVENTS {
             let is_idle = self.stepper.next_time(&self.world).is_none();

@@ -6,8 +6,7 @@
 
 use quorate_core::ids::Micros;
 
-use crate::view_model::RunPosition;
-use crate::{Deadline, Run};
+use crate::{Deadline, Run, RunPosition};
 
 /// The most events that [`Run::advance_bounded`] simulates.
 pub const MAX_BLOCKING_EVENTS: u64 = 120_000;

@@ -20,7 +20,7 @@ pub struct QuorumShortage {
 
 impl Cursor {
     /// Returns the shortage on the largest side that `client` reaches, if every such side has one.
-    pub(crate) fn shortage_for(&self, client: ClientId) -> Option<QuorumShortage> {
+    pub fn shortage_for(&self, client: ClientId) -> Option<QuorumShortage> {
         let network = &self.world.network;
         let is_linked = |node: NodeId| network.is_connected(client.into(), node.into());
         let sides = network.components().into_iter();
@@ -33,7 +33,7 @@ impl Cursor {
 
     /// Returns the shortage in a network component, if counting its nodes explains why it cannot
     /// serve. It does not if the protocol relies on an external service.
-    pub(crate) fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
+    pub fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
         let (protocol, monitor) = (&*self.world.protocol, &self.monitor);
         let (nodes, voters) = (self.running(side), monitor.voters(protocol));
         let has_service = voters.iter().any(|node| protocol.is_external_service(node));

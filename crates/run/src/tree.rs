@@ -18,12 +18,12 @@ use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::{ForkCause, ForkPoint};
 
+use crate::RunPosition;
 use crate::any::AnyProtocol;
 use crate::branch::Branch;
 use crate::branch::retention::MAX_TOTAL_EVENTS;
 use crate::cursor::Cursor;
 use crate::probe::{PredictedOutcome, ProbeCacheKey};
-use crate::view_model::RunPosition;
 
 /// Whether the branches on the redo stack may be removed to make room for a new branch.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -4,7 +4,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::PropertyKind;
-use quorate_run::view_model::{PropertyState, PropertyStatus};
+use quorate_run::{PropertyState, PropertyStatus};
 
 use crate::PanelData;
 

@@ -11,10 +11,10 @@ use quorate_homework::progress::{self, Progress};
 use quorate_homework::task::{self, Task};
 use quorate_render::export::options::{ExportKind, scenario_text};
 use quorate_run::Deadline;
-use quorate_run::expect::check_expectations;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{parse, permalink};
+use quorate_view::expect::check_expectations;
 
 use crate::course::position::CoursePosition;
 use crate::{ActiveRun, BrowserEffect, Clock};

@@ -11,8 +11,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_render::stage::intro::committed_value;
 use quorate_run::catalog;
-use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
+use quorate_view::ClusterView;
 
 use crate::activity::Interpretation;
 use crate::course::position::CoursePosition;

@@ -6,11 +6,12 @@ use anyhow::{Context, Result};
 use quorate_core::i18n::{Lang, render, with_fallback};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
-use quorate_run::Run;
-use quorate_run::expect::check_expectations;
 use quorate_run::probe::diagnose;
-use quorate_run::view_model::{Fate, PropertyStatus};
+use quorate_run::{Fate, PropertyStatus, Run};
 use quorate_sim::scenario::file::Caption;
+use quorate_view::cluster_view;
+use quorate_view::expect::check_expectations;
+use quorate_view::status::status;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -142,7 +143,7 @@ impl Report {
         let end = run.position();
         let diagnosis = diagnose(run);
         let properties = run.properties();
-        let status = run.status(&run.cluster_view(), &properties, Some(&diagnosis));
+        let status = status(run, &cluster_view(run), &properties, Some(&diagnosis));
         let properties = properties.iter().map(|state| Property {
             id: state.property.id.to_string(),
             status: state.status.as_str(),

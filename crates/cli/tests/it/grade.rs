@@ -164,7 +164,7 @@ fn replay_link_reaches_the_failure_and_depends_on_the_seed() {
             .unwrap()
     };
     let (step, at_micros) = field("at=").split_once('.').unwrap();
-    let position = quorate_run::view_model::RunPosition {
+    let position = quorate_run::RunPosition {
         step: step.parse().unwrap(),
         at: quorate_core::ids::Micros(at_micros.parse().unwrap()),
     };

@@ -4,10 +4,10 @@
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
 use quorate_run::Run;
-use quorate_run::expect::check_assertions;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::assertions::Assertions;
+use quorate_view::expect::check_assertions;
 use serde::{Deserialize, Serialize};
 
 /// A goal to reach in a run.

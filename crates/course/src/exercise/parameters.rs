@@ -6,11 +6,11 @@ use std::rc::Rc;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedString;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::expect::check_assertions;
 use quorate_run::open;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::assertions::Assertions;
+use quorate_view::expect::check_assertions;
 use serde::{Deserialize, Serialize};
 
 use crate::formulas::quorums::probability_exactly_up;

@@ -4,10 +4,10 @@
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::expect::check_assertions_at;
 use quorate_run::{Deadline, open};
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
+use quorate_view::expect::check_assertions_at;
 
 use super::{Challenge, Lesson, LessonStep, ParameterExercise};
 use crate::exercise::challenge::ChallengeStatus;

@@ -227,7 +227,7 @@ fn resolve_demo(name: &str) -> Option<DemoRef> {
 
 #[cfg(test)]
 mod tests {
-    use quorate_run::view_model::ClientOp;
+    use quorate_run::ClientOp;
 
     use super::*;
 

@@ -8,6 +8,7 @@ use quorate_course::lesson::{self, LessonStep};
 use quorate_course::stops::SlideStop;
 use quorate_run::open;
 use quorate_sim::action::Action;
+use quorate_view::cluster_view;
 
 use crate::lessons::find_lesson;
 
@@ -74,7 +75,7 @@ fn built_in_slides_use_one_cluster_and_say_what_their_runs_do() {
     for slide in &lecture.slides {
         let step = step_of(slide);
         assert!(slide.shows_intersection || !step.assertions.is_empty());
-        let cluster = open(&step.scenario).expect("it is valid").cluster_view();
+        let cluster = cluster_view(&open(&step.scenario).expect("it is valid"));
         assert_eq!((cluster.nodes.len(), cluster.clients.len()), (5, 2));
         let captions = slide.captions.iter().map(|text| [&text.en, &text.zh]);
         let outcome = &step.question.outcome;
@@ -121,7 +122,7 @@ fn step_without_captions_stops_between_its_crashes() {
     let nodes_up = |stop: SlideStop| {
         let mut run = open(&step.scenario).expect("the scenario is valid");
         run.advance_to(stop.at);
-        run.cluster_view().running_nodes().len()
+        cluster_view(&run).running_nodes().len()
     };
     let counts: Vec<u8> = step.stops(&[]).into_iter().map(nodes_up).collect();
     assert_eq!(counts, [5, 4, 3, 2]);

@@ -15,6 +15,7 @@ use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::parse::scenario_file;
 use quorate_sim::world::World;
+use quorate_view::cluster_view;
 
 const ATTACKER: NodeId = NodeId(4);
 
@@ -145,7 +146,7 @@ fn assert_slashed_between(file: &[u8], before_ms: u64, after_ms: u64) {
     let mut run = open(&file.scenario()).expect("the scenario is valid");
     for (until, expected) in [(before_ms, ""), (after_ms, "slashed: 3 and 4")] {
         run.advance_to(Micros::from_millis(until));
-        for node in &run.cluster_view().nodes[..2] {
+        for node in &cluster_view(&run).nodes[..2] {
             let caption = node.view.caption.as_ref().expect("the node has a caption");
             let caption = render(caption, Lang::En);
             assert_eq!(

@@ -6,9 +6,11 @@ use quorate_core::ids::Micros;
 use quorate_course::lecture;
 use quorate_course::real_systems::{RealSystem, SYSTEMS};
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::expect::check_expectations;
 use quorate_run::open;
 use quorate_sim::scenario::file::ScenarioFile;
+use quorate_view::cluster_view;
+use quorate_view::expect::check_expectations;
+use quorate_view::status::status;
 
 /// For each system, the terms that its English and its Chinese captions must use.
 #[rustfmt::skip]
@@ -122,7 +124,7 @@ fn kafka_write_is_not_shown_as_committed_after_the_unclean_election() {
     while now < until {
         now = now.saturating_add(Micros::from_millis(5));
         run.advance_to(now);
-        let status = run.status(&run.cluster_view(), &[], None);
+        let status = status(&run, &cluster_view(&run), &[], None);
         headlines.push(status.text(Lang::En).lines.swap_remove(0).headline);
     }
     let first = |text: &str| {

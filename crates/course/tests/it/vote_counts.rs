@@ -3,8 +3,8 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_course::lesson::StepIndex;
-use quorate_run::view_model::{QuorumState, TallyView};
 use quorate_run::{Run, catalog, open};
+use quorate_view::{QuorumState, TallyView, shown_tallies};
 
 /// Builds a set from 1-based node labels.
 fn nodes(ids: &[u8]) -> NodeSet {
@@ -13,7 +13,7 @@ fn nodes(ids: &[u8]) -> NodeSet {
 
 fn vote_counts_at(run: &mut Run, millis: u64) -> Vec<TallyView> {
     run.seek_or_simulate(Micros::from_millis(millis));
-    run.shown_tallies()
+    shown_tallies(run)
 }
 
 #[test]

@@ -11,8 +11,7 @@ use quorate_python::ast::Symbol;
 use quorate_python::protocol::{Message, ScriptedProtocol, Volatile};
 use quorate_python::value::Packet;
 use quorate_python::vm::DurableState;
-use quorate_run::expect::check_expectations;
-use quorate_run::view_model::violations::describe_invariant_violation;
+use quorate_run::properties::violations::describe_invariant_violation;
 use quorate_run::{first_new_violation, open};
 use quorate_sim::delay::Delay;
 use quorate_sim::observer::{Observer, SentMessage};
@@ -21,6 +20,7 @@ use quorate_sim::scenario::file::Expectations;
 use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
+use quorate_view::expect::check_expectations;
 
 use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay};
 use super::trial::{EVENT_COST, GraderRng, excess_input_cost};

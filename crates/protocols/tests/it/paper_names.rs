@@ -9,6 +9,8 @@ use quorate_protocol_api::fields::InspectorField;
 use quorate_run::{PROTOCOLS, Run, catalog};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_test_support::{open_scenario, read_repo_file, scenario_with};
+use quorate_view::details::{message_contents, node_state};
+use quorate_view::{arrows, cluster_view, message_detail};
 
 const END_MILLIS: u64 = 8_000;
 const SAMPLE_INTERVAL_MILLIS: usize = 50;
@@ -52,22 +54,20 @@ fn two_write_run(protocol: &str, params: &[(&str, &str)]) -> Run {
 
 fn shown_names(run: &mut Run) -> ShownNames {
     let mut shown = ShownNames::default();
-    let node_count = run.cluster_view().nodes.len() as u8;
+    let node_count = cluster_view(run).nodes.len() as u8;
     for millis in (0..=END_MILLIS).step_by(SAMPLE_INTERVAL_MILLIS) {
         run.advance_to(Micros::from_millis(millis));
         for node in (0..node_count).map(NodeId) {
-            let state = run.node_state(node).expect("the node exists");
+            let state = node_state(run, node).expect("the node exists");
             shown.durable.extend(names(&state.durable));
             shown
                 .volatile
                 .extend(names(&state.volatile.unwrap_or_default()));
         }
     }
-    for arrow in run.arrows(Micros::ZERO, Micros::from_millis(END_MILLIS)) {
-        let message = run.message(arrow.message).expect("the message is retained");
-        let contents = run
-            .message_contents(arrow.message)
-            .expect("the message is retained");
+    for arrow in arrows(run, Micros::ZERO, Micros::from_millis(END_MILLIS)) {
+        let message = message_detail(run, arrow.message).expect("the message is retained");
+        let contents = message_contents(run, arrow.message).expect("the message is retained");
         // A name counts only if both languages use it.
         let [english, chinese] =
             Lang::ALL.map(|lang| first_word(&render(&message.view.label, lang)));
@@ -220,7 +220,7 @@ fn rendered(field: &InspectorField) -> String {
 fn raft_leader_state_uses_the_indices_of_the_paper() {
     let mut run = two_write_run("raft", &[("timers", "staggered"), ("nodes", "3")]);
     run.advance_to(Micros::from_millis(2_900));
-    let running = run.node_state(NodeId(0)).expect("the node exists");
+    let running = node_state(&run, NodeId(0)).expect("the node exists");
     let volatile = running.volatile.as_deref().expect("the node is running");
     let lines: Vec<String> = running
         .durable
@@ -249,9 +249,9 @@ fn crashed_node_shows_only_its_durable_state() {
     for protocol in PROTOCOLS.iter().map(|protocol| protocol.id) {
         let mut run = two_write_run(protocol, &[]);
         run.advance_to(Micros(Micros::from_millis(3_000).0 - 1));
-        let running = run.node_state(NodeId(0)).expect("the node exists");
+        let running = node_state(&run, NodeId(0)).expect("the node exists");
         run.advance_to(Micros::from_millis(3_050));
-        let crashed = run.node_state(NodeId(0)).expect("the node exists");
+        let crashed = node_state(&run, NodeId(0)).expect("the node exists");
         assert!(running.volatile.is_some(), "{protocol}");
         assert_eq!(
             (crashed.durable, crashed.volatile),

@@ -5,11 +5,12 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::quorum::majority;
-use quorate_run::status::StatusKind;
-use quorate_run::view_model::PropertyStatus;
-use quorate_run::{Run, catalog, open};
+use quorate_run::{PropertyStatus, Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
+use quorate_view::cluster_view;
+use quorate_view::details::node_state;
+use quorate_view::status::{StatusKind, status};
 
 const MODES: [&str; 3] = ["coordinator", "peer", "leaderless"];
 
@@ -42,7 +43,7 @@ fn property_status(run: &Run, property: PropertyId) -> PropertyStatus {
 /// Crashes the last `crashed` nodes before the first request, and runs for 1.5 seconds.
 fn run_with_crashes(scenario: &Scenario, crashed: u32) -> Run {
     let mut run = open(scenario).expect("the scenario is valid");
-    let nodes = run.cluster_view().nodes.len() as u32;
+    let nodes = cluster_view(&run).nodes.len() as u32;
     run.advance_to(Micros::from_millis(50));
     for node in nodes - crashed..nodes {
         run.act(Action::Kill(NodeId(node as u8)))
@@ -89,7 +90,7 @@ fn every_size_commits_iff_majority_is_up() {
                     PropertyStatus::Blocked,
                     "{name}"
                 );
-                let status = run.status(&run.cluster_view(), &[], None);
+                let status = status(&run, &cluster_view(&run), &[], None);
                 assert_eq!(status.kind(), StatusKind::Blocked, "{name}");
             }
         }
@@ -184,7 +185,7 @@ fn restarted_node_catches_up() {
         run.act(Action::Kill(NodeId(4))).expect("the node is up");
         run.advance_to(Micros::from_millis(2_000));
         let caption = |run: &Run, node: usize| {
-            let view = run.cluster_view();
+            let view = cluster_view(run);
             view.nodes[node].view.caption.clone()
         };
         let value = caption(&run, 0).expect("the write was committed");
@@ -200,7 +201,7 @@ fn restarted_node_catches_up() {
         assert_eq!(latest == value, mode == "coordinator");
         assert_eq!(caption(&run, 4), Some(latest), "{mode}");
         let decided = |node: u8| {
-            let state = run.node_state(NodeId(node)).expect("the node exists");
+            let state = node_state(&run, NodeId(node)).expect("the node exists");
             let mut fields = state.durable.into_iter();
             let field = fields.find(|field| field.name == "committed");
             field.expect("every node reports its decisions").values

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::Micros;
 use quorate_protocol_api::view_model::blocktree::BlockId;
-use quorate_run::view_model::blocktree::{Blocktree, VisibleBlock};
+use quorate_view::blocktree::{Blocktree, VisibleBlock};
 
 use super::lanes::{LaneAssignment, MAX_LANE, MinerGroup};
 use super::{BLOCK_PITCH, MARGIN};

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
-use quorate_run::view_model::blocktree::VisibleBlock;
+use quorate_view::blocktree::VisibleBlock;
 
 /// Offset of the outermost lane.
 pub(crate) const MAX_LANE: f64 = 1.6;

@@ -7,10 +7,9 @@
 use quorate_core::i18n::{format_duration, render, render_capitalized};
 use quorate_core::ids::{Endpoint, Micros};
 use quorate_core::localized::LocalizedMsg;
-use quorate_run::view_model::spacetime::{
-    CausalRelation, DiagramEvent, DiagramEventKind, MessageEdge, endpoint_label,
-};
-use quorate_run::view_model::{FaultInterval, LeaderTerm};
+use quorate_run::{LeaderTerm, endpoint_label};
+use quorate_view::FaultInterval;
+use quorate_view::spacetime::{CausalRelation, DiagramEvent, DiagramEventKind, MessageEdge};
 
 use super::{DiagramConfig, DiagramOptions, MessageArrow};
 use crate::diagram::spacetime::{BAND_HEIGHT, BAND_TOP, FOOTER_HEIGHT, Lifelines};

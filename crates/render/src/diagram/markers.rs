@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use quorate_run::view_model::spacetime::CausalRelation;
-use quorate_run::view_model::{MarkerKind, TimelineMarker};
+use quorate_view::spacetime::CausalRelation;
+use quorate_view::{MarkerKind, TimelineMarker};
 
 use super::drawing::DiagramPainter;
 use super::spacetime::DiagramSize;

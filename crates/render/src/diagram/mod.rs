@@ -13,10 +13,8 @@ pub mod timescale;
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Endpoint;
 use quorate_core::localized::LocalizedMsg;
-use quorate_run::view_model::spacetime::{
-    CausalCone, CausalRelation, DiagramEvent, MessageEdge, Spacetime,
-};
-use quorate_run::view_model::{MarkerKind, Timeline, TimelineMarker};
+use quorate_view::spacetime::{CausalCone, CausalRelation, DiagramEvent, MessageEdge, Spacetime};
+use quorate_view::{MarkerKind, Timeline, TimelineMarker};
 
 use crate::geometry::{Point, Rect, distance_to_segment, point};
 use crate::interaction::hit::HitTarget;

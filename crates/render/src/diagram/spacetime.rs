@@ -2,7 +2,7 @@
 //! to the right.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
-use quorate_run::view_model::Arrow;
+use quorate_view::Arrow;
 
 use super::timescale::TimeWindow;
 use crate::geometry::{Point, point};
@@ -166,7 +166,7 @@ impl Lifelines {
 mod tests {
     use quorate_core::ids::{MAX_CLIENTS, MAX_NODES, Micros};
     use quorate_protocol_api::view_model::SemanticColor;
-    use quorate_run::view_model::MessageId;
+    use quorate_run::MessageId;
 
     use super::*;
     use crate::geometry::distance_to_segment;

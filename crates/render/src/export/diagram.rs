@@ -3,7 +3,8 @@
 use quorate_core::i18n::{format_duration, t};
 use quorate_core::ids::Micros;
 use quorate_run::Run;
-use quorate_run::view_model::spacetime::Spacetime;
+use quorate_view::cluster_view;
+use quorate_view::spacetime::{Spacetime, spacetime};
 
 use super::{RenderOptions, TimeSpan};
 use crate::diagram::spacetime::DiagramSize;
@@ -24,10 +25,10 @@ const MIN_TIME_PADDING: Micros = Micros(500);
 
 pub(crate) fn picture(run: &Run, options: RenderOptions) -> Picture {
     let RenderOptions { span, lang, .. } = options;
-    let cluster = run.cluster_view();
+    let cluster = cluster_view(run);
     let (nodes, clients) = (cluster.nodes.len(), cluster.clients.len());
     let height = ((nodes + clients) as f64 * LIFELINE_SPACING + VERTICAL_PADDING).min(MAX_HEIGHT);
-    let mut content = run.spacetime(span.from, span.to);
+    let mut content = spacetime(run, span.from, span.to);
     // A message sent at the very end would have a label but no visible arrow.
     content
         .edges

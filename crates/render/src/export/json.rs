@@ -1,11 +1,11 @@
 //! Exports a run as JSON.
 
 use quorate_core::i18n::{Lang, format_command, render};
-use quorate_run::Run;
-use quorate_run::view_model::{
-    ClientOp, DeliveryStatus, EventSummary, MessageDetail, PropertyState,
-};
+use quorate_run::{ClientOp, PropertyState, Run};
 use quorate_sim::scenario::permalink;
+use quorate_view::{
+    DeliveryStatus, EventSummary, MessageDetail, arrows, message_detail, retained_event,
+};
 use serde::Serialize;
 
 use super::TimeSpan;
@@ -76,14 +76,13 @@ struct PropertyRecord {
 /// history and the status of each property.
 pub(crate) fn run_json(run: &Run, span: TimeSpan, lang: Lang) -> String {
     let events = (run.first_step()..)
-        .map_while(|step| run.event(step))
+        .map_while(|step| retained_event(run, step))
         .skip_while(|event| event.at < span.from)
         .take_while(|event| event.at <= span.to)
         .map(|event| event_record(&event, lang));
-    let messages = run
-        .arrows(span.from, span.to)
+    let messages = arrows(run, span.from, span.to)
         .into_iter()
-        .filter_map(|arrow| run.message(arrow.message))
+        .filter_map(|arrow| message_detail(run, arrow.message))
         .map(|message| message_record(&message, lang));
     let history = run
         .history(usize::MAX)

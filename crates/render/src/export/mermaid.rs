@@ -7,9 +7,8 @@ use quorate_core::ids::{Endpoint, EndpointSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::Run;
-use quorate_run::view_model::sequence::{
-    ArrowState, Lifeline, MessageGroup, RowContent, Sequence, ShownRow,
-};
+use quorate_view::cluster_view;
+use quorate_view::sequence::{ArrowState, Lifeline, MessageGroup, RowContent, Sequence, ShownRow};
 
 /// Longer diagrams are unreadable, and Mermaid refuses to render them.
 const MAX_STATEMENTS: usize = 400;
@@ -115,7 +114,7 @@ fn note_statement(
 /// highlighted.
 pub(crate) fn phase_flowchart(run: &Run, lang: Lang) -> String {
     let spec = run.protocol_info();
-    let progress = run.cluster_view().progress;
+    let progress = cluster_view(run).progress;
     let mut out = String::from("flowchart LR\n");
     for (index, phase) in spec.phases.iter().enumerate() {
         let name = escape(t(lang, phase.name));

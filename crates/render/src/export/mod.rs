@@ -15,8 +15,8 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_run::Run;
 use quorate_run::probe::diagnose;
-use quorate_run::view_model::sequence::Detail;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::sequence::{Detail, sequence};
 
 use crate::picture::{Picture, Theme};
 
@@ -95,7 +95,7 @@ pub fn export(run: &Run, format: ExportFormat, options: RenderOptions) -> String
             } else {
                 Detail::EveryMessage
             };
-            mermaid::sequence_diagram(&run.sequence(span.from, span.to, detail), lang)
+            mermaid::sequence_diagram(&sequence(run, span.from, span.to, detail), lang)
         }
         ExportFormat::Phases => mermaid::phase_flowchart(run, lang),
         ExportFormat::Json => json::run_json(run, span, lang),

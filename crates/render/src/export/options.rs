@@ -4,9 +4,10 @@ use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_run::Run;
-use quorate_run::expect::check_assertions_at;
 use quorate_sim::scenario::assertions::Assertions;
 use quorate_sim::scenario::file::{Expectations, LayoutName, ScenarioFile};
+use quorate_view::expect::check_assertions_at;
+use quorate_view::retained_event;
 
 use super::{ExportFormat, RenderOptions, TimeSpan, export, export_picture};
 use crate::diagram::timescale::TimeWindow;
@@ -229,7 +230,7 @@ impl ExportOptions {
             RangeMode::LastEvents => {
                 let first = now.step.saturating_sub(self.event_count.into());
                 let first = first.max(run.first_step());
-                let from = run.event(first).map_or(Micros::ZERO, |event| event.at);
+                let from = retained_event(run, first).map_or(Micros::ZERO, |event| event.at);
                 (from, now.at)
             }
             RangeMode::Between => {
@@ -349,9 +350,8 @@ fn observed_outcome(run: &Run) -> Option<Expectations> {
     let mut replay = run.copy_to_cursor();
     replay.advance_to(until);
     let properties = replay.properties().into_iter();
-    let status_entry = |state: quorate_run::view_model::PropertyState| {
-        (state.property.id.to_string(), state.status)
-    };
+    let status_entry =
+        |state: quorate_run::PropertyState| (state.property.id.to_string(), state.status);
     let history = replay.history(usize::MAX);
     let answered = history
         .iter()

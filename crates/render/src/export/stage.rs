@@ -4,8 +4,9 @@ use quorate_core::i18n::{Lang, format_duration};
 use quorate_core::ids::Micros;
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
-use quorate_run::status::{StatusKind, StatusText};
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::cluster_view;
+use quorate_view::status::{StatusKind, StatusText, status};
 
 use crate::geometry::point;
 use crate::layout::{Arrangement, StageLayout};
@@ -52,8 +53,8 @@ pub fn picture(
     kind: FrameKind,
     pending_quiz_at: Option<Micros>,
 ) -> Picture {
-    let cluster = run.cluster_view();
-    let mut status = run.status(&cluster, &run.properties(), Some(diagnosis));
+    let cluster = cluster_view(run);
+    let mut status = status(run, &cluster, &run.properties(), Some(diagnosis));
     if let Some(quiz_time) = pending_quiz_at {
         status = status.before_answer(run.position().at >= quiz_time);
     }

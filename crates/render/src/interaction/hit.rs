@@ -1,7 +1,7 @@
 //! Hit testing on the stage. Small objects take priority over larger ones beneath them.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
-use quorate_run::view_model::MessageId;
+use quorate_run::MessageId;
 
 use crate::geometry::Point;
 use crate::layout::StageLayout;

@@ -11,7 +11,7 @@ use quorate_core::op::Command;
 use quorate_protocol_api::Slot;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::LogEntryView;
-use quorate_run::view_model::ClusterView;
+use quorate_view::ClusterView;
 
 use super::clients::{MIN_WIDE_CARD_WIDTH, bottom_of, place_clients};
 use super::places::{LABEL_HEIGHT, MIN_TALLY_WIDTH, TALLY_HEIGHT};

@@ -14,8 +14,8 @@ mod regions;
 mod ring;
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
-use quorate_run::view_model::{ClusterView, Side};
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::{ClusterView, Side};
 
 use crate::blocktree::BlockTreeLayout;
 use crate::geometry::outline::Outline;

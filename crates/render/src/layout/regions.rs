@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 
 use quorate_core::ids::{ClientId, Endpoint, NodeSet};
-use quorate_run::view_model::Side;
+use quorate_view::Side;
 
 use super::clients::{CHIP_HEIGHT, bottom_of, place_clients};
 use super::places::{MIN_TALLY_WIDTH, TALLY_HEIGHT};

@@ -4,9 +4,7 @@ use quorate_core::i18n::render_capitalized;
 use quorate_core::ids::EndpointSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::view_model::sequence::{
-    ArrowState, Fold, MessageGroup, NoteKind, RowContent, ShownRow,
-};
+use quorate_view::sequence::{ArrowState, Fold, MessageGroup, NoteKind, RowContent, ShownRow};
 
 use super::Columns;
 

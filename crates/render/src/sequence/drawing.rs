@@ -6,7 +6,7 @@
 use quorate_core::i18n::{render, render_capitalized};
 use quorate_core::ids::Endpoint;
 use quorate_protocol_api::view_model::MessageKind;
-use quorate_run::view_model::sequence::{
+use quorate_view::sequence::{
     ArrowState, Fold, MessageGroup, Note, NoteKind, RowContent, SequenceArrow, ShownRow,
 };
 

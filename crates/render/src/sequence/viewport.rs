@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use quorate_run::Run;
-use quorate_run::view_model::sequence::{Detail, Lifeline, SequenceLog, ShownRow};
+use quorate_view::sequence::{Detail, Lifeline, SequenceLog, ShownRow};
 
 use super::{ROW_HEIGHT, row_top};
 

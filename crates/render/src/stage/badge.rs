@@ -2,7 +2,7 @@
 
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_run::view_model::NodeDetail;
+use quorate_view::NodeDetail;
 
 use super::{GroupKind, ShapeGroup};
 use crate::geometry::outline::Outline;

@@ -4,7 +4,7 @@
 use quorate_core::i18n::{Lang, format_assignment, format_command, render, t};
 use quorate_core::op::{Command, Response};
 use quorate_core::{key, msg};
-use quorate_run::view_model::ClientDetail;
+use quorate_view::ClientDetail;
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;

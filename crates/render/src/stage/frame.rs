@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::Lang;
 use quorate_run::Run;
-use quorate_run::view_model::ClusterView;
+use quorate_view::ClusterView;
 
 use super::{
     DrawContext, Focus, Foreground, MessageLayer, NetworkView, Ripple, ShapeGroup, draw_cluster,

@@ -9,7 +9,7 @@ use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::LogViewModel;
-use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState, ShownTally};
+use quorate_view::{ClusterView, NodeDetail, QuorumState, ShownTally};
 
 use super::marks::{Fill, NodeMark, centered_text, chip, chip_paint};
 use super::tallies::present_voters;

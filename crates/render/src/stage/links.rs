@@ -7,8 +7,8 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
-use quorate_run::view_model::{ClusterView, LinkFault};
 use quorate_sim::action::LinkOverride;
+use quorate_view::{ClusterView, LinkFault};
 
 use super::{GroupKind, GroupOwner, ShapeGroup, partitions};
 use crate::geometry::outline::Outline;

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, format_command, t};
 use quorate_core::key;
 use quorate_core::op::Command;
-use quorate_run::view_model::ClusterView;
+use quorate_view::ClusterView;
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;

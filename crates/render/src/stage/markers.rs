@@ -3,7 +3,7 @@
 
 use quorate_core::ids::Endpoint;
 use quorate_protocol_api::view_model::SemanticColor;
-use quorate_run::view_model::InFlightMessage;
+use quorate_view::InFlightMessage;
 
 use crate::geometry::outline::{MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, point};

@@ -14,8 +14,8 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::view_model::SemanticColor;
-use quorate_run::Run;
-use quorate_run::view_model::{InFlightMessage, MessageId};
+use quorate_run::{MessageId, Run};
+use quorate_view::{InFlightMessage, in_flight_messages};
 
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
 use super::{Foreground, Ripple};
@@ -95,7 +95,7 @@ impl MessageLayer {
         (self.picture.width, self.picture.height) = (viewport.width, viewport.height);
         self.picture.shapes.clear();
         self.positions.clear();
-        run.in_flight_messages(&mut self.messages);
+        in_flight_messages(run, &mut self.messages);
         let is_intro = context.layout.arrangement == Arrangement::Intro;
         if is_intro {
             self.messages

@@ -23,7 +23,7 @@ mod tally_text;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
-use quorate_run::view_model::ClusterView;
+use quorate_view::ClusterView;
 
 use crate::geometry::outline::Outline;
 use crate::layout::{Arrangement, StageLayout};

@@ -7,7 +7,7 @@ use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_run::view_model::{ClusterView, NodeDetail, UnappliedWrite};
+use quorate_view::{ClusterView, NodeDetail, UnappliedWrite};
 
 use super::marks::{Fill, NodeMark, centered_text, chip_paint};
 use super::{Badge, Focus, GroupKind, GroupOwner, ShapeGroup, blocktree};

@@ -4,7 +4,8 @@ use std::borrow::Cow;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_run::view_model::{ClusterView, Fate, ShownTally};
+use quorate_run::Fate;
+use quorate_view::{ClusterView, ShownTally};
 
 use super::marks::Fill;
 use super::tally_text::{is_destroyed, tally_mark, voter_fill};

@@ -6,7 +6,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Count, Outcome, Requirement, Subject, Tally};
-use quorate_run::view_model::{ClusterView, Fate, QuorumState, ShownTally, TallyView};
+use quorate_run::Fate;
+use quorate_view::{ClusterView, QuorumState, ShownTally, TallyView};
 
 use super::marks::{Fill, Seat, SeatRow, TallyMark};
 use crate::picture::ColorToken;

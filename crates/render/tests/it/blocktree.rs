@@ -13,6 +13,7 @@ use quorate_run::catalog::{self, BUILT_IN_SCENARIOS};
 use quorate_run::{Run, open};
 use quorate_sim::scenario::{Scenario, VERSION, parse};
 use quorate_test_support::{list_repo_dir, read_repo_file};
+use quorate_view::cluster_view;
 
 /// Stage sizes in pixels, from a phone to a projector.
 const STAGE_SIZES: [(f64, f64); 7] = [
@@ -94,7 +95,7 @@ fn block_tree_layouts_have_no_overlaps() {
 
 /// Describes every element that overlaps another or leaves the viewport.
 fn layout_problems(run: &Run, viewport: Viewport) -> Vec<String> {
-    let cluster = run.cluster_view();
+    let cluster = cluster_view(run);
     let skip_transitions = true;
     let layout = StageLayout::for_cluster(viewport, Arrangement::Ring, &cluster, skip_transitions);
     let tree = layout

@@ -5,8 +5,9 @@ use quorate_core::ids::Micros;
 use quorate_render::diagram::spacetime::DiagramSize;
 use quorate_render::diagram::timescale::TimeWindow;
 use quorate_render::diagram::{Diagram, DiagramConfig, DiagramOptions};
-use quorate_run::view_model::spacetime::MAX_EDGES;
 use quorate_sim::scenario::parse;
+use quorate_view::arrows;
+use quorate_view::spacetime::{MAX_EDGES, spacetime};
 
 const BUSY_CLUSTER: &str = r#"{
     "version": 2, "protocol": "vote", "params": { "nodes": 5 },
@@ -19,9 +20,9 @@ fn busy_run_is_drawn_with_a_sample_of_its_messages_and_markers() {
     let mut run = quorate_run::open(&file.scenario()).expect("the scenario is valid");
     let (from, to) = (Micros::ZERO, Micros::from_millis(2_000));
     run.advance_to(to);
-    assert!(run.arrows(from, to).len() > MAX_EDGES);
+    assert!(arrows(&run, from, to).len() > MAX_EDGES);
 
-    let content = run.spacetime(from, to);
+    let content = spacetime(&run, from, to);
     assert!(content.is_sampled);
     let marker_count = content.timeline.markers.len();
     let config = DiagramConfig {

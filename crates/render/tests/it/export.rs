@@ -11,6 +11,7 @@ use quorate_run::catalog::{BUILT_IN_SCENARIOS, default_scenario};
 use quorate_run::{Run, open};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
+use quorate_view::cluster_view;
 
 fn run_until(scenario: &quorate_sim::scenario::Scenario, until_ms: u64) -> Run {
     let mut run = open(scenario).expect("the scenario is valid");
@@ -61,7 +62,7 @@ fn svg_is_well_formed_and_shows_every_node() {
                 .filter(|node| node.has_tag_name("text"));
             let labels: Vec<&str> = texts.filter_map(|node| node.text()).collect();
             // The diagram calls a service by its name.
-            let nodes = (1..=9).zip(run.cluster_view().nodes);
+            let nodes = (1..=9).zip(cluster_view(run).nodes);
             for (node, _) in nodes.filter(|(_, view)| !view.is_service) {
                 assert!(
                     labels
@@ -232,7 +233,7 @@ fn stage_export_shows_property_violation() {
 fn flowchart_highlights_current_phase() {
     let run = run_until(&default_scenario(), 150);
     let text = export(&run, ExportFormat::Phases, default_options(&run));
-    let progress = run.cluster_view().progress;
+    let progress = cluster_view(&run).progress;
     let active = (0..run.protocol_info().phases.len()).find(|index| progress.is_active(*index));
     let phase = active.expect("a vote is in progress");
     assert!(text.contains(&format!("class p{phase} now")), "{text}");

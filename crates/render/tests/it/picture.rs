@@ -14,11 +14,11 @@ use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;
 use quorate_render::stage::{Badge, GroupKind, GroupOwner, ShapeGroup, StageFrame};
 use quorate_run::catalog::{self, BUILT_IN_SCENARIOS};
-use quorate_run::view_model::ClusterView;
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
+use quorate_view::{ClusterView, cluster_view};
 
 const LAYOUTS: [LayoutName; 3] = [LayoutName::Ring, LayoutName::Chart, LayoutName::Logs];
 
@@ -179,7 +179,7 @@ impl DrawnStage<'_> {
 /// Checks the stage in every layout, and returns the debug names of the group kinds that were
 /// drawn.
 fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
-    let cluster = run.cluster_view();
+    let cluster = cluster_view(run);
     let mut kinds = BTreeSet::new();
     for layout in LAYOUTS {
         let arrangement = Arrangement::from_layout(layout, cluster.coordinator);
@@ -230,7 +230,7 @@ fn view_model_is_fully_drawn_and_exported() {
         kinds.extend(check_all_layouts(&run, entry.id));
         run.advance_to(Micros::from_millis(3_000));
         kinds.extend(check_all_layouts(&run, entry.id));
-        let nodes = run.cluster_view().nodes.len();
+        let nodes = cluster_view(&run).nodes.len();
         for action in fault_actions(nodes) {
             // Some actions are not valid for every cluster.
             run.act(action).ok();

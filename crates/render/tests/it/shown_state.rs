@@ -8,15 +8,14 @@ use quorate_core::key;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_render::layout::logs::{LogCell, SlotState};
-use quorate_run::view_model::{
-    ClusterView, DeliveryStatus, FaultInterval, MessageId, NodeDetail, PropertyState,
-    PropertyStatus,
-};
-use quorate_run::{PROTOCOLS, Run, open};
+use quorate_run::{MessageId, PROTOCOLS, PropertyState, PropertyStatus, Run, open};
 use quorate_sim::action::Action;
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::tier;
+use quorate_view::{
+    ClusterView, DeliveryStatus, FaultInterval, NodeDetail, cluster_view, message_detail, timeline,
+};
 
 /// Starts a run of the protocol with this index, with random parameters, busy clients and 5%
 /// message loss.
@@ -30,7 +29,7 @@ fn random_run(index: usize, seed: u64) -> Run {
 
 /// Returns the faults that the timeline shows as still active.
 fn active_faults(run: &Run) -> Vec<FaultInterval> {
-    let faults = run.timeline(Micros::ZERO, run.end().at).faults.into_iter();
+    let faults = timeline(run, Micros::ZERO, run.end().at).faults.into_iter();
     faults.filter(|fault| fault.to.is_none()).collect()
 }
 
@@ -81,7 +80,7 @@ proptest! {
             run.advance_to(run.position().at.saturating_add(Micros::from_millis(millis)));
             let _ = run.act(action);
         }
-        let (faults, cluster) = (active_faults(&run), run.cluster_view());
+        let (faults, cluster) = (active_faults(&run), cluster_view(&run));
         for NodeDetail { id, status, .. } in &cluster.nodes {
             let (id, status) = (*id, *status);
             let down = has_fault(&faults, Some(id), &[key!("action.kill"), key!("action.lose_disk")]);
@@ -98,7 +97,7 @@ proptest! {
         }
         // A message shown as in flight can be dropped.
         let ids = (0..run.messages_sent()).map(MessageId);
-        let in_flight = ids.filter_map(|id| run.message(id).filter(|message| message.status == DeliveryStatus::InFlight));
+        let in_flight = ids.filter_map(|id| message_detail(&run, id).filter(|message| message.status == DeliveryStatus::InFlight));
         if let Some(message) = in_flight.last() {
             prop_assert!(run.act(Action::Drop(message.key)).is_ok());
         }

@@ -4,8 +4,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::scenario::tree::MAX_BRANCHES;
 
+use crate::BranchId;
 use crate::tree::Run;
-use crate::view_model::BranchId;
 
 impl Run {
     /// Deletes a branch. Fails for the root branch and for a branch that has children.
@@ -68,8 +68,8 @@ mod tests {
     use quorate_sim::action::Action;
 
     use super::*;
+    use crate::PropertyStatus;
     use crate::catalog;
-    use crate::view_model::PropertyStatus;
 
     fn liveness(run: &Run) -> PropertyStatus {
         let mut properties = run.properties().into_iter();

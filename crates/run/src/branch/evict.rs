@@ -6,8 +6,8 @@ use quorate_core::msg;
 use quorate_sim::scenario::tree::{ForkCause, ForkPoint, MAX_BRANCHES};
 
 use super::Branch;
+use crate::RunPosition;
 use crate::tree::{RedoPolicy, Run};
-use crate::view_model::RunPosition;
 
 impl Run {
     /// Makes room for one more branch by evicting the oldest evictable one if necessary. Fails if

@@ -6,7 +6,7 @@ use quorate_sim::scenario::tree::{ForkCause, validate_branch_name};
 
 use super::Branch;
 use crate::tree::Run;
-use crate::view_model::{BranchId, BranchSummary};
+use crate::{RunPosition, describe_action};
 
 impl Run {
     /// Returns a summary of every branch, in creation order.
@@ -58,11 +58,27 @@ impl Run {
             ForkCause::Omitted => &self.branches[fork_point.parent].schedule,
         };
         let entry = schedule.get(fork_point.shared_action_count)?;
-        let label = crate::view_model::timeline::describe_action(&entry.action);
+        let label = describe_action(&entry.action);
         let label = msg!("branch.name", action = label, time = entry.at);
         Some(match fork_point.cause {
             ForkCause::Added => label,
             ForkCause::Omitted => msg!("branch.without", action = label),
         })
     }
+}
+
+/// The index of a branch. Branch 0 is the root, which follows the scenario's schedule.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+pub struct BranchId(pub u32);
+
+/// A branch as listed in the timeline.
+#[derive(Clone, PartialEq, Debug)]
+pub struct BranchSummary {
+    pub id: BranchId,
+    /// The parent branch and fork position; `None` for the root.
+    pub parent: Option<(BranchId, RunPosition)>,
+    /// The user's name for the branch, or a description of the action that created it.
+    pub name: Option<LocalizedMsg>,
+    /// The furthest position simulated on the branch.
+    pub end: RunPosition,
 }

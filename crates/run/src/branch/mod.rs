@@ -6,7 +6,7 @@
 mod delete;
 mod evict;
 mod graft;
-mod list;
+pub(crate) mod list;
 pub(crate) mod retention;
 pub(crate) mod serialize;
 
@@ -14,18 +14,17 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use quorate_check::consistency::ConsistencyMonitor;
-use quorate_core::ids::Micros;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::ForkPoint;
 
+use crate::RunPosition;
 use crate::any::AnyProtocol;
 use crate::cursor::Cursor;
 use crate::open::is_program;
-use crate::record::{MarkerEvent, Trace};
-use crate::view_model::RunPosition;
+use crate::record::Trace;
 
 /// Initial number of events between snapshots. Whenever there are too many snapshots, every other
 /// one is dropped and the interval doubles.
@@ -167,16 +166,5 @@ impl Branch {
     /// Returns the earliest position that can still be reached.
     pub(crate) fn earliest_position(&self) -> RunPosition {
         self.snapshots[0].position()
-    }
-
-    /// Returns the recorded actions in order, each with its step and time.
-    pub(crate) fn actions(&self) -> impl Iterator<Item = (u64, Micros, Action)> {
-        self.trace
-            .markers
-            .iter()
-            .filter_map(|marker| match marker.event {
-                MarkerEvent::Action(action) => Some((marker.step, marker.at, action)),
-                _ => None,
-            })
     }
 }

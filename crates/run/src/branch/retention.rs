@@ -47,14 +47,27 @@ impl Run {
     }
 }
 
+/// How much history a run retains.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Retention {
+    /// Events retained across all branches. A shared prefix counts once per branch.
+    pub events: usize,
+    /// Above this many events, the oldest are discarded.
+    pub max_events: usize,
+    /// Approximate memory use.
+    pub bytes: usize,
+    /// Events discarded from the current branch.
+    pub discarded: u64,
+}
+
 #[cfg(test)]
 mod tests {
     use quorate_core::ids::{Micros, NodeId};
     use quorate_sim::action::Action;
 
     use super::*;
+    use crate::BranchId;
     use crate::catalog;
-    use crate::view_model::BranchId;
 
     fn long_run() -> Run {
         let mut scenario = catalog::default_scenario();

@@ -11,8 +11,7 @@ use quorate_sim::scenario::validate::MAX_TIME;
 use super::Branch;
 use crate::open::build_protocol;
 use crate::tree::Run;
-use crate::view_model::{BranchId, BranchSummary, RunPosition};
-use crate::{Deadline, Replay, ReplayOutcome};
+use crate::{BranchId, BranchSummary, Deadline, Replay, ReplayOutcome, RunPosition};
 
 /// A run restored from a [`BranchTree`].
 pub struct RestoredRun {

@@ -7,7 +7,7 @@ use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId};
 use serde::Serialize;
 
-use crate::view_model::Fate;
+use crate::Fate;
 
 /// Whether the cluster is available, which repairs would help, and which failures it tolerates.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]

@@ -31,8 +31,7 @@ use quorate_sim::action::Action;
 use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;
-use crate::view_model::BranchId;
-use crate::{Cursor, Run};
+use crate::{BranchId, Cursor, Run};
 use connectivity::Connectivity;
 pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, Outlook, Remedy, Repair};
 use outlook::FateRollouts;

@@ -17,9 +17,8 @@ use quorate_sim::world::World;
 use super::connectivity::Connectivity;
 use super::rollout::{MAX_EVENTS, TimeScale, nodes_likely_to_answer};
 use super::{OutOfBudget, Outlook, Probe};
-use crate::Run;
 use crate::any::AnyProtocol;
-use crate::view_model::Fate;
+use crate::{Fate, Run};
 
 /// Judging a fate searches the nodes and the network, so a rollout does it once in this many events.
 const EVENTS_PER_JUDGMENT: u64 = 32;

@@ -13,7 +13,7 @@ use crate::any::AnyProtocol;
 
 /// A block and the circumstances in which it was mined.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct MinedBlock {
+pub struct MinedBlock {
     /// The number of events executed when the block appeared.
     pub steps: u64,
     pub at: Micros,
@@ -24,7 +24,7 @@ pub(crate) struct MinedBlock {
 
 /// A node switched to a different chain tip.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct TipChange {
+pub struct TipChange {
     /// The number of events executed when the node switched.
     pub steps: u64,
     pub at: Micros,
@@ -35,7 +35,7 @@ pub(crate) struct TipChange {
 
 /// All mined blocks and tip changes of a branch, in order.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct BlockHistory {
+pub struct BlockHistory {
     pub mined: VecDeque<MinedBlock>,
     pub tip_changes: VecDeque<TipChange>,
     /// The current tip of each node.

@@ -5,19 +5,21 @@
 use std::cell::Cell;
 
 use quorate_check::history::ClientOperation;
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_protocol_api::{MessageBody, ProtocolEvent};
 use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
+use serde::{Deserialize, Serialize};
 
+use super::Trace;
 use crate::any::AnyProtocol;
 use crate::shortage::QuorumShortage;
 
 /// A recorded simulator event.
 #[derive(Clone, Debug)]
-pub(crate) struct RecordedEvent {
+pub struct RecordedEvent {
     pub at: Micros,
     pub kind: SimEvent<AnyProtocol>,
     /// The number of the first message sent during or after this event.
@@ -26,7 +28,7 @@ pub(crate) struct RecordedEvent {
 
 /// A recorded message.
 #[derive(Clone, Debug)]
-pub(crate) struct RecordedMessage {
+pub struct RecordedMessage {
     pub key: MessageKey,
     pub body: MessageBody<AnyProtocol>,
     pub sent_at: Micros,
@@ -53,7 +55,7 @@ pub(crate) struct RecordedMessage {
 impl RecordedMessage {
     /// Returns when the message is delivered or lost, or the maximum time while it is queued at a
     /// paused node.
-    pub(crate) fn end(&self) -> Micros {
+    pub fn end(&self) -> Micros {
         match self.status {
             DeliveryStatus::InFlight => self.due,
             DeliveryStatus::Deferred => Micros(u64::MAX),
@@ -62,7 +64,7 @@ impl RecordedMessage {
     }
 
     /// Returns the step number of the event that delivered the message or made it certain to be lost.
-    pub(crate) fn end_step(&self) -> Option<u64> {
+    pub fn end_step(&self) -> Option<u64> {
         match self.status {
             DeliveryStatus::InFlight | DeliveryStatus::Deferred => None,
             DeliveryStatus::Delivered(_) | DeliveryStatus::Lost(..) => Some(self.status_step),
@@ -71,7 +73,7 @@ impl RecordedMessage {
 
     /// Returns the fraction of its path that the message has covered at `at`, allowing for
     /// rescheduling.
-    pub(crate) fn progress(&self, at: Micros) -> f32 {
+    pub fn progress(&self, at: Micros) -> f32 {
         let fraction = |from: Micros, to: Micros, at: Micros| {
             if to <= from {
                 1.0
@@ -101,22 +103,22 @@ pub struct Operation {
     /// The time and content of the response, once it has arrived.
     pub answered: Option<(Micros, Response)>,
     /// The step number of the invocation.
-    pub(crate) invoke_step: u64,
+    pub invoke_step: u64,
     /// The step number of the response; meaningful only once answered.
-    pub(crate) response_step: u64,
+    pub response_step: u64,
     /// Present if the operation ended without success while its client could reach no quorum.
-    pub(crate) shortage: Option<QuorumShortage>,
+    pub shortage: Option<QuorumShortage>,
 }
 
 impl Operation {
     /// Returns `true` if the operation was invoked within the first `steps` events. Timestamps
     /// cannot decide this, since events may share one.
-    pub(crate) fn is_invoked_by(&self, steps: u64) -> bool {
+    pub fn is_invoked_by(&self, steps: u64) -> bool {
         self.invoke_step < steps
     }
 
     /// Returns the response if it arrived within the first `steps` events.
-    pub(crate) fn answered_by(&self, steps: u64) -> Option<(Micros, Response)> {
+    pub fn answered_by(&self, steps: u64) -> Option<(Micros, Response)> {
         self.answered.filter(|_| self.response_step < steps)
     }
 }
@@ -135,16 +137,55 @@ impl From<&Operation> for ClientOperation {
 /// An entry in the trace's index of notable events, such as faults, elections and decisions. The
 /// timeline and the narration read this index instead of all events.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct TraceMarker {
+pub struct TraceMarker {
     pub step: u64,
     pub at: Micros,
     pub event: MarkerEvent,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum MarkerEvent {
+pub enum MarkerEvent {
     Protocol(NodeId, ProtocolEvent),
     Action(Action),
     Invoked(RequestId, Command),
     Completed(RequestId),
+}
+
+/// A message's sequence number within a branch.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub struct MessageId(pub u32);
+
+impl RecordedEvent {
+    /// Returns the endpoint at which the event occurred, if it belongs to exactly one.
+    pub fn endpoint(&self, trace: &Trace) -> Option<Endpoint> {
+        match self.kind {
+            SimEvent::Started => None,
+            SimEvent::Arrived(number) => {
+                let message = trace.message(number)?;
+                // A message lost in transit or sent to a crashed node has no receive event.
+                let received = matches!(
+                    message.status,
+                    DeliveryStatus::Delivered(_) | DeliveryStatus::Deferred
+                );
+                received.then_some(message.key.to)
+            }
+            SimEvent::TimerFired(node, _) => Some(Endpoint::Node(node)),
+            SimEvent::ClientTimerFired(client) => Some(Endpoint::Client(client)),
+            SimEvent::Action(action) => match action {
+                Action::Kill(node)
+                | Action::LoseDisk(node)
+                | Action::Restart(node)
+                | Action::Pause(node)
+                | Action::Resume(node)
+                | Action::Skew { node, .. }
+                | Action::FireTimer { node, .. }
+                | Action::Admin { node, .. }
+                | Action::Equivocate { node, .. } => Some(Endpoint::Node(node)),
+                Action::Request { client, .. } | Action::RequestOnce { client, .. } => {
+                    Some(Endpoint::Client(client))
+                }
+                _ => None,
+            },
+        }
+    }
 }

@@ -6,6 +6,8 @@
 
 mod blocks;
 mod entries;
+mod labels;
+mod leaders;
 mod recorder;
 mod tallies;
 
@@ -14,20 +16,21 @@ use std::collections::VecDeque;
 use quorate_check::consistency::ConsistencyMonitor;
 use quorate_core::ids::Micros;
 use quorate_core::op::RequestId;
+use quorate_sim::action::Action;
 use quorate_sim::observer::DeliveryStatus;
 use quorate_sim::world::World;
 
+use crate::RunPosition;
 use crate::any::AnyProtocol;
-use crate::view_model::RunPosition;
 
-pub(crate) use blocks::BlockHistory;
-pub use entries::Operation;
-pub(crate) use entries::{MarkerEvent, RecordedEvent, RecordedMessage, TraceMarker};
+pub use blocks::BlockHistory;
+pub use entries::{MarkerEvent, MessageId, Operation, RecordedEvent, RecordedMessage, TraceMarker};
+pub use leaders::{LeaderTerm, leader_terms};
 pub(crate) use recorder::Recorder;
-pub(crate) use tallies::{TallyHistory, TallyRecord};
+pub use tallies::{TallyHistory, TallyRecord};
 
 /// Limit on the events retained per branch. A tenth is discarded when it is reached.
-pub(crate) const MAX_EVENTS: usize = 120_000;
+pub const MAX_EVENTS: usize = 120_000;
 
 /// Limit on the length of each auxiliary list: operations, markers, tallies and blocks.
 const MAX_AUXILIARY_ENTRIES: usize = 40_000;
@@ -37,7 +40,7 @@ const MESSAGES_PER_CHUNK: u32 = 256;
 
 /// The trace of one branch.
 #[derive(Clone, Debug)]
-pub(crate) struct Trace {
+pub struct Trace {
     events: VecDeque<RecordedEvent>,
     /// The step number of the first element of `events`.
     first_step: u64,
@@ -86,7 +89,7 @@ impl Default for Trace {
 
 impl Trace {
     /// Returns the total number of events, including discarded ones.
-    pub(crate) fn steps(&self) -> u64 {
+    pub fn steps(&self) -> u64 {
         self.first_step + self.events.len() as u64
     }
 
@@ -95,17 +98,25 @@ impl Trace {
     }
 
     /// Returns the step number of the oldest retained event.
-    pub(crate) fn first_step(&self) -> u64 {
+    pub fn first_step(&self) -> u64 {
         self.first_step
     }
 
+    /// Returns the recorded actions in order, each with its step and time.
+    pub fn actions(&self) -> impl Iterator<Item = (u64, Micros, Action)> {
+        self.markers.iter().filter_map(|marker| match marker.event {
+            MarkerEvent::Action(action) => Some((marker.step, marker.at, action)),
+            _ => None,
+        })
+    }
+
     /// Returns the event with this zero-based step number, if it is retained.
-    pub(crate) fn event(&self, step: u64) -> Option<&RecordedEvent> {
+    pub fn event(&self, step: u64) -> Option<&RecordedEvent> {
         self.events.get(step.checked_sub(self.first_step)? as usize)
     }
 
     /// Returns the events in `from..=to` with their step numbers.
-    pub(crate) fn events_between(
+    pub fn events_between(
         &self,
         from: Micros,
         to: Micros,
@@ -116,14 +127,14 @@ impl Trace {
         numbered.map(|(step, index)| (step, &self.events[index]))
     }
 
-    pub(crate) fn message(&self, number: u32) -> Option<&RecordedMessage> {
+    pub fn message(&self, number: u32) -> Option<&RecordedMessage> {
         self.messages
             .get(number.checked_sub(self.first_message)? as usize)
     }
 
     /// Returns the messages in flight at any time in `since..=at`, with their numbers, in send
     /// order.
-    pub(crate) fn messages_between(
+    pub fn messages_between(
         &self,
         since: Micros,
         at: Micros,
@@ -151,7 +162,7 @@ impl Trace {
     }
 
     /// Returns up to `limit` messages sent by `at`, newest first.
-    pub(crate) fn latest_messages(
+    pub fn latest_messages(
         &self,
         at: Micros,
         limit: usize,

@@ -7,14 +7,14 @@ use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::tally::{Outcome, Tally, TallyReport};
 
 use super::MAX_AUXILIARY_ENTRIES;
-use crate::view_model::RunPosition;
+use crate::RunPosition;
 
 /// Limit on one collector's records that are searched for the latest states of its attempts.
 const MAX_RECORDS_SEARCHED: usize = 512;
 
 /// One state of an attempt to collect a quorum.
 #[derive(Clone, Debug)]
-pub(crate) struct TallyRecord {
+pub struct TallyRecord {
     pub step: u64,
     pub at: Micros,
     pub tally: Tally,
@@ -26,7 +26,7 @@ pub(crate) struct TallyRecord {
 
 /// The tallies of one branch. Records are numbered from the start of the run.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct TallyHistory {
+pub struct TallyHistory {
     records: VecDeque<TallyRecord>,
     /// The number of the first element of `records`.
     first_number: usize,
@@ -74,19 +74,19 @@ impl TallyHistory {
     }
 
     /// Returns the records of the first `steps` events, newest first.
-    pub(crate) fn before(&self, steps: u64) -> impl Iterator<Item = &TallyRecord> {
+    pub fn before(&self, steps: u64) -> impl Iterator<Item = &TallyRecord> {
         let end = self.records.partition_point(|record| record.step < steps);
         self.records.range(..end).rev()
     }
 
     /// Returns the records of one event, newest first.
-    pub(crate) fn at_step(&self, step: u64) -> impl Iterator<Item = &TallyRecord> {
+    pub fn at_step(&self, step: u64) -> impl Iterator<Item = &TallyRecord> {
         self.before(step + 1)
             .take_while(move |record| record.step == step)
     }
 
     /// Returns the records of one collector in the first `steps` events, newest first.
-    pub(crate) fn of_collector(
+    pub fn of_collector(
         &self,
         collector: NodeId,
         steps: u64,
@@ -102,11 +102,7 @@ impl TallyHistory {
     }
 
     /// Returns the state of a collector's recent attempts after `steps` events, newest first.
-    pub(crate) fn attempts(
-        &self,
-        collector: NodeId,
-        steps: u64,
-    ) -> impl Iterator<Item = &TallyRecord> {
+    pub fn attempts(&self, collector: NodeId, steps: u64) -> impl Iterator<Item = &TallyRecord> {
         let records = self
             .of_collector(collector, steps)
             .take(MAX_RECORDS_SEARCHED);
@@ -115,7 +111,7 @@ impl TallyHistory {
 
     /// Returns the state of the attempts that changed from `first_step` on, after `steps` events,
     /// newest first.
-    pub(crate) fn attempts_since(
+    pub fn attempts_since(
         &self,
         first_step: u64,
         steps: u64,

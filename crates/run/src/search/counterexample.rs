@@ -9,7 +9,7 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_protocol_api::{MessageBody, PropertyId, PropertyKind};
+use quorate_protocol_api::{MessageBody, PropertyId, PropertyKind, Protocol as _};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
@@ -19,8 +19,7 @@ use super::library_start::LibraryStart;
 use super::trace::TraceStep;
 use super::workload::Case;
 use crate::any::AnyProtocol;
-use crate::view_model::{PropertyState, PropertyStatus};
-use crate::{Run, open};
+use crate::{PropertyState, PropertyStatus, Run, open};
 
 /// A response still missing this long after the last step counts as a liveness violation.
 const LIVENESS_TIMEOUT: Micros = Micros::from_millis(90_000);
@@ -100,7 +99,7 @@ impl Symptom {
 /// Finds the first key on which the nodes disagree. If they hold exactly two different values for
 /// it, describes each value and the nodes that hold it.
 fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
-    let nodes = NodeSet::all(run.cluster_view().nodes.len() as u8);
+    let nodes = NodeSet::all(run.protocol.size());
     let differing = (0..Key::COUNT).map(Key).find_map(|key| {
         let first = run.local_value(NodeId(0), key);
         let agreeing: NodeSet = nodes
@@ -202,14 +201,15 @@ impl ReplayContext<'_> {
             return clients;
         };
         run.advance_to(self.from);
-        let (history, view) = (run.history(usize::MAX), run.cluster_view());
-        for (detail, script) in view.clients.iter().zip(&mut clients.scripts) {
-            let client_ops = history.iter().filter(|op| op.client == detail.id);
+        let history = run.history(usize::MAX);
+        let states = run.cursor.world.clients.iter().map(|state| &state.client);
+        for (client, script) in states.zip(&mut clients.scripts) {
+            let client_ops = history.iter().filter(|op| op.client == client.id);
             let last = client_ops.map(|op| op.number).max().unwrap_or(0);
-            let before = last as usize + detail.queued;
+            let before = last as usize + client.queued.len();
             let delivered = steps.iter().filter_map(|step| match step {
                 Step::Deliver(envelope) => match envelope.body {
-                    MessageBody::Request { id, .. } if id.client == detail.id => Some(id.number),
+                    MessageBody::Request { id, .. } if id.client == client.id => Some(id.number),
                     _ => None,
                 },
                 _ => None,

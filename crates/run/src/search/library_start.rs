@@ -8,8 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::passes::PropertyGroup;
 use crate::catalog::{self, BuiltInScenario};
-use crate::open;
-use crate::view_model::PropertyStatus;
+use crate::{PropertyStatus, open};
 
 /// A moment in a built-in scenario that shows what goes wrong without a rule.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

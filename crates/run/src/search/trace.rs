@@ -7,7 +7,7 @@ use quorate_core::msg;
 use quorate_protocol_api::Protocol;
 use serde::{Deserialize, Serialize};
 
-use crate::view_model::timeline::endpoint_label;
+use crate::endpoint_label;
 
 /// One step of a counterexample, independent of the protocol and the language. Pairs are (sender,
 /// receiver).

@@ -15,8 +15,8 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
-use crate::view_model::{PropertyState, PropertyStatus};
-use crate::{build_protocol, open};
+use crate::record::leader_terms;
+use crate::{PropertyState, PropertyStatus, build_protocol, open};
 
 pub use self::totals::{SweepSummary, Totals};
 
@@ -111,7 +111,7 @@ impl Sweep {
         let is_reverted = |state: &PropertyState| {
             state.property.id == PropertyId::PaymentFinality && state.violated_at.is_some()
         };
-        let leader_terms = run.timeline(Micros::ZERO, self.until).leader_terms;
+        let leader_terms = leader_terms(run.trace().markers.iter());
         let chain = run.chain_of(NodeId(0)).into_iter().skip(UNSETTLED_BLOCKS);
         let blocks: Vec<_> = chain.take(SAMPLED_BLOCKS).collect();
         let attacker = NodeId(run.protocol.size() - 1);

@@ -5,13 +5,13 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::view_model::{BranchId, NodeDetail};
-use quorate_run::{MAX_BLOCKING_EVENTS, Run, catalog, restore_run};
+use quorate_run::{BranchId, MAX_BLOCKING_EVENTS, Run, catalog, restore_run};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::tree::{BranchTree, ForkCause, ForkPoint, MAX_BRANCHES};
 use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::{millis, open_scenario, tier};
+use quorate_view::{NodeDetail, cluster_view};
 
 /// Encodes the run as a permalink and opens that link.
 fn reopen_via_link(run: &Run) -> Run {
@@ -93,7 +93,7 @@ fn manual_actions_can_be_undone_after_reopening() {
         assert!(run.undo().is_ok(), "undoes the crash of node 5");
         assert!(run.undo().is_ok(), "undoes the crash of node 1");
         assert!(run.undo().is_err(), "nothing is left to undo");
-        assert!(run.cluster_view().nodes.iter().all(is_up));
+        assert!(cluster_view(run).nodes.iter().all(is_up));
     }
     assert_eq!(reopened.position(), run.position());
     assert_eq!(reopened.hash(), run.hash());
@@ -114,7 +114,7 @@ fn undo_on_undo_branch_reverts_latest_action() {
     assert!(run.undo().is_ok());
     assert_eq!(run.hash(), hash_without_crashes, "both crashes are undone");
     run.advance_to(millis(2_000));
-    assert!(run.cluster_view().nodes.iter().all(is_up));
+    assert!(cluster_view(&run).nodes.iter().all(is_up));
 }
 
 #[test]
@@ -412,7 +412,7 @@ fn link_preserves_request_target() {
     };
     run.act(request).expect("requests are always valid");
     assert_eq!(
-        reopen_via_link(&run).cluster_view().default_nodes(),
-        run.cluster_view().default_nodes()
+        cluster_view(&reopen_via_link(&run)).default_nodes(),
+        cluster_view(&run).default_nodes()
     );
 }

@@ -5,12 +5,12 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_protocol_api::PropertyId;
 use quorate_run::catalog::BUILT_IN_SCENARIOS;
-use quorate_run::expect::check_expectations;
-use quorate_run::status::StatusKind;
-use quorate_run::view_model::{MarkerKind, PropertyStatus};
-use quorate_run::{Run, open};
+use quorate_run::{PropertyStatus, Run, open};
 use quorate_sim::scenario::{Scenario, parse};
 use quorate_test_support::list_repo_dir;
+use quorate_view::expect::check_expectations;
+use quorate_view::status::{StatusKind, diagnosed_status};
+use quorate_view::{MarkerKind, cluster_view, timeline};
 
 /// A time by which every bundled scenario has finished.
 const END: Micros = Micros::from_millis(12_000);
@@ -101,7 +101,7 @@ fn enabling_all_rules_removes_violations() {
         let run = run_to_end(&scenario);
         assert_eq!(violated_properties(&run), [], "{id}");
         let answered = run.history(9).iter().any(|op| op.answered.is_some());
-        let blocked = run.diagnosed_status().kind() == StatusKind::Blocked;
+        let blocked = diagnosed_status(&run).kind() == StatusKind::Blocked;
         assert!(
             answered || blocked,
             "{id}: neither answered nor reported as blocked"
@@ -116,7 +116,7 @@ fn tied_vote_is_retried_until_both_writes_commit() {
         .find(|entry| entry.id == "vote-even-split")
         .expect("the scenario exists");
     let mut run = run_to_end(&entry.scenario());
-    let markers = run.timeline(Micros::ZERO, END).markers;
+    let markers = timeline(&run, Micros::ZERO, END).markers;
     let gave_up = markers
         .iter()
         .filter(|marker| marker.kind == MarkerKind::GaveUp);
@@ -132,7 +132,7 @@ fn tied_vote_is_retried_until_both_writes_commit() {
     }
     assert!(run.history(9).iter().all(|op| op.answered.is_some()));
     run.seek_to_step(first.step);
-    let view = run.cluster_view();
+    let view = cluster_view(&run);
     let captions = view.nodes.iter().map(|node| node.view.caption.as_ref());
     let texts: Vec<_> = captions
         .flatten()
@@ -152,7 +152,7 @@ fn caption_shows_concurrent_versions() {
         .iter()
         .find(|entry| entry.id == "register-sloppy-quorum");
     let run = run_to_end(&entry.expect("the scenario exists").scenario());
-    let view = run.cluster_view();
+    let view = cluster_view(&run);
     let captions = view.nodes.iter().map(|node| node.view.caption.as_ref());
     let texts = captions.map(|caption| caption.map(|message| render(message, Lang::En)));
     let expected = [

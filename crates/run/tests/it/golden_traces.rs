@@ -9,6 +9,7 @@ use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{par_map, repo_path};
+use quorate_view::cluster_view;
 
 /// Generates a few random faults and repairs per second, for the first five seconds.
 fn random_faults(seed: u64, nodes: u8) -> Vec<TimedAction> {
@@ -82,9 +83,7 @@ fn digest(scenario: &Scenario) -> u64 {
     (1..=6).fold(0, |digest: u64, seed| {
         let mut scenario = scenario.clone();
         scenario.seed = seed;
-        let nodes = open(&scenario)
-            .expect("the scenario is valid")
-            .cluster_view()
+        let nodes = cluster_view(&open(&scenario).expect("the scenario is valid"))
             .nodes
             .len();
         scenario.schedule.extend(random_faults(seed, nodes as u8));

@@ -9,6 +9,7 @@ use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::BranchTree;
 use quorate_test_support::{millis, open_link};
+use quorate_view::cluster_view;
 
 /// Returns the default scenario with manual crashes of node 3 and then node 4.
 fn run_with_manual_crashes() -> Run {
@@ -37,7 +38,7 @@ fn manual_flags(tree: &BranchTree) -> Vec<Vec<bool>> {
 }
 
 fn crashed_count(run: &Run) -> usize {
-    let nodes = run.cluster_view().nodes.into_iter();
+    let nodes = cluster_view(run).nodes.into_iter();
     nodes.filter(|node| node.status == NodeStatus::Down).count()
 }
 

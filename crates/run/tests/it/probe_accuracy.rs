@@ -16,6 +16,7 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::tier;
+use quorate_view::cluster_view;
 
 /// Long enough for an election, a client retry and a vote.
 const RESPONSE_TIMEOUT: Micros = Micros::from_millis(30_000);
@@ -70,12 +71,7 @@ fn submit_write(run: &mut Run, client: u8, node: Option<NodeId>) {
 }
 
 fn apply_random_action(run: &mut Run, rng: &mut SplitMix64) {
-    let nodes: NodeSet = run
-        .cluster_view()
-        .nodes
-        .iter()
-        .map(|node| node.id)
-        .collect();
+    let nodes: NodeSet = cluster_view(run).nodes.iter().map(|node| node.id).collect();
     let node = rng.pick(nodes);
     let (from, to) = (node.into(), rng.pick(nodes).into());
     let group = nodes.iter().filter(|_| rng.below(2) == 0).collect();
@@ -148,7 +144,7 @@ fn makes_progress(make_run: impl Fn() -> Run, diagnosis: &Diagnosis) -> bool {
 }
 
 fn running_nodes(run: &Run) -> NodeSet {
-    let view = run.cluster_view();
+    let view = cluster_view(run);
     let nodes = view.nodes.iter();
     let nodes = nodes.filter(|node| node.status == NodeStatus::Up);
     nodes.map(|node| node.id).collect()
@@ -181,7 +177,7 @@ fn verify_diagnosis(
         ("blocked", !unblocks(&[]))
     } else if let (true, Some(combined_repair)) = (diagnosis.blocked, diagnosis.combined_repair) {
         let revived = rng.pick_some(combined_repair.candidates, combined_repair.count);
-        let view = run.cluster_view();
+        let view = cluster_view(run);
         let revive = |node: NodeId| match view.nodes[node.index()].status {
             NodeStatus::Paused => Action::Resume(node),
             NodeStatus::Up | NodeStatus::Down => Action::Restart(node),

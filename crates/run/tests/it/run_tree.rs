@@ -8,17 +8,17 @@ use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::view_model::{BranchId, PropertyStatus};
-use quorate_run::{Run, catalog, first_new_violation, open};
+use quorate_run::{BranchId, PropertyStatus, Run, catalog, first_new_violation, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::{millis, open_scenario, tier};
+use quorate_view::{cluster_view, in_flight_messages, message_detail};
 
 /// Formats all observable state at the cursor, for comparison.
 fn snapshot(run: &Run) -> String {
     let mut in_flight = Vec::new();
-    run.in_flight_messages(&mut in_flight);
+    in_flight_messages(run, &mut in_flight);
     in_flight.sort_by_key(|message| message.message);
     let in_flight: Vec<_> = in_flight
         .iter()
@@ -36,7 +36,7 @@ fn snapshot(run: &Run) -> String {
     format!(
         "{:?}\n{:?}\n{:?}\n{:?}\n{in_flight:?}\n{:x}",
         run.position(),
-        run.cluster_view(),
+        cluster_view(run),
         run.properties(),
         run.history(20),
         run.hash()
@@ -147,13 +147,12 @@ fn undo_leaves_no_trace() {
         run.advance_to(at);
         let before = snapshot(&run);
         let mut in_flight = Vec::new();
-        run.in_flight_messages(&mut in_flight);
+        in_flight_messages(&run, &mut in_flight);
         let message_id = in_flight
             .iter()
             .find(|message| message.lost.is_none() && message.progress < 1.0);
         let message_id = message_id.expect("a message is in flight").message;
-        let key = run
-            .message(message_id)
+        let key = message_detail(&run, message_id)
             .expect("the message is recorded")
             .key;
         for action in [
@@ -178,7 +177,7 @@ fn undo_leaves_no_trace() {
             run.advance_to(Micros(at.0 + 50_000));
             assert!(run.undo().is_ok());
             assert_eq!(snapshot(&run), before, "{action:?} at {at:?}");
-            let recorded = run.message(message_id).expect("the message is recorded");
+            let recorded = message_detail(&run, message_id).expect("the message is recorded");
             assert_eq!(recorded.key, key);
             run.seek_to_time(at);
         }
@@ -200,7 +199,7 @@ fn action_group_is_undone_as_one() {
     let before = snapshot(&run);
     let cuts = [cut(1), cut(2), cut(3)];
     run.act_as_group(&cuts).expect("the links are not cut yet");
-    assert_eq!(run.cluster_view().faults.len(), 6);
+    assert_eq!(cluster_view(&run).faults.len(), 6);
     run.advance_to(millis(900));
     let after = snapshot(&run);
 
@@ -212,9 +211,9 @@ fn action_group_is_undone_as_one() {
     run.act(Action::Kill(NodeId(1))).expect("node 2 is up");
     run.act(Action::Kill(NodeId(2))).expect("node 3 is up");
     assert!(run.undo().is_ok() && run.undo().is_ok(), "both were killed");
-    assert_eq!(run.cluster_view().faults.len(), 6);
+    assert_eq!(cluster_view(&run).faults.len(), 6);
     assert!(run.undo().is_ok(), "three links were cut");
-    assert_eq!(run.cluster_view().faults.len(), 0);
+    assert_eq!(cluster_view(&run).faults.len(), 0);
     assert!(run.undo().is_ok(), "node 5 was killed");
     assert!(run.undo().is_err());
 }
@@ -282,7 +281,7 @@ fn acting_between_simultaneous_actions_drops_later_ones() {
     let mut run = between_two_kills();
     run.act(Action::Kill(NodeId(3))).expect("node 4 is up");
     let down = |run: &Run| {
-        let nodes = run.cluster_view().nodes.into_iter();
+        let nodes = cluster_view(run).nodes.into_iter();
         let down = nodes.filter(|node| node.status == NodeStatus::Down);
         down.map(|node| node.id.0).collect::<Vec<_>>()
     };
@@ -439,7 +438,7 @@ fn fast_forward_stops_at_event_budget() {
 /// Returns the fraction of its path that each in-flight message has covered.
 fn message_progress(run: &Run) -> Vec<f32> {
     let mut in_flight = Vec::new();
-    run.in_flight_messages(&mut in_flight);
+    in_flight_messages(run, &mut in_flight);
     in_flight.iter().map(|message| message.progress).collect()
 }
 
@@ -448,9 +447,8 @@ fn delaying_a_message_keeps_its_progress() {
     let mut run = open_scenario(&catalog::default_scenario());
     run.advance_to(millis(90));
     let mut in_flight = Vec::new();
-    run.in_flight_messages(&mut in_flight);
-    let message = run
-        .message(in_flight[0].message)
+    in_flight_messages(&run, &mut in_flight);
+    let message = message_detail(&run, in_flight[0].message)
         .expect("the message is recorded")
         .key;
     let by = millis(200);

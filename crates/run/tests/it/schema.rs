@@ -105,7 +105,7 @@ fn documented_example_meets_its_expectations() {
     let extra = serde_json::from_str(extra.expect("the document has an `expect` snippet"))
         .expect("the snippet parses");
     for expect in [expect, extra] {
-        let unmet = quorate_run::expect::check_expectations(&mut run, &expect);
+        let unmet = quorate_view::expect::check_expectations(&mut run, &expect);
         assert!(unmet.is_empty(), "{unmet:?}");
     }
 }

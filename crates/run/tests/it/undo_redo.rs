@@ -2,13 +2,13 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
-use quorate_run::view_model::{BranchId, RunPosition};
-use quorate_run::{Run, catalog, open, start_restore};
+use quorate_run::{BranchId, Run, RunPosition, catalog, open, start_restore};
 use quorate_sim::action::Action;
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::MAX_BRANCHES;
 use quorate_test_support::{millis, open_link};
+use quorate_view::cluster_view;
 
 fn kill(node: u8) -> Action {
     Action::Kill(NodeId(node))
@@ -40,7 +40,7 @@ fn cut(to: u8) -> Action {
 }
 
 fn fault_count(run: &Run) -> usize {
-    run.cluster_view().faults.len()
+    cluster_view(run).faults.len()
 }
 
 #[test]

@@ -2,8 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::Run;
-use quorate_run::view_model::BranchId;
+use quorate_run::{BranchId, Run};
 
 use super::compare::Comparison;
 use crate::BranchIntent;

@@ -9,10 +9,10 @@ use std::rc::Rc;
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::view_model::{BranchId, ClusterView, RunPosition};
-use quorate_run::{Deadline, Replay, Run, last_common_position};
+use quorate_run::{BranchId, Deadline, Replay, Run, RunPosition, last_common_position};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, permalink};
+use quorate_view::ClusterView;
 
 use crate::course::position::CoursePosition;
 use crate::{ActiveRun, Clock, Side};

@@ -21,10 +21,10 @@ use quorate_core::op::Command;
 use quorate_protocol_api::params::{ParamError, ParamKind, ParamValue};
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
-use quorate_run::view_model::InFlightMessage;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
+use quorate_view::{InFlightMessage, in_flight_messages, message_detail};
 
 use crate::activity::Stop;
 use crate::course::challenge::ChallengeAttempt;
@@ -121,7 +121,7 @@ impl ActiveRun {
     ) -> ActiveRun {
         let panels = PanelData::capture(&run, None);
         let mut in_flight = Vec::new();
-        run.in_flight_messages(&mut in_flight);
+        in_flight_messages(&run, &mut in_flight);
         ActiveRun {
             id: RunId::unique(),
             run,
@@ -221,7 +221,7 @@ impl ActiveRun {
             Selection::Node(node) => has_endpoint(Endpoint::Node(node)),
             Selection::Client(client) => has_endpoint(Endpoint::Client(client)),
             Selection::Link(from, to) => has_endpoint(from) && has_endpoint(to),
-            Selection::Message(id) => self.run.message(id).is_some(),
+            Selection::Message(id) => message_detail(&self.run, id).is_some(),
             Selection::Nothing => true,
             Selection::Nodes(_) => false,
         }
@@ -392,7 +392,7 @@ impl ActiveRun {
         let mut panels = PanelData::capture(&self.run, diagnosis);
         panels.hide(self.hidden());
         self.inspector_time = panels.position.at;
-        self.run.in_flight_messages(&mut self.in_flight);
+        in_flight_messages(&self.run, &mut self.in_flight);
         std::mem::replace(&mut self.panels, panels)
     }
 }

@@ -6,13 +6,10 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
-use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
-use quorate_run::status::Status;
-use quorate_run::view_model::{
-    BranchId, BranchSummary, ClientOp, ClusterView, NodeLabels, PropertyState, RunPosition, Side,
-    UnappliedWrite,
-};
+use quorate_run::{BranchId, BranchSummary, ClientOp, PropertyState, Run, RunPosition};
+use quorate_view::status::{Status, status};
+use quorate_view::{ClusterView, NodeLabels, Side, UnappliedWrite, cluster_view};
 
 use crate::Hidden;
 
@@ -48,8 +45,8 @@ pub struct PanelData {
 impl PanelData {
     pub fn capture(run: &Run, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
         let properties = run.properties();
-        let cluster = run.cluster_view();
-        let status = run.status(&cluster, &properties, diagnosis.as_deref());
+        let cluster = cluster_view(run);
+        let status = status(run, &cluster, &properties, diagnosis.as_deref());
         PanelData {
             revision: run.revision(),
             position: run.position(),

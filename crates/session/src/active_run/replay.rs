@@ -1,7 +1,6 @@
 //! A replay in progress: simulation towards a position that is too far away to reach in one frame.
 
-use quorate_run::view_model::RunPosition;
-use quorate_run::{Deadline, Replay, ReplayOutcome};
+use quorate_run::{Deadline, Replay, ReplayOutcome, RunPosition};
 use quorate_sim::scenario::permalink;
 
 use crate::{ActiveRun, Clock};

@@ -8,9 +8,10 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_protocol_api::definition::parse_params;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::status::StatusKind;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::scenario::Scenario;
+use quorate_view::status::{StatusKind, status};
+use quorate_view::{cluster_view, in_flight_messages};
 
 use crate::ActiveRun;
 use crate::cluster_controls::NODES_PARAM;
@@ -97,9 +98,9 @@ pub(crate) fn open_default(position: CoursePosition) -> ActiveRun {
 pub(crate) fn advance_until_ready(run: &mut Run) {
     let mut in_flight = Vec::new();
     while run.position().at < MAX_STARTUP_TIME && run.position().step < MAX_STARTUP_EVENTS {
-        run.in_flight_messages(&mut in_flight);
+        in_flight_messages(run, &mut in_flight);
         if in_flight.iter().all(|message| message.background) {
-            let status = run.status(&run.cluster_view(), &[], None);
+            let status = status(run, &cluster_view(run), &[], None);
             if matches!(status.kind(), StatusKind::Idle | StatusKind::Committed) {
                 return;
             }

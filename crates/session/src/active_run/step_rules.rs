@@ -5,7 +5,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use quorate_run::view_model::rules::StepRules;
+use quorate_view::rules::{StepRules, latest_step_rules, message_rules};
 
 use crate::{ActiveRun, Selection};
 
@@ -31,9 +31,9 @@ impl ActiveRun {
             cached.filter(|cached| cached.revision == revision && cached.selection == selection);
         let rules = match (cached, selection) {
             (Some(cached), _) => cached.rules,
-            (None, Selection::Message(id)) => run.message_rules(id).map(Rc::new),
-            (None, Selection::Node(node)) => run.latest_step_rules(Some(node)).map(Rc::new),
-            (None, _) => run.latest_step_rules(None).map(Rc::new),
+            (None, Selection::Message(id)) => message_rules(run, id).map(Rc::new),
+            (None, Selection::Node(node)) => latest_step_rules(run, Some(node)).map(Rc::new),
+            (None, _) => latest_step_rules(run, None).map(Rc::new),
         };
         cache.set(Some(CachedRules {
             revision,

@@ -1,7 +1,7 @@
 //! What each activity hides, so that the screen does not give away an answer.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_run::status::{Advice, Status, StatusLine};
+use quorate_view::status::{Advice, Status, StatusLine};
 
 use super::Activity;
 use crate::ActiveRun;

@@ -9,8 +9,7 @@ use quorate_core::localized::LocalizedString;
 use quorate_core::msg;
 use quorate_course::lecture::{Slide, SlideContent};
 use quorate_course::lesson::LessonStep;
-use quorate_run::Replay;
-use quorate_run::view_model::RunPosition;
+use quorate_run::{Replay, RunPosition};
 use quorate_sim::scenario::Scenario;
 
 use super::position::CoursePosition;

@@ -3,8 +3,8 @@
 use quorate_core::ids::{ClientId, MAX_CLIENTS, NodeId, NodeSet};
 use quorate_core::op::Command;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_run::view_model::{ClientDetail, ClusterView};
 use quorate_sim::action::Action;
+use quorate_view::{ClientDetail, ClusterView};
 
 use crate::Selection;
 

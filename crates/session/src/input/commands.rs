@@ -4,8 +4,8 @@ use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
+use quorate_view::ClusterView;
 
 use crate::Selection;
 

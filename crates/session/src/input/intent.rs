@@ -9,7 +9,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_course::lesson::StepIndex;
 use quorate_course::real_systems::RealSystem;
 use quorate_render::interaction::hit::HitTarget;
-use quorate_run::view_model::{BranchId, MessageId};
+use quorate_run::{BranchId, MessageId};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;

@@ -4,7 +4,7 @@ use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::Run;
-use quorate_run::view_model::ClusterView;
+use quorate_view::{ClusterView, in_flight_messages};
 
 use crate::Selection;
 
@@ -33,7 +33,7 @@ pub(crate) fn next_message(
     backwards: bool,
 ) -> Result<Selection, LocalizedMsg> {
     let mut in_flight = Vec::new();
-    run.in_flight_messages(&mut in_flight);
+    in_flight_messages(run, &mut in_flight);
     in_flight.retain(|message| message.lost.is_none());
     // Heartbeats come last: there are many and they are rarely of interest.
     in_flight.sort_by_key(|message| (message.background, message.message));

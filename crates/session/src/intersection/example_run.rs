@@ -15,6 +15,7 @@ use quorate_run::Run;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
+use quorate_view::cluster_view;
 
 use super::TutorialStep;
 
@@ -99,7 +100,7 @@ impl ExampleRun {
                 }))
             }
             _ => {
-                let cluster = run.cluster_view();
+                let cluster = cluster_view(&run);
                 let view = cluster.current_tally();
                 let (yes, quorum_size) = view.map_or((NodeSet::EMPTY, 0), |view| {
                     (

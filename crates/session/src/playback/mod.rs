@@ -7,9 +7,9 @@ pub(crate) mod probe_driver;
 pub mod speed;
 
 use quorate_core::ids::Micros;
-use quorate_run::status::{Status, StatusKind, StatusLine};
-use quorate_run::view_model::RunPosition;
-use quorate_run::{Deadline, first_new_violation};
+use quorate_run::{Deadline, RunPosition, first_new_violation};
+use quorate_view::in_flight_messages;
+use quorate_view::status::{Status, StatusKind, StatusLine};
 
 use crate::{ActiveRun, Clock, PanelData};
 use speed::{NetworkActivity, Speed, SpeedControl};
@@ -105,7 +105,7 @@ impl Playback {
                 break;
             }
         }
-        run.in_flight_messages(&mut active.in_flight);
+        in_flight_messages(run, &mut active.in_flight);
     }
 
     /// Returns `true` if the panels may be updated again.

@@ -11,9 +11,9 @@ use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
 use quorate_course::stops::SlideStop;
-use quorate_run::view_model::BranchId;
-use quorate_run::view_model::blocktree::ANIMATION_DURATION;
+use quorate_run::BranchId;
 use quorate_sim::scenario::file::Caption;
+use quorate_view::blocktree::ANIMATION_DURATION;
 
 use crate::active_run::presets::Presets;
 use crate::{ActiveRun, View};
@@ -272,7 +272,7 @@ impl<'a> Narration<'a> {
         } else {
             until.unwrap_or(last_action.saturating_add(NARRATION_TAIL))
         };
-        let stops = quorate_run::narrate(&scenario, until, active.is_modified());
+        let stops = quorate_view::narrate(&scenario, until, active.is_modified());
         let mut captions: Vec<Caption> = stops.iter().map(caption_for).collect();
         if let (Some(last), Some(summary)) = (captions.last_mut(), self.summary()) {
             (last.en, last.zh) = (summary.en.clone(), summary.zh.clone());
@@ -299,7 +299,7 @@ impl<'a> Narration<'a> {
     }
 }
 
-fn caption_for(stop: &quorate_run::NarrationStop) -> Caption {
+fn caption_for(stop: &quorate_view::NarrationStop) -> Caption {
     let text = |lang: Lang, separator: &str| {
         let sentences: Vec<String> = stop
             .captions

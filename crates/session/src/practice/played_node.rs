@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_course::practice::{self, Question};
-use quorate_run::Run;
-use quorate_run::view_model::BranchId;
+use quorate_run::{BranchId, Run};
 use serde::{Deserialize, Serialize};
 
 /// Simulating ahead is bounded, so if it finds no decision, it is repeated after this long.

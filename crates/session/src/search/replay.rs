@@ -6,10 +6,10 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::Run;
 use quorate_run::search::{Counterexample, Schedule, Symptom, TraceStep};
-use quorate_run::view_model::{BranchSummary, EventKind, EventSummary, RunPosition};
+use quorate_run::{BranchSummary, Run, RunPosition};
 use quorate_sim::action::Action;
+use quorate_view::{EventKind, EventSummary, retained_event};
 
 use super::labels;
 use super::state::SearchTarget;
@@ -65,7 +65,7 @@ impl CounterexampleReplay {
     ) -> CounterexampleReplay {
         let first_step = run.position().step;
         let events: Vec<EventSummary> = (first_step..run.end().step)
-            .filter_map(|step| run.event(step))
+            .filter_map(|step| retained_event(run, step))
             .collect();
         let timed_steps = schedule.times.iter().zip(&counterexample.steps);
         let captions = timed_steps.map(|(at, trace_step)| {

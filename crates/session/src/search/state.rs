@@ -9,8 +9,7 @@ use quorate_core::msg;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::search::{Counterexample, Coverage, MEGABYTE, SearchJob, SearchProgress};
-use quorate_run::view_model::BranchId;
-use quorate_run::{Run, protocol_info};
+use quorate_run::{BranchId, Run, protocol_info};
 use quorate_sim::scenario::Scenario;
 
 use super::labels;

@@ -7,8 +7,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_course::practice::{self, Consequence, QuestionRequest, Topic};
-use quorate_run::Run;
-use quorate_run::view_model::BranchId;
+use quorate_run::{BranchId, Run};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 

@@ -6,6 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
 use quorate_run::Run;
+use quorate_view::message_detail;
 
 use super::{Session, replay};
 use crate::activity::Interpretation;
@@ -305,7 +306,7 @@ impl Session {
     fn show_response(&mut self, client: ClientId, request: u32) -> Result<(), LocalizedMsg> {
         let run = self.active_run.focused().run();
         let message = run.response_message(client, request);
-        let found = message.and_then(|message| Some((message, run.message(message)?.due)));
+        let found = message.and_then(|message| Some((message, message_detail(run, message)?.due)));
         let (message, due) = found.ok_or_else(|| msg!("toast.response_evicted"))?;
         self.seek(|run| run.seek_to_time(due));
         self.select(Selection::Message(message));

@@ -5,7 +5,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::view_model::{BranchId, BranchSummary};
+use quorate_run::{BranchId, BranchSummary};
 use quorate_sim::scenario::tree::MAX_STEPS;
 use quorate_sim::scenario::validate::MAX_TIME;
 

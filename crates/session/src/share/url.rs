@@ -12,7 +12,7 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
-use quorate_run::view_model::RunPosition;
+use quorate_run::RunPosition;
 use quorate_sim::scenario::file::LayoutName;
 
 /// A parsed URL fragment.

@@ -8,8 +8,9 @@ use quorate_core::msg;
 use quorate_course::lecture;
 use quorate_course::lesson::{self, Lesson};
 use quorate_homework::task::{self, Task};
-use quorate_run::{Deadline, expect, find_no_ops, open};
+use quorate_run::{Deadline, find_no_ops, open};
 use quorate_sim::scenario::parse;
+use quorate_view::expect;
 
 /// The id by which URLs refer to a lesson or task.
 #[derive(PartialEq)]

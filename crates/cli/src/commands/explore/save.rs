@@ -11,9 +11,8 @@ use quorate_check::model_checker::search::ModelChecker;
 use quorate_core::ids::Micros;
 use quorate_protocol_api::{PropertyId, PropertyKind};
 use quorate_run::any::AnyProtocol;
-use quorate_run::open;
 use quorate_run::search::{Counterexample, SearchJob};
-use quorate_run::view_model::PropertyStatus;
+use quorate_run::{PropertyStatus, open};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{Expectations, ScenarioFile};
 

@@ -15,9 +15,10 @@ use quorate_protocol_api::rules::Operand;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocols::paxos::rules as paxos;
 use quorate_protocols::raft::rules as raft;
-use quorate_run::view_model::MarkerKind;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_test_support::tier;
+use quorate_view::rules::step_rules;
+use quorate_view::{MarkerKind, cluster_view, timeline};
 
 use super::{assert_replays, open_at_question, violated_properties};
 
@@ -80,7 +81,7 @@ fn assert_key_matches_real_step(question: &Question) {
         run.step_forward();
     }
     assert_eq!(run.position().at, question.arrives_at);
-    let step = run.step_rules(run.position().step - 1);
+    let step = step_rules(&run, run.position().step - 1);
     let step = step.expect("the node took a step");
     assert_eq!(step.node, question.node);
     let mut records = step.decisions.iter();
@@ -127,14 +128,14 @@ fn assert_last_frame_explains_harm(decision: &Decision, consequence: &Consequenc
         .add_as_branch(&mut run, "wrong choice".to_owned())
         .expect("there is room for a branch");
     run.advance_to(consequence.until);
-    let markers = run.timeline(decision.at, consequence.until).markers;
+    let markers = timeline(&run, decision.at, consequence.until).markers;
     assert!(
         markers
             .iter()
             .any(|marker| marker.kind == MarkerKind::RuleOverridden)
     );
     if let Some(Harm::LostWrite { client, write, .. }) = consequence.harm() {
-        let client = &run.cluster_view().clients[client.index()];
+        let client = &cluster_view(&run).clients[client.index()];
         let acknowledged = (write, Response::Done { value: None });
         assert_eq!(
             (client.pending, client.last_result),
@@ -360,7 +361,7 @@ fn every_paxos_round_asks_for_the_value_to_propose() {
         // Compare the answer key with what the proposer really sends.
         let mut run = open_at_question(&question.decision);
         run.advance_to(question.arrives_at);
-        let cluster = run.cluster_view();
+        let cluster = cluster_view(&run);
         let tally = cluster.nodes[question.node.index()].tally.as_ref();
         let proposed = tally.map(|view| view.tally.subject);
         let Some(Subject::Value {

@@ -7,12 +7,12 @@ use quorate_course::practice::{
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocols::raft::rules as raft;
 use quorate_protocols::vote::rules as vote;
-use quorate_run::view_model::MessageId;
-use quorate_run::{catalog, open};
+use quorate_run::{MessageId, catalog, open};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::tier;
+use quorate_view::rules::message_rules;
 
 use super::{assert_replays, open_at_question};
 
@@ -203,9 +203,7 @@ fn consequences_can_be_played_in_library_scenarios() {
                 .expect("there is room for a branch");
             branched.advance_to(question.arrives_at);
             let message = MessageId(question.message_id);
-            let step = branched
-                .message_rules(message)
-                .expect("the message was handled");
+            let step = message_rules(&branched, message).expect("the message was handled");
             let mut records = step.decisions.iter();
             let record = records.find(|record| record.point == decision.point);
             let answer = record.expect("the step has the decision point").answer();

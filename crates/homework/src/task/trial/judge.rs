@@ -4,7 +4,7 @@ use quorate_check::consistency::ConsistencyMonitor;
 use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId};
 use quorate_protocol_api::{PropertyId, Protocol, ProtocolEvent};
-use quorate_run::view_model::violations::{
+use quorate_run::properties::violations::{
     describe_anomaly, describe_invariant_violation, describe_violation,
 };
 

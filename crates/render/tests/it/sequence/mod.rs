@@ -9,10 +9,11 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::view_model::sequence::{Detail, NoteKind, SequenceLog, ShownRow};
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
+use quorate_view::cluster_view;
+use quorate_view::sequence::{Detail, NoteKind, SequenceLog, ShownRow};
 
 /// Returns a scenario in which nothing happens until the test acts.
 fn idle_scenario(protocol: &str, nodes: u32) -> Scenario {
@@ -52,7 +53,7 @@ fn act(run: &mut Run, action: Action) {
 
 /// Sends the write x = 1 to the leader, or to the default node if there is none.
 fn write(run: &mut Run) {
-    let node = run.cluster_view().coordinator;
+    let node = cluster_view(run).coordinator;
     write_to(run, ClientId(0), node, 1);
 }
 
@@ -69,7 +70,7 @@ fn write_to(run: &mut Run, client: ClientId, node: Option<NodeId>, value: u32) {
 }
 
 fn kill_two_followers(run: &mut Run) {
-    let leader = run.cluster_view().coordinator;
+    let leader = cluster_view(run).coordinator;
     let followers = (0..5)
         .rev()
         .map(NodeId)
@@ -82,7 +83,7 @@ fn kill_two_followers(run: &mut Run) {
 /// Partitions `minority` from the other nodes. Client A writes x = 2 to those, and then client B
 /// writes x = 3 to the minority.
 fn write_on_both_sides(run: &mut Run, minority: NodeSet) {
-    let cluster = run.cluster_view();
+    let cluster = cluster_view(run);
     let majority = NodeSet::all(cluster.nodes.len() as u8).difference(minority);
     act(run, Action::Partition(minority));
     let targets = [(ClientId(0), majority), (ClientId(1), minority)].map(|(client, side)| {

@@ -2,9 +2,10 @@
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_run::catalog::BUILT_IN_SCENARIOS;
-use quorate_run::view_model::sequence::Detail;
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;
+use quorate_view::cluster_view;
+use quorate_view::sequence::Detail;
 
 use super::{act, advance_ms, log_of, rows_of, settled_run, texts, write_to};
 
@@ -93,7 +94,7 @@ fn reads_stay_inside_the_write_that_they_race() {
 #[test]
 fn stale_leaders_message_follows_the_election_that_makes_it_fail() {
     let mut run = settled_run("raft", 5);
-    let leader = run.cluster_view().coordinator.expect("there is a leader");
+    let leader = cluster_view(&run).coordinator.expect("there is a leader");
     act(&mut run, Action::Isolate(leader));
     write_to(&mut run, ClientId(0), Some(leader), 1);
     advance_ms(&mut run, 300);

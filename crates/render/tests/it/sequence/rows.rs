@@ -7,10 +7,10 @@ use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_render::export::{ExportFormat, RenderOptions, export, export_picture, mermaid};
 use quorate_render::picture::Shape;
-use quorate_run::view_model::NodeDetail;
-use quorate_run::view_model::sequence::{ArrowState, Detail, NoteKind};
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
+use quorate_view::sequence::{ArrowState, Detail, NoteKind};
+use quorate_view::{NodeDetail, cluster_view, shown_tallies};
 
 use super::{
     act, advance_ms, idle_scenario, is_note, kill_two_followers, log_of, rows_of, settled_run,
@@ -87,8 +87,7 @@ fn diagram_explains_a_count_that_starts_again() {
     let mut run = settled_run("zab", 5);
     kill_two_followers(&mut run);
     let is_follower = |node: &&NodeDetail| node.view.kind == RoleKind::Follower;
-    let follower = run
-        .cluster_view()
+    let follower = cluster_view(&run)
         .nodes
         .iter()
         .find(is_follower)
@@ -99,7 +98,7 @@ fn diagram_explains_a_count_that_starts_again() {
     for _ in 0..20 {
         advance_ms(&mut run, 250);
         let texts = texts_from(&run, Detail::EveryMessage, NoteKind::Crash);
-        for shown in run.shown_tallies() {
+        for shown in shown_tallies(&run) {
             let count = render(&shown.tally.count_label(), Lang::En).replace('\u{a0}', " ");
             let is_explained = texts.iter().any(|row| row.contains(&count));
             assert!(is_explained, "{count}: {texts:#?}");
@@ -157,7 +156,7 @@ fn vote_counts_match_the_stage() {
             if votes.tally.outcome == Outcome::Reached {
                 continue;
             }
-            let on_stage = &run.cluster_view().tallies[0];
+            let on_stage = &cluster_view(&run).tallies[0];
             assert_eq!(
                 (&votes.title, &*votes.tally),
                 (&on_stage.title, &on_stage.tally),
@@ -173,7 +172,7 @@ fn vote_counts_match_the_stage() {
 fn retries_and_failed_elections_add_no_rows() {
     for protocol in ["vote", "raft", "paxos", "register"] {
         let mut run = settled_run(protocol, 7);
-        let leader = run.cluster_view().coordinator;
+        let leader = cluster_view(&run).coordinator;
         let followers = (0..7)
             .rev()
             .map(NodeId)
@@ -190,7 +189,7 @@ fn retries_and_failed_elections_add_no_rows() {
 #[test]
 fn failed_elections_show_the_highest_count_of_votes() {
     let mut run = settled_run("raft", 31);
-    let leader = run.cluster_view().coordinator;
+    let leader = cluster_view(&run).coordinator;
     let followers = (0..31).map(NodeId).filter(|node| Some(*node) != leader);
     write_on_both_sides(&mut run, followers.take(15).collect());
     advance_ms(&mut run, 10_000);
@@ -254,7 +253,7 @@ fn background_message_is_shown_if_it_repairs_a_node() {
 #[test]
 fn lost_write_is_reported_where_it_was_acknowledged_and_where_it_is_discarded() {
     let mut run = settled_run("primary_backup", 5);
-    let primary = run.cluster_view().coordinator.expect("there is a primary");
+    let primary = cluster_view(&run).coordinator.expect("there is a primary");
     write_on_both_sides(&mut run, NodeSet::EMPTY.with(primary));
     advance_ms(&mut run, 1_000);
     let has_loss = |run: &Run| {

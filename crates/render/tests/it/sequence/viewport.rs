@@ -1,7 +1,7 @@
 //! How the diagram follows the cursor and the user's scrolling, and the work that takes.
 
 use quorate_render::sequence::{FocusMove, SequenceViewport, row_top};
-use quorate_run::view_model::sequence::{Detail, Fold, MAX_EVENTS_PER_UPDATE, SequenceLog};
+use quorate_view::sequence::{Detail, Fold, MAX_EVENTS_PER_UPDATE, SequenceLog};
 
 use super::{advance_ms, busy_run, kill_two_followers, settled_run, write};
 

@@ -11,8 +11,7 @@ use quorate_check::model_checker::search::{
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_protocol_api::PropertyId;
 use quorate_run::any::AnyProtocol;
-use quorate_run::view_model::PropertyStatus;
-use quorate_run::{build_protocol, open};
+use quorate_run::{PropertyStatus, build_protocol, open};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 

@@ -11,8 +11,7 @@ use quorate_run::search::{
     Counterexample, CounterexampleSearch, Coverage, PassStrategy, PropertyGroup, SearchJob,
     StopReason, TraceStep, Workload,
 };
-use quorate_run::view_model::{BranchId, PropertyStatus};
-use quorate_run::{Run, catalog, open};
+use quorate_run::{BranchId, PropertyStatus, Run, catalog, open};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::millis;

@@ -6,12 +6,12 @@ use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol;
 use quorate_render::sequence::{SequenceViewport, row_top};
-use quorate_run::Run;
-use quorate_run::status::StatusKind;
-use quorate_run::view_model::{ClientDetail, ClusterView, PropertyStatus};
+use quorate_run::{PropertyStatus, Run};
 use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, PendingTool, Selection, Session, View};
 use quorate_sim::action::Action;
+use quorate_view::status::StatusKind;
+use quorate_view::{ClientDetail, ClusterView};
 
 use super::user::{Launch, TestUser, open_with_query};
 

@@ -5,11 +5,11 @@ use std::rc::Rc;
 use quorate_core::key;
 use quorate_course::exercise::challenge::ChallengeStatus;
 use quorate_course::lesson;
-use quorate_run::status::StatusKind;
 use quorate_session::course::challenge::ChallengeAttempt;
 use quorate_session::course::position::Answer;
 use quorate_session::share::embed::EmbedCommand;
 use quorate_session::{Hidden, Intent, LearnIntent, Session, View};
+use quorate_view::status::StatusKind;
 
 use super::user::{Launch, MemoryStorage, open_with_query};
 

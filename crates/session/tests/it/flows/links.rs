@@ -4,7 +4,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_course::lesson::StepIndex;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::view_model::BranchId;
+use quorate_run::BranchId;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
 use quorate_session::share::url::UrlFragment;
 use quorate_session::{BrowserEffect, Intent, LearnIntent, Session, View};

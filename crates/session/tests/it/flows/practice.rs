@@ -6,7 +6,7 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
 use quorate_course::practice::{ROUND_LENGTH, Topic, Verdict};
 use quorate_homework::progress::PracticeResults;
-use quorate_run::view_model::PropertyStatus;
+use quorate_run::PropertyStatus;
 use quorate_session::jobs::{Job, JobError};
 use quorate_session::practice::jobs::PracticeJob;
 use quorate_session::practice::{

@@ -5,8 +5,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
-use quorate_run::catalog;
-use quorate_run::view_model::RunPosition;
+use quorate_run::{RunPosition, catalog};
 use quorate_session::files::FilesIntent;
 use quorate_session::share::embed::EmbedCommand;
 use quorate_session::share::url::UrlFragment;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_course::lesson::StepIndex;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::view_model::BranchId;
+use quorate_run::BranchId;
 use quorate_session::{
     BranchIntent, Intent, LearnIntent, Panel, PendingTool, Selection, Side, Tool,
 };

@@ -7,11 +7,11 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::PROTOCOLS;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
-use quorate_run::status::StatusKind;
-use quorate_run::view_model::ClusterView;
 use quorate_session::{Intent, LearnIntent, PendingTool, PointerMode, Selection, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
+use quorate_view::ClusterView;
+use quorate_view::status::StatusKind;
 
 use super::user::{TestUser, open_with_query};
 

@@ -4,12 +4,13 @@ use std::hint::black_box;
 
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
-use quorate_run::view_model::RunPosition;
+use quorate_run::RunPosition;
 use quorate_session::navigation::parse_query;
 use quorate_session::practice::{Practice, Round};
 use quorate_session::share::ShareTab;
 use quorate_session::{Activity, Hidden, Modal, Panel, Selection, Session, View};
 use quorate_sim::scenario::Scenario;
+use quorate_view::message_detail;
 
 pub fn after_step(session: &Session) {
     run_queries(session);
@@ -150,7 +151,7 @@ fn run_queries(session: &Session) {
         check_message(session, &replay.caption(active.panels.position.at).0);
     }
     if let Selection::Message(id) = active.selection {
-        black_box(focused.run().message(id));
+        black_box(message_detail(focused.run(), id));
     }
     if let Some(overlay) = &active.intersection {
         let picker = overlay.picker();

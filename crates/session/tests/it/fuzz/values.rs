@@ -8,12 +8,12 @@ use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_course::lecture::{self, Slide, SlideContent};
 use quorate_protocol_api::params::{ParamKind, ParamValue};
 use quorate_protocol_api::rules::RuleName;
-use quorate_run::registry;
-use quorate_run::view_model::{BranchId, MessageId};
+use quorate_run::{BranchId, MessageId, registry};
 use quorate_session::{Selection, Session};
 use quorate_sim::action::{Action, LinkOverride, MessageKey};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::message_detail;
 
 use super::corpus::File;
 use super::generator::{Generator, any_variant};
@@ -108,7 +108,7 @@ impl<'a> Generator<'a> {
     }
 
     fn message_key(&mut self, session: &Session) -> MessageKey {
-        let message = session.active_run().run().message(self.message(session));
+        let message = message_detail(session.active_run().run(), self.message(session));
         let unknown = || MessageKey {
             from: self.endpoint(session),
             to: self.endpoint(session),

@@ -10,8 +10,8 @@ use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup, StageFrame};
 use quorate_render::viewport::Viewport;
 use quorate_run::Run;
-use quorate_run::view_model::ClusterView;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::ClusterView;
 
 /// Padding included in text bounds, which is allowed to overlap.
 const TEXT_PADDING: f64 = 2.0;

@@ -7,6 +7,7 @@ use quorate_render::geometry::outline::Outline;
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::StageFrame;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::{cluster_view, in_flight_messages};
 
 use super::bounds::DrawingArea;
 use super::states::Demo;
@@ -19,10 +20,10 @@ fn watch_labels(demo: &mut Demo, area: DrawingArea) -> BTreeSet<String> {
     let mut in_flight = Vec::new();
     for _ in 0..100 {
         demo.wait(3);
-        let cluster = demo.run.cluster_view();
+        let cluster = cluster_view(&demo.run);
         let layout = area.layout(&cluster, LayoutName::Ring);
         let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En, true);
-        demo.run.in_flight_messages(&mut in_flight);
+        in_flight_messages(&demo.run, &mut in_flight);
         in_flight.retain(|message| !message.background);
         for shape in &frame.moving.picture.shapes {
             let (Shape::Text { text, .. }, Some(bounds)) = (shape, shape.text_bounds()) else {
@@ -88,7 +89,7 @@ fn votes_are_amber_in_a_large_cluster_too() {
     let mut colors = Vec::new();
     for _ in 0..30 {
         demo.wait(5);
-        let cluster = demo.run.cluster_view();
+        let cluster = cluster_view(&demo.run);
         let layout = LAPTOP.layout(&cluster, LayoutName::Ring);
         let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En, true);
         colors.extend(

@@ -13,10 +13,10 @@ use bounds::{DrawingArea, RenderedStage, texts};
 use quorate_core::i18n::Lang;
 use quorate_render::picture::Shape;
 use quorate_render::stage::GroupKind;
-use quorate_run::view_model::ClusterView;
 use quorate_run::{Run, registry};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
+use quorate_view::{ClusterView, cluster_view};
 use screens::{Screen, visit_all, visit_lessons_and_slides};
 use states::Demo;
 
@@ -120,7 +120,7 @@ fn demo_marks_keep_their_places() {
             demo.visit_states(&mut |state, run| {
                 let (name, cluster) = (
                     format!("{protocol}, {size} nodes, {state}"),
-                    run.cluster_view(),
+                    cluster_view(run),
                 );
                 for layout in [LayoutName::Ring, LayoutName::Chart, LayoutName::Logs] {
                     problems.check(&name, run, &cluster, layout, &[LAPTOP, PROJECTOR, PHONE]);
@@ -140,7 +140,7 @@ fn both_verdicts_stay_on_the_stage_and_are_legible_on_a_projector() {
         demo.wait(29_000);
         for _ in 0..50 {
             demo.wait(23);
-            let cluster = demo.run.cluster_view();
+            let cluster = cluster_view(&demo.run);
             for area in [LAPTOP, PHONE, PROJECTOR] {
                 let layout = area.layout(&cluster, LayoutName::Ring);
                 let stage = RenderedStage::new(&demo.run, &cluster, &layout, Lang::En);

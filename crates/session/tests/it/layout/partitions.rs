@@ -9,6 +9,7 @@ use quorate_render::layout::StageLayout;
 use quorate_render::stage::{Focus, GroupKind, StageFrame, draw_cluster};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::{cluster_view, shown_tallies};
 
 use super::bounds::{RenderedStage, texts};
 use super::states::Demo;
@@ -19,7 +20,7 @@ fn open(protocol: &str, nodes: u8) -> Demo {
 }
 
 fn layout(demo: &Demo) -> StageLayout {
-    LAPTOP.layout(&demo.run.cluster_view(), LayoutName::Ring)
+    LAPTOP.layout(&cluster_view(&demo.run), LayoutName::Ring)
 }
 
 fn cut(demo: &mut Demo, from: u8, to: u8, both: bool) {
@@ -44,7 +45,7 @@ fn service_and_client_that_reach_both_sides_are_above_the_crack() {
     let mut demo = open("kafka_isr", 3);
     cut(&mut demo, 0, 1, true);
     cut(&mut demo, 0, 2, true);
-    let cluster = demo.run.cluster_view();
+    let cluster = cluster_view(&demo.run);
     for area in [LAPTOP, PHONE] {
         let layout = area.layout(&cluster, LayoutName::Ring);
         let [[top, _]] = layout.cracks[..] else {
@@ -75,7 +76,7 @@ fn line_through_a_ring_partitions_it_at_any_size() {
             let is_left = |node: NodeId| layout.nodes[node.index()].center.x < x;
             assert!(group.iter().all(is_left) || !group.iter().any(is_left));
             demo.act(Action::Partition(group));
-            assert_eq!(demo.run.cluster_view().sides.len(), sides);
+            assert_eq!(cluster_view(&demo.run).sides.len(), sides);
         }
     }
 }
@@ -89,7 +90,7 @@ fn messages_do_not_cross_the_crack() {
     let mut furthest = 0.0;
     for _ in 0..300 {
         demo.wait(1);
-        let frame = StageFrame::draw(&demo.run, &demo.run.cluster_view(), &layout, Lang::En, true);
+        let frame = StageFrame::draw(&demo.run, &cluster_view(&demo.run), &layout, Lang::En, true);
         let positions = frame.moving.positions.iter();
         furthest = positions
             .map(|(_, position)| position.x)
@@ -108,7 +109,7 @@ fn write_that_is_cut_off_before_its_reply_keeps_its_tally() {
     demo.write(0);
     let voters = loop {
         demo.run.step_forward();
-        let tallies = demo.run.shown_tallies().into_iter();
+        let tallies = shown_tallies(&demo.run).into_iter();
         let mut decisions = tallies
             .map(|view| view.tally)
             .filter(|tally| tally.is_decision());
@@ -121,7 +122,7 @@ fn write_that_is_cut_off_before_its_reply_keeps_its_tally() {
         }
     };
     demo.act(Action::Partition(voters));
-    let shown = demo.run.shown_tallies();
+    let shown = shown_tallies(&demo.run);
     assert!(
         shown
             .iter()
@@ -148,7 +149,7 @@ fn slide_leads_from_one_layout_to_the_next() {
 #[test]
 fn selected_node_shows_its_own_count_when_every_node_counts() {
     let demo = open("pbft", 4);
-    let (cluster, layout) = (demo.run.cluster_view(), layout(&demo));
+    let (cluster, layout) = (cluster_view(&demo.run), layout(&demo));
     for node in NodeSet::all(4).iter() {
         let focus = Focus {
             selected: Some(node),
@@ -172,10 +173,10 @@ fn crash_of_a_leader_brings_back_no_earlier_election() {
         demo.wait(10_000);
         demo.act(Action::HealAll);
         demo.wait(10_000);
-        let before = demo.run.shown_tallies();
-        let leader = demo.run.cluster_view().coordinator;
+        let before = shown_tallies(&demo.run);
+        let leader = cluster_view(&demo.run).coordinator;
         demo.act(Action::Kill(leader.expect("there is a leader")));
-        for view in demo.run.shown_tallies() {
+        for view in shown_tallies(&demo.run) {
             let was_shown = before.iter().any(|other| other.tally == view.tally);
             assert!(was_shown, "{protocol}: {:?}", view.tally);
         }

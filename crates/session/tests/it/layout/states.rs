@@ -6,6 +6,7 @@ use quorate_protocol_api::definition::parse_params;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::action::Action;
+use quorate_view::cluster_view;
 
 /// Long enough for an election and a write.
 const SETTLE_MS: u64 = 2_000;
@@ -36,7 +37,7 @@ impl Demo {
             scenario.clients.timeout = timeout;
         }
         let run = quorate_run::open(&scenario).ok()?;
-        let members = run.cluster_view().nodes.into_iter();
+        let members = cluster_view(&run).nodes.into_iter();
         let members = members.filter(|node| !node.is_service);
         let mut demo = Demo {
             members: members.map(|node| node.id).collect(),
@@ -61,7 +62,7 @@ impl Demo {
 
     /// Writes the next value through the leader that the client can reach, if there is one.
     pub fn write(&mut self, client: u8) {
-        let cluster = self.run.cluster_view();
+        let cluster = cluster_view(&self.run);
         let reachable = cluster.clients[usize::from(client)].reachable;
         let is_leader = |node: &NodeId| cluster.nodes[node.index()].view.kind.drives_requests();
         let (key, value) = (Key(0), self.next_value);
@@ -116,7 +117,7 @@ impl Demo {
         state(&mut self, "healed", SETTLE_MS);
 
         rewind(&mut self);
-        let leader = self.run.cluster_view().coordinator.unwrap_or(NodeId(0));
+        let leader = cluster_view(&self.run).coordinator.unwrap_or(NodeId(0));
         let followers: Vec<NodeId> = self.members.without(leader).iter().collect();
         for node in followers
             .iter()

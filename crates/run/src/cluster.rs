@@ -1,0 +1,57 @@
+//! Queries on the nodes and the network at the cursor.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::Key;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::blocktree::{BlockView, PendingPayment};
+
+use crate::Run;
+
+impl Run {
+    /// Returns a node's local value for `key`.
+    pub fn local_value(&self, node: NodeId, key: Key) -> Option<u32> {
+        let sim_node = self.cursor.world.nodes.get(node.index())?;
+        self.protocol
+            .local_value(&sim_node.durable, &sim_node.volatile, key)
+    }
+
+    /// Returns the groups of nodes that can reach each other, largest first.
+    pub fn components(&self) -> Vec<NodeSet> {
+        let network = &self.cursor.world.network;
+        if network.is_healthy() {
+            vec![NodeSet::all(self.protocol.size())]
+        } else {
+            network.components()
+        }
+    }
+
+    /// Returns the payments that running nodes have yet to confirm to their clients. Empty unless
+    /// the protocol is a blockchain.
+    pub fn pending_payments(&self) -> Vec<(NodeId, PendingPayment)> {
+        let nodes = (0u8..).map(NodeId).zip(&self.cursor.world.nodes);
+        let running = nodes.filter(|(_, node)| node.status == NodeStatus::Up);
+        let payments = running.flat_map(|(id, node)| {
+            let chain = self.protocol.chain_view(id, &node.durable, &node.volatile);
+            let payments = chain.map_or_else(Vec::new, |chain| chain.pending_payments());
+            payments.into_iter().map(move |payment| (id, payment))
+        });
+        payments.collect()
+    }
+
+    /// Returns the chain that a node follows, newest block first. Empty unless the protocol is a
+    /// blockchain.
+    pub(crate) fn chain_of(&self, id: NodeId) -> Vec<BlockView> {
+        let node = &self.cursor.world.nodes[id.index()];
+        let chain = self.protocol.chain_view(id, &node.durable, &node.volatile);
+        let mut blocks = chain.map_or_else(Vec::new, |chain| chain.new_blocks(&|_| false));
+        blocks.retain(|block| block.parent.is_some());
+        blocks
+    }
+
+    /// Returns whether the protocol has decision points.
+    pub fn has_rules(&self) -> bool {
+        !self.protocol.decision_points().is_empty()
+    }
+}

@@ -1,0 +1,390 @@
+//! Evaluates safety, liveness and reachability properties at the cursor and explains the result.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
+
+pub mod violations;
+
+use quorate_check::consistency::Consistency;
+use quorate_core::ids::{Micros, NodeId};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::{PropertyInfo, UnsafeSetting};
+use quorate_protocol_api::{PropertyId, Protocol};
+
+use crate::cursor::Cursor;
+use crate::probe::PredictedOutcome;
+use crate::tree::Run;
+use crate::{PropertyStatus, RunPosition};
+use violations::{describe_anomaly, describe_value, describe_violation};
+
+/// The status of a property at the cursor.
+#[derive(Clone, PartialEq, Debug)]
+pub struct PropertyState {
+    pub property: PropertyInfo,
+    pub status: PropertyStatus,
+    /// An explanation of the status.
+    pub reason: LocalizedMsg,
+    /// Where the property was violated. If the violation is a missed deadline rather than an event,
+    /// the step is 0 and only the time is meaningful.
+    pub violated_at: Option<RunPosition>,
+}
+
+/// A status, its explanation, and the position of the violation if there is one.
+type Evaluation = (PropertyStatus, LocalizedMsg, Option<RunPosition>);
+
+impl Run {
+    pub(crate) fn property_state(
+        &self,
+        property: PropertyInfo,
+        unsafe_settings: &[UnsafeSetting],
+    ) -> PropertyState {
+        let monitor = &self.cursor.monitor;
+        let (status, reason, violated_at) = match property.id {
+            PropertyId::Agreement
+            | PropertyId::DecisionDurability
+            | PropertyId::NoDoubleSpend
+            | PropertyId::NoStaleTokenWrite
+            | PropertyId::AtMostOnceEffect
+            | PropertyId::NoProgramFailure
+            | PropertyId::PaymentFinality => self.invariant_status(
+                property.id,
+                msg!("property.decisions_checked", count = monitor.commits),
+            ),
+            PropertyId::ElectionSafety => self.invariant_status(
+                property.id,
+                msg!(
+                    "property.leaders_checked",
+                    count = monitor.terms_with_leader
+                ),
+            ),
+            PropertyId::Linearizable => self.linearizability_status(),
+            PropertyId::SequentiallyConsistent => self.sequential_consistency_status(),
+            PropertyId::ReplicasConverge => self.convergence_status(),
+            PropertyId::SomeValueCommitted if monitor.commits > 0 => (
+                PropertyStatus::Reached,
+                msg!("property.some_value_committed", count = monitor.commits),
+                None,
+            ),
+            PropertyId::SomeValueCommitted if monitor.writes > 0 => (
+                PropertyStatus::Reached,
+                msg!("property.writes", count = monitor.writes),
+                None,
+            ),
+            PropertyId::SomeValueCommitted => {
+                (PropertyStatus::Pending, msg!("property.not_reached"), None)
+            }
+            PropertyId::RequestsAnswered => self.response_status(),
+            PropertyId::SomeValueReturned
+            | PropertyId::StableLeader
+            | PropertyId::NoLeaderDisruption
+            | PropertyId::AtomicCommitment
+            | PropertyId::AllAbort
+            | PropertyId::AllCommit => {
+                unreachable!(
+                    "no protocol lists {}, which is specific to the model checker",
+                    property.id
+                )
+            }
+        };
+        let relies_on_storage = property.is_invariant();
+        let lost_disks = violated_at
+            .filter(|_| relies_on_storage)
+            .map(|position: RunPosition| monitor.lost_disks(position.at));
+        let reason = match lost_disks {
+            Some(lost_disks) if !lost_disks.is_empty() => {
+                msg!(
+                    "violation.after_disk_loss",
+                    reason = reason,
+                    nodes = lost_disks
+                )
+            }
+            _ => reason,
+        };
+        // If the protocol does not guarantee the property, a violation does not count as a failure.
+        // The explanation of the violation is still shown.
+        let (status, reason) = match (property.guaranteed, status) {
+            (false, PropertyStatus::Violated) => (PropertyStatus::NotGuaranteed, reason),
+            (false, _) => (
+                PropertyStatus::NotGuaranteed,
+                msg!("property.not_guaranteed"),
+            ),
+            (true, PropertyStatus::Holds) => match self.risk(property.id, unsafe_settings) {
+                Some(risk) => (
+                    PropertyStatus::NotGuaranteed,
+                    msg!("property.at_risk", reason = risk),
+                ),
+                None => (status, reason),
+            },
+            _ => (status, reason),
+        };
+        PropertyState {
+            property,
+            status,
+            reason,
+            violated_at,
+        }
+    }
+
+    /// Names the unsafe setting or disabled rule that allows a violation of the property, if any.
+    fn risk(&self, id: PropertyId, unsafe_settings: &[UnsafeSetting]) -> Option<LocalizedMsg> {
+        let mut settings = unsafe_settings.iter();
+        if let Some(setting) = settings.find(|setting| setting.violates.contains(&id)) {
+            return Some(setting.hint.into());
+        }
+        let rule = self.scenario.disabled_rules.iter().find_map(|disabled| {
+            let mut rules = self.protocol_info().rules.into_iter();
+            rules.find(|rule| rule.id == disabled && rule.violates.contains(&id))
+        })?;
+        Some(msg!(
+            "property.rule_broken",
+            rule = LocalizedMsg::from(rule.name)
+        ))
+    }
+
+    fn invariant_status(&self, property: PropertyId, holds_message: LocalizedMsg) -> Evaluation {
+        let Some(violation) = self.cursor.monitor.violation(property) else {
+            return (PropertyStatus::Holds, holds_message, None);
+        };
+        let position = RunPosition {
+            step: violation.step,
+            at: violation.at,
+        };
+        let reason = describe_violation(&*self.protocol, &violation.kind);
+        (PropertyStatus::Violated, reason, Some(position))
+    }
+
+    fn linearizability_status(&self) -> Evaluation {
+        let Some(monitor) = &self.branch().trace.consistency else {
+            return (PropertyStatus::Pending, msg!("property.not_reached"), None);
+        };
+        match monitor.violation() {
+            Some(violation) if violation.step <= self.cursor.world.steps() => {
+                let position = RunPosition {
+                    step: violation.step,
+                    at: violation.at,
+                };
+                (
+                    PropertyStatus::Violated,
+                    describe_anomaly(violation),
+                    Some(position),
+                )
+            }
+            None if monitor.verdict() == Consistency::Unknown => (
+                PropertyStatus::Pending,
+                msg!("property.too_concurrent"),
+                None,
+            ),
+            _ => (
+                PropertyStatus::Holds,
+                self.consistent_history_message(|count| {
+                    msg!("property.linearizable_count", count = count)
+                }),
+                None,
+            ),
+        }
+    }
+
+    fn sequential_consistency_status(&self) -> Evaluation {
+        let Some(monitor) = &self.branch().trace.consistency else {
+            return (PropertyStatus::Pending, msg!("property.not_reached"), None);
+        };
+        match monitor.sequential() {
+            (Consistency::Violated, Some((step, at))) if step <= self.cursor.world.steps() => {
+                let reason = msg!("property.not_sequential");
+                (
+                    PropertyStatus::Violated,
+                    reason,
+                    Some(RunPosition { step, at }),
+                )
+            }
+            (Consistency::Unknown, _) => (
+                PropertyStatus::Pending,
+                msg!("property.too_concurrent"),
+                None,
+            ),
+            _ => (
+                PropertyStatus::Holds,
+                self.consistent_history_message(|count| {
+                    msg!("property.sequential_count", count = count)
+                }),
+                None,
+            ),
+        }
+    }
+
+    /// `describe` words the result for a number of completed operations that is not zero.
+    fn consistent_history_message(&self, describe: fn(u64) -> LocalizedMsg) -> LocalizedMsg {
+        let trace = &self.branch().trace;
+        let count = match &trace.consistency {
+            Some(monitor) if self.is_at_tip() => monitor.response_count(),
+            _ => {
+                let steps = self.cursor.world.steps();
+                let operations = trace.operations.iter();
+                operations
+                    .filter(|operation| operation.answered_by(steps).is_some())
+                    .count() as u64
+            }
+        };
+        match count {
+            0 => msg!("property.no_operations"),
+            _ => describe(count),
+        }
+    }
+
+    /// Checks that the replicas agree within a deadline after the last response or fault. The
+    /// deadline applies only while all nodes and links are healthy and no request is pending.
+    fn convergence_status(&self) -> Evaluation {
+        let Cursor { world, monitor, .. } = &self.cursor;
+        let Some((key, node_a, node_b)) = monitor.find_divergence(world) else {
+            return (PropertyStatus::Holds, msg!("property.converged"), None);
+        };
+        let describe = |node: NodeId| {
+            let sim_node = &world.nodes[node.index()];
+            let (durable, volatile) = (&sim_node.durable, &sim_node.volatile);
+            describe_value(key, self.protocol.local_value(durable, volatile, key))
+        };
+        let (value_a, value_b) = (describe(node_a), describe(node_b));
+        let reason = msg!(
+            "property.diverged",
+            node = node_a,
+            value = value_a,
+            other_node = node_b,
+            other_value = value_b
+        );
+        let all_up = world
+            .nodes
+            .iter()
+            .all(|sim_node| sim_node.status == NodeStatus::Up);
+        let has_pending = world
+            .clients
+            .iter()
+            .any(|sim_client| sim_client.client.pending.is_some());
+        if !all_up || has_pending || !world.network.is_healthy() {
+            return (PropertyStatus::Pending, reason, None);
+        }
+        let operations = self.branch().trace.operations.iter();
+        let answered = operations.filter_map(|operation| Some(operation.answered?.0));
+        let quiet_since = answered.filter(|at| *at <= self.cursor.at).max();
+        let quiet_since = quiet_since
+            .max(Some(monitor.last_action_applied_at))
+            .unwrap_or_default();
+        let at = quiet_since.saturating_add(self.liveness_timeout());
+        if at <= self.cursor.at {
+            (
+                PropertyStatus::Violated,
+                reason,
+                Some(RunPosition { step: 0, at }),
+            )
+        } else {
+            (PropertyStatus::Pending, reason, None)
+        }
+    }
+
+    /// Returns the liveness deadline, measured from the last fault. It grows with the client
+    /// timeout and the number of nodes that a client may have to try.
+    fn liveness_timeout(&self) -> Micros {
+        const MIN_ATTEMPTS: u64 = 20;
+        let attempts = MIN_ATTEMPTS.max(2 * u64::from(self.protocol.size()));
+        let client_timeout = self.scenario.clients.timeout;
+        let timeout = self.protocol.info().response_deadline;
+        timeout.max(Micros(client_timeout.0 * attempts))
+    }
+
+    fn response_status(&self) -> Evaluation {
+        let world = &self.cursor.world;
+        let waiting = world
+            .clients
+            .iter()
+            .filter_map(|sim_client| sim_client.client.pending);
+        let pending = waiting.count() as u32;
+        if pending == 0 {
+            return (PropertyStatus::Holds, msg!("property.none_pending"), None);
+        }
+        let reason = match self.predicted_outcome() {
+            PredictedOutcome::Answered => None,
+            PredictedOutcome::NoQuorum => Some(msg!("property.no_quorum", count = pending)),
+            PredictedOutcome::BlockedBy(node) => Some(msg!(
+                "property.blocked_by_one_way_link",
+                count = pending,
+                node = node
+            )),
+            PredictedOutcome::Partitioned => Some(msg!("property.links_cut", count = pending)),
+        };
+        if let Some(reason) = reason {
+            return (PropertyStatus::Blocked, reason, None);
+        }
+        let timeout = self.liveness_timeout();
+        let operations = self.branch().trace.operations.iter();
+        let mut unanswered = operations.filter(|operation| {
+            operation.invoked_at <= self.cursor.at
+                && operation
+                    .answered
+                    .is_none_or(|(answered_at, _)| answered_at > self.cursor.at)
+        });
+        let stable_since = self.cursor.monitor.last_action_applied_at;
+        // The violation dates from the deadline of the oldest overdue request.
+        let due = |invoked_at: Micros| invoked_at.max(stable_since).saturating_add(timeout);
+        let overdue = unanswered.find(|operation| due(operation.invoked_at) <= self.cursor.at);
+        match overdue {
+            Some(operation) => {
+                let reason = msg!(
+                    "property.overdue",
+                    command = operation.command,
+                    duration = timeout
+                );
+                let at = due(operation.invoked_at);
+                (
+                    PropertyStatus::Violated,
+                    reason,
+                    Some(RunPosition { step: 0, at }),
+                )
+            }
+            None => (
+                PropertyStatus::Pending,
+                msg!("property.pending_requests", count = pending),
+                None,
+            ),
+        }
+    }
+
+    /// Predicts whether the oldest pending request will be answered. The result is cached, because
+    /// properties are evaluated after every event.
+    fn predicted_outcome(&self) -> PredictedOutcome {
+        let key = self.probe_cache_key();
+        if let Some((cached_key, predicted_outcome)) = self.predicted_outcome_cache.get()
+            && cached_key == key
+        {
+            return predicted_outcome;
+        }
+        let predicted_outcome = self.probe().predicted_outcome();
+        self.predicted_outcome_cache
+            .set(Some((key, predicted_outcome)));
+        predicted_outcome
+    }
+}
+
+/// Returns the earliest violation in `now` that is not in `before`.
+pub fn first_new_violation<'a>(
+    before: &[PropertyState],
+    now: &'a [PropertyState],
+) -> Option<&'a PropertyState> {
+    let is_violated = |state: &&PropertyState| state.status == PropertyStatus::Violated;
+    let was_violated = |id| {
+        before
+            .iter()
+            .filter(is_violated)
+            .any(|state| state.property.id == id)
+    };
+    let new_violations = now
+        .iter()
+        .filter(is_violated)
+        .filter(|state| !was_violated(state.property.id));
+    new_violations.min_by_key(|state| {
+        state
+            .violated_at
+            .map(|position| (position.at, position.step))
+    })
+}

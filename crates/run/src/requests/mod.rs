@@ -1,0 +1,66 @@
+//! The clients' requests: what each client was told, and what really became of each write.
+
+mod history;
+mod latest;
+
+pub use history::ClientOp;
+use quorate_check::fate::{Fate, WriteFate};
+use quorate_core::ids::Micros;
+use quorate_core::op::{Command, RequestId, Response};
+
+use crate::shortage::QuorumShortage;
+use crate::tree::Run;
+
+/// A request as of the cursor.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct RequestState {
+    pub id: RequestId,
+    pub command: Command,
+    pub invoked_at: Micros,
+    /// The zero-based step number of the invocation.
+    pub invoke_step: u64,
+    /// What the client concluded, and when. `None` while it is waiting.
+    pub answered: Option<(Micros, Response)>,
+    /// Present if the request ended without success while its client could reach no quorum.
+    pub shortage: Option<QuorumShortage>,
+    /// See [`Run::fate`].
+    pub fate: Option<WriteFate>,
+}
+
+impl RequestState {
+    /// Returns the fate of a write, without its circumstances.
+    pub fn write_fate(&self) -> Option<Fate> {
+        self.fate.map(|write| write.fate)
+    }
+}
+
+impl Run {
+    /// Returns the retained requests that were issued before the cursor, oldest first.
+    pub fn requests(&self) -> impl DoubleEndedIterator<Item = RequestState> + '_ {
+        let steps = self.cursor.world.steps();
+        let operations = &self.branch().trace.operations;
+        let invoked = operations.partition_point(|operation| operation.is_invoked_by(steps));
+        operations
+            .range(..invoked)
+            .map(move |operation| RequestState {
+                id: operation.id,
+                command: operation.command,
+                invoked_at: operation.invoked_at,
+                invoke_step: operation.invoke_step,
+                answered: operation.answered_by(steps),
+                shortage: operation.answered_by(steps).and(operation.shortage),
+                fate: self.fate(operation.id),
+            })
+    }
+
+    /// Returns what has become of a write by the cursor. Returns `None` for a read, for a request
+    /// to a Python program, and for a write that thousands of others have followed.
+    pub fn fate(&self, id: RequestId) -> Option<WriteFate> {
+        self.cursor.fates.fate(&self.cursor.world, id)
+    }
+
+    /// Returns the write that was lost most recently, among those that are lost at the cursor.
+    pub fn last_lost_write(&self) -> Option<RequestId> {
+        self.cursor.fates.last_lost(&self.cursor.world)
+    }
+}

@@ -1,0 +1,265 @@
+//! Builds the view of the cluster at the cursor: nodes, clients, faults and messages in flight.
+
+use crate::blocktree::blocktree;
+use crate::focus::focus;
+use crate::node_labels::node_labels;
+use crate::received_values::received_values;
+use crate::shown_tallies::TallyChooser;
+use crate::sides::sides;
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
+use quorate_core::op::{Command, Key, Response};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::{
+    MessageKind, MessageViewModel, NodeViewModel, ProtocolInfo,
+};
+use quorate_protocol_api::{MessageBody, Protocol};
+use quorate_run::record::RecordedMessage;
+use quorate_run::snapshot::cluster_snapshot;
+use quorate_run::tallies::Tallies;
+use quorate_run::{MessageId, RequestState, Run, describe_command};
+use quorate_sim::action::Action;
+use quorate_sim::observer::SimEvent;
+
+use crate::{ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, NodeDetail, node};
+
+/// How long the cross that marks a lost message stays visible.
+const LOSS_FADE_DURATION: Micros = Micros::from_millis(60);
+
+/// The number of requests whose tallies and fates the stage considers.
+const RECENT_REQUESTS: usize = 8;
+
+pub fn cluster_view(run: &Run) -> ClusterView {
+    let world = &run.cursor().world;
+    let cluster = cluster_snapshot(world);
+    let tallies = Tallies::new(run, &cluster);
+    let info = run.protocol().info();
+    let requests: Vec<_> = run.requests().rev().take(RECENT_REQUESTS).collect();
+    let nodes = (0..run.protocol().size()).map(NodeId);
+    let nodes: Vec<_> = nodes
+        .map(|id| node_detail(run, id, &tallies, &requests, &info))
+        .collect();
+    let components = run.components();
+    let faults = world.network.faults();
+    let sides = sides(run, &faults);
+    let shown = TallyChooser(&tallies).shown(&sides, &requests);
+    let (coordinator, progress) = focus(run, &cluster, &nodes, &shown);
+    ClusterView {
+        tallies: shown,
+        received_values: received_values(run, &nodes),
+        blocktree: blocktree(run, &components),
+        nodes,
+        clients: world
+            .clients
+            .iter()
+            .map(|sim_client| ClientDetail {
+                id: sim_client.client.id,
+                default_node: default_node(run, sim_client.client.id),
+                pending: sim_client
+                    .client
+                    .pending
+                    .map(|pending| (pending.command, pending.node, pending.attempts)),
+                queued: sim_client.client.queued.len(),
+                last_seen: (0..Key::COUNT)
+                    .map(|key| sim_client.client.last_seen(Key(key)))
+                    .collect(),
+                last_result: last_result(run, sim_client.client.id),
+                position: world.network.client_position(sim_client.client.id),
+                reachable: world.nodes_reachable_from(sim_client.client.id),
+            })
+            .collect(),
+        faults,
+        sides,
+        components,
+        coordinator,
+        progress,
+        has_leader: info.has_leader,
+        leader_name: info.leader_name,
+    }
+}
+
+/// Returns the client's last request and its response, unless that request is still pending.
+fn last_result(run: &Run, id: ClientId) -> Option<(Command, Response)> {
+    let steps = run.cursor().world.steps();
+    let mut operations = run.trace().operations.iter().rev();
+    let last = operations.find(|op| op.id.client == id && op.is_invoked_by(steps))?;
+    Some((last.command, last.answered_by(steps)?.1))
+}
+
+/// Returns the node that a client contacts first in the scenario. User actions are ignored so
+/// that the client's position on screen is stable.
+pub(crate) fn default_node(run: &Run, id: ClientId) -> NodeId {
+    let mut schedule = run.initial_scenario().schedule.iter();
+    let requested_node = schedule.find_map(|entry| match entry.action {
+        Action::Request { client, node, .. } if client == id => Some(node),
+        _ => None,
+    });
+    requested_node
+        .flatten()
+        .unwrap_or_else(|| run.protocol().default_node(id))
+}
+
+fn node_detail(
+    run: &Run,
+    id: NodeId,
+    tallies: &Tallies,
+    requests: &[RequestState],
+    info: &ProtocolInfo,
+) -> NodeDetail {
+    let cluster = tallies.cluster;
+    let view = node::node_view(run.protocol(), id, cluster);
+    let sim_node = &run.cursor().world.nodes[id.index()];
+    NodeDetail {
+        id,
+        status: sim_node.status,
+        disk_lost: sim_node.disk_lost,
+        is_service: run.protocol().is_external_service(id),
+        labels: node_labels(run, id, &view, requests, info),
+        view,
+        tally: tallies.open_at(id),
+        timers: {
+            let mut timers: Vec<_> = sim_node
+                .timers
+                .iter()
+                .map(|pending| (pending.timer, pending.due))
+                .collect();
+            timers.sort();
+            let named = timers.into_iter();
+            named
+                .map(|(timer, due)| (run.protocol().timer_label(timer), due))
+                .collect()
+        },
+        skew_permille: sim_node.skew_permille,
+        admin_commands: node::admin_commands(run.protocol(), id, cluster)
+            .into_iter()
+            .map(|command| (describe_command(command), command))
+            .collect(),
+        source_lines: run
+            .protocol()
+            .source_view(&sim_node.durable, &sim_node.volatile)
+            .map_or_else(Vec::new, |source| source.current_lines),
+        twins: twins(run, id),
+    }
+}
+
+/// For a Byzantine node, returns the view of each of its copies (twins) and the endpoints that
+/// talk to that copy.
+fn twins(run: &Run, id: NodeId) -> Vec<(EndpointSet, NodeViewModel)> {
+    let world = &run.cursor().world;
+    let sim_node = &world.nodes[id.index()];
+    if !sim_node.is_byzantine() {
+        return Vec::new();
+    }
+    let others = NodeSet::all(run.protocol().size()).without(id).iter();
+    let clients = world
+        .clients
+        .iter()
+        .map(|sim_client| Endpoint::Client(sim_client.client.id));
+    let endpoints: Vec<Endpoint> = others.map(Endpoint::Node).chain(clients).collect();
+    let twin_view = |twin: usize| {
+        let mut snapshot = cluster_snapshot(world);
+        let view = &mut snapshot.nodes[id.index()];
+        (view.durable, view.volatile) =
+            (&sim_node.twin(twin).durable, &sim_node.twin(twin).volatile);
+        let to = endpoints
+            .iter()
+            .copied()
+            .filter(|to| sim_node.twin_for(*to) == twin);
+        (to.collect(), node::node_view(run.protocol(), id, &snapshot))
+    };
+    let twins = (0..sim_node.twin_count()).map(twin_view);
+    twins
+        .filter(|(to, _): &(EndpointSet, _)| !to.is_empty())
+        .collect()
+}
+
+/// Replaces the contents of the buffer with the messages in flight or recently lost at the
+/// cursor.
+pub fn in_flight_messages(run: &Run, messages: &mut Vec<InFlightMessage>) {
+    messages.clear();
+    let at = run.cursor().at;
+    let since = at.saturating_sub(LOSS_FADE_DURATION);
+    for (number, message) in run.trace().messages_between(since, at) {
+        let end = message.end();
+        let lost = match message.status {
+            DeliveryStatus::Lost(lost_at, _) if lost_at <= at => {
+                Some(1.0 - at.saturating_sub(lost_at).0 as f32 / LOSS_FADE_DURATION.0 as f32)
+            }
+            _ if end <= at && message.status != DeliveryStatus::InFlight => continue,
+            _ => None,
+        };
+        let queued = message
+            .deferred_at
+            .is_some_and(|deferred_at| deferred_at <= at);
+        if message.status == DeliveryStatus::InFlight && message.due < at && !queued {
+            continue;
+        }
+        let (kind, background) = message_kind(run, message);
+        messages.push(InFlightMessage {
+            message: MessageId(number),
+            from: message.key.from,
+            to: message.key.to,
+            progress: message.progress(if lost.is_some() { end } else { at }),
+            color: kind.color(),
+            label: label_index(run, message),
+            lost,
+            queued,
+            background,
+        });
+    }
+}
+
+/// Returns the display form of a message.
+pub(crate) fn recorded_message_view(run: &Run, message: &RecordedMessage) -> MessageViewModel {
+    let request = request_of_empty_response(run, message);
+    node::message_view(run.protocol(), &message.body, request)
+}
+
+/// If `message` is a successful response without a value, returns the command that it answers.
+/// The label of such a response depends on whether the command was a read or a write.
+pub(crate) fn request_of_empty_response(run: &Run, message: &RecordedMessage) -> Option<Command> {
+    match message.body {
+        MessageBody::Response {
+            id,
+            response: Response::Done { value: None },
+        } => Some(run.operation(id)?.command),
+        _ => None,
+    }
+}
+
+/// Returns a message's kind and whether it is background traffic, such as a heartbeat. An
+/// ordinary reply to a background message also counts as background traffic.
+pub(crate) fn message_kind(run: &Run, message: &RecordedMessage) -> (MessageKind, bool) {
+    if let Some(cached) = message.kind.get() {
+        return cached;
+    }
+    let MessageViewModel {
+        kind,
+        is_background,
+        ..
+    } = recorded_message_view(run, message);
+    let trace = run.trace();
+    let trigger = || match trace.event(message.send_step)?.kind {
+        SimEvent::Arrived(number) => trace.message(number),
+        _ => None,
+    };
+    let is_plain_reply = matches!(message.body, MessageBody::Protocol(_))
+        && matches!(kind, MessageKind::Ack | MessageKind::Notice);
+    // A new leader may repeat responses that were delivered long ago.
+    let answered = match message.body {
+        MessageBody::Response { id, .. } => run.operation(id).and_then(|op| op.answered),
+        _ => None,
+    };
+    let background = is_background
+        || answered.is_some_and(|(at, _)| at < message.sent_at)
+        || is_plain_reply
+            && trigger().is_some_and(|trigger_message| {
+                recorded_message_view(run, trigger_message).is_background
+            });
+    message.kind.set(Some((kind, background)));
+    (kind, background)
+}
+
+/// Returns the index of a message's label in [`Run::labels`].
+pub(crate) fn label_index(run: &Run, message: &RecordedMessage) -> u16 {
+    run.intern_label(message, || recorded_message_view(run, message).label)
+}

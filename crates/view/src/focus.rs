@@ -1,0 +1,98 @@
+//! Finds the node that drives the cluster at the cursor, and the phase that it is in.
+
+use crate::phases::PhaseChartState;
+use quorate_core::ids::NodeId;
+use quorate_core::op::Response;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::RoleKind;
+use quorate_run::any::AnyProtocol;
+use quorate_run::snapshot::{ClusterSnapshot, Payload};
+use quorate_run::{Fate, Run};
+
+use crate::{NodeDetail, ShownTally};
+
+/// Returns the most recently elected of the nodes that believe that they lead.
+pub(crate) fn newest_leader(run: &Run, nodes: &[NodeDetail]) -> Option<NodeId> {
+    let last_elected = run.cursor().monitor.last_leader();
+    let leaders = nodes
+        .iter()
+        .filter(|node| node.status == NodeStatus::Up && node.view.kind == RoleKind::Leader);
+    let leaders = leaders.map(|node| node.id);
+    leaders.max_by_key(|node| Some(*node) == last_elected)
+}
+
+/// Returns the collector of the vote in progress, or else the leader, and the state of the
+/// phase chart.
+pub(crate) fn focus(
+    run: &Run,
+    cluster: &ClusterSnapshot<'_, AnyProtocol>,
+    nodes: &[NodeDetail],
+    tallies: &[ShownTally],
+) -> (Option<NodeId>, PhaseChartState) {
+    let mut payments = run.pending_payments().into_iter();
+    if let Some((node, payment)) = payments.find(|(_, payment)| cluster.is_pending(payment.request))
+    {
+        return (Some(node), PhaseChartState::at(payment.phase));
+    }
+    let leader = newest_leader(run, nodes);
+    let in_progress = tallies.iter().filter(|view| {
+        let tally = &view.tally;
+        let is_awaited = tally.request.map(|id| cluster.is_pending(id));
+        // A vote that cannot succeed matters only if no other node leads.
+        let matters = view.is_reachable()
+            || leader.map_or(is_awaited.is_some(), |leader| leader == tally.collector);
+        tally.outcome.is_open() && is_awaited != Some(false) && matters
+    });
+    match in_progress.max_by_key(|view| view.is_reachable()) {
+        Some(view) => (
+            Some(view.tally.collector),
+            voting_phases(run, cluster, view),
+        ),
+        None => (leader, phases_between_votes(run, cluster)),
+    }
+}
+
+/// When every node counts votes, nodes can be in different phases at the same time.
+fn voting_phases(
+    run: &Run,
+    cluster: &ClusterSnapshot<'_, AnyProtocol>,
+    view: &ShownTally,
+) -> PhaseChartState {
+    let tally = &view.tally;
+    let in_flight = cluster.in_flight.iter();
+    let phases = in_flight.filter_map(|envelope| match envelope.payload {
+        Payload::Protocol(message) => {
+            let command = run.protocol().command_in(message)?;
+            let phase = run.protocol().describe_message(message).phase;
+            phase.filter(|_| tally.subject.command() == Some(command))
+        }
+        Payload::Request | Payload::Response(_) => None,
+    });
+    let first = phases.clone().min().unwrap_or(tally.phase);
+    let peers = view.peers.iter().map(|peer| peer.tally.phase);
+    let last = phases.chain(peers).fold(tally.phase, usize::max);
+    PhaseChartState::from_active(first..=last)
+}
+
+/// Marks the phases of the messages in flight. Once the last request has succeeded, all other
+/// phases are completed.
+fn phases_between_votes(run: &Run, cluster: &ClusterSnapshot<'_, AnyProtocol>) -> PhaseChartState {
+    let phases = run.protocol().info().phases;
+    let active = PhaseChartState::from_messages(run.protocol(), &phases, cluster);
+    let has_succeeded =
+        run.requests()
+            .next_back()
+            .is_some_and(|request| match (request.fate, request.answered) {
+                (Some(write), _) => write.fate == Fate::Committed,
+                (None, answer) => matches!(
+                    answer,
+                    Some((_, Response::Done { .. } | Response::Swapped { .. }))
+                ),
+            });
+    if has_succeeded && cluster.pending_requests.is_empty() {
+        active.complete_inactive()
+    } else {
+        active
+    }
+}

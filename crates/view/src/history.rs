@@ -1,0 +1,193 @@
+//! Queries on the trace: events, messages, client history and time ranges.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
+
+use quorate_core::ids::{Micros, NodeId};
+use quorate_core::msg;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::{Protocol, ProtocolEvent};
+use quorate_run::record::{MarkerEvent, RecordedMessage, leader_terms};
+use quorate_run::{MessageId, Run, describe_action, endpoint_label};
+use quorate_sim::observer::SimEvent;
+
+use crate::cluster::{message_kind, recorded_message_view};
+use crate::fault_intervals::fault_intervals;
+use crate::timeline::timeline_marker;
+use crate::{Arrow, DeliveryStatus, EventKind, EventSummary, MessageDetail, Timeline};
+
+/// Returns the event with this zero-based step number on the current branch, if it is retained.
+pub fn retained_event(run: &Run, step: u64) -> Option<EventSummary> {
+    let is_retained = run.trace().event(step).is_some();
+    is_retained.then(|| event_summary(run, step))
+}
+
+/// Returns the last event before the cursor.
+pub fn last_event(run: &Run) -> Option<EventSummary> {
+    Some(event_summary(
+        run,
+        run.cursor().world.steps().checked_sub(1)?,
+    ))
+}
+
+pub(crate) fn event_summary(run: &Run, step: u64) -> EventSummary {
+    let trace = run.trace();
+    let Some(event) = trace.event(step) else {
+        return EventSummary {
+            step,
+            at: Micros::ZERO,
+            kind: EventKind::Other,
+            description: msg!("event.evicted"),
+        };
+    };
+    let is_delivered =
+        |message: &RecordedMessage| !matches!(message.status, DeliveryStatus::Lost(..));
+    let kind = match event.kind {
+        SimEvent::Arrived(id) if trace.message(id).is_some_and(is_delivered) => EventKind::Delivery,
+        SimEvent::Action(action) => EventKind::Action(action),
+        _ => EventKind::Other,
+    };
+    let description = match event.kind {
+        SimEvent::Started => msg!("event.started"),
+        SimEvent::Arrived(id) => match trace.message(id) {
+            Some(message) => {
+                let (from, to) = (
+                    endpoint_label(message.key.from),
+                    endpoint_label(message.key.to),
+                );
+                let description = recorded_message_view(run, message).label;
+                if is_delivered(message) {
+                    msg!("event.arrived", message = description, from = from, to = to)
+                } else {
+                    msg!("event.lost", message = description, from = from, to = to)
+                }
+            }
+            None => msg!("event.evicted"),
+        },
+        SimEvent::TimerFired(node, timer) => {
+            msg!(
+                "event.timer_fired",
+                node = node,
+                timer = run.protocol().timer_label(timer)
+            )
+        }
+        SimEvent::ClientTimerFired(client) => msg!("event.request", client = client),
+        SimEvent::Action(action) => describe_action(&action),
+    };
+    EventSummary {
+        step,
+        at: event.at,
+        kind,
+        description,
+    }
+}
+
+/// Returns the details of a message as of the cursor, if it is retained.
+pub fn message_detail(run: &Run, id: MessageId) -> Option<MessageDetail> {
+    let message = run.trace().message(id.0)?;
+    Some(MessageDetail {
+        id,
+        key: message.key,
+        view: recorded_message_view(run, message),
+        sent_at: message.sent_at,
+        due: message.due,
+        status: status_at(message, run.cursor().at),
+        cause: event_summary(run, message.send_step),
+    })
+}
+
+/// Returns the protocol events reported before the cursor, oldest first.
+pub(crate) fn protocol_events(run: &Run) -> Vec<(NodeId, ProtocolEvent)> {
+    let steps = run.cursor().world.steps();
+    let markers = run.trace().markers.iter();
+    let until_now = markers.take_while(|marker| marker.step < steps);
+    let events = until_now.filter_map(|marker| match marker.event {
+        MarkerEvent::Protocol(node, event) => Some((node, event)),
+        _ => None,
+    });
+    events.collect()
+}
+
+/// Returns the messages in flight at any time in `from..=to`.
+pub fn arrows(run: &Run, from: Micros, to: Micros) -> Vec<Arrow> {
+    every_nth_arrow(run, from, to, 1)
+}
+
+/// Like [`Run::arrows`], but only for messages whose number is a multiple of `stride`.
+pub(crate) fn every_nth_arrow(run: &Run, from: Micros, to: Micros, stride: u32) -> Vec<Arrow> {
+    let messages = run.trace().messages_between(from, to);
+    messages
+        .filter(|(id, _)| id.is_multiple_of(stride))
+        .map(|(id, message)| {
+            let (kind, background) = message_kind(run, message);
+            let lost = matches!(message.status, DeliveryStatus::Lost(..));
+            let end = match message.status {
+                DeliveryStatus::Deferred => message.deferred_at.unwrap_or(message.due),
+                _ => message.end(),
+            };
+            Arrow {
+                message: MessageId(id),
+                from: message.key.from,
+                to: message.key.to,
+                sent_at: message.sent_at,
+                end,
+                progress: if lost { message.progress(end) } else { 1.0 },
+                lost,
+                color: kind.color(),
+                background,
+            }
+        })
+        .collect()
+}
+
+/// Returns the median network delay of the messages sent shortly before the cursor, if any.
+pub fn typical_message_delay(run: &Run) -> Option<Micros> {
+    const SAMPLE_SIZE: usize = 64;
+    let recent = run.trace().latest_messages(run.cursor().at, SAMPLE_SIZE);
+    let mut delays: Vec<Micros> = recent
+        .map(|message| message.due.saturating_sub(message.sent_at))
+        .collect();
+    delays.sort();
+    delays.get(delays.len() / 2).copied()
+}
+
+/// Returns the notable events, fault intervals and leader terms that overlap `from..=to`.
+pub fn timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
+    let markers = run
+        .trace()
+        .markers
+        .iter()
+        .filter(|marker| (from..=to).contains(&marker.at));
+    Timeline {
+        markers: markers
+            .filter_map(|marker| timeline_marker(marker, run.protocol()))
+            .collect(),
+        faults: fault_intervals(run.trace().actions(), run.protocol().size(), run.end().at)
+            .into_iter()
+            .filter(|fault| fault.from <= to && fault.to.is_none_or(|end| end >= from))
+            .collect(),
+        leader_terms: leader_terms(run.trace().markers.iter())
+            .into_iter()
+            .filter(|term| term.from <= to && term.to.is_none_or(|end| end >= from))
+            .collect(),
+    }
+}
+
+/// Returns a message's delivery status as of `at`. A message lost on sending is reported as lost
+/// immediately.
+fn status_at(message: &RecordedMessage, at: Micros) -> DeliveryStatus {
+    match message.status {
+        DeliveryStatus::Delivered(end) | DeliveryStatus::Lost(end, _)
+            if end <= at || message.lost_on_send =>
+        {
+            message.status
+        }
+        _ if message
+            .deferred_at
+            .is_some_and(|deferred_at| deferred_at <= at) =>
+        {
+            DeliveryStatus::Deferred
+        }
+        _ => DeliveryStatus::InFlight,
+    }
+}

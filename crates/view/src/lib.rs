@@ -1,0 +1,320 @@
+//! Protocol-independent display data derived from a run.
+//!
+//! Renderers, exporters and assertions use these types and never see a protocol's own state or
+//! messages. The functions that build them take a [`Run`](quorate_run::Run), which does not know them.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
+
+pub mod blocktree;
+mod cluster;
+pub mod contents;
+pub mod details;
+pub mod expect;
+mod fault_intervals;
+mod focus;
+mod history;
+mod narration;
+mod node;
+mod node_labels;
+pub mod phases;
+mod received_values;
+pub mod rules;
+pub mod sequence;
+mod shown_tallies;
+mod sides;
+pub mod spacetime;
+pub mod status;
+mod timeline;
+
+use phases::PhaseChartState;
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{AdminCommand, Command, Response};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::{MessageViewModel, NodeViewModel, SemanticColor};
+pub use quorate_protocol_api::view_model::{QuorumState, TallyView};
+use quorate_run::{LeaderTerm, MessageId, RunPosition};
+use quorate_sim::action::{Action, MessageKey};
+pub use quorate_sim::network::LinkFault;
+pub use quorate_sim::observer::{DeliveryStatus, LossReason};
+use quorate_sim::scenario::file::LayoutName;
+
+use blocktree::Blocktree;
+pub use cluster::{cluster_view, in_flight_messages};
+pub use history::{
+    arrows, last_event, message_detail, retained_event, timeline, typical_message_delay,
+};
+pub use narration::{NarrationStop, narrate};
+pub use node_labels::{NodeLabels, UnappliedWrite};
+pub use shown_tallies::ShownTally;
+pub use shown_tallies::shown_tallies;
+pub use sides::Side;
+
+/// A message as drawn between its sender and receiver.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct InFlightMessage {
+    pub message: MessageId,
+    pub from: Endpoint,
+    pub to: Endpoint,
+    /// The fraction of the path covered at the cursor.
+    pub progress: f32,
+    pub color: SemanticColor,
+    /// Index into the table of labels that [`Run::labels`](quorate_run::Run::labels) returns.
+    pub label: u16,
+    /// For a recently lost message, the opacity of the cross that marks the loss. It fades from 1
+    /// to 0.
+    pub lost: Option<f32>,
+    /// The message is queued at a paused node.
+    pub queued: bool,
+    /// The message is routine traffic, such as a heartbeat.
+    pub background: bool,
+}
+
+/// The details of one message, for the inspector.
+#[derive(Clone, PartialEq, Debug)]
+pub struct MessageDetail {
+    pub id: MessageId,
+    pub key: MessageKey,
+    pub view: MessageViewModel,
+    pub sent_at: Micros,
+    /// The scheduled arrival time.
+    pub due: Micros,
+    pub status: DeliveryStatus,
+    /// The event that sent the message.
+    pub cause: EventSummary,
+}
+
+/// A one-line description of an event.
+#[derive(Clone, PartialEq, Debug)]
+pub struct EventSummary {
+    pub step: u64,
+    pub at: Micros,
+    pub kind: EventKind,
+    pub description: LocalizedMsg,
+}
+
+/// The kind of event that an [`EventSummary`] describes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EventKind {
+    /// A message reached its recipient.
+    Delivery,
+    Action(Action),
+    Other,
+}
+
+/// The display state of a node.
+#[derive(Clone, PartialEq, Debug)]
+pub struct NodeDetail {
+    pub id: NodeId,
+    pub status: NodeStatus,
+    /// The node is down and will restart with empty storage.
+    pub disk_lost: bool,
+    /// The node models an external service that never fails.
+    pub is_service: bool,
+    pub view: NodeViewModel,
+    pub labels: NodeLabels,
+    /// The most promising of the node's open tallies.
+    pub tally: Option<TallyView>,
+    /// The name and due time of each pending timer.
+    pub timers: Vec<(LocalizedMsg, Micros)>,
+    /// How much slower (positive) or faster (negative) the node's clock runs, in thousandths.
+    pub skew_permille: i16,
+    /// The admin commands that currently apply, with their labels.
+    pub admin_commands: Vec<(LocalizedMsg, AdminCommand)>,
+    /// For a user-written Python protocol: the source line of each running coroutine, and whether
+    /// the coroutine is waiting there.
+    pub source_lines: Vec<(u32, bool)>,
+    /// For a Byzantine node: the endpoints and state of each twin (a copy of the node that talks
+    /// only to those endpoints).
+    pub twins: Vec<(EndpointSet, NodeViewModel)>,
+}
+
+/// The display state of a client.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ClientDetail {
+    pub id: ClientId,
+    /// The node that the client contacts first in this run.
+    pub default_node: NodeId,
+    /// The pending command, the node last contacted, and the number of attempts.
+    pub pending: Option<(Command, NodeId, u32)>,
+    /// The number of requests not yet sent.
+    pub queued: usize,
+    /// The last value observed for each key.
+    pub last_seen: Vec<Option<u32>>,
+    /// The last request and its response, unless that request is still pending.
+    pub last_result: Option<(Command, Response)>,
+    /// The node on whose side of a partition the client is, or `None` if it reaches all sides.
+    pub position: Option<NodeId>,
+    /// The running nodes to which the client can send a request.
+    pub reachable: NodeSet,
+}
+
+/// The values that one node has received from the other nodes. The UI shows it as one row of a
+/// matrix, which reveals a Byzantine node that tells other nodes different things.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ReceivedValues {
+    pub node: NodeId,
+    /// The last value received from each node.
+    pub values: Vec<Option<u32>>,
+    /// The size of the largest group of equal values.
+    pub max_matching: u8,
+    /// Whether that group is a quorum.
+    pub is_quorum: bool,
+}
+
+/// The display state of the whole cluster, except for messages in flight.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ClusterView {
+    pub nodes: Vec<NodeDetail>,
+    pub clients: Vec<ClientDetail>,
+    /// The links that are cut or degraded, in link order.
+    pub faults: Vec<LinkFault>,
+    /// The connected components of the network, largest first.
+    pub components: Vec<NodeSet>,
+    /// The sides of a partition in the order of their lowest nodes, or else one side.
+    pub sides: Vec<Side>,
+    /// The tallies to draw: at most two for each side, the more important one first.
+    pub tallies: Vec<ShownTally>,
+    /// One row per honest node. Empty if no node is Byzantine.
+    pub received_values: Vec<ReceivedValues>,
+    /// Present for blockchain protocols.
+    pub blocktree: Option<Blocktree>,
+    /// The node that collects the votes in progress, or else the leader. The flowchart layout draws
+    /// it as the coordinator.
+    pub coordinator: Option<NodeId>,
+    /// The current position in the protocol's phase chart.
+    pub progress: PhaseChartState,
+    /// Whether the node that collects votes is a leader.
+    pub has_leader: bool,
+    /// The protocol's word for its leader.
+    pub leader_name: TextKey,
+}
+
+impl ClusterView {
+    /// Returns `true` if the protocol keeps a replicated log.
+    pub fn has_logs(&self) -> bool {
+        self.nodes.iter().any(|node| node.view.log.is_some())
+    }
+
+    /// Returns the next layout in the cycle, skipping those that do not apply to the protocol.
+    pub fn next_layout(&self, layout: LayoutName) -> LayoutName {
+        match layout {
+            // A block tree has only one layout.
+            _ if self.blocktree.is_some() => layout,
+            LayoutName::Ring => LayoutName::Chart,
+            LayoutName::Chart if self.has_logs() => LayoutName::Logs,
+            LayoutName::Chart | LayoutName::Logs => LayoutName::Ring,
+        }
+    }
+
+    /// Returns the node on whose side of a new partition each client stays.
+    pub fn default_nodes(&self) -> Vec<NodeId> {
+        self.clients
+            .iter()
+            .map(|client| client.position.unwrap_or(client.default_node))
+            .collect()
+    }
+
+    pub fn is_partitioned(&self) -> bool {
+        self.components.len() > 1
+    }
+
+    /// Returns `true` if something other than a message is being animated.
+    pub fn is_animating(&self) -> bool {
+        self.blocktree.as_ref().is_some_and(Blocktree::is_animating)
+    }
+
+    /// Returns the running nodes.
+    pub fn running_nodes(&self) -> NodeSet {
+        let is_up = |node: &&NodeDetail| node.status == NodeStatus::Up;
+        self.nodes
+            .iter()
+            .filter(is_up)
+            .map(|node| node.id)
+            .collect()
+    }
+
+    /// Returns `true` if a partition leaves `node` outside the unique largest component.
+    pub fn is_cut_off(&self, node: NodeId) -> bool {
+        cut_off_components(&self.components)
+            .iter()
+            .any(|component| component.contains(node))
+    }
+}
+
+/// Returns all components but the largest, or all of them if the largest two are tied. Expects them
+/// sorted largest first.
+pub fn cut_off_components(components: &[NodeSet]) -> &[NodeSet] {
+    let is_tie = matches!(components, [first, second, ..] if first.len() == second.len());
+    components.get(usize::from(!is_tie)..).unwrap_or_default()
+}
+
+/// A message in the space-time diagram.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Arrow {
+    pub message: MessageId,
+    pub from: Endpoint,
+    pub to: Endpoint,
+    pub sent_at: Micros,
+    /// When the message arrived, was lost, or is due.
+    pub end: Micros,
+    /// The fraction of the path covered; less than 1 if the message was lost in transit.
+    pub progress: f32,
+    pub lost: bool,
+    pub color: SemanticColor,
+    /// The message is routine traffic, such as a heartbeat.
+    pub background: bool,
+}
+
+/// A notable event, such as a crash or an election, shown as a point on the timeline.
+#[derive(Clone, PartialEq, Debug)]
+pub struct TimelineMarker {
+    pub position: RunPosition,
+    /// The affected endpoint, or `None` for the whole cluster.
+    pub endpoint: Option<Endpoint>,
+    pub kind: MarkerKind,
+    pub description: LocalizedMsg,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
+pub enum MarkerKind {
+    Killed,
+    Restarted,
+    Paused,
+    Resumed,
+    /// Any other injected fault, such as a cut link or clock skew.
+    Fault,
+    Healed,
+    Requested,
+    Decided,
+    Answered,
+    Elected,
+    /// A node abandoned or rolled back an entry.
+    GaveUp,
+    /// A node received an admin command.
+    AdminCommand,
+    /// The user made a node's decision for it.
+    RuleOverridden,
+}
+
+/// An interval on the timeline during which a fault was active.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FaultInterval {
+    pub from: Micros,
+    /// `None` while the fault is active.
+    pub to: Option<Micros>,
+    /// The affected node or client, if the fault affects only one.
+    pub endpoint: Option<Endpoint>,
+    pub description: LocalizedMsg,
+}
+
+/// The notable events, faults and leaders within a time range.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Timeline {
+    /// The events shown as icons on the timeline, such as crashes and elections.
+    pub markers: Vec<TimelineMarker>,
+    pub faults: Vec<FaultInterval>,
+    pub leader_terms: Vec<LeaderTerm>,
+}

@@ -1,0 +1,348 @@
+//! Extracts the notable events of a run and describes each in a sentence.
+//!
+//! The narration turns these highlights into stops: times at which a presentation pauses and shows
+//! captions. A marker is an entry in the index of notable events that the trace keeps.
+
+use quorate_check::history::ClientOperation;
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_run::record::{MarkerEvent, TraceMarker};
+use quorate_run::{PropertyStatus, Run, describe_action, endpoint_label};
+use quorate_sim::action::Action;
+
+use super::GROUPING_WINDOW;
+use crate::history::message_detail;
+
+/// Only this many markers from the start of the trace are examined.
+const MAX_MARKERS: usize = 1_000;
+
+/// Requests pending for this long are reported as stalled.
+const STALL_THRESHOLD: Micros = Micros::from_millis(500);
+
+pub(super) struct TimedHighlight {
+    pub at: Micros,
+    pub highlight: Highlight,
+}
+
+/// A notable event.
+#[derive(PartialEq)]
+pub(super) enum Highlight {
+    /// The same event affects one or more nodes.
+    Nodes(NodeSet, NodeEvent),
+    /// A decision, write or read, of which a run may have many.
+    Routine(LocalizedMsg),
+    BlockMined(NodeId),
+    /// A property was violated; holds the key of its name.
+    Violation(TextKey),
+    /// A fault or other action that has no dedicated sentence, with its generic description.
+    Action(LocalizedMsg),
+    Other(LocalizedMsg),
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum NodeEvent {
+    Crashed,
+    Restarted,
+    Paused,
+    Resumed,
+    TurnedByzantine,
+    Partitioned,
+    /// The node rolls back this command.
+    RolledBack(Command),
+}
+
+/// Returns the highlights of the current branch in time order, except for setup at time zero.
+pub(super) fn highlights(run: &Run) -> Vec<TimedHighlight> {
+    let mut state = NarrationState::default();
+    let mut highlights = Vec::new();
+    for marker in run.trace().markers.iter().take(MAX_MARKERS) {
+        let candidate = highlight_for(run, marker, &mut state);
+        if let Some(highlight) = candidate.filter(|_| marker.at > Micros::ZERO) {
+            highlights.push(TimedHighlight {
+                at: marker.at,
+                highlight,
+            });
+        }
+    }
+    for property in run.properties() {
+        let violated_at = property
+            .violated_at
+            .filter(|_| property.status == PropertyStatus::Violated);
+        if let Some(position) = violated_at {
+            let highlight = Highlight::Violation(property.property.name);
+            highlights.push(TimedHighlight {
+                at: position.at,
+                highlight,
+            });
+        }
+    }
+    highlights.extend(stalled_requests(run));
+    highlights.sort_by_key(|item| item.at);
+    highlights
+}
+
+/// Reports requests that have been pending for at least `STALL_THRESHOLD` when the next fault
+/// or repair occurs.
+fn stalled_requests(run: &Run) -> Vec<TimedHighlight> {
+    let trace = run.trace();
+    let action_times = trace.markers.iter().take(MAX_MARKERS);
+    let action_times = action_times.filter_map(|marker| match marker.event {
+        MarkerEvent::Action(
+            Action::Request { .. }
+            | Action::RequestOnce { .. }
+            | Action::FireTimer { .. }
+            | Action::PlaceClient { .. },
+        ) => None,
+        MarkerEvent::Action(_) => Some(marker.at),
+        _ => None,
+    });
+    let action_times: Vec<Micros> = action_times.collect();
+    let highlights = trace.operations.iter().filter_map(|op| {
+        let next = action_times.iter().find(|at| **at > op.invoked_at)?;
+        let is_pending = op.answered.is_none_or(|(at, _)| at >= *next);
+        let is_stalled = next.saturating_sub(op.invoked_at) >= STALL_THRESHOLD;
+        let (client, command) = (op.id.client, op.command);
+        (is_pending && is_stalled).then(|| TimedHighlight {
+            at: next
+                .saturating_sub(GROUPING_WINDOW)
+                .saturating_sub(GROUPING_WINDOW),
+            highlight: Highlight::Other(msg!(
+                "narration.stalled",
+                client = client,
+                command = command
+            )),
+        })
+    });
+    highlights.collect()
+}
+
+/// Returns the highlight for a trace marker, if any. Every node reports each decision, and only
+/// the first report becomes a highlight.
+fn highlight_for(run: &Run, marker: &TraceMarker, state: &mut NarrationState) -> Option<Highlight> {
+    let mut report_once = |caption: LocalizedMsg| {
+        let is_new = !state.decided.contains(&caption);
+        state.decided.push(caption.clone());
+        is_new.then_some(Highlight::Routine(caption))
+    };
+    match marker.event {
+        MarkerEvent::Action(Action::FireTimer { node, .. })
+            if !run.trace().blocks.mined.is_empty() =>
+        {
+            Some(Highlight::BlockMined(node))
+        }
+        MarkerEvent::Action(action) => {
+            state.leader = None;
+            action_highlight(&action)
+        }
+        MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
+            // A node that rejoins the cluster may still claim to lead an old term.
+            let is_newest = state.term.is_none_or(|newest| term > newest);
+            state.term = state.term.max(Some(term));
+            let is_new_leader = is_newest && state.leader != Some(node);
+            state.leader = Some(node);
+            is_new_leader.then(|| {
+                let role = run.protocol().info().leader_name();
+                Highlight::Other(msg!("narration.elected", node = node, role = role))
+            })
+        }
+        // A new leader's no-op only commits earlier entries, and reads are reported when
+        // answered.
+        MarkerEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) => {
+            match log_command.command {
+                Command::Noop | Command::Read { .. } => None,
+                _ => report_once(msg!(
+                    "narration.decided",
+                    value = run.protocol().labels().decision_label(log_command)
+                )),
+            }
+        }
+        MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
+            report_once(msg!("narration.wrote", command = command))
+        }
+        MarkerEvent::Protocol(
+            node,
+            ProtocolEvent::Reverted {
+                log_command, lost, ..
+            },
+        ) if lost => {
+            let rollback = NodeEvent::RolledBack(log_command.command);
+            Some(Highlight::Nodes(NodeSet::EMPTY.with(node), rollback))
+        }
+        MarkerEvent::Protocol(_, ProtocolEvent::Discarded { log_command })
+            if matches!(log_command.command, Command::Read { .. }) =>
+        {
+            None
+        }
+        MarkerEvent::Protocol(node, ProtocolEvent::Discarded { log_command }) => {
+            let command = log_command.command;
+            Some(match acknowledged_client(run, node, log_command.request?) {
+                Some(client) => Highlight::Other(msg!(
+                    "narration.lost",
+                    node = node,
+                    command = command,
+                    client = client
+                )),
+                None => Highlight::Nodes(NodeSet::EMPTY.with(node), NodeEvent::RolledBack(command)),
+            })
+        }
+        MarkerEvent::Completed(id) => {
+            let operation = run.operation(id)?;
+            let (_, response) = operation.answered?;
+            let (client, command) = (id.client, operation.command);
+            match response {
+                Response::Done { value } if matches!(command, Command::Read { .. }) => {
+                    Some(Highlight::Routine(match value {
+                        Some(value) => {
+                            let found = as_write(command, value);
+                            let read = ClientOperation::from(operation);
+                            match read.missed_write(&run.client_operations()) {
+                                Some(newer) => {
+                                    msg!(
+                                        "narration.stale_read",
+                                        client = client,
+                                        value = found,
+                                        newer = newer
+                                    )
+                                }
+                                None => msg!("narration.reads", client = client, value = found),
+                            }
+                        }
+                        None => msg!("narration.reads_nothing", client = client),
+                    }))
+                }
+                Response::Failed => Some(Highlight::Other(msg!(
+                    "narration.failed",
+                    client = client,
+                    command = command
+                ))),
+                Response::Indeterminate => Some(Highlight::Other(msg!(
+                    "narration.timed_out",
+                    client = client,
+                    command = command
+                ))),
+                _ => None,
+            }
+        }
+        MarkerEvent::Protocol(..) | MarkerEvent::Invoked(..) => None,
+    }
+}
+
+/// Returns the client if `node` acknowledged its request as successful.
+fn acknowledged_client(run: &Run, node: NodeId, id: RequestId) -> Option<ClientId> {
+    let (_, response) = run.operation(id)?.answered?;
+    let answer = message_detail(run, run.response_message(id.client, id.number)?)?;
+    let done = matches!(response, Response::Done { .. });
+    (done && answer.key.from.node() == Some(node)).then_some(id.client)
+}
+
+/// Converts a read and its result to the equivalent write, so that it can be displayed as "x = 7".
+fn as_write(read: Command, value: u32) -> Command {
+    let key = read.key().expect("a read has a key");
+    Command::Write { key, value }
+}
+
+fn action_highlight(action: &Action) -> Option<Highlight> {
+    let on_node = |node: NodeId, event| Highlight::Nodes(NodeSet::EMPTY.with(node), event);
+    Some(match *action {
+        Action::Kill(node) => on_node(node, NodeEvent::Crashed),
+        Action::Restart(node) => on_node(node, NodeEvent::Restarted),
+        Action::Pause(node) => on_node(node, NodeEvent::Paused),
+        Action::Resume(node) => on_node(node, NodeEvent::Resumed),
+        Action::Equivocate { node, .. } => on_node(node, NodeEvent::TurnedByzantine),
+        Action::Isolate(node) => on_node(node, NodeEvent::Partitioned),
+        Action::Partition(group) => Highlight::Nodes(group, NodeEvent::Partitioned),
+        Action::HealAll => Highlight::Other(msg!("narration.healed")),
+        Action::Degrade { a, b, settings }
+            if settings.slow_percent.is_some_and(|slow| slow > 100) =>
+        {
+            let (from, to) = (endpoint_label(a), endpoint_label(b));
+            Highlight::Other(msg!("narration.slow", from = from, to = to))
+        }
+        // Only the consequences of these actions are narrated.
+        Action::Request { .. }
+        | Action::RequestOnce { .. }
+        | Action::FireTimer { .. }
+        | Action::PlaceClient { .. } => return None,
+        _ => Highlight::Action(describe_action(action)),
+    })
+}
+
+/// Tracks the events already narrated, so that none is repeated.
+#[derive(Default)]
+struct NarrationState {
+    /// The labels of the decisions narrated so far.
+    decided: Vec<LocalizedMsg>,
+    /// The last leader seen; reset by any action.
+    leader: Option<NodeId>,
+    term: Option<u32>,
+}
+
+impl TimedHighlight {
+    /// Returns `true` if `next` belongs in the same sentence. Isolating two nodes takes two
+    /// sentences, because the nodes are also cut off from each other.
+    pub(super) fn can_merge(&self, next: &TimedHighlight) -> bool {
+        let same = match (&self.highlight, &next.highlight) {
+            (Highlight::Nodes(_, event), Highlight::Nodes(_, next_event)) => {
+                event == next_event && *event != NodeEvent::Partitioned
+            }
+            _ => false,
+        };
+        same && next.at.saturating_sub(self.at) <= GROUPING_WINDOW
+    }
+
+    pub(super) fn merge(&mut self, next: &TimedHighlight) {
+        self.at = next.at;
+        if let (Highlight::Nodes(nodes, _), Highlight::Nodes(next_nodes, _)) =
+            (&mut self.highlight, &next.highlight)
+        {
+            *nodes = nodes.union(*next_nodes);
+        }
+    }
+}
+
+impl Highlight {
+    pub(super) fn is_routine(&self) -> bool {
+        matches!(self, Highlight::Routine(_) | Highlight::BlockMined(_))
+    }
+
+    /// Returns how many highlights of this kind one stop may show.
+    pub(super) fn max_per_stop(&self) -> usize {
+        match self {
+            Highlight::Violation(_) => 1,
+            Highlight::Action(_) => 2,
+            Highlight::Nodes(..)
+            | Highlight::Routine(_)
+            | Highlight::BlockMined(_)
+            | Highlight::Other(_) => usize::MAX,
+        }
+    }
+
+    pub(super) fn into_message(self) -> LocalizedMsg {
+        match self {
+            Highlight::Nodes(nodes, NodeEvent::Crashed) => msg!("narration.down", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Restarted) => {
+                msg!("narration.restarted", nodes = nodes)
+            }
+            Highlight::Nodes(nodes, NodeEvent::Paused) => msg!("narration.paused", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Resumed) => msg!("narration.resumed", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::TurnedByzantine) => {
+                msg!("narration.equivocates", nodes = nodes)
+            }
+            Highlight::Nodes(nodes, NodeEvent::Partitioned) => {
+                msg!("narration.partitioned", nodes = nodes)
+            }
+            Highlight::Nodes(nodes, NodeEvent::RolledBack(command)) => {
+                msg!("narration.discarded", nodes = nodes, command = command)
+            }
+            Highlight::BlockMined(node) => msg!("narration.block", node = node),
+            Highlight::Violation(name) => msg!("narration.violation", property = name),
+            Highlight::Action(description) => msg!("narration.action", action = description),
+            Highlight::Routine(message) | Highlight::Other(message) => message,
+        }
+    }
+}

@@ -1,0 +1,207 @@
+//! Handles the messages that an event delivers or loses: lists replies, counts retries, and notes
+//! messages that arrive out of order.
+
+use quorate_core::ids::{Endpoint, EndpointSet, NodeSet};
+use quorate_core::msg;
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_run::MessageId;
+use quorate_run::record::{MarkerEvent, RecordedMessage};
+use quorate_sim::observer::SimEvent;
+
+use super::builder::{Cause, Place, StoryBuilder};
+use super::event::EventContext;
+use super::messages::{Listing, Origin, SentGroup};
+use super::story::Topic;
+use super::{CountedVotes, MessageGroup, Note, NoteKind, RowContent};
+use crate::cluster::recorded_message_view;
+
+impl StoryBuilder {
+    /// Handles the message that arrives in this event, if any, and returns the event's cause.
+    pub(super) fn add_arrival(&mut self, context: EventContext<'_>, sent: &[SentGroup]) -> Cause {
+        let arrival = context.arrival();
+        let Some((id, message, origin)) =
+            arrival.and_then(|(id, message)| Some((id, message, self.origin(id)?)))
+        else {
+            return Cause {
+                is_news: context.starts_attempt()
+                    || matches!(context.event.kind, SimEvent::Action(_)),
+                ..Cause::default()
+            };
+        };
+        let vote = context.vote();
+        let is_background = origin.topic == Topic::Background && vote.is_none();
+        if is_background && origin.listing == Listing::IfNeeded {
+            if let Some(place) = self.add_catch_up(context, id, message)
+                && self.has_effect(context, origin, sent)
+            {
+                self.add_actors(place.story, message.key.to.into());
+            }
+            return Cause::default();
+        }
+        let has_effect = !is_background && self.has_effect(context, origin, sent);
+        let topic = vote.and_then(|tally| self.topic_of(tally));
+        let topic = match (topic, origin.topic) {
+            (None, Topic::Background) if !is_background => self.last_topic_at(message.key.to),
+            (topic, own) => topic.unwrap_or(own),
+        };
+        let place = if origin.listing == Listing::WhenSent {
+            self.add_late_note(context, origin, message, has_effect)
+        } else {
+            self.add_ended_message(context, Origin { topic, ..origin }, id, message, has_effect)
+        };
+        // A request or a broadcast may change its recipient's state without any visible effect.
+        let is_handled = !is_background && !origin.is_reply && !context.is_lost(message);
+        let is_acting = has_effect || is_handled && origin.listing == Listing::WhenSent;
+        if let Some(place) = place.filter(|_| is_acting) {
+            self.add_actors(place.story, message.key.to.into());
+        }
+        Cause {
+            topic: Some(topic).filter(|_| !is_background),
+            place,
+            is_news: has_effect,
+        }
+    }
+
+    /// Lists a background message if it tells its recipient of a decision that a fault made it miss.
+    fn add_catch_up(
+        &mut self,
+        context: EventContext<'_>,
+        id: MessageId,
+        message: &RecordedMessage,
+    ) -> Option<Place> {
+        let was_missed = context.markers().any(|(_, marker)| match marker.event {
+            MarkerEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) => {
+                let request = log_command.request;
+                request.is_some()
+                    && self
+                        .stories_since_fault()
+                        .all(|(_, story)| story.topic.request() != request)
+            }
+            _ => false,
+        });
+        if !was_missed || self.cast.sides.len() != 1 {
+            return None;
+        }
+        let group = MessageGroup::single(context.run, id, message);
+        let round = self.find_row(Some(Topic::Other), |row| row.label == group.label);
+        let round = round.map(|(place, _)| place);
+        Some(self.add_messages(context, Topic::Other, round, group, true))
+    }
+
+    /// Returns the topic on which `endpoint` acted last.
+    pub(super) fn last_topic_at(&self, endpoint: Endpoint) -> Topic {
+        let mut stories = self.open_stories().map(|(_, story)| story);
+        let last = stories.find(|story| {
+            !matches!(story.topic, Topic::Background | Topic::Faults)
+                && story.actors.contains(endpoint)
+        });
+        last.map_or(Topic::Other, |story| story.topic)
+    }
+
+    /// Returns whether the arriving message changes a tally, or leads to a note or to a new message.
+    fn has_effect(&self, context: EventContext<'_>, origin: Origin, sent: &[SentGroup]) -> bool {
+        let is_new = |sent: &SentGroup| {
+            !sent.is_background
+                && (origin.listing != Listing::IfNews
+                    || self.original_of(origin.topic, &sent.group).is_none())
+        };
+        let mut markers = context.markers().map(|(_, marker)| marker.event);
+        context.tallies().next().is_some()
+            || sent.iter().any(is_new)
+            || markers.any(|event| {
+                !matches!(
+                    event,
+                    MarkerEvent::Protocol(_, ProtocolEvent::Decided { .. })
+                )
+            })
+    }
+
+    /// Adds a note if a message arrives later than its row suggests: an action has delayed it, or its
+    /// recipient has acted on another topic first. Returns the place of the note or of the row.
+    fn add_late_note(
+        &mut self,
+        context: EventContext<'_>,
+        origin: Origin,
+        message: &RecordedMessage,
+        has_effect: bool,
+    ) -> Option<Place> {
+        let recipient = EndpointSet::from(message.key.to);
+        let from_client = message.key.from.node().is_none();
+        let is_overtaken = self
+            .stories_overtaking(origin.place?.story, recipient)
+            .any(|story| match story.topic {
+                Topic::Background => false,
+                Topic::Elections(_) if from_client => false,
+                topic => topic != origin.topic,
+            });
+        let first_change = message.reschedules.first();
+        let is_delayed = first_change.is_some_and(|(_, original_due)| message.due > *original_due);
+        let is_late = is_delayed || is_overtaken && has_effect;
+        if !is_late || context.is_lost(message) || origin.topic == Topic::Background {
+            return origin.place;
+        }
+        let label = recorded_message_view(context.run, message).label;
+        let note = Note::new(
+            NoteKind::Other,
+            recipient,
+            msg!("sequence.late", message = label),
+        );
+        Some(self.add_note(context, origin.topic, origin.place, note))
+    }
+
+    /// Lists the messages that an action, such as a partition, has dropped in transit.
+    pub(super) fn add_dropped_messages(&mut self, context: EventContext<'_>) {
+        if matches!(context.event.kind, SimEvent::Action(_)) {
+            let in_flight = context.in_flight();
+            for (id, message) in in_flight.filter(|(_, message)| context.is_lost(message)) {
+                self.add_lost_message(context, id, message);
+            }
+        }
+    }
+
+    pub(super) fn add_lost_message(
+        &mut self,
+        context: EventContext<'_>,
+        id: MessageId,
+        message: &RecordedMessage,
+    ) {
+        let is_awaited =
+            |origin: &Origin| matches!(origin.listing, Listing::WhenEnded | Listing::IfNews);
+        if let Some(origin) = self.origin(id).filter(is_awaited) {
+            self.add_ended_message(context, origin, id, message, false);
+        }
+    }
+
+    /// Lists a reply or a retry that has arrived or is lost, or else counts it as a retry.
+    fn add_ended_message(
+        &mut self,
+        context: EventContext<'_>,
+        origin: Origin,
+        id: MessageId,
+        message: &RecordedMessage,
+        has_effect: bool,
+    ) -> Option<Place> {
+        let mut group = MessageGroup::single(context.run, id, message);
+        group.is_reply = origin.is_reply;
+        let is_lost = context.is_lost(message);
+        let original = self.original_of(origin.topic, &group);
+        let original = original.filter(|_| origin.listing == Listing::IfNews && !has_effect);
+        if let Some((place, original)) = original {
+            let original = context.trace().message(original.0);
+            if is_lost || !original.is_some_and(|original| context.is_lost(original)) {
+                if let RowContent::Messages(row) = &mut self.row_mut(place).content {
+                    row.retries.count(message.send_step, origin.follows_commit);
+                }
+                return Some(place);
+            }
+        }
+        let vote = context.vote().filter(|_| !is_lost);
+        group.votes = vote.map(|tally| CountedVotes {
+            title: context.run.protocol().tally_title(tally),
+            tally: Box::new(tally.clone()),
+            voters: message.key.from.node().into_iter().collect::<NodeSet>(),
+        });
+        Some(self.add_messages(context, origin.topic, origin.place, group, has_effect))
+    }
+}

@@ -1,0 +1,264 @@
+//! Assigns a run's events to stories, one event at a time.
+//!
+//! An event joins the latest story on its topic, even if other stories have begun below it, provided
+//! that none of its participants has acted in those. Otherwise the topic continues in a new story
+//! at the bottom. Events at different nodes commute, so this keeps every order that can decide an
+//! outcome. An event without any effect, such as a surplus vote, may always join its round.
+
+use std::rc::Rc;
+
+use quorate_core::ids::EndpointSet;
+use quorate_core::op::RequestId;
+use quorate_protocol_api::tally::Tally;
+use quorate_run::{MessageId, Run};
+
+use super::cast::Cast;
+use super::event::EventContext;
+use super::messages::Origin;
+use super::story::{Story, Topic};
+use super::{Detail, RowContent, SequenceRow};
+
+/// Only this many of the latest stories can change, which bounds the work for an event.
+const MAX_OPEN_STORIES: usize = 24;
+/// A longer story continues in a new one, which bounds the size of a checkpoint.
+const MAX_ROWS_PER_STORY: usize = 1_024;
+
+#[derive(Default)]
+pub(super) struct StoryBuilder {
+    pub detail: Detail,
+    pub stories: Vec<Rc<Story>>,
+    pub cast: Cast,
+    /// The open tallies that have changed since a note last reported them.
+    pub unreported: Vec<Rc<Tally>>,
+    /// The origin of each message sent, from `first_message` on.
+    origins: Vec<Origin>,
+    first_message: u32,
+    /// The step number of the next event to read.
+    next_step: u64,
+}
+
+/// The location of a row.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Place {
+    pub story: usize,
+    pub row: usize,
+}
+
+/// What led to the messages and notes of an event.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Cause {
+    pub topic: Option<Topic>,
+    /// The row of the message that arrived. Its consequences are never drawn above it.
+    pub place: Option<Place>,
+    /// The event is more than a timeout or a repetition, so its messages are not retries.
+    pub is_news: bool,
+}
+
+/// The state of a [`StoryBuilder`] between two events.
+pub(super) struct Checkpoint {
+    first_open: usize,
+    open_stories: Vec<Rc<Story>>,
+    cast: Cast,
+    unreported: Vec<Rc<Tally>>,
+    origin_count: usize,
+    next_step: u64,
+}
+
+impl StoryBuilder {
+    pub fn new(run: &Run, first_step: u64, detail: Detail) -> StoryBuilder {
+        let first_event = run.trace().event(first_step);
+        StoryBuilder {
+            detail,
+            cast: Cast::before(run, first_step),
+            first_message: first_event.map_or(0, |event| event.first_message),
+            next_step: first_step,
+            ..StoryBuilder::default()
+        }
+    }
+
+    pub fn next_step(&self) -> u64 {
+        self.next_step
+    }
+
+    pub fn checkpoint(&self) -> Checkpoint {
+        Checkpoint {
+            first_open: self.first_open(),
+            open_stories: self.stories[self.first_open()..].to_vec(),
+            cast: self.cast.clone(),
+            unreported: self.unreported.clone(),
+            origin_count: self.origins.len(),
+            next_step: self.next_step,
+        }
+    }
+
+    pub fn restore(&mut self, checkpoint: &Checkpoint) {
+        self.stories.truncate(checkpoint.first_open);
+        self.stories.extend_from_slice(&checkpoint.open_stories);
+        self.cast.clone_from(&checkpoint.cast);
+        self.unreported.clone_from(&checkpoint.unreported);
+        self.origins.truncate(checkpoint.origin_count);
+        self.next_step = checkpoint.next_step;
+    }
+
+    /// Adds the rows for the next event: the message received, the notes, then the messages sent.
+    pub fn read_event(&mut self, run: &Run) {
+        let step = self.next_step;
+        self.next_step += 1;
+        let Some(event) = run.trace().event(step) else {
+            return;
+        };
+        let context = EventContext { run, step, event };
+        let sent = self.group_sent_messages(context);
+        let cause = self.add_arrival(context, &sent);
+        self.add_action(context);
+        self.add_verdicts(context, cause);
+        self.add_marker_notes(context, cause);
+        self.add_dropped_messages(context);
+        self.add_sent_messages(context, cause, sent);
+        self.report_stalled_tallies(context, cause);
+    }
+
+    pub fn origin(&self, id: MessageId) -> Option<Origin> {
+        let index = id.0.checked_sub(self.first_message)?;
+        self.origins.get(index as usize).copied()
+    }
+
+    pub fn set_origin(&mut self, id: MessageId, origin: Origin) {
+        let index = (id.0 - self.first_message) as usize;
+        if self.origins.len() <= index {
+            self.origins.resize(index + 1, origin);
+        }
+        self.origins[index] = origin;
+    }
+
+    /// Returns the index of the oldest story that can still change.
+    pub fn first_open(&self) -> usize {
+        self.stories.len().saturating_sub(MAX_OPEN_STORIES)
+    }
+
+    /// Returns the stories that can still change with their indices, newest first.
+    pub fn open_stories(&self) -> impl Iterator<Item = (usize, &Story)> {
+        let indices = (self.first_open()..self.stories.len()).rev();
+        indices.map(|index| (index, &*self.stories[index]))
+    }
+
+    pub fn stories_since_fault(&self) -> impl Iterator<Item = (usize, &Story)> {
+        self.open_stories()
+            .take_while(|(_, story)| story.topic != Topic::Faults)
+    }
+
+    pub fn latest_story(&self, topic: Topic) -> Option<(usize, &Story)> {
+        self.open_stories().find(|(_, story)| story.topic == topic)
+    }
+
+    pub fn any_story_of(&self, request: RequestId, predicate: impl Fn(&Story) -> bool) -> bool {
+        self.open_stories()
+            .any(|(_, story)| story.topic.request() == Some(request) && predicate(story))
+    }
+
+    /// Returns the open stories below the one at `index` in which one of `endpoints` has acted.
+    pub fn stories_overtaking(
+        &self,
+        index: usize,
+        endpoints: EndpointSet,
+    ) -> impl Iterator<Item = &Story> {
+        let later = self.stories[self.first_open().max(index + 1)..].iter();
+        let later = later.map(|story| &**story);
+        later.filter(move |story| story.actors.intersects(endpoints))
+    }
+
+    /// Returns the index of the story for an event on `topic` that involves `participants`. The
+    /// caller must leave a row in it.
+    pub fn story_for(&mut self, topic: Topic, participants: EndpointSet) -> usize {
+        let keeps_order = |index: usize| {
+            let later = &self.stories[index + 1..];
+            let is_chronological = self.detail == Detail::EveryMessage || topic == Topic::Faults;
+            later.iter().all(|story| {
+                !is_chronological
+                    && story.topic != Topic::Faults
+                    && !story.actors.intersects(participants)
+            })
+        };
+        match self.latest_story(topic) {
+            Some((index, story)) if keeps_order(index) && story.rows.len() < MAX_ROWS_PER_STORY => {
+                index
+            }
+            _ => self.start_story(topic, participants),
+        }
+    }
+
+    /// Starts a story at the bottom and returns its index. The caller must leave a row in it.
+    pub fn start_story(&mut self, topic: Topic, participants: EndpointSet) -> usize {
+        let mut story = Story::new(topic, Rc::clone(&self.cast.sides));
+        if let Some(request) = topic.request() {
+            story.is_racing = self.mark_race(request, participants);
+        }
+        self.stories.push(Rc::new(story));
+        self.stories.len() - 1
+    }
+
+    /// Marks the stories of `request` and of the requests that have overtaken it at one of
+    /// `participants`, if their clients are waiting. Returns whether the request races.
+    fn mark_race(&mut self, request: RequestId, participants: EndpointSet) -> bool {
+        let is_own = |(_, story): &(usize, &Story)| story.topic.request() == Some(request);
+        let Some((previous, story)) = self.open_stories().find(is_own) else {
+            return false;
+        };
+        let is_pending = |id: &RequestId| !self.any_story_of(*id, |story| story.is_answered);
+        let overtaking = self.stories_overtaking(previous, participants);
+        let rivals = overtaking.filter_map(|story| story.topic.request());
+        let mut racing: Vec<RequestId> = rivals.filter(is_pending).collect();
+        if racing.is_empty() || !is_pending(&request) {
+            return story.is_racing;
+        }
+        racing.push(request);
+        for index in self.first_open()..self.stories.len() {
+            let request = self.stories[index].topic.request();
+            if request.is_some_and(|request| racing.contains(&request)) {
+                self.story_mut(index).is_racing = true;
+            }
+        }
+        true
+    }
+
+    pub fn story_mut(&mut self, index: usize) -> &mut Story {
+        debug_assert!(index >= self.first_open(), "checkpoints omit older stories");
+        Rc::make_mut(&mut self.stories[index])
+    }
+
+    pub fn row_mut(&mut self, place: Place) -> &mut SequenceRow {
+        Rc::make_mut(&mut self.story_mut(place.story).rows[place.row])
+    }
+
+    pub fn push_row(
+        &mut self,
+        context: EventContext<'_>,
+        story: usize,
+        content: RowContent,
+    ) -> Place {
+        let position = context.position_after();
+        let rows = &mut self.story_mut(story).rows;
+        rows.push(Rc::new(SequenceRow { position, content }));
+        let row = rows.len() - 1;
+        Place { story, row }
+    }
+
+    pub fn add_actors(&mut self, index: usize, actors: EndpointSet) {
+        let all = self.stories[index].actors.union(actors);
+        if index >= self.first_open() && all != self.stories[index].actors {
+            self.story_mut(index).actors = all;
+        }
+    }
+
+    /// Returns the topic of the rows about a tally, if it is for an election or an undecided request.
+    pub fn topic_of(&self, tally: &Tally) -> Option<Topic> {
+        if tally.subject.is_election() {
+            return Some(self.cast.elections_near(tally.collector));
+        }
+        let request = tally
+            .request
+            .filter(|id| !self.any_story_of(*id, Story::has_succeeded))?;
+        let reattempts = self.latest_story(Topic::Reattempts(request));
+        Some(reattempts.map_or(Topic::Request(request), |(_, story)| story.topic))
+    }
+}

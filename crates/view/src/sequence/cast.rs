@@ -1,0 +1,261 @@
+//! The participants of a sequence diagram: the sides that they are on, and their lifelines.
+
+use std::rc::Rc;
+
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::view_model::MessageKind;
+use quorate_run::record::MarkerEvent;
+use quorate_run::{Run, endpoint_label};
+use quorate_sim::action::Action;
+
+use super::story::Topic;
+use super::{MAX_SEPARATE_NODES, MessageGroup};
+use crate::node::service_name;
+
+/// The number of nodes that keep their own lifelines in a large cluster.
+const MAX_LEADS: usize = 3;
+/// In a large cluster, any further sides share the lifelines of the last one.
+const MAX_SEPARATE_SIDES: usize = 3;
+
+/// The vertical line of one participant, or of several nodes that play the same part.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Lifeline {
+    pub members: EndpointSet,
+    /// The name in a sentence, such as "node 3".
+    pub name: LocalizedMsg,
+    /// The name above the line, such as "3".
+    pub label: LocalizedMsg,
+    /// A node that is always on the same side of a partition, if there is one.
+    pub home: Option<NodeId>,
+}
+
+/// What the events so far have done to the participants.
+#[derive(Clone, Default)]
+pub(super) struct Cast {
+    /// The groups of nodes between which no message can pass, ordered by their first nodes.
+    pub sides: Rc<[NodeSet]>,
+    /// The last value of `sides` with more than one side. It keeps lifelines in place after a heal.
+    last_partition: Option<Rc<[NodeSet]>>,
+    /// For each node, the nodes that it can send to.
+    links: Vec<NodeSet>,
+    crashed: NodeSet,
+    paused: NodeSet,
+    /// The node that each client has been placed next to.
+    homes: [Option<NodeId>; MAX_CLIENTS as usize],
+    /// The nodes that have most recently been sent a request or made a proposal, oldest first.
+    leads: Vec<NodeId>,
+}
+
+impl Cast {
+    /// Returns the state after the first `steps` events.
+    pub fn before(run: &Run, steps: u64) -> Cast {
+        let all = NodeSet::all(run.protocol().size());
+        let mut cast = Cast {
+            sides: Rc::new([all]),
+            links: vec![all; all.len().into()],
+            ..Cast::default()
+        };
+        let markers = run.trace().markers.iter();
+        for marker in markers.take_while(|marker| marker.step < steps) {
+            if let MarkerEvent::Action(action) = marker.event {
+                cast.on_action(action);
+            }
+        }
+        cast
+    }
+
+    pub fn on_action(&mut self, action: Action) {
+        let all = NodeSet::all(self.links.len() as u8);
+        match action {
+            Action::Kill(node) | Action::LoseDisk(node) => self.crashed = self.crashed.with(node),
+            Action::Pause(node) => self.paused = self.paused.with(node),
+            Action::Restart(node) | Action::Resume(node) => {
+                self.crashed.remove(node);
+                self.paused.remove(node);
+            }
+            Action::PlaceClient { client, node } => self.homes[client.index()] = Some(node),
+            Action::Partition(group) => self.partition(group),
+            Action::Isolate(node) => self.partition(NodeSet::EMPTY.with(node)),
+            Action::HealAll => self.links.fill(all),
+            Action::Cut { from, to, both } => self.set_link(from, to, both, NodeSet::without),
+            Action::Heal { from, to, both } => self.set_link(from, to, both, NodeSet::with),
+            _ => return,
+        }
+        let sides = self.find_sides();
+        if *sides != *self.sides {
+            self.sides = sides.into();
+        }
+        if self.sides.len() > 1 {
+            self.last_partition = Some(Rc::clone(&self.sides));
+        }
+    }
+
+    pub fn on_send(&mut self, group: &MessageGroup) {
+        let lead = match (group.kind, &group.arrows[..]) {
+            (MessageKind::Proposal, [first, ..]) => first.from.node(),
+            (MessageKind::Request, [only]) => only.to.node(),
+            _ => None,
+        };
+        if let Some(lead) = lead {
+            self.leads.retain(|node| *node != lead);
+            self.leads.push(lead);
+            self.leads
+                .drain(..self.leads.len().saturating_sub(MAX_LEADS));
+        }
+    }
+
+    /// Returns whether `voter` is running, and can exchange messages with `collector`.
+    pub fn is_connected(&self, voter: NodeId, collector: NodeId) -> bool {
+        !self.crashed.union(self.paused).contains(voter)
+            && self.links[voter.index()].contains(collector)
+            && self.links[collector.index()].contains(voter)
+    }
+
+    pub fn reaches_any(&self, sender: NodeId, recipients: NodeSet) -> bool {
+        recipients
+            .iter()
+            .any(|node| self.is_connected(node, sender))
+    }
+
+    pub fn elections_near(&self, node: NodeId) -> Topic {
+        let side = self.sides.iter().find(|side| side.contains(node));
+        Topic::Elections(side.and_then(|side| side.iter().next()).unwrap_or(node))
+    }
+
+    /// Returns the lifelines from left to right. Each side of the last partition stays together, with
+    /// its clients on the outside. Nodes share a lifeline only if `may_group` is set.
+    pub fn lifelines(&self, run: &Run, may_group: bool) -> Vec<Lifeline> {
+        let is_grouped = may_group && self.links.len() > MAX_SEPARATE_NODES.into();
+        let mut sides = self.last_partition.as_ref().unwrap_or(&self.sides).to_vec();
+        if is_grouped && sides.len() > MAX_SEPARATE_SIDES {
+            let rest = sides.drain(MAX_SEPARATE_SIDES - 1..).reduce(NodeSet::union);
+            sides.extend(rest);
+        }
+        let mut lifelines = Vec::new();
+        for (index, side) in sides.into_iter().enumerate() {
+            let is_first = index == 0;
+            let clients = self
+                .clients(run)
+                .filter(|client| client.home.map_or(is_first, |home| side.contains(home)));
+            let nodes = if is_grouped {
+                self.grouped_nodes(run, side, is_first)
+            } else {
+                side.iter().map(|node| node_lifeline(run, node)).collect()
+            };
+            if is_first {
+                lifelines.extend(clients.chain(nodes));
+            } else {
+                lifelines.extend(nodes.into_iter().chain(clients));
+            }
+        }
+        lifelines
+    }
+
+    fn clients(&self, run: &Run) -> impl Iterator<Item = Lifeline> {
+        let count = run.cursor().world.clients.len();
+        let clients = (0..MAX_CLIENTS).map(ClientId).zip(self.homes);
+        let existing = clients.filter(move |(id, home)| id.index() < count || home.is_some());
+        existing.map(|(id, home)| single_lifeline(id.into(), home))
+    }
+
+    /// Returns the lifelines of one side: its leads, the other running nodes, the crashed ones and
+    /// the services. The leads are next to the clients.
+    fn grouped_nodes(&self, run: &Run, side: NodeSet, clients_are_left: bool) -> Vec<Lifeline> {
+        let is_service = |node: &NodeId| run.protocol().is_external_service(*node);
+        let services: NodeSet = side.iter().filter(is_service).collect();
+        let members = side.difference(services);
+        let leads = members.intersection(self.leads.iter().copied().collect());
+        let crashed = members.difference(leads).intersection(self.crashed);
+        let others = members.difference(leads).difference(crashed);
+        let others_label = if others == members {
+            msg!("sequence.node_count", count = others.len())
+        } else {
+            msg!("sequence.more_nodes", count = others.len())
+        };
+        let crashed_label = msg!("sequence.crashed_nodes", count = crashed.len());
+        let groups = [(others, others_label), (crashed, crashed_label)];
+        let groups = groups.into_iter().filter_map(|(nodes, label)| {
+            let first = nodes.iter().next()?;
+            let group = Lifeline {
+                members: nodes.into(),
+                name: label.clone(),
+                label,
+                home: Some(first),
+            };
+            Some(if nodes.len() > 1 {
+                group
+            } else {
+                node_lifeline(run, first)
+            })
+        });
+        let singles = |nodes: NodeSet| nodes.iter().map(|node| node_lifeline(run, node));
+        let mut lifelines: Vec<_> = singles(leads)
+            .chain(groups)
+            .chain(singles(services))
+            .collect();
+        if !clients_are_left {
+            lifelines.reverse();
+        }
+        lifelines
+    }
+
+    fn partition(&mut self, group: NodeSet) {
+        for (node, links) in (0..).map(NodeId).zip(&mut self.links) {
+            *links = if group.contains(node) {
+                links.intersection(group)
+            } else {
+                links.difference(group)
+            };
+        }
+    }
+
+    fn set_link(
+        &mut self,
+        from: Endpoint,
+        to: Endpoint,
+        both: bool,
+        change: fn(NodeSet, NodeId) -> NodeSet,
+    ) {
+        if let (Some(from), Some(to)) = (from.node(), to.node()) {
+            self.links[from.index()] = change(self.links[from.index()], to);
+            if both {
+                self.links[to.index()] = change(self.links[to.index()], from);
+            }
+        }
+    }
+
+    fn find_sides(&self) -> Vec<NodeSet> {
+        let mut sides: Vec<NodeSet> = Vec::new();
+        for links in &self.links {
+            let joined = sides.extract_if(.., |side| !side.intersection(*links).is_empty());
+            let side = joined.fold(*links, NodeSet::union);
+            sides.push(side);
+        }
+        sides.sort_by_key(|side| side.iter().next());
+        sides
+    }
+}
+
+fn single_lifeline(endpoint: Endpoint, home: Option<NodeId>) -> Lifeline {
+    Lifeline {
+        members: endpoint.into(),
+        name: endpoint_label(endpoint),
+        label: msg!("value.text", text = endpoint.short_label()),
+        home,
+    }
+}
+
+fn node_lifeline(run: &Run, node: NodeId) -> Lifeline {
+    let lifeline = single_lifeline(node.into(), Some(node));
+    match service_name(run, node) {
+        Some(name) => Lifeline {
+            label: name.clone(),
+            name,
+            ..lifeline
+        },
+        None => lifeline,
+    }
+}

@@ -1,0 +1,88 @@
+//! What the trace has recorded about one event.
+
+use quorate_protocol_api::tally::Tally;
+use quorate_run::record::{RecordedEvent, RecordedMessage, Trace, TraceMarker};
+use quorate_run::{MessageId, Run, RunPosition};
+use quorate_sim::observer::SimEvent;
+
+use crate::DeliveryStatus;
+
+/// The event being read. The trace may already have later events, which must not affect its rows.
+#[derive(Clone, Copy)]
+pub(super) struct EventContext<'a> {
+    pub run: &'a Run,
+    pub step: u64,
+    pub event: &'a RecordedEvent,
+}
+
+impl<'a> EventContext<'a> {
+    pub fn trace(self) -> &'a Trace {
+        self.run.trace()
+    }
+
+    pub fn position_after(self) -> RunPosition {
+        RunPosition {
+            step: self.step + 1,
+            at: self.event.at,
+        }
+    }
+
+    /// Returns the message that this event delivers, or loses at a crashed node.
+    pub fn arrival(self) -> Option<(MessageId, &'a RecordedMessage)> {
+        let SimEvent::Arrived(number) = self.event.kind else {
+            return None;
+        };
+        Some((MessageId(number), self.trace().message(number)?))
+    }
+
+    pub fn sent(self) -> impl Iterator<Item = (MessageId, &'a RecordedMessage)> {
+        let next_event = self.trace().event(self.step + 1);
+        let end = next_event.map_or(u32::MAX, |event| event.first_message);
+        let numbers = self.event.first_message..end;
+        numbers.map_while(move |number| Some((MessageId(number), self.trace().message(number)?)))
+    }
+
+    /// Returns the earlier messages that were still on their way when this event began.
+    pub fn in_flight(self) -> impl Iterator<Item = (MessageId, &'a RecordedMessage)> {
+        let candidates = self.trace().messages_between(self.event.at, self.event.at);
+        let in_flight = candidates.filter(move |(number, message)| {
+            *number < self.event.first_message
+                && message.end_step().is_none_or(|end| end >= self.step)
+        });
+        in_flight.map(|(number, message)| (MessageId(number), message))
+    }
+
+    pub fn is_lost(self, message: &RecordedMessage) -> bool {
+        matches!(message.status, DeliveryStatus::Lost(..)) && message.status_step <= self.step
+    }
+
+    /// Returns the event's markers, with their indices.
+    pub fn markers(self) -> impl Iterator<Item = (usize, &'a TraceMarker)> {
+        let markers = &self.trace().markers;
+        let start = markers.partition_point(|marker| marker.step < self.step);
+        let numbered = (start..).zip(markers.range(start..));
+        numbered.take_while(move |(_, marker)| marker.step == self.step)
+    }
+
+    /// Returns the tallies that the event changed, newest first.
+    pub fn tallies(self) -> impl Iterator<Item = &'a Tally> {
+        let records = self.trace().tallies.at_step(self.step);
+        records.map(|record| &record.tally)
+    }
+
+    /// Returns whether a timer or an action makes a node start to collect votes.
+    pub fn starts_attempt(self) -> bool {
+        !matches!(self.event.kind, SimEvent::Arrived(_))
+            && self.tallies().any(|tally| tally.outcome.is_open())
+    }
+
+    /// Returns the tally in which the arriving message counts as a yes vote. One acknowledgment can
+    /// count for several log entries; a tally that it completes is preferred, and then the last.
+    pub fn vote(self) -> Option<&'a Tally> {
+        let sender = self.arrival()?.1.key.from.node()?;
+        let records = self.trace().tallies.at_step(self.step);
+        let counted = records.filter(|record| record.new_votes.contains(sender));
+        let tallies = counted.map(|record| &record.tally);
+        tallies.min_by_key(|tally| !tally.outcome.is_success())
+    }
+}

@@ -1,0 +1,227 @@
+//! Handles the messages that an event sends: groups broadcasts, finds their topics, and decides when
+//! they get their arrows.
+
+use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::MessageKind;
+use quorate_run::MessageId;
+use quorate_sim::observer::SimEvent;
+
+use super::builder::{Cause, Place, StoryBuilder};
+use super::event::EventContext;
+use super::story::{Story, Topic};
+use super::{Detail, MessageGroup, NoteKind};
+use crate::cluster::message_kind;
+
+/// How a message was sent.
+#[derive(Clone, Copy)]
+pub(super) struct Origin {
+    pub topic: Topic,
+    /// The message's row if it has one, and otherwise that of its cause.
+    pub place: Option<Place>,
+    pub listing: Listing,
+    pub is_reply: bool,
+    /// The message is for a request that was already committed.
+    pub follows_commit: bool,
+}
+
+/// When a message gets its arrow.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Listing {
+    WhenSent,
+    /// When it arrives or is lost.
+    WhenEnded,
+    /// As `WhenEnded`, but it is only counted if it repeats an earlier message, with the same fate
+    /// and without effect.
+    IfNews,
+    /// It is a background message, which is left out unless it counts as a vote or repairs a node.
+    IfNeeded,
+}
+
+/// Messages with one label that one participant sends in one event.
+pub(super) struct SentGroup {
+    pub group: MessageGroup,
+    pub is_background: bool,
+}
+
+impl Origin {
+    /// The origin of a background message in a summary.
+    const HIDDEN: Origin = Origin {
+        topic: Topic::Background,
+        place: None,
+        listing: Listing::IfNeeded,
+        is_reply: true,
+        follows_commit: false,
+    };
+}
+
+impl StoryBuilder {
+    /// Groups the messages sent in this event, apart from those that the diagram leaves out.
+    pub(super) fn group_sent_messages(&mut self, context: EventContext<'_>) -> Vec<SentGroup> {
+        let mut groups: Vec<SentGroup> = Vec::new();
+        for (id, message) in context.sent() {
+            let (kind, is_periodic) = message_kind(context.run, message);
+            // A pre-vote is periodic, but it also starts an election.
+            let is_background =
+                is_periodic && !(kind == MessageKind::Poll && context.starts_attempt());
+            if is_background && self.detail == Detail::Summary {
+                self.set_origin(id, Origin::HIDDEN);
+                continue;
+            }
+            let group = MessageGroup::single(context.run, id, message);
+            let is_response = matches!(message.body, MessageBody::Response { .. });
+            let broadcast = groups.iter_mut().find(|sent| {
+                (&sent.group.label, sent.group.senders) == (&group.label, group.senders)
+            });
+            match broadcast.filter(|_| !is_response) {
+                Some(sent) => sent.group.extend(group),
+                None => groups.push(SentGroup {
+                    group,
+                    is_background,
+                }),
+            }
+        }
+        groups
+    }
+
+    /// Lists the messages sent in this event, except for replies and retries.
+    pub(super) fn add_sent_messages(
+        &mut self,
+        context: EventContext<'_>,
+        cause: Cause,
+        sent: Vec<SentGroup>,
+    ) {
+        for SentGroup {
+            mut group,
+            is_background,
+        } in sent
+        {
+            group.is_reply = is_reply(context, &group);
+            let (topic, place) = if is_background {
+                (Topic::Background, cause.place)
+            } else {
+                self.topic_of_sent(context, cause, &group)
+            };
+            let listing = if !cause.is_news
+                && (group.is_reply || self.original_of(topic, &group).is_some())
+            {
+                Listing::IfNews
+            } else if group.is_reply {
+                Listing::WhenEnded
+            } else {
+                Listing::WhenSent
+            };
+            let mut origin = Origin {
+                topic,
+                place,
+                listing,
+                is_reply: group.is_reply,
+                follows_commit: topic
+                    .request()
+                    .is_some_and(|id| self.any_story_of(id, Story::has_succeeded)),
+            };
+            let ids: Vec<MessageId> = group.arrows.iter().map(|arrow| arrow.message).collect();
+            if listing == Listing::WhenSent {
+                origin.place = Some(self.list_sent(context, origin, group));
+            }
+            for id in ids {
+                self.set_origin(id, origin);
+                // A message that is lost at once has no arrival event.
+                let message = context.trace().message(id.0);
+                if let Some(message) = message.filter(|message| message.lost_on_send) {
+                    self.add_lost_message(context, id, message);
+                }
+            }
+        }
+    }
+
+    fn list_sent(
+        &mut self,
+        context: EventContext<'_>,
+        origin: Origin,
+        group: MessageGroup,
+    ) -> Place {
+        let Origin { topic, place, .. } = origin;
+        let (senders, participants) = (group.senders, group.participants(context));
+        let is_background = topic == Topic::Background;
+        if !is_background {
+            self.cast.on_send(&group);
+            let latest = self.latest_story(topic);
+            if latest.is_some_and(|(_, story)| story.has_succeeded()) && context.starts_attempt() {
+                self.start_story(topic, participants);
+            }
+            self.add_timeout_note(context, topic, &group, participants);
+        }
+        let place = self.add_messages(context, topic, place, group, !is_background);
+        self.add_actors(place.story, senders);
+        place
+    }
+
+    /// Returns the topic of messages that are being sent, and the first row that they may join.
+    fn topic_of_sent(
+        &self,
+        context: EventContext<'_>,
+        cause: Cause,
+        group: &MessageGroup,
+    ) -> (Topic, Option<Place>) {
+        let first = context.trace().message(group.arrows[0].message.0);
+        if let Some(MessageBody::Request { id, .. } | MessageBody::Response { id, .. }) =
+            first.map(|message| &message.body)
+        {
+            return (Topic::Request(*id), cause.place);
+        }
+        let open = context.tallies().filter(|tally| tally.outcome.is_open());
+        let topic = match open.filter_map(|tally| self.topic_of(tally)).next() {
+            Some(topic @ Topic::Request(id)) if context.starts_attempt() => {
+                let has_failed = self.any_story_of(id, |story| story.ended_in(NoteKind::Shortfall));
+                Some(if has_failed {
+                    Topic::Reattempts(id)
+                } else {
+                    topic
+                })
+            }
+            topic => topic.or(cause.topic),
+        };
+        if let Some(topic) = topic {
+            return (topic, cause.place);
+        }
+        // A timer sends the messages, either again or to further recipients.
+        let earlier = self.find_row(None, |row| {
+            row.label == group.label && row.senders.intersects(group.senders)
+        });
+        match (earlier, context.event.kind) {
+            (Some((place, _)), _) => (self.stories[place.story].topic, Some(place)),
+            (None, SimEvent::TimerFired(node, timer))
+                if context.run.protocol().max_election_timeout(timer).is_some() =>
+            {
+                (self.cast.elections_near(node), None)
+            }
+            // A leader keeps sending its log to the followers that it cannot reach.
+            (None, SimEvent::TimerFired(node, _))
+                if group.kind == MessageKind::Proposal
+                    && !self.cast.reaches_any(node, group.recipients.nodes) =>
+            {
+                (self.last_topic_at(node.into()), None)
+            }
+            (None, _) => (Topic::Other, None),
+        }
+    }
+}
+
+/// Returns whether a group is a response to a client, or answers the message received in this
+/// event.
+///
+/// Protocols do not mark messages as replies, so this uses a heuristic. A message back to the
+/// sender is a reply unless it is a proposal or was triggered by a yes vote.
+fn is_reply(context: EventContext<'_>, group: &MessageGroup) -> bool {
+    let first = context.trace().message(group.arrows[0].message.0);
+    if first.is_some_and(|message| matches!(message.body, MessageBody::Response { .. })) {
+        return true;
+    }
+    context.arrival().is_some_and(|(_, received)| {
+        let (received_kind, _) = message_kind(context.run, received);
+        group.recipients == received.key.from.into()
+            && group.kind != MessageKind::Proposal
+            && received_kind != MessageKind::Ack
+    })
+}

@@ -1,0 +1,255 @@
+//! The rows of a sequence diagram, shared by the live view and the Mermaid export.
+//!
+//! A row is a round of messages or a note. A request or broadcast is listed when it is sent, and a
+//! reply when it arrives. Rows form *stories*, such as one request or one election, which can fold
+//! into a single row.
+//!
+//! `builder` assigns each event to a story, to which `messages`, `arrivals`, `notes` and `verdicts`
+//! add rows. `outline` decides which stories are folded, and `log` keeps both up to date as the cursor
+//! moves.
+
+mod arrivals;
+mod builder;
+mod cast;
+mod event;
+mod log;
+mod messages;
+mod notes;
+mod outline;
+mod rounds;
+mod story;
+mod verdicts;
+
+use std::rc::Rc;
+
+use quorate_core::ids::{Endpoint, EndpointSet, Micros, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::{Command, RequestId};
+use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::view_model::MessageKind;
+use quorate_run::Run;
+
+use super::{DeliveryStatus, MessageId, RunPosition};
+pub use cast::Lifeline;
+pub use log::{MAX_EVENTS_PER_UPDATE, Sequence, SequenceLog, sequence};
+
+/// The largest cluster in which every node has its own lifeline.
+const MAX_SEPARATE_NODES: u8 = 9;
+
+/// How much a diagram shows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Detail {
+    /// Rows are grouped by story, retries are counted, and background messages are left out.
+    #[default]
+    Summary,
+    /// Every message has an arrow, and rows follow the order of the events.
+    EveryMessage,
+}
+
+/// A row with everything needed to draw it. Equal values are drawn the same way.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ShownRow {
+    pub row: Rc<SequenceRow>,
+    /// The state of each of the row's arrows.
+    pub arrow_states: Vec<ArrowState>,
+    /// Present if the row stands for a whole story.
+    pub fold: Option<Fold>,
+    /// The groups of nodes between which no message can pass, ordered by their first nodes.
+    pub sides: Rc<[NodeSet]>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Fold {
+    Closed,
+    /// The user has unfolded the story, whose rows follow.
+    Open,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct SequenceRow {
+    /// The position just after the last event that the row shows, apart from retries.
+    pub position: RunPosition,
+    pub content: RowContent,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub enum RowContent {
+    Messages(MessageGroup),
+    Note(Note),
+}
+
+/// Messages with one label: a single message, a broadcast, a round in which several nodes
+/// broadcast, or equal replies to one recipient.
+#[derive(Clone, PartialEq, Debug)]
+pub struct MessageGroup {
+    pub label: LocalizedMsg,
+    pub kind: MessageKind,
+    pub is_reply: bool,
+    /// One arrow per message. Never empty.
+    pub arrows: Vec<SequenceArrow>,
+    pub senders: EndpointSet,
+    pub recipients: EndpointSet,
+    /// Present if the recipient counted some of these messages as votes.
+    pub votes: Option<CountedVotes>,
+    pub retries: Retries,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SequenceArrow {
+    pub message: MessageId,
+    pub from: Endpoint,
+    pub to: Endpoint,
+}
+
+/// A tally as it was when the last vote of a row arrived.
+#[derive(Clone, PartialEq, Debug)]
+pub struct CountedVotes {
+    /// Names the subject, as on the stage.
+    pub title: LocalizedMsg,
+    pub tally: Box<Tally>,
+    /// The senders whose votes in this row were counted. Other replies came too late to matter.
+    pub voters: NodeSet,
+}
+
+/// Messages that repeated those of a row and changed nothing, so they have no arrows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Retries {
+    pub messages: u32,
+    /// The number of events that sent them.
+    pub rounds: u32,
+    /// The request was committed before those events. Earlier ones are no longer counted.
+    pub follow_commit: bool,
+    /// The step of the last of those events.
+    last_step: u64,
+}
+
+/// The delivery status of a message at a given time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum ArrowState {
+    /// The message is in transit, or waits at a paused node.
+    InFlight,
+    Delivered,
+    Lost,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct Note {
+    pub kind: NoteKind,
+    /// Never empty.
+    pub participants: EndpointSet,
+    pub text: LocalizedMsg,
+    /// The write that the note reports as decided or discarded.
+    pub write: Option<(RequestId, Command)>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NoteKind {
+    Crash,
+    Restart,
+    /// Any other injected fault, or a node giving up on a value.
+    Fault,
+    /// A partition begins, changes or ends.
+    Network,
+    Timeout,
+    Election,
+    /// A quorum that decides no value, such as for a read or a Paxos promise.
+    Quorum,
+    Decision,
+    /// An attempt has too few votes.
+    Shortfall,
+    /// Nodes remove a write from their logs.
+    Discard,
+    /// An acknowledged write has been destroyed.
+    Lost,
+    Other,
+}
+
+impl SequenceRow {
+    /// Returns the text of a note, or the label of messages with their votes and retries.
+    pub fn text(&self) -> LocalizedMsg {
+        match &self.content {
+            RowContent::Note(note) => note.text.clone(),
+            RowContent::Messages(group) => group.text(),
+        }
+    }
+
+    pub fn messages(&self) -> Option<&MessageGroup> {
+        match &self.content {
+            RowContent::Messages(group) => Some(group),
+            RowContent::Note(_) => None,
+        }
+    }
+
+    pub fn note(&self) -> Option<&Note> {
+        match &self.content {
+            RowContent::Messages(_) => None,
+            RowContent::Note(note) => Some(note),
+        }
+    }
+}
+
+impl MessageGroup {
+    /// Returns `false` for a reply that was not counted although others in the row were.
+    pub fn counts(&self, arrow: &SequenceArrow) -> bool {
+        let votes = self.votes.as_ref().zip(arrow.from.node());
+        votes.is_none_or(|(votes, sender)| votes.voters.contains(sender))
+    }
+
+    fn text(&self) -> LocalizedMsg {
+        let label = self.label.clone();
+        match (&self.votes, self.retries.rounds) {
+            (Some(votes), _) => msg!("sequence.with_votes", label = label, votes = votes.text()),
+            (None, count) if count == 0 || self.is_reply => label,
+            (None, count) if self.retries.follow_commit => {
+                msg!("sequence.with_later_retries", label = label, count = count)
+            }
+            (None, count) => msg!("sequence.with_retries", label = label, count = count),
+        }
+    }
+
+    /// Returns whether this group has one of `other`'s senders and one of its recipients.
+    fn shares_link_with(&self, other: &MessageGroup) -> bool {
+        self.senders.intersects(other.senders) && self.recipients.intersects(other.recipients)
+    }
+}
+
+impl CountedVotes {
+    /// Returns "3 + own" if the row has all votes but the collector's, and otherwise the counts,
+    /// such as "3/5", or "2/3, 1/3" in a joint configuration.
+    fn text(&self) -> LocalizedMsg {
+        let (voters, collector) = (self.voters, self.tally.collector);
+        if voters.len() > 1 && self.tally.yes == voters.without(collector).with(collector) {
+            return msg!("sequence.own_vote", count = voters.without(collector).len());
+        }
+        let counts = self.tally.counts().into_iter();
+        let fractions = counts.map(|count| format!("{}/{}", count.votes, count.total));
+        msg!(
+            "value.text",
+            text = fractions.collect::<Vec<_>>().join(", ")
+        )
+    }
+}
+
+impl Note {
+    fn new(kind: NoteKind, participants: impl Into<EndpointSet>, text: LocalizedMsg) -> Note {
+        Note {
+            kind,
+            participants: participants.into(),
+            text,
+            write: None,
+        }
+    }
+}
+
+/// Returns the state of a message at `time`. A message that is no longer retained counts as
+/// delivered.
+pub fn arrow_state(run: &Run, id: MessageId, time: Micros) -> ArrowState {
+    let message = run.trace().message(id.0);
+    match message.map(|message| message.status) {
+        None => ArrowState::Delivered,
+        Some(DeliveryStatus::Delivered(end)) if end <= time => ArrowState::Delivered,
+        Some(DeliveryStatus::Lost(end, _)) if end <= time => ArrowState::Lost,
+        Some(_) => ArrowState::InFlight,
+    }
+}

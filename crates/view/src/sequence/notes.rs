@@ -1,0 +1,277 @@
+//! Adds the notes on faults, timeouts and abandoned values.
+//!
+//! Notes are derived from the trace's *markers*, its index of notable events.
+
+use std::rc::Rc;
+
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::LogCommand;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::view_model::MessageKind;
+use quorate_protocol_api::{Protocol, ProtocolEvent};
+use quorate_run::Run;
+use quorate_run::record::{MarkerEvent, TraceMarker};
+use quorate_sim::action::{Action, MessageKey};
+use quorate_sim::observer::SimEvent;
+
+use super::builder::{Cause, Place, StoryBuilder};
+use super::event::EventContext;
+use super::rounds::MAX_ROWS_SEARCHED;
+use super::story::Topic;
+use super::{Detail, MAX_SEPARATE_NODES, MessageGroup, Note, NoteKind, RowContent};
+use crate::{MarkerKind, timeline};
+
+impl StoryBuilder {
+    /// Adds a note to the story for its topic and participants.
+    pub(super) fn add_note(
+        &mut self,
+        context: EventContext<'_>,
+        topic: Topic,
+        cause: Option<Place>,
+        note: Note,
+    ) -> Place {
+        let story = self.story_for(topic, note.participants);
+        self.add_note_to(context, story, cause, note)
+    }
+
+    /// Adds a note, or extends one that says the same about other nodes. That one must be the last
+    /// row, or in a summary, follow `cause`.
+    pub(super) fn add_note_to(
+        &mut self,
+        context: EventContext<'_>,
+        story: usize,
+        cause: Option<Place>,
+        note: Note,
+    ) -> Place {
+        let rows = &self.stories[story].rows;
+        let first = match cause.filter(|_| self.detail == Detail::Summary) {
+            Some(cause) if cause.story == story => cause.row,
+            _ => rows.len().saturating_sub(1),
+        };
+        let mut candidates = (first..rows.len()).rev().take(MAX_ROWS_SEARCHED);
+        let merged = candidates.find_map(|row| Some((row, merge_notes(rows[row].note()?, &note)?)));
+        let Some((row, merged)) = merged else {
+            return self.push_row(context, story, RowContent::Note(note));
+        };
+        let place = Place { story, row };
+        let row = self.row_mut(place);
+        row.position = context.position_after();
+        row.content = RowContent::Note(merged);
+        place
+    }
+
+    /// Adds a note in place of the earlier events, which the run has discarded.
+    pub(super) fn mark_omitted(&mut self, run: &Run) {
+        let step = self.next_step();
+        if let Some(event) = run.trace().event(step) {
+            let note = Note::new(NoteKind::Other, everyone(run), msg!("sequence.omitted"));
+            self.add_note(EventContext { run, step, event }, Topic::Faults, None, note);
+        }
+    }
+
+    /// Adds the note for an action, unless arrows show it.
+    pub(super) fn add_action(&mut self, context: EventContext<'_>) {
+        let (SimEvent::Action(action), Some((_, marker))) =
+            (context.event.kind, context.markers().next())
+        else {
+            return;
+        };
+        let sides_before = Rc::clone(&self.cast.sides);
+        self.cast.on_action(action);
+        let Some(mut note) = marker_note(context.run, marker) else {
+            return;
+        };
+        let mut topic = Topic::Faults;
+        match action {
+            _ if self.cast.sides != sides_before => {
+                note = Note::new(NoteKind::Network, everyone(context.run), note.text);
+                if self.cast.sides.len() > 1 {
+                    note.text = partition_text(&self.cast.sides, context.run.protocol().size());
+                }
+                self.start_story(topic, note.participants);
+            }
+            Action::Kill(node) => note = crash_note(NodeSet::EMPTY.with(node)),
+            Action::Restart(node) => note = restart_note(NodeSet::EMPTY.with(node)),
+            Action::Cut { from, to, .. }
+            | Action::Heal { from, to, .. }
+            | Action::Degrade { a: from, b: to, .. } => {
+                note.participants = EndpointSet::from(from).with(to);
+            }
+            Action::Drop(key)
+            | Action::Duplicate(key)
+            | Action::DeliverNow(key)
+            | Action::Delay { message: key, .. } => {
+                note.participants = EndpointSet::from(key.from).with(key.to);
+                topic = self.topic_of_message(context, key).unwrap_or(topic);
+            }
+            _ => {}
+        }
+        let place = self.add_note(context, topic, None, note);
+        if let Action::Restart(node) | Action::Resume(node) = action {
+            self.add_actors(place.story, Endpoint::Node(node).into());
+        }
+    }
+
+    fn topic_of_message(&self, context: EventContext<'_>, key: MessageKey) -> Option<Topic> {
+        let (id, _) = context.in_flight().find(|(_, sent)| sent.key == key)?;
+        Some(self.origin(id)?.topic).filter(|topic| *topic != Topic::Background)
+    }
+
+    /// Adds the notes for nodes that give up on a value or discard it.
+    pub(super) fn add_marker_notes(&mut self, context: EventContext<'_>, cause: Cause) {
+        for (_, marker) in context.markers() {
+            let MarkerEvent::Protocol(node, event) = marker.event else {
+                continue;
+            };
+            let topic = match event {
+                ProtocolEvent::Discarded { log_command }
+                | ProtocolEvent::Reverted {
+                    log_command,
+                    lost: true,
+                    ..
+                } => {
+                    self.add_discard_note(context, node, log_command);
+                    continue;
+                }
+                ProtocolEvent::GaveUp { log_command } => log_command.request.map(Topic::Request),
+                ProtocolEvent::Abandoned { .. } => {
+                    let topic = context.tallies().find_map(|tally| self.topic_of(tally));
+                    topic.or(cause.topic)
+                }
+                _ => continue,
+            };
+            if let Some(note) = marker_note(context.run, marker) {
+                self.add_note(context, topic.unwrap_or(Topic::Other), None, note);
+            }
+        }
+    }
+
+    /// Adds a note outside of any story that can fold. Nodes that discard the same write share it.
+    fn add_discard_note(&mut self, context: EventContext<'_>, node: NodeId, entry: LogCommand) {
+        let text = msg!("sequence.discard", command = entry.command);
+        let note = Note {
+            write: entry.request.map(|id| (id, entry.command)),
+            ..Note::new(NoteKind::Discard, Endpoint::Node(node), text)
+        };
+        let shared = self
+            .stories_since_fault()
+            .filter_map(|(index, story)| Some((index, story.rows.last()?.note()?)))
+            .find(|(_, last)| self.detail == Detail::Summary && last.text == note.text);
+        match shared {
+            Some((story, _)) => self.add_note_to(context, story, None, note),
+            None => self.add_note(context, Topic::Other, None, note),
+        };
+    }
+
+    /// Adds a note if a timeout causes `group` to be sent: a client's retry or the start of an
+    /// election. Without the note, the messages would appear to have no cause.
+    pub(super) fn add_timeout_note(
+        &mut self,
+        context: EventContext<'_>,
+        topic: Topic,
+        group: &MessageGroup,
+        participants: EndpointSet,
+    ) {
+        let text = match context.event.kind {
+            // A client event without a marker is a retry. Starting a request or giving up on one
+            // would have left a marker.
+            SimEvent::ClientTimerFired(_) if context.markers().next().is_none() => {
+                msg!("sequence.client_retry")
+            }
+            SimEvent::TimerFired(_, timer)
+                if context.run.protocol().max_election_timeout(timer).is_some() =>
+            {
+                msg!("sequence.election_timeout")
+            }
+            SimEvent::TimerFired(..) if group.kind == MessageKind::Poll => timeout_text(context),
+            _ => return,
+        };
+        let story = self.story_for(topic, participants);
+        let note = Note::new(NoteKind::Timeout, group.senders, text);
+        self.add_note_to(context, story, None, note);
+    }
+}
+
+/// Describes a node's timeout. If the node drops a tally that had votes from others and starts
+/// another, the text says so, because the count on the stage then falls below the last one shown
+/// in the diagram.
+fn timeout_text(context: EventContext<'_>) -> LocalizedMsg {
+    let mut tallies = context.tallies();
+    let has_dropped_votes =
+        tallies.any(|tally| tally.outcome == Outcome::Abandoned && tally.yes.len() > 1);
+    match context.tallies().find(|tally| tally.outcome.is_open()) {
+        Some(tally) if has_dropped_votes => msg!("sequence.new_count", count = tally.count_label()),
+        _ => msg!("sequence.timeout"),
+    }
+}
+
+/// Lists the nodes of each side, or in a large cluster, counts them.
+fn partition_text(sides: &[NodeSet], size: u8) -> LocalizedMsg {
+    let describe = |side: &NodeSet| {
+        if size > MAX_SEPARATE_NODES {
+            return msg!("sequence.node_count", count = side.len());
+        }
+        let numbers = side.iter().map(|node| node.display_number().to_string());
+        msg!("value.text", text = numbers.collect::<Vec<_>>().join(" "))
+    };
+    let join = |first, second| msg!("sequence.sides", first = first, second = second);
+    let sides = sides.iter().map(describe).reduce(join);
+    msg!(
+        "sequence.partition",
+        sides = sides.expect("there is a side")
+    )
+}
+
+/// Returns all nodes, and any client that may exist.
+fn everyone(run: &Run) -> EndpointSet {
+    let nodes = EndpointSet::from(NodeSet::all(run.protocol().size()));
+    (0..MAX_CLIENTS).fold(nodes, |all, client| all.with(ClientId(client).into()))
+}
+
+fn crash_note(nodes: NodeSet) -> Note {
+    Note::new(
+        NoteKind::Crash,
+        nodes,
+        msg!("sequence.crash", nodes = nodes),
+    )
+}
+
+fn restart_note(nodes: NodeSet) -> Note {
+    Note::new(
+        NoteKind::Restart,
+        nodes,
+        msg!("sequence.restart", nodes = nodes),
+    )
+}
+
+/// Combines two notes into one, or returns `None` if they cannot be combined.
+fn merge_notes(first: &Note, second: &Note) -> Option<Note> {
+    let participants = first.participants.union(second.participants);
+    match (first.kind, second.kind) {
+        (NoteKind::Crash, NoteKind::Crash) => Some(crash_note(participants.nodes)),
+        (NoteKind::Restart, NoteKind::Restart) => Some(restart_note(participants.nodes)),
+        _ => (first.text == second.text).then(|| Note {
+            participants,
+            ..second.clone()
+        }),
+    }
+}
+
+/// Returns the timeline's description of a marker as a note.
+fn marker_note(run: &Run, marker: &TraceMarker) -> Option<Note> {
+    let marker = timeline::timeline_marker(marker, run.protocol())?;
+    let kind = match marker.kind {
+        MarkerKind::Killed
+        | MarkerKind::Fault
+        | MarkerKind::RuleOverridden
+        | MarkerKind::GaveUp => NoteKind::Fault,
+        _ => NoteKind::Other,
+    };
+    let participants = marker
+        .endpoint
+        .map_or_else(|| everyone(run), EndpointSet::from);
+    Some(Note::new(kind, participants, marker.description))
+}

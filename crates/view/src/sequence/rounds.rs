@@ -1,0 +1,219 @@
+//! Finds the row for messages: the round that they are part of, or the one that they repeat.
+
+use quorate_core::ids::EndpointSet;
+use quorate_protocol_api::Protocol;
+use quorate_run::record::RecordedMessage;
+use quorate_run::{MessageId, Run};
+
+use super::builder::{Place, StoryBuilder};
+use super::event::EventContext;
+use super::story::Topic;
+use super::{
+    Detail, MAX_SEPARATE_NODES, MessageGroup, NoteKind, Retries, RowContent, SequenceArrow,
+};
+use crate::cluster::recorded_message_view;
+
+/// The number of rows at the end of a story that are searched.
+pub(super) const MAX_ROWS_SEARCHED: usize = 32;
+/// A larger round continues in a new row, which bounds the size of a checkpoint.
+const MAX_ARROWS_PER_ROW: usize = 1_024;
+
+impl StoryBuilder {
+    /// Adds messages to their round, or else as a new row. They are never placed above `cause`, and
+    /// if they have an effect, neither above a story that their participants have acted in.
+    pub(super) fn add_messages(
+        &mut self,
+        context: EventContext<'_>,
+        topic: Topic,
+        cause: Option<Place>,
+        group: MessageGroup,
+        has_effect: bool,
+    ) -> Place {
+        let may_move_up = self.detail == Detail::Summary || topic == Topic::Background;
+        let open_cause = cause.filter(|cause| {
+            cause.story >= self.first_open() && self.stories[cause.story].topic == topic
+        });
+        let round = |builder: &StoryBuilder, story| builder.round_in(context, story, cause, &group);
+        let story = match open_cause.filter(|_| may_move_up && !has_effect) {
+            Some(cause) if topic == Topic::Background => cause.story,
+            Some(cause) => {
+                let mut stories = cause.story..self.stories.len();
+                let with_round = stories.find(|story| {
+                    self.stories[*story].topic == topic && round(self, *story).is_some()
+                });
+                with_round.unwrap_or_else(|| self.story_for(topic, group.participants(context)))
+            }
+            None => self.story_for(topic, group.participants(context)),
+        };
+        let Some(place) = round(self, story) else {
+            return self.push_row(context, story, RowContent::Messages(group));
+        };
+        let row = self.row_mut(place);
+        row.position = context.position_after();
+        if let RowContent::Messages(round) = &mut row.content {
+            round.extend(group);
+        }
+        place
+    }
+
+    /// Returns the row of a story that `group` can join.
+    fn round_in(
+        &self,
+        context: EventContext<'_>,
+        story: usize,
+        cause: Option<Place>,
+        group: &MessageGroup,
+    ) -> Option<Place> {
+        let rows = &self.stories[story].rows;
+        let is_summary =
+            self.detail == Detail::Summary || self.stories[story].topic == Topic::Background;
+        let is_large = context.run.protocol().size() > MAX_SEPARATE_NODES;
+        let first = match cause {
+            _ if !is_summary && !is_large && (group.votes.is_some() || !group.is_reply) => {
+                return None;
+            }
+            _ if !is_summary => rows.len().saturating_sub(1),
+            Some(cause) if cause.story == story => cause.row,
+            // Timers make several nodes send the same to one recipient, such as their first fetch.
+            None if !group.is_reply => {
+                let last = rows.last()?.messages()?;
+                (last.recipients == group.recipients).then_some(rows.len() - 1)?
+            }
+            _ => 0,
+        };
+        let mut candidates = first.max(rows.len().saturating_sub(MAX_ROWS_SEARCHED))..rows.len();
+        // A vote above a note on too few votes would contradict it.
+        let is_shortfall = |row: &usize| {
+            let note = rows[*row].note();
+            note.is_some_and(|note| note.kind == NoteKind::Shortfall)
+        };
+        if group.votes.is_some() {
+            let shortfall = candidates.clone().rfind(is_shortfall);
+            candidates.start = shortfall.unwrap_or(candidates.start);
+        }
+        let row = candidates.find(|row| {
+            let round = rows[*row].messages();
+            round.is_some_and(|round| round.is_same_round(group))
+        })?;
+        Some(Place { story, row })
+    }
+
+    /// Returns the latest row on `topic`, or on any topic, whose messages satisfy `predicate`.
+    pub(super) fn find_row(
+        &self,
+        topic: Option<Topic>,
+        predicate: impl Fn(&MessageGroup) -> bool,
+    ) -> Option<(Place, &MessageGroup)> {
+        let mut stories = self.open_stories().filter(|(_, story)| {
+            story.topic != Topic::Background && topic.is_none_or(|topic| topic == story.topic)
+        });
+        stories.find_map(|(index, story)| {
+            let mut rows = story.rows.iter().enumerate().rev().take(MAX_ROWS_SEARCHED);
+            rows.find_map(|(row, content)| {
+                let group = content.messages().filter(|group| predicate(group))?;
+                Some((Place { story: index, row }, group))
+            })
+        })
+    }
+
+    /// If a summary already shows all of the messages of `group`, returns the earlier instance of the
+    /// first one, and its row.
+    pub(super) fn original_of(
+        &self,
+        topic: Topic,
+        group: &MessageGroup,
+    ) -> Option<(Place, MessageId)> {
+        if self.detail != Detail::Summary {
+            return None;
+        }
+        let original = |arrow: &SequenceArrow| {
+            let on_link = |row: &MessageGroup| {
+                let mut arrows = row.arrows.iter();
+                let earlier =
+                    arrows.rfind(|other| (other.from, other.to) == (arrow.from, arrow.to));
+                earlier.map(|earlier| earlier.message)
+            };
+            let is_original =
+                |row: &MessageGroup| row.label == group.label && on_link(row).is_some();
+            let (place, row) = self.find_row(Some(topic), is_original)?;
+            Some((place, on_link(row)?))
+        };
+        let (first, rest) = group.arrows.split_first()?;
+        original(first).filter(|_| rest.iter().all(|arrow| original(arrow).is_some()))
+    }
+}
+
+impl MessageGroup {
+    pub(super) fn single(run: &Run, id: MessageId, message: &RecordedMessage) -> MessageGroup {
+        let (view, from, to) = (
+            recorded_message_view(run, message),
+            message.key.from,
+            message.key.to,
+        );
+        MessageGroup {
+            label: view.label,
+            kind: view.kind,
+            is_reply: false,
+            arrows: vec![SequenceArrow {
+                message: id,
+                from,
+                to,
+            }],
+            senders: from.into(),
+            recipients: to.into(),
+            votes: None,
+            retries: Retries::default(),
+        }
+    }
+
+    pub(super) fn extend(&mut self, other: MessageGroup) {
+        self.arrows.extend(other.arrows);
+        self.senders = self.senders.union(other.senders);
+        self.recipients = self.recipients.union(other.recipients);
+        if let Some(mut votes) = other.votes {
+            let earlier = self.votes.take().map(|earlier| earlier.voters);
+            votes.voters = votes.voters.union(earlier.unwrap_or_default());
+            self.votes = Some(votes);
+        }
+    }
+
+    /// Returns the senders, and the recipients of the messages that are not lost.
+    pub(super) fn participants(&self, context: EventContext<'_>) -> EndpointSet {
+        let arriving = self.arrows.iter().filter(|arrow| {
+            let message = context.trace().message(arrow.message.0);
+            message.is_some_and(|message| !context.is_lost(message))
+        });
+        arriving.fold(self.senders, |all, arrow| all.with(arrow.to))
+    }
+
+    /// Returns whether `other` has further replies to the same recipient, or the same message
+    /// between further nodes.
+    fn is_same_round(&self, other: &MessageGroup) -> bool {
+        let is_from_node = |group: &MessageGroup| !group.senders.nodes.is_empty();
+        let is_same_vote = match (&self.votes, &other.votes) {
+            (Some(first), Some(second)) => first.tally.is_same_attempt(&second.tally),
+            _ => true,
+        };
+        (self.is_reply, &self.label) == (other.is_reply, &other.label)
+            && (!self.is_reply || self.recipients == other.recipients)
+            && is_from_node(self)
+            && is_from_node(other)
+            && is_same_vote
+            && !self.shares_link_with(other)
+            && self.arrows.len() < MAX_ARROWS_PER_ROW
+    }
+}
+
+impl Retries {
+    /// Counts a message that was sent in the event at `step`.
+    pub(super) fn count(&mut self, step: u64, follows_commit: bool) {
+        self.messages += 1;
+        if step > self.last_step {
+            if follows_commit && !self.follow_commit {
+                (self.rounds, self.follow_commit) = (0, true);
+            }
+            self.rounds += 1;
+            self.last_step = step;
+        }
+    }
+}

@@ -1,0 +1,347 @@
+//! Adds the notes on how attempts end: decisions, elections, other quorums and too few votes.
+
+use std::rc::Rc;
+
+use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+use quorate_run::record::{MarkerEvent, Operation, TraceMarker};
+use quorate_sim::observer::SimEvent;
+
+use super::builder::{Cause, StoryBuilder};
+use super::event::EventContext;
+use super::story::Topic;
+use super::{Note, NoteKind};
+use crate::cluster::recorded_message_view;
+use crate::status::shortfall_reason;
+
+/// The number of earlier markers to search when checking whether a decision has already been
+/// noted.
+const MAX_MARKERS_SEARCHED: usize = 256;
+/// Limit on the open tallies that are watched for a lack of votes.
+const MAX_UNREPORTED: usize = 256;
+
+impl StoryBuilder {
+    /// Adds the notes for the attempts and requests that end in this event.
+    pub(super) fn add_verdicts(&mut self, context: EventContext<'_>, cause: Cause) {
+        self.watch_tallies(context, cause);
+        let mut is_quorum_noted = false;
+        for (index, marker) in context.markers() {
+            match marker.event {
+                MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
+                    self.add_election(context, cause, node, term);
+                    is_quorum_noted = true;
+                }
+                MarkerEvent::Protocol(node, _) => {
+                    is_quorum_noted |= self.add_decision(context, cause, node, index);
+                }
+                MarkerEvent::Completed(request) => self.add_answer(context, request),
+                MarkerEvent::Action(_) | MarkerEvent::Invoked(..) => {}
+            }
+        }
+        let quorum = context
+            .tallies()
+            .find(|tally| tally.outcome.is_success() && tally.requirement != Requirement::Unknown);
+        if let Some(tally) = quorum.filter(|tally| !is_quorum_noted && tally.yes.len() > 1) {
+            let text = counted(tally, msg!("area.reached"));
+            let note = Note::new(NoteKind::Quorum, participants(tally), text);
+            let topic = self.topic_of(tally).or(cause.topic);
+            self.add_verdict(context, topic, cause, tally.collector, note);
+        }
+    }
+
+    /// Keeps track of the open tallies, and reports those that fail in this event.
+    fn watch_tallies(&mut self, context: EventContext<'_>, cause: Cause) {
+        let newest_first: Vec<&Tally> = context.tallies().collect();
+        for tally in newest_first.into_iter().rev() {
+            let mut unreported = self.unreported.iter();
+            let index = unreported.position(|other| other.is_same_attempt(tally));
+            let watched = index.map(|index| self.unreported.remove(index));
+            let has_failed = matches!(tally.outcome, Outcome::Rejected | Outcome::Abandoned);
+            // A crash has its own note.
+            let is_crash = matches!(context.event.kind, SimEvent::Action(_));
+            if tally.outcome.is_open() && self.topic_of(tally).is_some() {
+                if self.unreported.len() == MAX_UNREPORTED {
+                    self.unreported.remove(0);
+                }
+                self.unreported.push(Rc::new(tally.clone()));
+            } else if has_failed && watched.is_some() && !is_crash {
+                self.add_shortfall(context, cause, tally);
+            }
+        }
+    }
+
+    /// Reports the open tallies that have every vote that can still reach their collectors.
+    pub(super) fn report_stalled_tallies(&mut self, context: EventContext<'_>, cause: Cause) {
+        let is_stalled = |builder: &StoryBuilder, tally: &Tally| {
+            let undecided = tally.voters.difference(tally.yes.union(tally.no));
+            let is_awaited = |node: NodeId| builder.cast.is_connected(node, tally.collector);
+            !undecided.iter().any(is_awaited)
+                && !context.in_flight().any(|(_, message)| {
+                    message.end_step() != Some(context.step)
+                        && message.key.to == tally.collector.into()
+                        && message
+                            .key
+                            .from
+                            .node()
+                            .is_some_and(|node| undecided.contains(node))
+                })
+        };
+        while let Some(index) = self
+            .unreported
+            .iter()
+            .position(|tally| is_stalled(self, tally))
+        {
+            let tally = self.unreported.remove(index);
+            self.add_shortfall(context, cause, &tally);
+        }
+    }
+
+    fn add_shortfall(&mut self, context: EventContext<'_>, cause: Cause, tally: &Tally) {
+        let topic = self.topic_of(tally);
+        if topic.is_none() || tally.count().missing() == 0 {
+            return;
+        }
+        let voters = tally.voters.iter();
+        let connected = voters.filter(|node| self.cast.is_connected(*node, tally.collector));
+        let result = match tally.outcome {
+            Outcome::Rejected => msg!("stage.verdict.rejected"),
+            Outcome::Abandoned if tally.is_quorum(connected.collect()) => {
+                msg!("stage.verdict.abandoned")
+            }
+            _ => shortfall_reason(tally),
+        };
+        let mut text = counted(tally, result);
+        let operation = topic.and_then(Topic::request);
+        let operation = operation.and_then(|request| context.run.operation(request));
+        let command = tally.subject.command().or(operation.map(|op| op.command));
+        if let Some(command) = command {
+            text = about(msg!("value.command", command = command), text);
+        }
+        let note = Note::new(NoteKind::Shortfall, participants(tally), text);
+        let index = self.add_verdict(context, topic, cause, tally.collector, note);
+        let story = self.story_mut(index);
+        // Every node counts the votes for a view change, but it is one attempt.
+        let is_shared = matches!(tally.subject, Subject::ViewChange { .. });
+        let previous = story.last_failure.replace(tally.subject);
+        story.failures += u32::from(!is_shared || previous != Some(tally.subject));
+        // After a split vote, the last attempt to fail may have had the fewest votes.
+        let earlier = story.best_failure.take();
+        let best = earlier
+            .filter(|best| best.count().missing() < tally.count().missing())
+            .unwrap_or_else(|| Rc::new(tally.clone()));
+        let (count, votes) = (story.failures, best.count_label());
+        story.best_failure = Some(best);
+        let text = match story.topic {
+            Topic::Elections(_) => msg!("sequence.failed_elections", count = count, votes = votes),
+            Topic::Reattempts(_) => msg!("sequence.failed_attempts", count = count, votes = votes),
+            _ => return,
+        };
+        if let Some(verdict) = &mut story.verdict
+            && verdict.kind == NoteKind::Shortfall
+        {
+            verdict.text = text;
+        }
+    }
+
+    fn add_election(&mut self, context: EventContext<'_>, cause: Cause, node: NodeId, term: u32) {
+        let term_name = context.run.protocol().info().term_name;
+        let text = msg!(
+            "sequence.elected",
+            node = node,
+            term_name = term_name,
+            term = term
+        );
+        let tally = context.tallies().find(|tally| tally.outcome.is_success());
+        let voters = tally.map_or(NodeSet::EMPTY.with(node), participants);
+        let topic = Some(self.cast.elections_near(node));
+        let note = Note::new(NoteKind::Election, voters, text);
+        self.add_verdict(context, topic, cause, node, note);
+    }
+
+    /// Adds a note if the marker at `index` is a decision that is news. Returns whether it is.
+    fn add_decision(
+        &mut self,
+        context: EventContext<'_>,
+        cause: Cause,
+        node: NodeId,
+        index: usize,
+    ) -> bool {
+        let MarkerEvent::Protocol(_, event) = context.trace().markers[index].event else {
+            return false;
+        };
+        let (protocol, mut tallies) = (context.run.protocol(), context.tallies());
+        let mut quorum =
+            |slot| tallies.find(|tally| tally.outcome.is_success() && tally.subject.slot() == slot);
+        let (value, LogCommand { request, command }, tally) = match event {
+            // A new leader's no-op is not a value.
+            ProtocolEvent::Decided { slot, log_command }
+                if log_command.command != Command::Noop =>
+            {
+                let value = protocol.labels().decision_label(log_command);
+                (value, log_command, quorum(Some(slot)))
+            }
+            ProtocolEvent::WriteCommitted { command } => {
+                let tally = quorum(None);
+                let request = tally.and_then(|tally| tally.request);
+                let value = msg!("value.command", command = command);
+                (value, LogCommand { request, command }, tally)
+            }
+            _ => return false,
+        };
+        // Other nodes learn of a decision through messages that the diagram shows.
+        if tally.is_none() && was_decided_before(context, index) {
+            return false;
+        }
+        let verb = LocalizedMsg::from(protocol.info().decision_verb);
+        // A count would mislead if the collector needed no vote but its own.
+        let (text, voters) = match tally.filter(|tally| tally.yes.len() > 1) {
+            Some(tally) => (about(value, counted(tally, verb)), participants(tally)),
+            None => (labeled(value, verb), NodeSet::EMPTY.with(node)),
+        };
+        let note = Note {
+            write: request.map(|id| (id, command)),
+            ..Note::new(NoteKind::Decision, voters, text)
+        };
+        let topic = tally.map_or(request.map(Topic::Request), |tally| self.topic_of(tally));
+        self.add_verdict(context, topic.or(cause.topic), cause, node, note);
+        true
+    }
+
+    /// Records what a client has concluded, and adds a note if no response told it so.
+    fn add_answer(&mut self, context: EventContext<'_>, request: RequestId) {
+        let Some(operation) = context.run.operation(request) else {
+            return;
+        };
+        let (topic, client) = (Topic::Request(request), Endpoint::Client(request.client));
+        let name = msg!(
+            "message.request",
+            operation = operation.command.to_spelled_out_arg()
+        );
+        if context.arrival().is_none() {
+            self.report_best_attempt(context, request);
+        }
+        self.report_shortage(context, operation);
+        let answer = if let Some((_, response)) = context.arrival() {
+            let is_unknown = matches!(operation.answered, Some((_, Response::Indeterminate)));
+            let kind = if is_unknown {
+                NoteKind::Timeout
+            } else {
+                NoteKind::Other
+            };
+            Note::new(
+                kind,
+                client,
+                labeled(name, recorded_message_view(context.run, response).label),
+            )
+        } else {
+            let text = msg!("sequence.client_timeout", client = request.client);
+            self.add_note(
+                context,
+                topic,
+                None,
+                Note::new(NoteKind::Timeout, client, text),
+            );
+            let text = labeled(name, msg!("message.outcome_unknown"));
+            Note::new(NoteKind::Timeout, client, text)
+        };
+        let Some((index, _)) = self.latest_story(topic) else {
+            return;
+        };
+        let story = self.story_mut(index);
+        story.is_answered = true;
+        if story.verdict.is_none() || story.has_succeeded() && !operation.command.is_write() {
+            story.verdict = Some(answer);
+        }
+    }
+
+    /// Reports the most advanced open tally of a request whose client gives up.
+    fn report_best_attempt(&mut self, context: EventContext<'_>, request: RequestId) {
+        let is_own = |tally: &mut Rc<Tally>| tally.request == Some(request);
+        let attempts = self.unreported.extract_if(.., is_own);
+        if let Some(tally) = attempts.max_by_key(|tally| (tally.phase, tally.yes.len())) {
+            self.add_shortfall(context, Cause::default(), &tally);
+        }
+    }
+
+    /// Reports that a request could reach too few nodes, unless a tally has given its verdict.
+    fn report_shortage(&mut self, context: EventContext<'_>, operation: &Operation) {
+        let has_verdict = self.any_story_of(operation.id, |story| story.verdict.is_some());
+        let Some(shortage) = operation.shortage.filter(|_| !has_verdict) else {
+            return;
+        };
+        let (count, total) = (shortage.reachable.len(), shortage.voters.len());
+        let count = msg!("area.count", count = count, total = total);
+        let value = msg!("value.command", command = operation.command);
+        let text = about(value, msg!("sequence.reachable", count = count));
+        let client = Endpoint::Client(operation.id.client);
+        let participants = EndpointSet::from(shortage.reachable).with(client);
+        let note = Note::new(NoteKind::Shortfall, participants, text);
+        let topic = Some(Topic::Request(operation.id));
+        self.add_verdict(context, topic, Cause::default(), client, note);
+    }
+
+    /// Adds a note on what `judge` has concluded, and returns the index of its story.
+    fn add_verdict(
+        &mut self,
+        context: EventContext<'_>,
+        topic: Option<Topic>,
+        cause: Cause,
+        judge: impl Into<Endpoint>,
+        note: Note,
+    ) -> usize {
+        let (topic, judge) = (topic.unwrap_or(Topic::Other), judge.into());
+        let index = self.story_for(topic, judge.into());
+        let place = self.add_note_to(context, index, cause.place, note);
+        let story = self.story_mut(index);
+        story.actors = story.actors.with(judge);
+        let note = story.rows[place.row].note().cloned();
+        let is_verdict = |note: &Note| match note.kind {
+            NoteKind::Shortfall => !story.has_succeeded(),
+            // A new leader may decide earlier values again.
+            NoteKind::Decision => !story.ended_in(NoteKind::Election),
+            kind => kind == NoteKind::Election,
+        };
+        if let Some(note) = note.filter(is_verdict) {
+            story.verdict = Some(note);
+        }
+        index
+    }
+}
+
+fn participants(tally: &Tally) -> NodeSet {
+    tally.counted_voters().with(tally.collector)
+}
+
+/// Returns a text such as "4 of 7: committed".
+fn counted(tally: &Tally, result: LocalizedMsg) -> LocalizedMsg {
+    labeled(tally.count_label(), result)
+}
+
+fn labeled(subject: LocalizedMsg, result: LocalizedMsg) -> LocalizedMsg {
+    msg!("sequence.result", subject = subject, result = result)
+}
+
+fn about(value: LocalizedMsg, verdict: LocalizedMsg) -> LocalizedMsg {
+    msg!("sequence.verdict", value = value, verdict = verdict)
+}
+
+/// Returns whether a recent marker has the same decision as the marker at `index`.
+fn was_decided_before(context: EventContext<'_>, index: usize) -> bool {
+    let markers = &context.trace().markers;
+    let decision = |marker: &TraceMarker| match marker.event {
+        MarkerEvent::Protocol(_, ProtocolEvent::Decided { slot, log_command }) => {
+            Some((slot, log_command))
+        }
+        _ => None,
+    };
+    let Some(current) = decision(&markers[index]) else {
+        return false;
+    };
+    let mut earlier = markers.range(..index).rev().take(MAX_MARKERS_SEARCHED);
+    earlier.any(|marker| decision(marker) == Some(current))
+}

@@ -1,0 +1,171 @@
+//! Words the advice of a status.
+
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::localized::{LocalizedMsg, MsgArg};
+use quorate_core::msg;
+use quorate_run::probe::{Blocker, CombinedRepair, Remedy, Repair};
+
+use super::text::{request_name, sentences};
+use super::{Advice, Tolerance};
+
+/// If healing the links of more nodes than this would help, the advice is to heal all links
+/// instead.
+const MAX_NAMED_NODES: u8 = 3;
+
+impl Advice {
+    /// Returns the advice in one or two sentences. `role` is the protocol's word for its leader.
+    pub(super) fn to_message(&self, role: TextKey) -> LocalizedMsg {
+        match *self {
+            Advice::Rescue {
+                command,
+                ref remedy,
+                blocker,
+                ..
+            } => {
+                let (request, repairs) = (request_name(command), describe_remedy(remedy));
+                with_blocker(
+                    blocker,
+                    msg!("diagnosis.rescue", request = request, repairs = repairs),
+                )
+            }
+            Advice::Restore {
+                ref remedy,
+                blocker,
+                write_again,
+            } => {
+                let repairs = describe_remedy(remedy);
+                let advice = if write_again {
+                    msg!("diagnosis.write_again", repairs = repairs)
+                } else {
+                    msg!("diagnosis.restore", repairs = repairs)
+                };
+                with_blocker(blocker, advice)
+            }
+            Advice::Doomed { command, .. } => {
+                msg!("diagnosis.doomed", request = request_name(command))
+            }
+            Advice::Available {
+                serving,
+                only_elects,
+                tolerance,
+            } => {
+                let serving = (!serving.is_empty()).then(|| {
+                    if only_elects {
+                        msg!("diagnosis.electing_nodes", nodes = serving, role = role)
+                    } else {
+                        msg!("diagnosis.accepting_nodes", nodes = serving)
+                    }
+                });
+                let parts = serving.into_iter().chain(tolerance.map(describe_tolerance));
+                parts
+                    .reduce(sentences)
+                    .expect("the advice names serving nodes or a tolerance")
+            }
+        }
+    }
+}
+
+fn describe_tolerance(tolerance: Tolerance) -> LocalizedMsg {
+    match tolerance {
+        Tolerance::Failures { count, all_up } => match (count, all_up) {
+            (1, true) => msg!("diagnosis.tolerates_one"),
+            (_, true) => msg!("diagnosis.tolerates", count = count),
+            (1, false) => msg!("diagnosis.tolerates_one_more"),
+            (_, false) => msg!("diagnosis.tolerates_more", count = count),
+        },
+        Tolerance::Critical(nodes) => {
+            msg!("diagnosis.critical_nodes", nodes = MsgArg::AnyNode(nodes))
+        }
+    }
+}
+
+fn with_blocker(blocker: Option<Blocker>, advice: LocalizedMsg) -> LocalizedMsg {
+    let Some(Blocker { node, recipients }) = blocker else {
+        return advice;
+    };
+    sentences(
+        msg!(
+            "diagnosis.one_way_leader",
+            node = node,
+            heard_by = recipients
+        ),
+        advice,
+    )
+}
+
+fn describe_remedy(remedy: &Remedy) -> LocalizedMsg {
+    match remedy {
+        Remedy::AnyOf(repairs) => repair_phrases(repairs)
+            .into_iter()
+            .reduce(|first, second| msg!("diagnosis.or", first = first, second = second))
+            .expect("every repair has a phrase"),
+        Remedy::Combined(repair) => describe_combined(*repair),
+    }
+}
+
+/// Returns one phrase for each kind of repair.
+fn repair_phrases(repairs: &[Repair]) -> Vec<LocalizedMsg> {
+    let nodes = |select: fn(&Repair) -> Option<NodeId>| -> NodeSet {
+        repairs.iter().filter_map(select).collect()
+    };
+    let restarted = nodes(|repair| match repair {
+        Repair::Restart(node) => Some(*node),
+        _ => None,
+    });
+    let resumed = nodes(|repair| match repair {
+        Repair::Resume(node) => Some(*node),
+        _ => None,
+    });
+    let killed = nodes(|repair| match repair {
+        Repair::Kill(node) => Some(*node),
+        _ => None,
+    });
+    let healed = nodes(|repair| match repair {
+        Repair::Heal(Endpoint::Node(node)) => Some(*node),
+        _ => None,
+    });
+    let heals_all = repairs.contains(&Repair::HealAll);
+    let names_links = !healed.is_empty() && (healed.len() <= MAX_NAMED_NODES || !heals_all);
+    let reconnected = repairs.iter().find_map(|repair| match repair {
+        Repair::Heal(Endpoint::Client(client)) => Some(*client),
+        _ => None,
+    });
+    let phrases = [
+        (!restarted.is_empty())
+            .then(|| msg!("diagnosis.restart", nodes = MsgArg::AnyNode(restarted))),
+        (!resumed.is_empty()).then(|| msg!("diagnosis.resume", nodes = MsgArg::AnyNode(resumed))),
+        (!killed.is_empty()).then(|| msg!("diagnosis.kill", nodes = MsgArg::AnyNode(killed))),
+        names_links.then(|| {
+            if healed == killed {
+                msg!("diagnosis.heal_its_links")
+            } else {
+                msg!("diagnosis.heal", nodes = MsgArg::AnyNode(healed))
+            }
+        }),
+        (heals_all && !names_links).then(|| msg!("diagnosis.heal_all")),
+        reconnected
+            .filter(|_| !heals_all)
+            .map(|client| msg!("diagnosis.heal_client", client = client)),
+    ];
+    phrases.into_iter().flatten().collect()
+}
+
+fn describe_combined(repair: CombinedRepair) -> LocalizedMsg {
+    let (count, nodes) = (repair.count, repair.candidates);
+    let revival = match (repair.paused, count == nodes.len()) {
+        (false, true) => msg!("diagnosis.restart_all", nodes = nodes),
+        (false, false) => msg!("diagnosis.restart_any", count = count, nodes = nodes),
+        (true, true) => msg!("diagnosis.recover", nodes = nodes),
+        (true, false) => msg!("diagnosis.recover_any", count = count, nodes = nodes),
+    };
+    if repair.heal {
+        msg!(
+            "diagnosis.and",
+            first = msg!("diagnosis.heal_all"),
+            second = revival
+        )
+    } else {
+        revival
+    }
+}

@@ -1,0 +1,325 @@
+//! Words the lines of a status.
+
+use quorate_core::i18n::{Lang, render, render_capitalized};
+use quorate_core::ids::ClientId;
+use quorate_core::localized::{LocalizedMsg, MsgArg};
+use quorate_core::msg;
+use quorate_core::op::Command;
+use quorate_protocol_api::tally::Count;
+use quorate_protocol_api::view_model::TallyView;
+use quorate_protocol_api::view_model::blocktree::Confirmation;
+use quorate_run::properties::violations::describe_value;
+
+use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
+use super::{Commit, DiscardCause, Obstacle, Progress, Status, StatusKind, StatusLine, Vocabulary};
+
+/// A status in one language.
+#[derive(Clone, PartialEq, Debug)]
+pub struct StatusText {
+    pub lines: Vec<LineText>,
+    pub advice: Option<String>,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct LineText {
+    pub kind: StatusKind,
+    /// A few words, such as "Blocked."
+    pub headline: String,
+    /// The sentences that explain the headline.
+    pub body: String,
+}
+
+impl Status {
+    pub fn text(&self, lang: Lang) -> StatusText {
+        let lines = self.lines.iter().map(|line| {
+            let (headline, body) = describe_line(line, &self.vocabulary);
+            LineText {
+                kind: line.kind(),
+                headline: render(&headline, lang),
+                body: render_capitalized(&body, lang),
+            }
+        });
+        let advice = self.advice.as_ref();
+        StatusText {
+            lines: lines.collect(),
+            advice: advice.map(|advice| render(&advice.to_message(self.vocabulary.leader), lang)),
+        }
+    }
+
+    /// Returns the lines as plain text, separated by line breaks and without the advice.
+    pub fn to_plain_text(&self, lang: Lang) -> String {
+        let lines = self.text(lang).lines.into_iter();
+        let lines = lines.map(|line| render(&sentences(line.headline, line.body), lang));
+        lines.collect::<Vec<_>>().join("\n")
+    }
+}
+
+/// A headline and its body.
+type Wording = (LocalizedMsg, LocalizedMsg);
+
+fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
+    let role = vocabulary.leader;
+    match line {
+        StatusLine::Ready { leader: None } => (msg!("status.idle"), msg!("status.idle.body")),
+        StatusLine::Ready { leader: Some(node) } => (
+            msg!("status.idle"),
+            msg!("status.idle.with_leader", node = *node, role = role),
+        ),
+        StatusLine::AllDown => (msg!("status.blocked"), msg!("status.all_down")),
+        StatusLine::Unavailable => (msg!("status.blocked"), msg!("status.unavailable")),
+        StatusLine::NoLeader => (
+            msg!("status.no_leader", role = role),
+            msg!("status.no_leader.body", role = role),
+        ),
+        StatusLine::Vote(view) if view.tally.subject.is_election() => {
+            (msg!("status.electing", role = role), describe_count(view))
+        }
+        StatusLine::Vote(view) => describe_vote(view, vocabulary),
+        StatusLine::Request {
+            id,
+            command,
+            progress,
+        } => describe_progress(progress, id.client, *command, vocabulary),
+        StatusLine::Violated(state) => (msg!("status.violated"), state.reason.clone()),
+        StatusLine::Quiz => (msg!("status.quiz"), msg!("status.quiz.body")),
+        StatusLine::YourMove(node) => (msg!("play.status"), msg!("play.status.body", node = *node)),
+    }
+}
+
+fn describe_progress(
+    progress: &Progress,
+    client: ClientId,
+    command: Command,
+    vocabulary: &Vocabulary,
+) -> Wording {
+    let request = request_name(command);
+    match progress {
+        Progress::Sent => (
+            msg!("status.request_sent"),
+            msg!("status.request_sent.body", request = request),
+        ),
+        Progress::Waiting { node: None } => (
+            msg!("status.waiting"),
+            msg!("status.waiting.body", client = client, request = request),
+        ),
+        Progress::Waiting { node: Some(node) } => (
+            msg!("status.waiting"),
+            msg!("status.waiting.on_node", node = *node, request = request),
+        ),
+        Progress::Voting(view) => describe_vote(view, vocabulary),
+        Progress::Confirming(confirmation) => (
+            msg!("status.confirming"),
+            describe_confirmation(*confirmation, request),
+        ),
+        Progress::Blocked(Some(obstacle)) => (
+            msg!("status.blocked"),
+            describe_obstacle(obstacle, request, Tense::Present, vocabulary),
+        ),
+        Progress::Blocked(None) => (
+            msg!("status.blocked"),
+            msg!("status.blocked.body", request = request),
+        ),
+        Progress::TimedOut { obstacle, has_fate } => {
+            let headline = match has_fate {
+                true => msg!("status.not_committed"),
+                false if command.is_write() => msg!("status.outcome_unknown"),
+                false => msg!("status.timed_out"),
+            };
+            let body = match obstacle {
+                Some(obstacle) => sentences(
+                    describe_obstacle(obstacle, request, Tense::Past, vocabulary),
+                    msg!("status.gave_up", client = client),
+                ),
+                None if *has_fate => {
+                    msg!("status.still_pending", client = client, request = request)
+                }
+                None => msg!("status.gave_up_on", client = client, request = request),
+            };
+            (headline, body)
+        }
+        Progress::Acknowledged { has_fate: true } => (
+            msg!("status.acknowledged"),
+            msg!("status.acknowledged.pending", request = request),
+        ),
+        Progress::Acknowledged { has_fate: false } => (
+            msg!("status.acknowledged"),
+            msg!(
+                "status.acknowledged.body",
+                client = client,
+                request = request
+            ),
+        ),
+        Progress::Read(value) => {
+            let value = describe_value(command.key().expect("a read has a key"), *value);
+            (
+                msg!("status.answered"),
+                msg!("status.read", client = client, value = value),
+            )
+        }
+        Progress::Failed => (
+            msg!("status.failed"),
+            msg!("status.failed.body", client = client, request = request),
+        ),
+        Progress::Committed(commit) => describe_commit(commit, client, request, vocabulary),
+        Progress::Discarded {
+            cause,
+            is_client_unaware,
+            ..
+        } => {
+            let mut body = describe_discard(cause, request, vocabulary);
+            // The sentence about a stale leader fills the line.
+            let is_full = matches!(cause, DiscardCause::Obstacle(Obstacle::StaleLeader { .. }));
+            if *is_client_unaware && !is_full {
+                body = sentences(body, msg!("status.client_unaware", client = client));
+            }
+            (msg!("status.discarded"), body)
+        }
+        Progress::Lost { replaced_by } => {
+            let body = match replaced_by.filter(|other| other.is_write()) {
+                Some(other) => msg!(
+                    "status.lost.replaced",
+                    request = request,
+                    other = request_name(other)
+                ),
+                None => msg!("status.lost.body", request = request),
+            };
+            (msg!("status.lost"), body)
+        }
+    }
+}
+
+fn describe_commit(
+    commit: &Commit,
+    client: ClientId,
+    request: LocalizedMsg,
+    vocabulary: &Vocabulary,
+) -> Wording {
+    let decided = vocabulary.decided.clone();
+    match *commit {
+        Commit::Quorum(ref view) => {
+            let (count, nodes) = (view.tally.count_label(), view.tally.counted_voters());
+            let body = msg!(
+                "status.quorum",
+                request = request,
+                count = count,
+                unit = vote_unit(&view.tally),
+                nodes = nodes
+            );
+            (decided, body)
+        }
+        Commit::Stored(holders) if holders.is_empty() => {
+            (decided, msg!("status.took_effect", request = request))
+        }
+        Commit::Stored(holders) => (
+            decided,
+            msg!("status.stored", holders = holders, request = request),
+        ),
+        Commit::AfterTimeout => (
+            decided,
+            msg!("status.after_timeout", client = client, request = request),
+        ),
+        Commit::Provisional {
+            confirmations: None,
+        } => (
+            msg!("status.provisional"),
+            msg!("status.provisional.old", request = request),
+        ),
+        Commit::Provisional {
+            confirmations: Some(confirmations),
+        } => (
+            msg!("status.provisional"),
+            msg!(
+                "status.provisional.body",
+                request = request,
+                count = confirmations
+            ),
+        ),
+        Commit::Exposed(holders) => (
+            decided,
+            msg!("status.exposed", holders = holders, request = request),
+        ),
+        Commit::MissingFromLeader(node) => {
+            let role = vocabulary.leader;
+            let body = msg!(
+                "status.leader_lacks_write",
+                role = role,
+                node = node,
+                request = request
+            );
+            (msg!("status.at_risk"), body)
+        }
+    }
+}
+
+fn describe_vote(view: &TallyView, vocabulary: &Vocabulary) -> Wording {
+    let phase = vocabulary.phases[view.tally.phase];
+    (msg!("status.phase", name = phase), describe_count(view))
+}
+
+/// Describes a vote in progress, such as "Votes for x = 7: 2 of 5, 3 needed."
+fn describe_count(view: &TallyView) -> LocalizedMsg {
+    let (title, count) = (view.title.clone(), view.tally.count_label());
+    match view.tally.counts()[..] {
+        [
+            Count {
+                required: Some(required),
+                ..
+            },
+        ] => {
+            msg!(
+                "status.tally.needed",
+                title = title,
+                count = count,
+                required = required
+            )
+        }
+        _ => msg!("status.tally", title = title, count = count),
+    }
+}
+
+fn describe_confirmation(confirmation: Confirmation, request: LocalizedMsg) -> LocalizedMsg {
+    match confirmation {
+        Confirmation::Blocks { depth, required } => msg!(
+            "status.confirming.blocks",
+            request = request,
+            count = depth,
+            required = required
+        ),
+        Confirmation::Checkpoint {
+            height,
+            votes,
+            required,
+        } if votes >= required => msg!(
+            "status.confirming.inclusion",
+            request = request,
+            height = height
+        ),
+        Confirmation::Checkpoint {
+            height,
+            votes,
+            required,
+        } => msg!(
+            "status.confirming.checkpoint",
+            request = request,
+            height = height,
+            count = votes,
+            required = required
+        ),
+    }
+}
+
+/// Names a request within a sentence. Anything but a plain write is quoted.
+pub(super) fn request_name(command: Command) -> LocalizedMsg {
+    match command {
+        Command::Write { .. } => msg!("value.command", command = command),
+        _ => msg!("status.quoted_request", command = command),
+    }
+}
+
+pub(super) fn sentences(first: impl Into<MsgArg>, second: impl Into<MsgArg>) -> LocalizedMsg {
+    msg!(
+        "status.sentences",
+        first = first.into(),
+        second = second.into()
+    )
+}

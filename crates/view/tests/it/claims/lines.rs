@@ -1,0 +1,341 @@
+//! Checks the lines of a status against the state of the nodes and the clients.
+
+use quorate_core::ids::NodeId;
+use quorate_core::key;
+use quorate_core::localized::MsgArg;
+use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::RoleKind;
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_run::{ClientOp, Fate, PropertyState, Run};
+use quorate_view::status::{Commit, DiscardCause, Progress, StatusLine};
+use quorate_view::{ClusterView, retained_event};
+
+use super::disk_history::{DiskHistory, greatest_depth};
+use super::obstacles::check_obstacle;
+use super::random_run::{all_nodes, nodes_with_status};
+use super::tallies::{check_leading_candidate, check_stage_agrees, check_tally};
+
+/// What the claims are checked against.
+pub struct Evidence<'a> {
+    pub run: &'a Run,
+    pub cluster: &'a ClusterView,
+    pub disks: &'a DiskHistory,
+}
+
+pub fn check_lines(
+    run: &Run,
+    cluster: &ClusterView,
+    disks: &DiskHistory,
+    lines: &[StatusLine],
+) -> Result<(), String> {
+    let evidence = Evidence {
+        run,
+        cluster,
+        disks,
+    };
+    lines
+        .iter()
+        .try_for_each(|line| evidence.check_line(line))?;
+    for view in &cluster.tallies {
+        check_tally(&evidence, view)
+            .and_then(|()| check_leading_candidate(&evidence, view))
+            .map_err(|error| format!("{error}, for {:?} on the stage", view.tally))?;
+    }
+    evidence.check_loss_is_reported(&lines[0])
+}
+
+impl Evidence<'_> {
+    fn check_line(&self, line: &StatusLine) -> Result<(), String> {
+        let running = nodes_with_status(self.run, NodeStatus::Up);
+        let is_leader = |node: NodeId| {
+            running.contains(node) && self.cluster.nodes[node.index()].view.kind == RoleKind::Leader
+        };
+        match line {
+            StatusLine::Ready { leader } => {
+                ensure!(leader.is_none_or(is_leader), "the node does not lead");
+            }
+            StatusLine::AllDown => {
+                ensure!(running.is_empty(), "a node is running");
+            }
+            StatusLine::NoLeader => {
+                ensure!(!running.iter().any(is_leader), "a node leads");
+            }
+            StatusLine::Vote(view) => check_tally(self, view)?,
+            StatusLine::Request {
+                id,
+                command,
+                progress,
+            } => {
+                let request = self.request(*id).ok_or("no client made the request")?;
+                ensure!(request.command == *command, "the command differs");
+                self.check_progress(*id, request, progress)?;
+            }
+            StatusLine::Violated(state) => self.check_violation(state)?,
+            StatusLine::Unavailable | StatusLine::Quiz | StatusLine::YourMove(_) => {
+                return Err("only a diagnosis or an activity can produce this line".to_owned());
+            }
+        }
+        Ok(())
+    }
+
+    fn request(&self, id: RequestId) -> Option<ClientOp> {
+        let mut history = self.run.history(usize::MAX).into_iter();
+        history.find(|request| (request.client, request.number) == (id.client, id.number))
+    }
+
+    fn check_progress(
+        &self,
+        id: RequestId,
+        request: ClientOp,
+        progress: &Progress,
+    ) -> Result<(), String> {
+        let world = &self.run.cursor().world;
+        let (write, response) = (request.command, request.answered.map(|(_, told)| told));
+        let pending = world.clients[id.client.index()].client.pending;
+        let is_waiting = pending.is_some_and(|pending| pending.id == id);
+        match progress {
+            Progress::Sent => {
+                let is_in_flight = world.in_flight().any(
+                    |sent| matches!(sent.body, MessageBody::Request { id: other, .. } if other == id),
+                );
+                ensure!(is_in_flight, "the request is not in flight");
+            }
+            Progress::Waiting { .. } | Progress::Confirming(_) => {
+                ensure!(is_waiting, "the client is not waiting");
+            }
+            Progress::Voting(view) => {
+                ensure!(is_waiting, "the client is not waiting");
+                check_tally(self, view)?;
+                check_stage_agrees(self, view)?;
+            }
+            Progress::Blocked(obstacle) => {
+                ensure!(is_waiting, "the client is not waiting");
+                let mut obstacle = obstacle.iter();
+                obstacle.try_for_each(|obstacle| check_obstacle(self, id, obstacle))?;
+            }
+            Progress::TimedOut { obstacle, .. } => {
+                ensure!(
+                    !is_waiting && !is_acknowledged(request),
+                    "the client has not given up"
+                );
+                let mut obstacle = obstacle.iter();
+                obstacle.try_for_each(|obstacle| check_obstacle(self, id, obstacle))?;
+            }
+            Progress::Acknowledged { .. } => {
+                ensure!(is_acknowledged(request), "it was not acknowledged");
+            }
+            Progress::Read(value) => {
+                ensure!(
+                    response == Some(Response::Done { value: *value }),
+                    "the result differs"
+                );
+            }
+            Progress::Failed => {
+                ensure!(response == Some(Response::Failed), "it has not failed");
+            }
+            Progress::Committed(commit) => {
+                ensure!(self.destroyed_at(write).is_none(), "no node has it");
+                self.check_commit(write, response, commit)?;
+            }
+            Progress::Discarded {
+                cause,
+                is_client_unaware,
+                ..
+            } => {
+                ensure!(!is_acknowledged(request), "it was acknowledged");
+                ensure!(
+                    *is_client_unaware == (response == Some(Response::Indeterminate)),
+                    "the client was told {response:?}"
+                );
+                match cause {
+                    DiscardCause::Obstacle(obstacle) => check_obstacle(self, id, obstacle)?,
+                    DiscardCause::Refused(_) => {
+                        ensure!(response == Some(Response::Failed), "it has not failed");
+                    }
+                    DiscardCause::NeverStored => {
+                        let past_holders = self.disks.past_holders(self.run, write);
+                        ensure!(past_holders.is_empty(), "{past_holders:?} stored it");
+                    }
+                    DiscardCause::Replaced(other) => self.check_replacement(write, *other)?,
+                    DiscardCause::Other => {}
+                }
+            }
+            Progress::Lost { replaced_by } => {
+                ensure!(is_acknowledged(request), "it was not acknowledged");
+                let holders = self.disks.holders(self.run, write);
+                ensure!(holders != all_nodes(self.run), "every node stores it");
+                if let Some(other) = replaced_by.filter(|other| other.is_write()) {
+                    self.check_replacement(write, other)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn check_commit(
+        &self,
+        write: Command,
+        response: Option<Response>,
+        commit: &Commit,
+    ) -> Result<(), String> {
+        let holders = self.disks.holders(self.run, write);
+        match *commit {
+            Commit::Quorum(ref view) => {
+                check_tally(self, view)?;
+                check_stage_agrees(self, view)?;
+                let tally = &view.tally;
+                let counts = tally.counts();
+                ensure!(
+                    tally.subject.command().is_some(),
+                    "the votes are for no command"
+                );
+                ensure!(
+                    counts
+                        .iter()
+                        .all(|count| Some(count.votes) >= count.required),
+                    "the votes are too few"
+                );
+            }
+            Commit::Stored(claimed) => {
+                ensure!(
+                    claimed.difference(holders).is_empty(),
+                    "{holders:?} store it"
+                );
+            }
+            Commit::Exposed(claimed) => {
+                ensure!(claimed == holders, "{holders:?} store it");
+            }
+            Commit::AfterTimeout => {
+                ensure!(
+                    response == Some(Response::Indeterminate),
+                    "the client was told"
+                );
+            }
+            Commit::Provisional { confirmations } => {
+                let depth = greatest_depth(self.run, write);
+                ensure!(
+                    confirmations.is_none_or(|claimed| Some(claimed) == depth),
+                    "its depth is {depth:?}"
+                );
+            }
+            Commit::MissingFromLeader(leader) => {
+                ensure!(!holders.contains(leader), "the leader stores it");
+            }
+        }
+        Ok(())
+    }
+
+    fn check_replacement(&self, write: Command, other: Command) -> Result<(), String> {
+        let past_holders = self.disks.past_holders(self.run, other);
+        let is_known = self
+            .run
+            .history(usize::MAX)
+            .iter()
+            .any(|request| request.command == other);
+        ensure!(write != other, "it replaced itself");
+        // A node can also lose its slot to a payment that an attacker has made up.
+        ensure!(
+            !is_known || !past_holders.is_empty(),
+            "no node stored {other:?}"
+        );
+        Ok(())
+    }
+
+    /// Checks the nodes that a durability violation names as having had the write.
+    fn check_violation(&self, state: &PropertyState) -> Result<(), String> {
+        let reason = &state.reason;
+        let argument = |name: &str| {
+            let mut args = reason.args.iter();
+            args.find(|(other, _)| *other == name).map(|(_, arg)| arg)
+        };
+        let named = match argument("holders").or(argument("nodes")) {
+            Some(MsgArg::Nodes(nodes)) => *nodes,
+            _ => return Ok(()),
+        };
+        let Some(&MsgArg::Command(write @ Command::Write { .. })) = argument("command") else {
+            return Ok(());
+        };
+        let past_holders = self.disks.past_holders(self.run, write);
+        ensure!(
+            named.difference(past_holders).is_empty(),
+            "only {past_holders:?} had it"
+        );
+        if reason.key == key!("violation.durability") {
+            // "Only these had it" is false if they are what remains of a larger set.
+            let step = state.violated_at.map_or(0, |position| position.step);
+            let changes = self.disks.changes_of(self.run, write);
+            let before = changes.take_while(|(since, _)| *since < step).last();
+            let has_shrunk = before.is_some_and(|(_, holders)| holders.len() > named.len());
+            ensure!(!has_shrunk, "{past_holders:?} had it");
+        }
+        Ok(())
+    }
+
+    /// Requires the first line to report a loss if an acknowledged write has vanished since the
+    /// latest request.
+    fn check_loss_is_reported(&self, first: &StatusLine) -> Result<(), String> {
+        let Some(latest) = self.run.requests().next_back() else {
+            return Ok(());
+        };
+        let is_news = |request: &ClientOp| {
+            let destroyed_at = self.destroyed_at(request.command);
+            is_acknowledged(*request)
+                && destroyed_at.is_some_and(|step| step > latest.invoke_step + 1)
+        };
+        let is_reported = matches!(
+            first,
+            StatusLine::Request {
+                progress: Progress::Lost { .. },
+                ..
+            }
+        );
+        match self.run.history(usize::MAX).into_iter().find(is_news) {
+            Some(lost) if !is_reported && !self.was_lost_before(lost, latest.invoke_step) => {
+                Err(format!("{:?} is lost", lost.command))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns whether the status has already reported the loss before step `step`, as it does once
+    /// only crashed nodes have the write.
+    fn was_lost_before(&self, write: ClientOp, step: u64) -> bool {
+        let mut past = self.run.copy_to_cursor();
+        past.seek_to_step(step);
+        let id = RequestId {
+            client: write.client,
+            number: write.number,
+        };
+        past.fate(id).is_some_and(|write| write.fate == Fate::Lost)
+    }
+
+    /// Returns the step at which the last copy of a write vanished, unless a message could restore it
+    /// or a register has simply overwritten it.
+    fn destroyed_at(&self, write: Command) -> Option<u64> {
+        let world = &self.run.cursor().world;
+        let (step, holders) = self.disks.changes_of(self.run, write).last()?;
+        let is_register = matches!(
+            world.protocol.write_storage(),
+            WriteStorage::Versions { .. }
+        );
+        let has_rival = || {
+            let mut history = self.run.history(usize::MAX).into_iter();
+            history.any(|other| {
+                other.command != write
+                    && other.command.is_write()
+                    && other.command.key() == write.key()
+            })
+        };
+        let is_gone = holders.is_empty() && !(is_register && has_rival());
+        // Any message that was sent while a copy existed may carry it.
+        let vanished_at = retained_event(self.run, step - 1)?.at;
+        let may_return = || world.in_flight().any(|sent| sent.sent_at <= vanished_at);
+        (is_gone && !may_return()).then_some(step)
+    }
+}
+
+fn is_acknowledged(request: ClientOp) -> bool {
+    matches!(request.answered, Some((_, Response::Done { .. })))
+}

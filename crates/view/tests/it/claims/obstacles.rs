@@ -1,0 +1,89 @@
+//! Checks the reasons that a status gives for a request that has not succeeded.
+
+use quorate_core::ids::{Micros, NodeId};
+use quorate_core::op::RequestId;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::RoleKind;
+use quorate_run::Run;
+use quorate_view::status::{Obstacle, QuorumShortage};
+
+use super::lines::Evidence;
+use super::random_run::{all_nodes, nodes_with_status};
+use super::tallies::{check_stage_agrees, check_tally};
+
+pub fn check_obstacle(
+    evidence: &Evidence,
+    id: RequestId,
+    obstacle: &Obstacle,
+) -> Result<(), String> {
+    let run = evidence.run;
+    match obstacle {
+        Obstacle::TooFewVotes(view) => {
+            check_tally(evidence, view)?;
+            check_stage_agrees(evidence, view)?;
+            let mut counts = view.tally.counts().into_iter();
+            let is_short = counts.any(|count| Some(count.votes) < count.required);
+            ensure!(is_short, "the votes are enough");
+        }
+        Obstacle::StaleLeader { view, successor } => {
+            check_obstacle(evidence, id, &Obstacle::TooFewVotes(view.clone()))?;
+            let [stale, newer] = [view.tally.collector, *successor].map(|node| {
+                let durable = &run.cursor().world.nodes[node.index()].durable;
+                let leads = evidence.cluster.nodes[node.index()].view.kind == RoleKind::Leader;
+                leads.then(|| run.cursor().world.protocol.term(durable))
+            });
+            ensure!(stale.is_some() && newer.is_some(), "only one of them leads");
+            let is_ordered = stale < newer || stale == Some(None);
+            ensure!(is_ordered, "the terms are {stale:?} and {newer:?}");
+        }
+        Obstacle::TooFewNodes(shortage) => {
+            let past = rewound_to_answer(run, id);
+            check_shortage(past.as_ref().unwrap_or(run), *shortage)?;
+        }
+        Obstacle::NoLeader => {
+            let running = nodes_with_status(run, NodeStatus::Up);
+            let leads = |node: NodeId| {
+                running.contains(node)
+                    && evidence.cluster.nodes[node.index()].view.kind == RoleKind::Leader
+            };
+            let mut sides = run.cursor().world.network.components().into_iter();
+            let is_leaderless = sides.any(|side| !side.iter().any(leads));
+            ensure!(is_leaderless, "every side has a leader");
+        }
+        Obstacle::Rejected(_) => {}
+    }
+    Ok(())
+}
+
+fn check_shortage(run: &Run, shortage: QuorumShortage) -> Result<(), String> {
+    let QuorumShortage {
+        reachable,
+        voters,
+        has_non_voters,
+        needs_majority,
+    } = shortage;
+    let running = nodes_with_status(run, NodeStatus::Up).intersection(voters);
+    let mut sides = run.cursor().world.network.components().into_iter();
+    let is_a_side = sides.any(|side| side.intersection(running) == reachable);
+    ensure!(is_a_side, "no side has these running voters");
+    let has_majority = 2 * reachable.len() > voters.len();
+    ensure!(!(needs_majority && has_majority), "they are a majority");
+    ensure!(
+        has_non_voters == (voters != all_nodes(run)),
+        "the voters are {voters:?}"
+    );
+    Ok(())
+}
+
+/// Returns a copy of the run at the event that ended a request, or `None` if its client is waiting.
+fn rewound_to_answer(run: &Run, id: RequestId) -> Option<Run> {
+    let answer = |run: &Run| run.requests().find(|request| request.id == id)?.answered;
+    let (at, _) = answer(run)?;
+    let mut past = run.copy_to_cursor();
+    past.seek_to_time(at.saturating_sub(Micros(1)));
+    while answer(&past).is_none() {
+        past.step_forward();
+    }
+    Some(past)
+}

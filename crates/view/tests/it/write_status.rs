@@ -1,0 +1,452 @@
+//! Tests of what the status says about writes that are blocked, discarded or lost.
+
+use quorate_core::i18n::Lang;
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::op::{AdminCommand, Command, Key};
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::view_model::RoleKind;
+use quorate_run::{Run, catalog, open};
+use quorate_sim::action::Action;
+use quorate_sim::scenario::Scenario;
+use quorate_view::cluster_view;
+use quorate_view::status::{Advice, StatusKind, StatusLine, Tolerance, diagnosed_status, status};
+
+const A: ClientId = ClientId(0);
+const B: ClientId = ClientId(1);
+
+/// A protocol's id and parameters.
+type Setup = (&'static str, &'static [(&'static str, &'static str)]);
+
+const MAJORITY_PROTOCOLS: [Setup; 5] = [
+    ("vote", &[("mode", "leaderless"), ("give_up_ms", "2000")]),
+    ("vote", &[("mode", "coordinator")]),
+    ("raft", &[]),
+    ("paxos", &[("mode", "multi")]),
+    ("zab", &[]),
+];
+
+/// Returns a cluster that has committed x = 1. Its clients wait for three seconds.
+fn cluster((protocol, params): Setup, nodes: u8) -> Run {
+    let mut scenario = Scenario {
+        schedule: Vec::new(),
+        ..catalog::default_for_protocol(protocol)
+    };
+    scenario.clients.count = 2;
+    scenario.clients.timeout = Micros::from_millis(3_000);
+    let params = params.iter();
+    let params = params.map(|(name, value)| ((*name).to_owned(), ParamValue::from_input(value)));
+    scenario.params.extend(params);
+    let nodes = ParamValue::Number(nodes.into());
+    scenario.params.insert("nodes".to_owned(), nodes);
+    let mut run = open(&scenario).expect("the scenario is valid");
+    wait(&mut run, 5_000);
+    write(&mut run, A, 1);
+    wait(&mut run, 2_000);
+    run
+}
+
+fn wait(run: &mut Run, millis: u64) {
+    let now = run.position().at;
+    run.advance_to(now.saturating_add(Micros::from_millis(millis)));
+}
+
+fn act(run: &mut Run, action: Action) {
+    run.act(action).expect("the action is valid");
+}
+
+fn write(run: &mut Run, client: ClientId, value: u32) {
+    let (node, command) = (None, Command::Write { key: Key(0), value });
+    act(
+        run,
+        Action::RequestOnce {
+            client,
+            node,
+            command,
+        },
+    );
+}
+
+/// Returns the leader, or else the first node, followed by the other nodes.
+fn nodes_from_leader(run: &Run) -> Vec<NodeId> {
+    let cluster = cluster_view(run);
+    let leader = cluster.coordinator.filter(|_| cluster.has_leader);
+    let replicas = cluster.nodes.iter().filter(|node| !node.is_service);
+    let mut nodes: Vec<NodeId> = replicas.map(|node| node.id).collect();
+    nodes.sort_by_key(|node| Some(*node) != leader);
+    nodes
+}
+
+/// Partitions client B and `count` nodes, including the leader, from client A and the rest.
+fn cut_off_leader(run: &mut Run, count: usize) {
+    let nodes = nodes_from_leader(run);
+    act(
+        run,
+        Action::Partition(nodes[..count].iter().copied().collect()),
+    );
+    for (client, node) in [(A, nodes[count]), (B, nodes[0])] {
+        act(run, Action::PlaceClient { client, node });
+    }
+}
+
+fn lines(run: &Run) -> Vec<String> {
+    let text = diagnosed_status(run).to_plain_text(Lang::En);
+    text.lines().map(str::to_owned).collect()
+}
+
+#[test]
+fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
+    for setup in MAJORITY_PROTOCOLS {
+        let mut run = cluster(setup, 7);
+        cut_off_leader(&mut run, 3);
+        write(&mut run, B, 3);
+        wait(&mut run, 8_000);
+        write(&mut run, A, 2);
+        wait(&mut run, 30_000);
+        let during = lines(&run);
+        assert!(
+            during[0].contains("x = 2 got 4 of 7"),
+            "{setup:?}: {during:?}"
+        );
+        assert!(
+            during[1].contains("x = 3 got only 3 of 7") && during[1].contains(": no majority."),
+            "{setup:?}: {during:?}"
+        );
+        let cluster = cluster_view(&run);
+        let roles = cluster.nodes.iter().map(|node| node.view.kind);
+        assert_eq!(
+            during[1].contains("still acts as"),
+            roles.filter(|role| *role == RoleKind::Leader).count() == 2,
+            "{setup:?}: {during:?}"
+        );
+
+        act(&mut run, Action::HealAll);
+        wait(&mut run, 20_000);
+        let after = lines(&run);
+        assert_eq!(after[0], during[0], "{setup:?}");
+        assert!(
+            after[1].starts_with("Will never commit. x = 3"),
+            "{setup:?}: {after:?}"
+        );
+    }
+}
+
+#[test]
+fn read_is_reported_next_to_the_write_only_if_it_has_missed_it() {
+    let mut run = cluster(("raft", &[("reads", "stale")]), 5);
+    cut_off_leader(&mut run, 2);
+    wait(&mut run, 8_000);
+    write(&mut run, A, 2);
+    wait(&mut run, 2_000);
+    for (client, expected) in [(A, None), (B, Some("Answered. Client B read x = 1."))] {
+        let (node, command) = (None, Command::Read { key: Key(0) });
+        let read = Action::RequestOnce {
+            client,
+            node,
+            command,
+        };
+        act(&mut run, read);
+        wait(&mut run, 1_000);
+        let lines = lines(&run);
+        assert!(lines[0].starts_with("Committed. x = 2"), "{lines:?}");
+        assert_eq!(lines.get(1).map(String::as_str), expected);
+    }
+}
+
+#[test]
+fn blocked_write_keeps_its_reason_after_its_client_gives_up() {
+    for setup in MAJORITY_PROTOCOLS
+        .into_iter()
+        .chain([("register", &[("read", "3"), ("write", "3")][..])])
+    {
+        let mut run = cluster(setup, 5);
+        for node in nodes_from_leader(&run).split_off(2) {
+            act(&mut run, Action::Kill(node));
+        }
+        write(&mut run, A, 2);
+        for millis in [500, 30_000] {
+            wait(&mut run, millis);
+            let lines = lines(&run);
+            assert!(
+                lines[0].contains("only 2 of 5") && lines[0].contains(": no majority."),
+                "{setup:?}: {lines:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn blocked_write_does_not_count_its_votes_while_they_arrive() {
+    let mut run = cluster(MAJORITY_PROTOCOLS[0], 7);
+    cut_off_leader(&mut run, 3);
+    write(&mut run, B, 3);
+    for _ in 0..60 {
+        wait(&mut run, 5);
+        let status = status(&run, &cluster_view(&run), &[], None);
+        let text = status.to_plain_text(Lang::En);
+        assert!(text.contains("only 3 of 7"), "{text}");
+    }
+}
+
+#[test]
+fn observers_are_not_counted_as_progress_toward_a_quorum() {
+    let scenario = catalog::by_id("zab-observers").expect("the scenario exists");
+    let mut run = open(&scenario).expect("the scenario is valid");
+    wait(&mut run, 20_000);
+    let lines = lines(&run);
+    assert_eq!(
+        lines,
+        ["Blocked. x = 9 can reach only 1 of 3 voting nodes: no majority."]
+    );
+}
+
+#[test]
+fn write_that_found_no_leader_keeps_its_reason_after_healing() {
+    for setup in [("raft", &[][..]), ("paxos", &[("mode", "multi")][..])] {
+        let mut run = cluster(setup, 7);
+        cut_off_leader(&mut run, 4);
+        wait(&mut run, 5_000);
+        write(&mut run, A, 3);
+        wait(&mut run, 500);
+        let advice = diagnosed_status(&run).text(Lang::En).advice;
+        assert_eq!(
+            advice.as_deref(),
+            Some("To commit x = 3, heal the network.")
+        );
+        wait(&mut run, 30_000);
+        act(&mut run, Action::HealAll);
+        wait(&mut run, 5_000);
+        assert_eq!(
+            lines(&run),
+            [
+                "Will never commit. x = 3 could reach only 3 of 7 nodes: no majority. \
+                 Client A doesn't know this."
+            ]
+        );
+    }
+}
+
+#[test]
+fn read_at_an_isolated_raft_leader_counts_its_heartbeat_replies() {
+    let mut run = cluster(("raft", &[("reads", "index")]), 5);
+    cut_off_leader(&mut run, 2);
+    let (client, command) = (B, Command::Read { key: Key(0) });
+    let node = Some(nodes_from_leader(&run)[0]);
+    act(
+        &mut run,
+        Action::RequestOnce {
+            client,
+            node,
+            command,
+        },
+    );
+    wait(&mut run, 500);
+    assert_eq!(
+        lines(&run),
+        ["Blocked. “read x” got only 2 of 5 replies: no majority."]
+    );
+}
+
+#[test]
+fn refusal_or_a_missing_leader_is_explained() {
+    for (id, reason) in [
+        ("kafka-not-enough-replicas", "too few replicas were in sync"),
+        ("kafka-single-replica-isr", "can't reach a leader"),
+        ("lock-fencing", "its fencing token was out of date"),
+        ("paxos-backoff", "another value had been chosen"),
+        ("redis-min-replicas", "could reach too few replicas"),
+    ] {
+        let mut run = open(&catalog::by_id(id).expect("the scenario exists")).expect("it is valid");
+        wait(&mut run, 130_000);
+        let lines = lines(&run);
+        assert!(lines.concat().contains(reason), "{id}: {lines:?}");
+    }
+}
+
+#[test]
+fn advice_changes_once_the_proposer_has_given_up() {
+    let mut run = cluster(MAJORITY_PROTOCOLS[0], 5);
+    for node in 2..5 {
+        act(&mut run, Action::Kill(NodeId(node)));
+    }
+    write(&mut run, A, 2);
+    let mut advice_after = |millis| {
+        wait(&mut run, millis);
+        let advice = diagnosed_status(&run).text(Lang::En).advice;
+        (advice.expect("a repair helps"), run.probe_cache_key())
+    };
+    let (before, key_before) = advice_after(500);
+    assert_eq!(before, "To commit x = 2, restart node 3, 4 or 5.");
+    let (after, key_after) = advice_after(2_000);
+    assert_eq!(after, "First restart node 3, 4 or 5, then write again.");
+    assert_ne!(key_before.pending_outcomes, key_after.pending_outcomes);
+}
+
+/// Healing rescues a deposed leader's write only until the other side has replaced that leader.
+#[test]
+fn healing_is_advised_only_while_it_rescues_the_write() {
+    for (setup, nodes, minority) in [(("raft", &[][..]), 5, 2), (("kafka_isr", &[][..]), 3, 1)] {
+        let mut was_advised = Vec::new();
+        for millis in [200, 2_900, 10_000] {
+            let mut run = cluster(setup, nodes);
+            cut_off_leader(&mut run, minority);
+            write(&mut run, B, 2);
+            wait(&mut run, millis);
+            let is_advised = matches!(diagnosed_status(&run).advice, Some(Advice::Rescue { .. }));
+            act(&mut run, Action::HealAll);
+            wait(&mut run, 20_000);
+            let status = diagnosed_status(&run);
+            let is_committed = status.kind() == StatusKind::Committed;
+            assert_eq!(
+                is_advised, is_committed,
+                "{setup:?} after {millis} ms: {status:?}"
+            );
+            was_advised.push(is_advised);
+        }
+        assert!(
+            was_advised[0] && !was_advised[2],
+            "{setup:?}: {was_advised:?}"
+        );
+    }
+}
+
+#[test]
+fn lost_write_comes_first_until_the_next_request() {
+    let mut run = cluster(("primary_backup", &[]), 5);
+    cut_off_leader(&mut run, 2);
+    write(&mut run, B, 3);
+    wait(&mut run, 300);
+    for _ in 0..200 {
+        wait(&mut run, 50);
+        let text = status(&run, &cluster_view(&run), &[], None).to_plain_text(Lang::En);
+        assert!(
+            text.contains("can still be lost") || text.contains("at risk"),
+            "{text}"
+        );
+    }
+    write(&mut run, A, 2);
+    wait(&mut run, 2_000);
+    let during = lines(&run);
+    assert!(during[0].ends_with("have stored x = 2."), "{during:?}");
+    assert!(during[1].starts_with("Write at risk."), "{during:?}");
+
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 20_000);
+    let after = lines(&run);
+    assert!(
+        after[0].starts_with("Lost. x = 3 was acknowledged"),
+        "{after:?}"
+    );
+    assert_eq!(diagnosed_status(&run).kind(), StatusKind::Lost);
+
+    write(&mut run, A, 4);
+    wait(&mut run, 2_000);
+    assert_eq!(diagnosed_status(&run).kind(), StatusKind::Committed);
+}
+
+#[test]
+fn figure_8_says_that_a_majority_stored_the_entry() {
+    let scenario = catalog::by_id("raft-figure-8").expect("the scenario exists");
+    let mut run = open(&scenario).expect("the scenario is valid");
+    wait(&mut run, 12_000);
+    let mut properties = run.properties().into_iter();
+    let durability = properties.find(|state| state.property.id == PropertyId::DecisionDurability);
+    let reason = durability.expect("Raft guarantees durability").reason;
+    assert_eq!(
+        quorate_core::i18n::render(&reason, Lang::En),
+        "x = 4 was committed at log index 2 and stored on nodes 1, 2 and 3, but then node 2 lost it."
+    );
+}
+
+#[test]
+fn tolerated_failures_follow_a_membership_change() {
+    for mode in [
+        &[("membership_change", "single")],
+        &[("membership_change", "joint")],
+    ] {
+        let mut run = cluster(("raft", mode), 5);
+        let nodes = nodes_from_leader(&run);
+        let (node, command) = (nodes[0], AdminCommand::Remove(nodes[4]));
+        act(&mut run, Action::Admin { node, command });
+        let key = run.probe_cache_key();
+        for millis in [10, 1_000] {
+            wait(&mut run, millis);
+            let Some(Advice::Available { tolerance, .. }) = diagnosed_status(&run).advice else {
+                panic!("{mode:?}: the cluster is available");
+            };
+            let (count, all_up) = (1, true);
+            assert_eq!(
+                tolerance,
+                Some(Tolerance::Failures { count, all_up }),
+                "{mode:?}"
+            );
+        }
+        assert_ne!(run.probe_cache_key(), key, "{mode:?}");
+    }
+}
+
+#[test]
+fn no_tolerance_is_claimed_when_no_node_is_left_to_fail() {
+    let mut run = cluster(("queue", &[]), 3);
+    assert!(diagnosed_status(&run).advice.is_some());
+    for node in NodeSet::all(3).iter() {
+        act(&mut run, Action::Kill(node));
+    }
+    assert_eq!(diagnosed_status(&run).advice, None);
+}
+
+#[test]
+fn leader_is_called_by_the_name_that_the_stage_uses() {
+    for (setup, role) in [
+        (("vote", &[("mode", "coordinator")][..]), "coordinator"),
+        (("primary_backup", &[][..]), "primary"),
+    ] {
+        let mut run = cluster(setup, 5);
+        let leader = nodes_from_leader(&run)[0];
+        act(&mut run, Action::Kill(leader));
+        let text = diagnosed_status(&run).to_plain_text(Lang::En);
+        assert!(text.contains(role) && !text.contains("leader"), "{text}");
+    }
+}
+
+#[test]
+fn failure_on_either_side_is_hidden_before_a_question() {
+    let mut run = cluster(("raft", &[]), 5);
+    cut_off_leader(&mut run, 3);
+    write(&mut run, B, 2);
+    wait(&mut run, 500);
+    let committed = diagnosed_status(&run);
+    assert_eq!(
+        committed.clone().before_answer(false).lines,
+        committed.lines
+    );
+    assert_eq!(committed.before_answer(true).lines, [StatusLine::Quiz]);
+
+    write(&mut run, A, 3);
+    wait(&mut run, 100);
+    let status = diagnosed_status(&run);
+    assert_eq!(status.lines[1].kind(), StatusKind::Blocked, "{status:?}");
+    let hidden = status.before_answer(false);
+    assert_eq!(
+        (hidden.lines, hidden.advice),
+        (vec![StatusLine::Quiz], None)
+    );
+}
+
+#[test]
+fn byzantine_quorum_is_not_called_a_majority() {
+    let mut run = open(&catalog::default_for_protocol("pbft")).expect("the scenario is valid");
+    wait(&mut run, 5_000);
+    for node in [2, 3] {
+        act(&mut run, Action::Kill(NodeId(node)));
+    }
+    write(&mut run, A, 3);
+    for _ in 0..40 {
+        wait(&mut run, 250);
+        let text = lines(&run).join(" ");
+        assert!(
+            text.contains("2 of 4") && !text.contains("majority"),
+            "{text}"
+        );
+    }
+}
