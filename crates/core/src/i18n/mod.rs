@@ -17,6 +17,10 @@ use format::Segment;
 
 /// The largest node set that is listed without ranges.
 const MAX_LISTED_NODES: u8 = 6;
+/// A list of nodes that would have more numbers and ranges than this is cut short.
+const MAX_LIST_ITEMS: usize = 7;
+/// The number of nodes that such a list names.
+const NAMED_NODES_IN_SHORT_LIST: usize = 3;
 
 /// A supported UI language.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -232,14 +236,20 @@ pub fn format_duration(duration: Micros, lang: Lang) -> String {
     }
 }
 
-/// Formats a node set as "1, 2 and 4". Larger sets use ranges: "1–16 and 20".
+/// Formats a node set as "1, 2 and 4". Larger sets use ranges, as in "1–16 and 20", or count
+/// the rest, as in "1, 3, 4 and 48 others".
 pub(crate) fn format_node_list(nodes: NodeSet, lang: Lang) -> String {
     let labels: Vec<u32> = nodes.iter().map(|node| node.display_number()).collect();
-    let items = if nodes.len() > MAX_LISTED_NODES {
+    let mut items = if nodes.len() > MAX_LISTED_NODES {
         collapse_ranges(&labels)
     } else {
         labels.iter().map(u32::to_string).collect()
     };
+    if items.len() > MAX_LIST_ITEMS {
+        let (named, rest) = labels.split_at(NAMED_NODES_IN_SHORT_LIST);
+        let others = render(&msg!("common.others", count = rest.len() as u32), lang);
+        items = named.iter().map(u32::to_string).chain([others]).collect();
+    }
     join_list(&items, key!("common.and"), lang)
 }
 
@@ -306,6 +316,13 @@ mod tests {
         assert_eq!(restart(&[1, 2], Lang::Zh), "重启节点 1 或 2");
         let many = [1, 2, 3, 4, 5, 6, 7];
         assert_eq!(restart(&many, Lang::En), "restart one of nodes 1–7");
+    }
+
+    #[test]
+    fn scattered_node_lists_are_cut_short() {
+        let labels: Vec<_> = (1..=101).step_by(2).collect();
+        let list = format_node_list(node_set(&labels), Lang::En);
+        assert_eq!(list, "1, 3, 5 and 48 others");
     }
 
     #[test]
