@@ -62,7 +62,14 @@ pub(crate) fn shortenings(text: &str) -> Vec<String> {
         .rmatch_indices([',', '，', '(', '（'])
         .filter(|(index, mark)| {
             let next = text[index + mark.len()..].trim_start();
-            *mark != "," || !next.starts_with(|c: char| c.is_ascii_digit())
+            let after_number = next.trim_start_matches(|c: char| c.is_ascii_digit());
+            let is_number = after_number.len() < next.len();
+            // Neither a list of numbers nor a pair such as "(7,1)" is a detail.
+            match *mark {
+                "," => !is_number,
+                "(" => !(is_number && after_number.starts_with(',')),
+                _ => true,
+            }
         });
     let ends = [text.len()]
         .into_iter()
