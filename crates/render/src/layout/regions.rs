@@ -72,12 +72,11 @@ impl StageLayout {
             });
             rings.push((side.nodes, Ring::fit(parts.ring, side.nodes.len().into())));
         }
-        let labeled = rings.iter().filter(|(_, ring)| ring.has_labels);
-        let common_radius = labeled
-            .map(|(_, ring)| ring.r)
-            .fold(f64::INFINITY, f64::min);
-        for (nodes, mut ring) in rings {
-            ring.r = ring.r.min(common_radius);
+        // Larger nodes on the smaller side would make it look like the more important one.
+        let radii = rings.iter().map(|(_, ring)| ring.r);
+        let common_radius = radii.fold(f64::INFINITY, f64::min);
+        for (nodes, ring) in rings {
+            let ring = ring.shrunk_to(common_radius);
             for (node, (disc, labels)) in nodes.iter().zip(ring.places()) {
                 (self.nodes[node.index()], self.labels[node.index()]) = (disc, labels);
             }

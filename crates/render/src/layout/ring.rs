@@ -57,6 +57,15 @@ impl Ring {
             .unwrap_or(ring(MIN_RADIUS, MAX_ROWS, false))
     }
 
+    /// Returns the ring with smaller nodes. It loses its labels if they are too small for a value.
+    pub(super) fn shrunk_to(self, r: f64) -> Ring {
+        Ring {
+            r,
+            has_labels: self.has_labels && r >= MIN_VALUE_RADIUS,
+            ..self
+        }
+    }
+
     /// Returns the nodes, clockwise from the top, with the places of their labels.
     pub(super) fn places(&self) -> impl Iterator<Item = (Disc, LabelPlaces)> {
         let (discs, ring) = (self.discs(), *self);
