@@ -30,6 +30,8 @@ pub const MESSAGE_RADIUS: f64 = 7.5;
 const LABEL_FONT_SIZE: f64 = 13.0;
 /// The margin of a label that holds no text.
 const LABEL_PADDING: f64 = 2.0;
+/// A label that would be further from its marker is left out, because it could belong to another.
+pub const MAX_LABEL_DISTANCE: f64 = 24.0;
 /// With more messages in flight than this, none are labeled.
 const MAX_LABELED_MESSAGES: usize = 60;
 /// Spacing of messages queued at a paused node.
@@ -279,6 +281,7 @@ impl MessageLayer {
                 layout.message_label([message.from, message.to], *path, *position, label.width);
             let text_bounds = bounds.inflate(-LABEL_PADDING);
             if drawn.iter().any(|(_, other)| other.overlaps(bounds))
+                || bounds.distance(*position) > MAX_LABEL_DISTANCE
                 || covers_marker(text_bounds)
                 || context.foreground.overlaps(text_bounds)
             {
