@@ -107,6 +107,12 @@ impl Toasts {
         self.active.retain(|toast| !offers_undo(toast));
     }
 
+    pub(crate) fn dismiss_previous_run_offers(&mut self) {
+        let is_offer =
+            |toast: &Toast| matches!(toast.action, Some((_, Intent::RestorePreviousRun)));
+        self.active.retain(|toast| !is_offer(toast));
+    }
+
     /// Advances the timers. Returns `true` if a toast expired.
     pub(crate) fn tick(&mut self, elapsed_ms: f64) -> bool {
         let len_before = self.active.len();

@@ -166,6 +166,8 @@ impl Session {
             self.active_run.selection = Selection::Nothing;
             self.load(self.active_run.what_if_run_for(first));
         }
+        // The user has moved on, and the offer would hide the advice about this action.
+        self.toasts.dismiss_previous_run_offers();
         let is_experimenting = self.is_experimenting();
         let actions = if is_experimenting {
             self.adapt_actions(actions)
