@@ -3,14 +3,15 @@
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::badge::Badge;
-use quorate_session::cluster_controls::ClusterSizes;
 use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, Panel, View};
+use quorate_view::cluster_sizes::ClusterSizes;
 use yew::prelude::*;
 
 use super::App;
 use crate::context::Button;
 use crate::shell::{ClusterControls, Menu, Toolbar, TopBar, layout_switcher};
+use crate::stage::compare::SideScope;
 use crate::widgets::icons::{Icon, outline_icon};
 
 impl App {
@@ -19,11 +20,15 @@ impl App {
         if view == View::Present {
             return self.presenter_bar();
         }
-        let panels = &session.active_run().panels;
+        let active = session.active_run();
+        let (panels, focused) = (&active.panels, &active.focused().panels);
         html! {
             <TopBar {view} badge={Badge::new(panels)} menu={self.menu()} is_intro={session.activity().is_intro()}>
                 if view == View::Explore {
-                    <ClusterControls protocol_id={panels.protocol.id} sizes={ClusterSizes::new(&panels.protocol, panels.cluster.nodes.len())} />
+                    <SideScope side={active.comparison.second().map(|_| active.comparison.side)}>
+                        <ClusterControls protocol_id={focused.protocol.id} protocol_name={focused.protocol.name}
+                            sizes={ClusterSizes::new(&focused.protocol, &focused.cluster)} />
+                    </SideScope>
                 }
             </TopBar>
         }

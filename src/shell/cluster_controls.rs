@@ -1,10 +1,10 @@
 //! The top bar's controls for the protocol, the cluster size and the quorum sizes.
 
-use quorate_core::i18n::render;
+use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, msg};
 use quorate_run::PROTOCOLS;
 use quorate_session::Intent;
-use quorate_session::cluster_controls::{ClusterSizes, SizeStepper};
+use quorate_view::cluster_sizes::{ClusterSizes, SizeStepper};
 use yew::prelude::*;
 
 use crate::context::use_app_context;
@@ -14,6 +14,8 @@ use crate::widgets::selected_index;
 #[derive(Properties, PartialEq)]
 pub(crate) struct ClusterControlsProps {
     pub protocol_id: &'static str,
+    /// The name of the variant that is running, such as Multi-Paxos.
+    pub protocol_name: TextKey,
     pub sizes: ClusterSizes,
 }
 
@@ -35,18 +37,24 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
             min,
             max,
             value,
+            effective,
         } = *stepper;
         let on_change = context
             .on_intent
             .reform(move |value| Intent::SetParam(param, value));
         html! {
-            <NumberField key={param} id={format!("cluster-{param}")} label={symbol} hint={context.t(name)}
-                {min} {max} {value} {on_change} />
+            <key={param}>
+                <NumberField id={format!("cluster-{param}")} label={symbol} hint={context.t(name)}
+                    {min} {max} {value} {on_change} />
+                if let Some(size) = effective {
+                    <span class="derived-size" data-testid="cluster-effective">{ render(&msg!("bar.effective", symbol = symbol, size = size), context.lang) }</span>
+                }
+            </>
         }
     };
     let quorum = sizes
-        .derived_quorum
-        .map(|size| render(&msg!("bar.quorum", size = u32::from(size)), context.lang));
+        .quorum_label()
+        .map(|label| render(&label, context.lang));
     let protocol_label = context.t(key!("settings.protocol"));
     html! {
         <>
@@ -54,7 +62,7 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
                 data-selected-index={selected.unwrap_or_default().to_string()} onchange={on_protocol}>
                 for protocol in PROTOCOLS {
                     <option key={protocol.id} value={protocol.id} selected={protocol.id == props.protocol_id}>
-                        { context.t(protocol.name) }
+                        { context.t(if protocol.id == props.protocol_id { props.protocol_name } else { protocol.name }) }
                     </option>
                 }
             </select>

@@ -38,7 +38,7 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     let kind = if prompt.is_some() || *first == StatusLine::Quiz {
         "quiz"
     } else {
-        status_kind_id(first.kind())
+        status_kind_id(props.status.kind())
     };
     let detail = non_breaking(&text.advice.unwrap_or_default());
     let lines = text.lines.iter().zip(LINE_TEST_IDS);
@@ -47,7 +47,12 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
             <div class={classes!("status-text", (text.lines.len() > 1).then_some("two-lines"))}>
                 { for lines.map(|(line, test_ids)| line_view(line, test_ids, lang)) }
                 <div class="status-detail">
-                    <p hidden={props.toast.is_some()} data-testid="status-detail">{ detail }</p>
+                    <p hidden={props.toast.is_some()} data-testid="status-detail">
+                        if let Some(remarks) = &text.remarks {
+                            <b data-testid="status-remarks">{ non_breaking(remarks) }</b>{ sentence_separator(lang) }
+                        }
+                        { detail }
+                    </p>
                     { toast_view(props.toast.as_ref(), &context) }
                 </div>
             </div>
@@ -106,6 +111,7 @@ pub(crate) fn status_announcement(status: &Status, lang: Lang) -> String {
     let lines = text.lines.into_iter();
     let sentences = lines
         .flat_map(|line| [line.headline, line.body])
+        .chain(text.remarks)
         .chain(advice);
     sentences.collect::<Vec<_>>().join(sentence_separator(lang))
 }

@@ -34,9 +34,10 @@ pub(crate) fn SideScope(props: &SideScopeProps) -> Html {
 fn route_to_side(side: Side, intent: Intent) -> Intent {
     match intent {
         Intent::Select(selection) => Intent::SelectOn(side, selection),
-        Intent::OpenScenario(_) | Intent::DisableRule(..) => {
-            Intent::Configure(side, Box::new(intent))
-        }
+        Intent::OpenScenario(_)
+        | Intent::OpenSandbox(_)
+        | Intent::SetParam(..)
+        | Intent::DisableRule(..) => Intent::Configure(side, Box::new(intent)),
         intent => intent,
     }
 }

@@ -213,7 +213,7 @@ async fn majority_commits_minority_blocks_and_nodes_converge() {
     write('B', 3, "failed").await;
     expect_text("status-body", "4 of 7").await;
     expect_text("second-body", "3 of 7 votes: no majority").await;
-    for verdict in ["4 of 7: committed", "3 of 7: no majority"] {
+    for verdict in ["committed at 4 of 7", "3 of 7: no majority"] {
         select(&format!("[data-testid=tally][aria-label$='{verdict}']")).await;
     }
 
@@ -260,10 +260,10 @@ async fn partition_and_both_verdicts_stay_in_view() {
         element(added_node).await;
     }
     for (protocol, decided) in [
-        ("raft", "4 of 7: committed"),
-        ("paxos", "4 of 7: chosen"),
-        ("register", "4 of 7: committed"),
-        ("vote", "4 of 7: committed"),
+        ("raft", "committed"),
+        ("paxos", "chosen"),
+        ("register", "committed"),
+        ("vote", "committed"),
     ] {
         choose("cluster-protocol", |list| list.set_value(protocol)).await;
         select("[data-testid=stage][data-faults='0']:not([data-sliding])").await;
@@ -279,11 +279,11 @@ async fn partition_and_both_verdicts_stay_in_view() {
         play_for(Duration::from_secs(30)).await;
 
         select("[data-testid=stage][data-components='1 2 3 4|5 6 7']").await;
-        for verdict in [decided, "3 of 7: no "] {
+        for verdict in [&format!("{decided} at 4 of 7"), "3 of 7: no "] {
             select(&format!("[data-testid=tally][aria-label*='{verdict}']")).await;
         }
         expect_text("status-body", "x = 2 got 4 of 7").await;
-        expect_text("second-body", "3 of 7").await;
+        expect_text("second-body", "only 3 ").await;
         let rows = diagram_rows_in_view();
         // Without a leader on its side, the write gets no votes to count.
         let failure = match protocol {
@@ -292,7 +292,7 @@ async fn partition_and_both_verdicts_stay_in_view() {
         };
         for expected in [
             "Partition: 1 2 3 4 | 5 6 7",
-            &format!("{decided} (x = 2)"),
+            &format!("4 of 7: {decided} (x = 2)"),
             failure,
         ] {
             let is_shown = rows.iter().any(|row| row.contains(expected));

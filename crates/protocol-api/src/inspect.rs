@@ -10,7 +10,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{AdminCommand, Command, RequestId};
+use quorate_core::op::{AdminCommand, Command, LogCommand, RequestId};
 
 use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
 use crate::tally::Tally;
@@ -52,9 +52,9 @@ pub trait Inspect: Protocol {
         None
     }
 
-    /// Names the value that the node has voted for without knowing the result, if it has no log to
-    /// show that.
-    fn undecided_vote(&self, _durable: &Self::Durable) -> Option<LocalizedMsg> {
+    /// Returns the value that the node has voted for without knowing the result, with a label for it,
+    /// if it has no log to show that.
+    fn undecided_vote(&self, _durable: &Self::Durable) -> Option<(LogCommand, LocalizedMsg)> {
         None
     }
 

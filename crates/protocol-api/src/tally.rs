@@ -150,6 +150,11 @@ impl Tally {
         }
     }
 
+    /// Returns whether the tally has a threshold and has not met it.
+    pub fn is_short(&self) -> bool {
+        self.count().missing() > 0
+    }
+
     /// Returns whether "a majority" describes the requirement. Three of four is one, but that is
     /// not why a Byzantine protocol needs three.
     pub fn needs_majority(&self) -> bool {

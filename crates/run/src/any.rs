@@ -289,7 +289,7 @@ macro_rules! any_protocol {
                 }
             }
 
-            fn undecided_vote(&self, durable: &AnyDurable) -> Option<LocalizedMsg> {
+            fn undecided_vote(&self, durable: &AnyDurable) -> Option<(LogCommand, LocalizedMsg)> {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.undecided_vote(durable),)*
                     _ => unreachable!("{SAME_PROTOCOL}"),

@@ -20,7 +20,7 @@ use crate::open::protocol_info;
 use crate::probe::{Probe, ProbeCacheKey};
 use crate::record::Trace;
 use crate::tree::Run;
-use crate::{Cursor, MessageId, PropertyState, Retention, RunPosition};
+use crate::{Cursor, MessageId, Retention, RunPosition};
 
 /// The approximate size of one node's state in a snapshot, in bytes.
 const BYTES_PER_NODE: usize = 512;
@@ -152,15 +152,6 @@ impl Run {
             Some((NodeId(id as u8), remaining.min(1.0)))
         });
         remaining.collect()
-    }
-
-    /// Returns the status of each of the protocol's properties at the cursor.
-    pub fn properties(&self) -> Vec<PropertyState> {
-        let info = self.protocol.info();
-        info.properties
-            .iter()
-            .map(|property| self.property_state(*property, &info.unsafe_settings))
-            .collect()
     }
 
     /// Returns the message that carried the response to a client's request, if it has arrived by

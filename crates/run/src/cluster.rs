@@ -5,11 +5,34 @@ use quorate_core::op::Key;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::view_model::blocktree::{BlockView, PendingPayment};
 
 use crate::Run;
 
 impl Run {
+    pub fn running_nodes(&self) -> NodeSet {
+        self.cursor.running(NodeSet::all(self.protocol.size()))
+    }
+
+    /// Returns whether a node is running and believes that it leads.
+    pub fn acts_as_leader(&self, id: NodeId) -> bool {
+        let node = &self.cursor.world.nodes[id.index()];
+        let role = || {
+            self.protocol
+                .describe_node(id, &node.durable, &node.volatile)
+        };
+        node.status == NodeStatus::Up && role().kind == RoleKind::Leader
+    }
+
+    /// Returns the most recently elected of the nodes that act as leader.
+    pub fn newest_leader(&self) -> Option<NodeId> {
+        let last_elected = self.cursor.monitor.last_leader();
+        let nodes = NodeSet::all(self.protocol.size()).iter();
+        let leaders = nodes.filter(|node| self.acts_as_leader(*node));
+        leaders.max_by_key(|node| Some(*node) == last_elected)
+    }
+
     /// Returns a node's local value for `key`.
     pub fn local_value(&self, node: NodeId, key: Key) -> Option<u32> {
         let sim_node = self.cursor.world.nodes.get(node.index())?;

@@ -4,15 +4,18 @@ use std::rc::Rc;
 
 use quorate_check::fate::FateTracker;
 use quorate_check::monitor::{Monitor, MonitorEvent};
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Endpoint, Micros, NodeSet};
 use quorate_core::op::Response;
+use quorate_protocol_api::Protocol as _;
 use quorate_sim::action::TimedAction;
+use quorate_sim::observer::SimEvent;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
 use crate::RunPosition;
 use crate::any::AnyProtocol;
+use crate::prospect::Reach;
 use crate::record::{Recorder, Trace};
 
 /// The simulator and its observers at one position in a run.
@@ -105,6 +108,7 @@ impl Cursor {
         self.next_action_index = stepper.next_action_index();
         if is_new {
             trace.blocks.update(&self.world);
+            self.record_stalls(trace);
         }
         if !monitor_events.is_empty() {
             self.monitor.observe(&self.world, monitor_events);
@@ -116,6 +120,27 @@ impl Cursor {
         }
         self.at = self.at.max(self.world.now());
         advanced
+    }
+
+    /// Records the tallies that the last event has left without a possible vote. Only an action can
+    /// do that to the tallies of another node than the one at which it happens.
+    fn record_stalls(&self, trace: &mut Trace) {
+        let step = trace.steps() - 1;
+        let Some(event) = trace.event(step).filter(|_| trace.records_tallies) else {
+            return;
+        };
+        let collectors = match event.kind {
+            SimEvent::Action(_) => NodeSet::all(self.world.protocol.size()),
+            _ => event
+                .endpoint(trace)
+                .and_then(Endpoint::node)
+                .into_iter()
+                .collect(),
+        };
+        let reach = Reach::new(&self.world);
+        for collector in collectors.iter() {
+            trace.tallies.record_stalls(step, collector, &reach);
+        }
     }
 
     /// Records why requests have just failed, since a later repair removes the evidence.

@@ -8,6 +8,7 @@
 //! `registry` lists the protocols that a scenario can name, and `catalog` has the built-in
 //! scenarios. The other modules build on runs:
 //!
+//! - `prospect` says whether a request can still succeed.
 //! - `probe` diagnoses availability by simulating what-if continuations.
 //! - `search` drives the model checker to find replayable counterexamples.
 //! - `sweep` runs a scenario with many seeds and aggregates the results.
@@ -29,13 +30,12 @@ pub mod lookahead;
 pub mod open;
 pub mod probe;
 pub mod properties;
+pub mod prospect;
 pub mod record;
 pub mod registry;
 mod replay;
 mod requests;
 pub mod search;
-mod shortage;
-pub mod snapshot;
 pub mod sweep;
 pub mod tallies;
 mod tree;
@@ -58,5 +58,4 @@ pub use record::{LeaderTerm, MessageId};
 pub use registry::PROTOCOLS;
 pub use replay::{MAX_BLOCKING_EVENTS, Replay, ReplayOutcome};
 pub use requests::{ClientOp, RequestState};
-pub use shortage::QuorumShortage;
 pub use tree::Run;

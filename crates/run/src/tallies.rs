@@ -12,9 +12,8 @@ use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::view_model::TallyView;
 
-use crate::any::AnyProtocol;
+use crate::prospect::Reach;
 use crate::record::TallyRecord;
-use crate::snapshot::{ClusterSnapshot, cluster_snapshot};
 use crate::tree::Run;
 
 /// The number of attempts per collector that are considered.
@@ -23,8 +22,7 @@ const MAX_RECENT_ATTEMPTS: usize = 16;
 impl Run {
     /// Returns the latest state of a node's recent attempts, newest first.
     pub fn tallies_of(&self, collector: NodeId) -> Vec<TallyView> {
-        let cluster = cluster_snapshot(&self.cursor.world);
-        let tallies = Tallies::new(self, &cluster);
+        let tallies = Tallies::new(self);
         let attempts = tallies.attempts(collector);
         attempts.map(|record| tallies.view(record)).collect()
     }
@@ -42,8 +40,7 @@ impl Run {
             .tallies
             .attempts_since(first_step, steps);
         let attempts = attempts.filter(|record| record.tally.request == Some(request));
-        let cluster = cluster_snapshot(&self.cursor.world);
-        let tallies = Tallies::new(self, &cluster);
+        let tallies = Tallies::new(self);
         let record = tallies.most_advanced(attempts)?;
         Some(tallies.view(record))
     }
@@ -52,15 +49,15 @@ impl Run {
 /// Builds the views of the tallies at a run's cursor.
 pub struct Tallies<'a> {
     pub run: &'a Run,
-    pub cluster: &'a ClusterSnapshot<'a, AnyProtocol>,
+    reach: Reach<'a>,
     decision_verb: TextKey,
 }
 
 impl<'a> Tallies<'a> {
-    pub fn new(run: &'a Run, cluster: &'a ClusterSnapshot<'a, AnyProtocol>) -> Tallies<'a> {
+    pub fn new(run: &'a Run) -> Tallies<'a> {
         Tallies {
             run,
-            cluster,
+            reach: Reach::new(&run.cursor.world),
             decision_verb: run.protocol.info().decision_verb,
         }
     }
@@ -103,9 +100,9 @@ impl<'a> Tallies<'a> {
     /// node counts votes, its tally speaks for the others.
     fn is_primary(&self, record: &TallyRecord) -> bool {
         let collector = record.tally.collector;
-        let node = &self.cluster.nodes[collector.index()];
+        let node = &self.run.cursor.world.nodes[collector.index()];
         let protocol = &self.run.protocol;
-        let report = protocol.describe_node(collector, node.durable, node.volatile);
+        let report = protocol.describe_node(collector, &node.durable, &node.volatile);
         report.kind.drives_requests()
             && self.is_honest(collector)
             && self.view(record).is_reachable()
@@ -146,12 +143,11 @@ impl<'a> Tallies<'a> {
 
     pub fn view(&self, record: &TallyRecord) -> TallyView {
         let tally = &record.tally;
-        let undecided = tally.voters.difference(tally.yes.union(tally.no));
         TallyView {
             tally: tally.clone(),
             title: self.run.protocol.tally_title(tally),
             decision_verb: self.decision_verb,
-            possible: undecided.intersection(self.cluster.audible_to(tally.collector)),
+            possible: self.reach.possible_voters(tally).collect(),
             since: record.at,
             step: record.step,
         }

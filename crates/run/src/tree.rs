@@ -6,7 +6,7 @@
 //! The cursor is the position in the run that is currently shown. A step is one simulator event;
 //! step numbers count them from the start.
 
-use std::cell::{Cell, OnceCell, RefCell};
+use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
 use quorate_check::monitor::MonitorEvent;
@@ -23,7 +23,7 @@ use crate::any::AnyProtocol;
 use crate::branch::Branch;
 use crate::branch::retention::MAX_TOTAL_EVENTS;
 use crate::cursor::Cursor;
-use crate::probe::{PredictedOutcome, ProbeCacheKey};
+use crate::probe::{Diagnosis, ProbeCacheKey};
 
 /// Whether the branches on the redo stack may be removed to make room for a new branch.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,8 +55,8 @@ pub struct Run {
     monitor_events: Vec<MonitorEvent>,
     /// Lazily computed protocol metadata.
     pub(crate) info: OnceCell<ProtocolInfo>,
-    /// Cached prediction for the oldest pending request.
-    pub(crate) predicted_outcome_cache: Cell<Option<(ProbeCacheKey, PredictedOutcome)>>,
+    /// The last result of [`Run::first_stage`], and the state that it is for.
+    pub(crate) first_stage_memo: RefCell<Option<(ProbeCacheKey, Diagnosis)>>,
     /// The table of message labels, with a generation number that changes whenever the table is
     /// cleared. Each message caches the index of its label and the generation for which that index
     /// is valid.
@@ -83,7 +83,7 @@ impl Run {
             last_deleted: None,
             monitor_events: Vec::new(),
             info: OnceCell::new(),
-            predicted_outcome_cache: Cell::new(None),
+            first_stage_memo: RefCell::new(None),
             labels: RefCell::new((1, Vec::new())),
         }
     }

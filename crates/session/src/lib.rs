@@ -15,7 +15,6 @@
 pub mod active_run;
 mod activity;
 pub mod badge;
-pub mod cluster_controls;
 pub mod course;
 pub mod download;
 mod effect;

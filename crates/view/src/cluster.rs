@@ -4,8 +4,10 @@ use crate::blocktree::blocktree;
 use crate::focus::focus;
 use crate::node_labels::node_labels;
 use crate::received_values::received_values;
-use crate::shown_tallies::TallyChooser;
 use crate::sides::sides;
+use crate::snapshot::ClusterSnapshot;
+use crate::snapshot::cluster_snapshot;
+use crate::spotlight::Spotlight;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::inspect::Inspect;
@@ -13,8 +15,9 @@ use quorate_protocol_api::view_model::{
     MessageKind, MessageViewModel, NodeViewModel, ProtocolInfo,
 };
 use quorate_protocol_api::{MessageBody, Protocol};
+use quorate_run::any::AnyProtocol;
+use quorate_run::probe::Diagnosis;
 use quorate_run::record::RecordedMessage;
-use quorate_run::snapshot::cluster_snapshot;
 use quorate_run::tallies::Tallies;
 use quorate_run::{MessageId, RequestState, Run, describe_command};
 use quorate_sim::action::Action;
@@ -28,23 +31,29 @@ const LOSS_FADE_DURATION: Micros = Micros::from_millis(60);
 /// The number of requests whose tallies and fates the stage considers.
 const RECENT_REQUESTS: usize = 8;
 
+/// Returns the cluster at the cursor, with prospects that rest on counting alone.
 pub fn cluster_view(run: &Run) -> ClusterView {
+    diagnosed_cluster_view(run, None)
+}
+
+/// Returns the cluster at the cursor, with prospects that take a probe's result into account.
+pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> ClusterView {
     let world = &run.cursor().world;
     let cluster = cluster_snapshot(world);
-    let tallies = Tallies::new(run, &cluster);
+    let tallies = Tallies::new(run);
     let info = run.protocol().info();
     let requests: Vec<_> = run.requests().rev().take(RECENT_REQUESTS).collect();
     let nodes = (0..run.protocol().size()).map(NodeId);
     let nodes: Vec<_> = nodes
-        .map(|id| node_detail(run, id, &tallies, &requests, &info))
+        .map(|id| node_detail(run, id, &cluster, &tallies, &requests, &info))
         .collect();
     let components = run.components();
     let faults = world.network.faults();
     let sides = sides(run, &faults);
-    let shown = TallyChooser(&tallies).shown(&sides, &requests);
-    let (coordinator, progress) = focus(run, &cluster, &nodes, &shown);
+    let spotlight = Spotlight::new(&tallies, &sides, &requests, diagnosis);
+    let (coordinator, progress) = focus(run, &cluster, &spotlight.tallies);
     ClusterView {
-        tallies: shown,
+        spotlight,
         received_values: received_values(run, &nodes),
         blocktree: blocktree(run, &components),
         nodes,
@@ -101,11 +110,11 @@ pub(crate) fn default_node(run: &Run, id: ClientId) -> NodeId {
 fn node_detail(
     run: &Run,
     id: NodeId,
+    cluster: &ClusterSnapshot<'_, AnyProtocol>,
     tallies: &Tallies,
     requests: &[RequestState],
     info: &ProtocolInfo,
 ) -> NodeDetail {
-    let cluster = tallies.cluster;
     let view = node::node_view(run.protocol(), id, cluster);
     let sim_node = &run.cursor().world.nodes[id.index()];
     NodeDetail {

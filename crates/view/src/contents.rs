@@ -3,9 +3,9 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::op::Command;
-use quorate_run::snapshot::NodeSnapshot;
 
 use crate::node::describe_body;
+use crate::snapshot::NodeSnapshot;
 use quorate_protocol_api::MessageBody;
 use quorate_protocol_api::fields::{InspectorField, ListFields};
 use quorate_protocol_api::host::NodeStatus;

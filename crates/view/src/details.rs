@@ -2,8 +2,8 @@
 
 use crate::cluster::request_of_empty_response;
 use crate::contents::{MessageContents, NodeState};
+use crate::snapshot::NodeSnapshot;
 use quorate_core::ids::NodeId;
-use quorate_run::snapshot::NodeSnapshot;
 use quorate_run::{MessageId, Run};
 
 /// Returns the variables of a node at the cursor, or `None` if there is no such node. A

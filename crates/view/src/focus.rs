@@ -1,33 +1,20 @@
 //! Finds the node that drives the cluster at the cursor, and the phase that it is in.
 
 use crate::phases::PhaseChartState;
+use crate::snapshot::{ClusterSnapshot, Payload};
 use quorate_core::ids::NodeId;
 use quorate_core::op::Response;
-use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::any::AnyProtocol;
-use quorate_run::snapshot::{ClusterSnapshot, Payload};
 use quorate_run::{Fate, Run};
 
-use crate::{NodeDetail, ShownTally};
-
-/// Returns the most recently elected of the nodes that believe that they lead.
-pub(crate) fn newest_leader(run: &Run, nodes: &[NodeDetail]) -> Option<NodeId> {
-    let last_elected = run.cursor().monitor.last_leader();
-    let leaders = nodes
-        .iter()
-        .filter(|node| node.status == NodeStatus::Up && node.view.kind == RoleKind::Leader);
-    let leaders = leaders.map(|node| node.id);
-    leaders.max_by_key(|node| Some(*node) == last_elected)
-}
+use crate::ShownTally;
 
 /// Returns the collector of the vote in progress, or else the leader, and the state of the
 /// phase chart.
 pub(crate) fn focus(
     run: &Run,
     cluster: &ClusterSnapshot<'_, AnyProtocol>,
-    nodes: &[NodeDetail],
     tallies: &[ShownTally],
 ) -> (Option<NodeId>, PhaseChartState) {
     let mut payments = run.pending_payments().into_iter();
@@ -35,7 +22,7 @@ pub(crate) fn focus(
     {
         return (Some(node), PhaseChartState::at(payment.phase));
     }
-    let leader = newest_leader(run, nodes);
+    let leader = run.newest_leader();
     let in_progress = tallies.iter().filter(|view| {
         let tally = &view.tally;
         let is_awaited = tally.request.map(|id| cluster.is_pending(id));
@@ -61,7 +48,7 @@ fn voting_phases(
 ) -> PhaseChartState {
     let tally = &view.tally;
     let in_flight = cluster.in_flight.iter();
-    let phases = in_flight.filter_map(|envelope| match envelope.payload {
+    let phases = in_flight.filter_map(|payload| match *payload {
         Payload::Protocol(message) => {
             let command = run.protocol().command_in(message)?;
             let phase = run.protocol().describe_message(message).phase;

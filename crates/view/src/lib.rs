@@ -8,6 +8,7 @@
 
 pub mod blocktree;
 mod cluster;
+pub mod cluster_sizes;
 pub mod contents;
 pub mod details;
 pub mod expect;
@@ -21,9 +22,10 @@ pub mod phases;
 mod received_values;
 pub mod rules;
 pub mod sequence;
-mod shown_tallies;
 mod sides;
+mod snapshot;
 pub mod spacetime;
+pub mod spotlight;
 pub mod status;
 mod timeline;
 
@@ -42,15 +44,15 @@ pub use quorate_sim::observer::{DeliveryStatus, LossReason};
 use quorate_sim::scenario::file::LayoutName;
 
 use blocktree::Blocktree;
-pub use cluster::{cluster_view, in_flight_messages};
+pub use cluster::{cluster_view, diagnosed_cluster_view, in_flight_messages};
 pub use history::{
     arrows, last_event, message_detail, retained_event, timeline, typical_message_delay,
 };
 pub use narration::{NarrationStop, narrate};
 pub use node_labels::{NodeLabels, UnappliedWrite};
-pub use shown_tallies::ShownTally;
-pub use shown_tallies::shown_tallies;
 pub use sides::Side;
+pub use spotlight::ShownTally;
+use spotlight::Spotlight;
 
 /// A message as drawn between its sender and receiver.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -175,8 +177,7 @@ pub struct ClusterView {
     pub components: Vec<NodeSet>,
     /// The sides of a partition in the order of their lowest nodes, or else one side.
     pub sides: Vec<Side>,
-    /// The tallies to draw: at most two for each side, the more important one first.
-    pub tallies: Vec<ShownTally>,
+    pub spotlight: Spotlight,
     /// One row per honest node. Empty if no node is Byzantine.
     pub received_values: Vec<ReceivedValues>,
     /// Present for blockchain protocols.

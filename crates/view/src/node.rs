@@ -5,7 +5,6 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{AdminCommand, Command, Key, Response};
 use quorate_run::Run;
-use quorate_run::snapshot::ClusterSnapshot;
 
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport};
@@ -13,6 +12,8 @@ use quorate_protocol_api::view_model::{
     LogEntryView, LogViewModel, MessageViewModel, NodeViewModel, RoleKind,
 };
 use quorate_protocol_api::{MessageBody, Protocol as _, Slot, message_report};
+
+use crate::snapshot::ClusterSnapshot;
 
 /// The number of log slots that fit in the widest layout.
 const MAX_VISIBLE_SLOTS: usize = 32;

@@ -83,9 +83,21 @@ fn unapplied_write(
     });
     let uncommitted = uncommitted.filter(|command| !is_applied(*command));
     let durable = &run.cursor().world.nodes[node.index()].durable;
-    let undecided = uncommitted
-        .map(|command| msg!("value.command", command = command))
-        .or_else(|| run.protocol().undecided_vote(durable));
+    let undecided = match uncommitted {
+        Some(command) => {
+            let request = requests.iter().find(|request| request.command == command);
+            Some((request.copied(), msg!("value.command", command = command)))
+        }
+        None => run
+            .protocol()
+            .undecided_vote(durable)
+            .map(|(value, label)| (value.request.and_then(|id| run.request(id)), label)),
+    };
+    // As on a tally's card, a write counts as discarded once a lack of nodes no longer explains it.
+    let is_discarded = |request: RequestState| {
+        request.write_fate() == Some(Fate::Discarded) && run.shortage_around(&request).is_none()
+    };
+    let undecided = undecided.filter(|(request, _)| !request.is_some_and(is_discarded));
     let lost = || {
         let last_invocation = requests.first()?.invoke_step;
         let lost = requests.iter().find(|request| {
@@ -98,5 +110,6 @@ fn unapplied_write(
         });
         Some(UnappliedWrite::Lost(lost?.command))
     };
-    undecided.map(UnappliedWrite::Undecided).or_else(lost)
+    let undecided = undecided.map(|(_, label)| UnappliedWrite::Undecided(label));
+    undecided.or_else(lost)
 }

@@ -2,10 +2,11 @@
 //! Replicate and Response, that shows which part of the protocol is in progress.
 
 use quorate_core::op::Response;
-use quorate_run::snapshot::{ClusterSnapshot, Payload};
 
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{MessageKind, Phase};
+
+use crate::snapshot::{ClusterSnapshot, Payload};
 
 /// The active and completed phases, as bit sets. Several phases can be active at once, for example
 /// while a decision is broadcast and the client is answered.
@@ -69,7 +70,7 @@ impl PhaseChartState {
         cluster: &ClusterSnapshot<'_, P>,
     ) -> PhaseChartState {
         let in_flight = cluster.in_flight.iter();
-        let active = in_flight.filter_map(|envelope| match envelope.payload {
+        let active = in_flight.filter_map(|payload| match *payload {
             Payload::Protocol(message) => {
                 let report = protocol.describe_message(message);
                 let is_vote = matches!(report.kind, MessageKind::Ack | MessageKind::Rejection);

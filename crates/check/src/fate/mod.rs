@@ -13,8 +13,8 @@ mod write_list;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
-use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
-use quorate_protocol_api::{PropertyId, Protocol};
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage, WriteVersion};
+use quorate_protocol_api::{PropertyId, Protocol, Slot};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::world::World;
 use serde::Serialize;
@@ -57,6 +57,18 @@ pub struct WriteFate {
     pub peak_holders: NodeSet,
     /// The command that took the slot of a discarded or lost write, or won its key in a register.
     pub replaced_by: Option<Command>,
+    /// The number of events simulated when the write was first committed, even if it is now lost.
+    pub commit_step: Option<u64>,
+    /// Present once the write has a decided slot or a version.
+    pub position: Option<WritePosition>,
+}
+
+/// A write's place among the writes of its key. They take effect in this order, whichever is
+/// committed first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum WritePosition {
+    Slot(Slot),
+    Version(WriteVersion),
 }
 
 /// A position in a simulation.
@@ -112,6 +124,17 @@ impl TrackedWrite {
             self.response(),
             Some(Response::Done { .. } | Response::Swapped { .. })
         )
+    }
+
+    fn position(&self) -> Option<WritePosition> {
+        let placements = self.placements.iter();
+        let effective =
+            placements.filter(|placement| placement.is_decided && !placement.is_superseded);
+        let slot = effective.map(|placement| placement.slot).min();
+        let version = self
+            .version
+            .map(|state| WritePosition::Version(state.version));
+        version.or(slot.map(WritePosition::Slot))
     }
 
     fn record_holders(&mut self, holders: NodeSet) {

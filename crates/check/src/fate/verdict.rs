@@ -57,6 +57,8 @@ impl FateTracker {
             holders,
             peak_holders: write.peak_holders,
             replaced_by,
+            commit_step: write.committed.map(|moment| moment.step),
+            position: write.position(),
         }
     }
 

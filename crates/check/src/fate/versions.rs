@@ -17,7 +17,7 @@ use crate::monitor::MonitorEvent;
 /// A write's version and its copies.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct VersionState {
-    version: WriteVersion,
+    pub version: WriteVersion,
     pub holders: NodeSet,
     pub standing: Standing,
     /// The coordinator has received its acknowledgments.

@@ -327,6 +327,11 @@ impl Monitor {
         }
     }
 
+    /// Returns the latest committed configuration, once a membership change has been committed.
+    pub fn membership(&self) -> Option<Membership> {
+        self.membership
+    }
+
     /// Returns the nodes that may vote according to the latest committed configuration.
     pub fn voters<P: Protocol>(&self, protocol: &P) -> NodeSet {
         match self.membership {

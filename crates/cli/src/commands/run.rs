@@ -9,7 +9,7 @@ use quorate_core::op::RequestId;
 use quorate_run::probe::diagnose;
 use quorate_run::{Fate, PropertyStatus, Run};
 use quorate_sim::scenario::file::Caption;
-use quorate_view::cluster_view;
+use quorate_view::diagnosed_cluster_view;
 use quorate_view::expect::check_expectations;
 use quorate_view::status::status;
 use serde::Serialize;
@@ -143,7 +143,8 @@ impl Report {
         let end = run.position();
         let diagnosis = diagnose(run);
         let properties = run.properties();
-        let status = status(run, &cluster_view(run), &properties, Some(&diagnosis));
+        let cluster = diagnosed_cluster_view(run, Some(&diagnosis));
+        let status = status(run, &cluster, &properties);
         let properties = properties.iter().map(|state| Property {
             id: state.property.id.to_string(),
             status: state.status.as_str(),
@@ -181,7 +182,7 @@ impl Report {
             verdict: Verdict {
                 kind: format!("{:?}", status.kind()).to_lowercase(),
                 text: status.to_plain_text(lang),
-                detail: status.text(lang).advice,
+                detail: status.detail(lang),
             },
             diagnosis: json!(diagnosis),
             properties: properties.collect(),

@@ -124,7 +124,7 @@ fn kafka_write_is_not_shown_as_committed_after_the_unclean_election() {
     while now < until {
         now = now.saturating_add(Micros::from_millis(5));
         run.advance_to(now);
-        let status = status(&run, &cluster_view(&run), &[], None);
+        let status = status(&run, &cluster_view(&run), &[]);
         headlines.push(status.text(Lang::En).lines.swap_remove(0).headline);
     }
     let first = |text: &str| {

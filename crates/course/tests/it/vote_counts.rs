@@ -4,7 +4,7 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_course::lesson::StepIndex;
 use quorate_run::{Run, catalog, open};
-use quorate_view::{QuorumState, TallyView, shown_tallies};
+use quorate_view::{QuorumState, TallyView, cluster_view};
 
 /// Builds a set from 1-based node labels.
 fn nodes(ids: &[u8]) -> NodeSet {
@@ -13,7 +13,8 @@ fn nodes(ids: &[u8]) -> NodeSet {
 
 fn vote_counts_at(run: &mut Run, millis: u64) -> Vec<TallyView> {
     run.seek_or_simulate(Micros::from_millis(millis));
-    shown_tallies(run)
+    let shown = cluster_view(run).spotlight.tallies.into_iter();
+    shown.map(|shown| shown.view).collect()
 }
 
 #[test]

@@ -54,9 +54,12 @@ impl Inspect for Register {
 
     fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
         let mut operations = volatile.operations.values();
-        let is_coordinating = operations.any(|op| op.phase != OpPhase::Answered);
-        let (role, kind) = match (is_coordinating, durable.hints.is_empty()) {
-            (true, _) => (msg!("role.coordinator"), RoleKind::Coordinator),
+        let coordinated = operations.find(|op| op.phase != OpPhase::Answered);
+        let (role, kind) = match (coordinated, durable.hints.is_empty()) {
+            (Some(op), _) => (
+                msg!("role.coordinator_for", command = op.command()),
+                RoleKind::Coordinator,
+            ),
             (_, false) => (msg!("register.role.substitute"), RoleKind::Waiting),
             _ => (msg!("register.role.replica"), RoleKind::Follower),
         };

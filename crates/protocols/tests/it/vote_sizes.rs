@@ -90,7 +90,7 @@ fn every_size_commits_iff_majority_is_up() {
                     PropertyStatus::Blocked,
                     "{name}"
                 );
-                let status = status(&run, &cluster_view(&run), &[], None);
+                let status = status(&run, &cluster_view(&run), &[]);
                 assert_eq!(status.kind(), StatusKind::Blocked, "{name}");
             }
         }

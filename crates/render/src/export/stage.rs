@@ -5,7 +5,7 @@ use quorate_core::ids::Micros;
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::cluster_view;
+use quorate_view::diagnosed_cluster_view;
 use quorate_view::status::{StatusKind, StatusText, status};
 
 use crate::geometry::point;
@@ -53,8 +53,8 @@ pub fn picture(
     kind: FrameKind,
     pending_quiz_at: Option<Micros>,
 ) -> Picture {
-    let cluster = cluster_view(run);
-    let mut status = status(run, &cluster, &run.properties(), Some(diagnosis));
+    let cluster = diagnosed_cluster_view(run, Some(diagnosis));
+    let mut status = status(run, &cluster, &run.properties());
     if let Some(quiz_time) = pending_quiz_at {
         status = status.before_answer(run.position().at >= quiz_time);
     }
@@ -79,12 +79,12 @@ pub fn picture(
         &now,
         TextStyle::new(14.0, Anchor::End, ColorToken::Muted),
     );
-    draw_status(&mut picture, &status.text(lang));
+    draw_status(&mut picture, &status.text(lang), status.detail(lang));
     picture
 }
 
 /// Draws each line's headline above its body, or beside it if there are two lines.
-fn draw_status(picture: &mut Picture, status: &StatusText) {
+fn draw_status(picture: &mut Picture, status: &StatusText, detail: Option<String>) {
     let has_two_lines = status.lines.len() > 1;
     let mut origin = point(24.0, HEIGHT + if has_two_lines { 28.0 } else { 38.0 });
     let max_width = WIDTH - origin.x - 110.0;
@@ -103,9 +103,9 @@ fn draw_status(picture: &mut Picture, status: &StatusText) {
         let end = picture.wrapped_text(start, &line.body, plain, max_width - indent);
         origin.y = end.y.max(below.y);
     }
-    if let Some(advice) = &status.advice {
+    if let Some(detail) = &detail {
         let small = TextStyle::new(13.0, Anchor::Start, ColorToken::Muted);
-        picture.wrapped_text(origin, advice, small, max_width);
+        picture.wrapped_text(origin, detail, small, max_width);
     }
 }
 

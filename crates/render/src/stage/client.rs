@@ -5,6 +5,7 @@ use quorate_core::i18n::{Lang, format_assignment, format_command, render, t};
 use quorate_core::op::{Command, Response};
 use quorate_core::{key, msg};
 use quorate_view::ClientDetail;
+use quorate_view::spotlight::Caveat;
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
@@ -19,7 +20,12 @@ const REPLY_FONT_SIZE: f64 = 16.0;
 /// The largest count that fits in the queue badge.
 const MAX_QUEUE_COUNT: usize = 99;
 
-pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw(
+    client: &ClientDetail,
+    caveat: Option<Caveat>,
+    layout: &StageLayout,
+    lang: Lang,
+) -> Vec<ShapeGroup> {
     let Some((text_area, _)) = layout.client_areas(client.id) else {
         return Vec::new();
     };
@@ -32,7 +38,7 @@ pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> V
         ShapeGroup::new(owner, GroupKind::Body).with_shape(Outline::Rect(bounds, 11.0), paint);
     let command = client.pending.map(|(command, ..)| command);
     let command = command.or(client.last_result.map(|(command, _)| command));
-    let (replies, color) = reply(client, lang);
+    let (replies, color) = reply(client, caveat, lang);
     let (letter, center) = (client.id.letter().to_string(), text_area.center());
     let brief = command.map(|command| format!("{letter}: {}", format_command(command, lang)));
     let mut write = |texts: Vec<String>, size: f64, dy: f64, color| {
@@ -82,7 +88,7 @@ pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> V
 }
 
 /// Returns what the client knows, from the longest wording to the shortest, and its color.
-fn reply(client: &ClientDetail, lang: Lang) -> (Vec<String>, ColorToken) {
+fn reply(client: &ClientDetail, caveat: Option<Caveat>, lang: Lang) -> (Vec<String>, ColorToken) {
     let words = |keys: &[_]| {
         keys.iter()
             .map(|key| t(lang, *key).to_owned())
@@ -101,15 +107,28 @@ fn reply(client: &ClientDetail, lang: Lang) -> (Vec<String>, ColorToken) {
                 key!("client.outcome_unknown"),
                 key!("client.outcome_unknown.short"),
             ];
-            (words(&keys), ColorToken::Pending)
+            let reason = match caveat {
+                Some(Caveat::NodeGaveUp(_)) => msg!("client.node_gave_up"),
+                _ => msg!("client.timed_out"),
+            };
+            let texts = [render(&reason, lang)].into_iter().chain(words(&keys));
+            (texts.collect(), ColorToken::Pending)
         }
         Some((_, Response::Failed | Response::Swapped { succeeded: false })) => {
             (words(&[key!("client.failed")]), ColorToken::Danger)
         }
-        Some((Command::Read { key }, Response::Done { value: Some(value) })) => {
-            (vec![format_assignment(key, value)], ColorToken::Success)
+        Some((Command::Read { key }, response)) => {
+            let result = match response {
+                Response::Done { value: Some(value) } => format_assignment(key, value),
+                _ => t(lang, key!("client.no_value")).to_owned(),
+            };
+            if let Some(Caveat::Stale(_)) = caveat {
+                let stale = render(&msg!("client.stale", value = result.as_str()), lang);
+                (vec![stale, result], ColorToken::Danger)
+            } else {
+                (vec![result], ColorToken::Success)
+            }
         }
-        Some((Command::Read { .. }, _)) => (words(&[key!("client.no_value")]), ColorToken::Success),
         Some(_) => (words(&[key!("client.ok")]), ColorToken::Success),
     }
 }

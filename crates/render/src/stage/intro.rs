@@ -13,7 +13,7 @@ use quorate_view::{ClusterView, NodeDetail, QuorumState, ShownTally};
 
 use super::marks::{Fill, NodeMark, centered_text, chip, chip_paint};
 use super::tallies::present_voters;
-use super::tally_text::{verdict, voter_fill};
+use super::tally_text::voter_fill;
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::hull::hull_path;
 use crate::geometry::outline::Outline;
@@ -76,7 +76,7 @@ impl StageLayout {
 
 pub(crate) fn draw(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
     let side_tally = |nodes: NodeSet| {
-        let tallies = cluster.tallies.iter();
+        let tallies = cluster.spotlight.tallies.iter();
         let tallies = tallies.filter(|shown| nodes.contains(shown.tally.collector));
         tallies.max_by_key(|shown| (shown.tally.outcome.is_open(), shown.step))
     };
@@ -122,7 +122,7 @@ fn draw_outline(shown: &ShownTally, voters: NodeSet, layout: &StageLayout) -> Op
 }
 
 fn draw_verdict(shown: &ShownTally, cluster: &ClusterView, region: Rect, lang: Lang) -> ShapeGroup {
-    let text = render(&verdict(shown, cluster.leader_name).0, lang);
+    let text = render(&shown.verdict_text(cluster.leader_name), lang);
     let center = point(region.center().x, region.bottom() - VERDICT_SIZE / 2.0);
     let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Summary);
     group.shapes.push(centered_text(
@@ -181,6 +181,7 @@ fn draw_committed_value(cluster: &ClusterView, layout: &StageLayout) -> Option<S
     let side = layout.sides.iter().find(|side| is_majority(side.nodes))?;
     let is_available = is_majority(side.nodes.intersection(cluster.running_nodes()));
     let just_committed = cluster
+        .spotlight
         .current_tally()
         .is_some_and(|view| view.tally.is_decision());
     let color = match (is_available, just_committed) {

@@ -31,7 +31,7 @@ const LABEL_FONT_SIZE: f64 = 13.0;
 /// The margin of a label that holds no text.
 const LABEL_PADDING: f64 = 2.0;
 /// A label that would be further from its marker is left out, because it could belong to another.
-pub const MAX_LABEL_DISTANCE: f64 = 24.0;
+const MAX_LABEL_DISTANCE: f64 = 24.0;
 /// With more messages in flight than this, none are labeled.
 const MAX_LABELED_MESSAGES: usize = 60;
 /// Spacing of messages queued at a paused node.

@@ -242,7 +242,9 @@ pub fn draw_cluster(
     let summaries = layout.summaries.iter();
     groups.extend(summaries.filter_map(|(nodes, place)| painter.draw_summary(*nodes, *place)));
     let clients = cluster.clients.iter();
-    groups.extend(clients.flat_map(|client| client::draw(client, layout, lang)));
+    groups.extend(clients.flat_map(|client| {
+        client::draw(client, cluster.spotlight.caveat(client.id), layout, lang)
+    }));
     let nodes = cluster.nodes.iter();
     groups.extend(nodes.flat_map(|node| painter.draw(node, tallies::node_fill(&placed, node.id))));
     groups

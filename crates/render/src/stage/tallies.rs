@@ -8,7 +8,7 @@ use quorate_run::Fate;
 use quorate_view::{ClusterView, ShownTally};
 
 use super::marks::Fill;
-use super::tally_text::{is_destroyed, tally_mark, voter_fill};
+use super::tally_text::{tally_mark, voter_fill};
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
@@ -36,26 +36,14 @@ pub(super) fn place<'a>(
     let side = |shown: &ShownTally| layout.side_of(shown.tally.collector.into());
     let mut placed = Vec::new();
     for area in &layout.tally_areas {
-        let tallies = cluster.tallies.iter();
+        let tallies = cluster.spotlight.tallies.iter();
         let mut tallies: Vec<&ShownTally> = tallies
             .filter(|shown| area.collectors.contains(shown.tally.collector))
             .collect();
         let cards = area.cards(tallies.len());
-        tallies.sort_by_key(|shown| (side(shown), shown.fate != Some(Fate::Lost)));
-        // If sides share the area, each keeps its first tally for as long as possible.
         while tallies.len() > cards.len() {
-            let second = tallies
-                .windows(2)
-                .rposition(|pair| side(pair[0]) == side(pair[1]));
-            tallies.remove(second.map_or(tallies.len() - 1, |index| index + 1));
+            tallies.remove(least_important(&tallies));
         }
-        tallies.sort_by_key(|shown| {
-            (
-                side(shown),
-                shown.tally.request.is_none(),
-                shown.tally.request,
-            )
-        });
         for (shown, bounds) in tallies.iter().zip(cards) {
             let rivals = tallies.iter().filter(|other| side(other) == side(shown));
             let is_past = is_moot(shown) || rivals.into_iter().any(|other| succeeds(other, shown));
@@ -76,10 +64,29 @@ pub(super) fn place<'a>(
     placed
 }
 
+/// Returns the index of the tally to leave out first. If sides share an area, each keeps one tally
+/// for as long as possible, and that of a lost write if it has one.
+fn least_important(tallies: &[&ShownTally]) -> usize {
+    let rank = |index: &usize| {
+        let shown = tallies[*index];
+        let on_side = tallies.iter().filter(|other| other.side == shown.side);
+        (
+            on_side.count(),
+            shown.side,
+            shown.fate != Some(Fate::Lost),
+            shown.priority,
+        )
+    };
+    (0..tallies.len())
+        .max_by_key(rank)
+        .expect("there are more tallies than cards")
+}
+
 /// Returns whether a tally has ended for another reason than its votes, which then no longer matter.
 fn is_moot(shown: &ShownTally) -> bool {
     let outcome = shown.tally.outcome;
-    is_destroyed(shown) || !outcome.is_open() && !outcome.is_success() && shown.is_reachable()
+    shown.verdict.is_destroyed()
+        || !outcome.is_open() && !outcome.is_success() && shown.is_reachable()
 }
 
 /// Returns whether the voters of `later` are marked instead of those of `earlier`. Two quorums for
@@ -94,6 +101,9 @@ fn succeeds(later: &ShownTally, earlier: &ShownTally) -> bool {
     };
     let is_conflict = slot(later).is_some() && slot(later) == slot(earlier)
         || later.tally.subject.is_election() && later.tally.subject == earlier.tally.subject;
+    if later.succession.is_some() && earlier.succession.is_some() {
+        return later.priority < earlier.priority;
+    }
     later.step > earlier.step && !earlier.tally.outcome.is_open() && !is_moot(later) && !is_conflict
 }
 
@@ -179,7 +189,7 @@ impl Ripple {
             })
         };
         if layout.arrangement == Arrangement::Intro {
-            let tallies = cluster.tallies.iter();
+            let tallies = cluster.spotlight.tallies.iter();
             return tallies
                 .filter_map(|shown| ripple(shown, present_voters(shown, cluster), None))
                 .collect();

@@ -5,8 +5,8 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::Quorum;
-use quorate_protocol_api::tally::{Count, Outcome, Requirement, Subject, Tally};
-use quorate_run::Fate;
+use quorate_protocol_api::tally::{Count, Requirement, Subject, Tally};
+use quorate_view::spotlight::Verdict;
 use quorate_view::{ClusterView, QuorumState, ShownTally, TallyView};
 
 use super::marks::{Fill, Seat, SeatRow, TallyMark};
@@ -20,43 +20,42 @@ pub fn tally_text(view: &TallyView, lang: Lang) -> String {
 
 /// Returns the card of a tally.
 pub(super) fn tally_mark(shown: &ShownTally, cluster: &ClusterView, lang: Lang) -> TallyMark {
-    let mut title = shown.title.clone();
-    if !shown.peers.is_empty() {
-        title = msg!(
-            "stage.tally.at_node",
-            title = title,
-            node = shown.tally.collector
-        );
-    }
-    let (verdict, verdict_fill) = verdict(shown, cluster.leader_name);
     let mut rows = rows(shown, lang);
-    if let Some(label) = register_threshold(&shown.tally).filter(|_| !cluster.has_leader) {
+    if let Some(label) = register_threshold(shown).filter(|_| !cluster.has_leader) {
         rows[0].threshold_label = render(&label, lang);
     }
     TallyMark {
-        title: render(&title, lang),
+        title: render(&shown.heading(), lang),
         rows,
-        verdict: render(&verdict, lang),
-        verdict_fill,
+        verdict: render(&shown.verdict_text(cluster.leader_name), lang),
+        verdict_fill: verdict_fill(shown),
     }
 }
 
 /// Names the threshold of a register's phase, which is either R or W.
-fn register_threshold(tally: &Tally) -> Option<LocalizedMsg> {
-    let count = tally.count().required?;
-    match tally.subject {
-        Subject::Query { .. } => Some(msg!("stage.needs.read", count = count)),
-        Subject::Store { .. } | Subject::WriteBack { .. } => {
-            Some(msg!("stage.needs.write", count = count))
-        }
-        _ => None,
+fn register_threshold(shown: &ShownTally) -> Option<LocalizedMsg> {
+    let count = shown.tally.count().required?;
+    let size = match shown.tally.subject {
+        Subject::Query { .. } => format!("R = {count}"),
+        Subject::Store { .. } | Subject::WriteBack { .. } => format!("W = {count}"),
+        _ => return None,
+    };
+    Some(threshold_label(shown, size))
+}
+
+fn threshold_label(shown: &ShownTally, size: String) -> LocalizedMsg {
+    if shown.is_finished() {
+        msg!("stage.needed", count = size)
+    } else {
+        msg!("stage.needs", count = size)
     }
 }
 
 /// Returns the fill of a tally's yes voters.
 pub(super) fn voter_fill(shown: &ShownTally) -> Fill {
     match shown.state() {
-        _ if is_destroyed(shown) => Fill::Pale(ColorToken::Danger),
+        _ if shown.verdict.is_destroyed() => Fill::Pale(ColorToken::Danger),
+        _ if shown.is_replaced() => Fill::Pale(ColorToken::Success),
         QuorumState::Decided => Fill::Solid(ColorToken::Success),
         QuorumState::Reached => Fill::Solid(ColorToken::Accent),
         _ if shown.tally.subject.is_election() => Fill::Pale(ColorToken::Accent),
@@ -64,58 +63,19 @@ pub(super) fn voter_fill(shown: &ShownTally) -> Fill {
     }
 }
 
-/// Returns whether the write is gone. While too few nodes can be reached, that is the better
-/// explanation of a write that was never acknowledged.
-pub(super) fn is_destroyed(shown: &ShownTally) -> bool {
-    match shown.fate {
-        Some(Fate::Lost) => true,
-        Some(Fate::Discarded) => !shown.tally.outcome.is_success() && shown.is_reachable(),
-        _ => false,
+/// Returns the fill behind a tally's verdict.
+pub(super) fn verdict_fill(shown: &ShownTally) -> Fill {
+    match shown.verdict {
+        Verdict::Counting => Fill::Empty,
+        Verdict::Reached | Verdict::Elected | Verdict::Committed => voter_fill(shown),
+        Verdict::DecidedLater => Fill::Pale(ColorToken::Success),
+        Verdict::Unsupported { .. } | Verdict::Stored | Verdict::Abandoned => {
+            Fill::Pale(ColorToken::Pending)
+        }
+        Verdict::NoQuorum | Verdict::Rejected | Verdict::Discarded | Verdict::Lost => {
+            Fill::Pale(ColorToken::Danger)
+        }
     }
-}
-
-/// Returns the count with its result, such as "3 of 7: no majority", and the fill behind it.
-pub(super) fn verdict(shown: &ShownTally, leader_name: TextKey) -> (LocalizedMsg, Fill) {
-    let (tally, count) = (&shown.tally, shown.tally.count());
-    let (red, amber) = (
-        Fill::Pale(ColorToken::Danger),
-        Fill::Pale(ColorToken::Pending),
-    );
-    let answering = tally.yes.union(tally.no).union(shown.possible);
-    let (result, fill) = match (tally.outcome, shown.state()) {
-        _ if shown.fate == Some(Fate::Lost) => return (msg!("stage.verdict.lost"), red),
-        _ if is_destroyed(shown) => (msg!("stage.verdict.discarded"), red),
-        (Outcome::Elected, _) => (msg!("area.elected"), voter_fill(shown)),
-        (Outcome::Committed, _) => (shown.decision_verb.into(), voter_fill(shown)),
-        (Outcome::Reached, _) if count.required.is_none() => {
-            return (tally.count_label(), voter_fill(shown));
-        }
-        (Outcome::Reached, _) => (msg!("area.reached"), voter_fill(shown)),
-        (Outcome::Stored, _) => (msg!("area.stored"), amber),
-        (Outcome::Rejected, _) => (msg!("stage.verdict.rejected"), red),
-        (_, QuorumState::Collecting) => return (tally.count_label(), Fill::Empty),
-        (outcome, _) if !outcome.is_open() && shown.fate == Some(Fate::Committed) => {
-            let result = msg!("stage.verdict.decided_later", decided = shown.decision_verb);
-            return (result, Fill::Pale(ColorToken::Success));
-        }
-        _ if shown.is_reachable() => (msg!("stage.verdict.abandoned"), amber),
-        _ if tally.is_quorum(answering) => (msg!("stage.verdict.rejected"), red),
-        _ if tally.subject.is_election() => {
-            (msg!("stage.verdict.no_leader", role = leader_name), red)
-        }
-        _ if tally.needs_majority() => (msg!("stage.verdict.no_majority"), red),
-        _ => (msg!("stage.verdict.no_quorum"), red),
-    };
-    // Each row of a joint configuration shows its own count.
-    let text = match tally.requirement {
-        Requirement::Joint { .. } => result,
-        _ => msg!(
-            "stage.verdict",
-            count = tally.count_label(),
-            result = result
-        ),
-    };
-    (text, fill)
 }
 
 fn rows(shown: &ShownTally, lang: Lang) -> Vec<SeatRow> {
@@ -175,12 +135,12 @@ fn row(shown: &ShownTally, count: Count, lang: Lang) -> SeatRow {
         };
         let seat = seat(shown, node);
         votes += seat.weight;
-        let is_missing = is_needed && !tally.yes.contains(node) && !is_destroyed(shown);
+        let is_missing = is_needed && !tally.yes.contains(node) && !shown.verdict.is_destroyed();
         Seat { is_missing, ..seat }
     };
     let label = count
         .required
-        .map(|count| msg!("stage.needs", count = count));
+        .map(|count| threshold_label(shown, count.to_string()));
     SeatRow {
         name: String::new(),
         seats: voters.into_iter().map(&mut seat).collect(),
@@ -212,7 +172,7 @@ fn seat(shown: &ShownTally, node: NodeId) -> Seat {
     Seat {
         name: node.display_number().to_string(),
         fill,
-        is_struck: tally.no.contains(node) || is_destroyed(shown),
+        is_struck: tally.no.contains(node) || shown.verdict.is_destroyed(),
         ..empty_seat(tally, node)
     }
 }

@@ -165,9 +165,9 @@ impl DrawnStage<'_> {
             require(is_present, format!("block {height}"));
         }
         for area in &self.layout.tally_areas {
-            let mut tallies = self.cluster.tallies.iter();
-            if let Some(first) = tallies.find(|view| area.collectors.contains(view.tally.collector))
-            {
+            let tallies = self.cluster.spotlight.tallies.iter();
+            let tallies = tallies.filter(|shown| area.collectors.contains(shown.tally.collector));
+            if let Some(first) = tallies.min_by_key(|shown| shown.priority) {
                 let title = render(&first.title, Lang::En);
                 require(self.has_text(GroupOwner::Stage, &title), title);
             }

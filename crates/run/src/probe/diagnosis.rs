@@ -107,6 +107,10 @@ pub struct CombinedRepair {
 }
 
 impl Diagnosis {
+    pub fn outlook(&self, request: RequestId) -> Option<&Outlook> {
+        self.outlooks.iter().find(|outlook| outlook.id == request)
+    }
+
     /// Returns what gets requests answered again, if they are not.
     pub fn remedy(&self) -> Option<Remedy> {
         let single = (!self.repairs.is_empty()).then(|| Remedy::AnyOf(self.repairs.clone()));

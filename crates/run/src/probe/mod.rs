@@ -7,7 +7,8 @@
 //! A probe samples a few continuations, so its result is evidence, not proof. See `search`
 //! for model checking.
 //!
-//! For the pending requests that the status reports, `outlook` simulates their fates instead.
+//! The [first stage](Run::first_stage) is bounded and only asks whether the oldest request is
+//! answered. For the pending requests that the status reports, `outlook` simulates their fates instead.
 //!
 //! A *what-if* asks whether a request is answered after a list of actions, and a *rollout* is the
 //! simulation that answers it. A node is *critical* if its failure alone makes the cluster
@@ -16,6 +17,7 @@
 mod candidates;
 mod connectivity;
 mod diagnosis;
+mod first_stage;
 mod outlook;
 mod remedy;
 mod rollout;
@@ -23,7 +25,7 @@ mod tolerance;
 
 use quorate_check::fate::FateTracker;
 use quorate_check::monitor::Monitor;
-use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, Micros, NodeSet};
 use quorate_core::op::RequestId;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect;
@@ -102,23 +104,6 @@ impl ProbeCacheKey {
         actions(self) == actions(other)
     }
 }
-
-/// The predicted outcome of a pending request if no further action is taken.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum PredictedOutcome {
-    /// The request will be answered, or the probe found no reason why it would not be.
-    Answered,
-    /// No node can reach a quorum.
-    NoQuorum,
-    /// This node cannot make progress and blocks the others.
-    BlockedBy(NodeId),
-    /// Enough nodes are up, and healing the links would help.
-    Partitioned,
-}
-
-/// Limits the simulation that predicts a request's outcome. The limit on events is this number
-/// divided by the number of nodes, because events cost more in a large cluster.
-const MAX_PREDICTION_WORK: u64 = 400_000;
 
 /// The current slice's event budget ran out.
 struct OutOfBudget;
@@ -259,51 +244,6 @@ impl Probe {
             [blocker] if self.recovers_after(&[Action::Kill(blocker.node)])? => Ok(Some(blocker)),
             _ => Ok(None),
         }
-    }
-
-    /// Predicts the outcome of the oldest pending request in one call. If the what-ifs take too many
-    /// events, the protocol's quorum rule decides.
-    pub(crate) fn predicted_outcome(mut self) -> PredictedOutcome {
-        self.budget = MAX_PREDICTION_WORK / u64::from(self.world.protocol.size());
-        self.predict().unwrap_or_else(|OutOfBudget| {
-            let connectivity = Connectivity::of(&self.world);
-            if self
-                .nodes_with_quorum(&connectivity, connectivity.running)
-                .is_empty()
-            {
-                PredictedOutcome::NoQuorum
-            } else {
-                PredictedOutcome::Answered
-            }
-        })
-    }
-
-    fn predict(&mut self) -> Result<PredictedOutcome, OutOfBudget> {
-        let connectivity = Connectivity::of(&self.world);
-        let serving = self.nodes_with_quorum(&connectivity, connectivity.running);
-        let is_linked = |node: NodeId| {
-            let client = self.oldest_client.map(Endpoint::Client);
-            client.is_none_or(|client| self.world.network.is_connected(client, node.into()))
-        };
-        // A cleanly separated component that has a quorum and is reachable by the client must
-        // answer.
-        let must_answer = connectivity.is_cleanly_partitioned() && serving.iter().any(is_linked);
-        if must_answer || self.answers_after(&[])? {
-            return Ok(PredictedOutcome::Answered);
-        }
-        if serving.is_empty() {
-            return Ok(PredictedOutcome::NoQuorum);
-        }
-        if let Some(blocker) = self.find_blocker()? {
-            return Ok(PredictedOutcome::BlockedBy(blocker.node));
-        }
-        // If healing does not help either, the network is not the cause.
-        let is_cut = self.answers_after(&[Action::HealAll])?;
-        Ok(if is_cut {
-            PredictedOutcome::Partitioned
-        } else {
-            PredictedOutcome::Answered
-        })
     }
 
     /// Returns whether the oldest pending request, or a new one if none is pending, is answered

@@ -15,7 +15,7 @@ use quorate_protocol_api::view_model::{PropertyInfo, UnsafeSetting};
 use quorate_protocol_api::{PropertyId, Protocol};
 
 use crate::cursor::Cursor;
-use crate::probe::PredictedOutcome;
+use crate::prospect::prospect;
 use crate::tree::Run;
 use crate::{PropertyStatus, RunPosition};
 use violations::{describe_anomaly, describe_value, describe_violation};
@@ -36,7 +36,16 @@ pub struct PropertyState {
 type Evaluation = (PropertyStatus, LocalizedMsg, Option<RunPosition>);
 
 impl Run {
-    pub(crate) fn property_state(
+    /// Returns the status of each of the protocol's properties at the cursor.
+    pub fn properties(&self) -> Vec<PropertyState> {
+        let info = self.protocol.info();
+        let properties = info.properties.iter();
+        properties
+            .map(|property| self.property_state(*property, &info.unsafe_settings))
+            .collect()
+    }
+
+    fn property_state(
         &self,
         property: PropertyInfo,
         unsafe_settings: &[UnsafeSetting],
@@ -303,17 +312,20 @@ impl Run {
         if pending == 0 {
             return (PropertyStatus::Holds, msg!("property.none_pending"), None);
         }
-        let reason = match self.predicted_outcome() {
-            PredictedOutcome::Answered => None,
-            PredictedOutcome::NoQuorum => Some(msg!("property.no_quorum", count = pending)),
-            PredictedOutcome::BlockedBy(node) => Some(msg!(
-                "property.blocked_by_one_way_link",
-                count = pending,
-                node = node
-            )),
-            PredictedOutcome::Partitioned => Some(msg!("property.links_cut", count = pending)),
-        };
-        if let Some(reason) = reason {
+        let first_stage = self.first_stage();
+        let oldest = self
+            .oldest_pending_request()
+            .and_then(|id| self.request(id));
+        if oldest.is_some_and(|request| prospect(self, &request, Some(&first_stage)).is_stuck()) {
+            let reason = match first_stage.blocker {
+                Some(blocker) => msg!(
+                    "property.blocked_by_one_way_link",
+                    count = pending,
+                    node = blocker.node
+                ),
+                None if first_stage.stranded => msg!("property.links_cut", count = pending),
+                None => msg!("property.no_quorum", count = pending),
+            };
             return (PropertyStatus::Blocked, reason, None);
         }
         let timeout = self.liveness_timeout();
@@ -348,21 +360,6 @@ impl Run {
                 None,
             ),
         }
-    }
-
-    /// Predicts whether the oldest pending request will be answered. The result is cached, because
-    /// properties are evaluated after every event.
-    fn predicted_outcome(&self) -> PredictedOutcome {
-        let key = self.probe_cache_key();
-        if let Some((cached_key, predicted_outcome)) = self.predicted_outcome_cache.get()
-            && cached_key == key
-        {
-            return predicted_outcome;
-        }
-        let predicted_outcome = self.probe().predicted_outcome();
-        self.predicted_outcome_cache
-            .set(Some((key, predicted_outcome)));
-        predicted_outcome
     }
 }
 

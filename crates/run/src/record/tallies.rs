@@ -8,6 +8,7 @@ use quorate_protocol_api::tally::{Outcome, Tally, TallyReport};
 
 use super::MAX_AUXILIARY_ENTRIES;
 use crate::RunPosition;
+use crate::prospect::Reach;
 
 /// Limit on one collector's records that are searched for the latest states of its attempts.
 const MAX_RECORDS_SEARCHED: usize = 512;
@@ -22,6 +23,8 @@ pub struct TallyRecord {
     pub new_votes: NodeSet,
     /// The step of the attempt's next record, if there is one.
     replaced_at: Option<u64>,
+    /// The step after which no further vote could arrive, if the attempt was still open.
+    stalled_at: Option<u64>,
 }
 
 /// The tallies of one branch. Records are numbered from the start of the run.
@@ -32,6 +35,8 @@ pub struct TallyHistory {
     first_number: usize,
     /// Indexed by node.
     collectors: Vec<CollectorIndex>,
+    /// The numbers of the records that have stalled, in the order of `stalled_at`.
+    stalls: VecDeque<usize>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -71,6 +76,31 @@ impl TallyHistory {
                 .slot()
                 .is_some_and(|slot| decided.contains(&slot))
         });
+    }
+
+    /// Notes which of a collector's open attempts can get no further vote after the event `step`.
+    pub(crate) fn record_stalls(&mut self, step: u64, collector: NodeId, reach: &Reach) {
+        let Some(index) = self.collectors.get(collector.index()) else {
+            return;
+        };
+        for &number in &index.open {
+            let record = &mut self.records[number - self.first_number];
+            if record.stalled_at.is_none() && reach.possible_voters(&record.tally).next().is_none()
+            {
+                record.stalled_at = Some(step);
+                self.stalls.push_back(number);
+            }
+        }
+    }
+
+    /// Returns the open attempts whose last possible vote arrived, or was cut off, in one event.
+    pub fn stalls_at(&self, step: u64) -> impl Iterator<Item = &Tally> {
+        let is_earlier = |number: &usize| self.record(*number).stalled_at < Some(step);
+        let stalls = self.stalls.range(self.stalls.partition_point(is_earlier)..);
+        stalls
+            .map(|number| self.record(*number))
+            .take_while(move |record| record.stalled_at == Some(step))
+            .map(|record| &record.tally)
     }
 
     /// Returns the records of the first `steps` events, newest first.
@@ -127,8 +157,13 @@ impl TallyHistory {
         let records = std::mem::take(self).records.into_iter();
         for mut record in records.take_while(|record| record.step < steps) {
             record.replaced_at = record.replaced_at.filter(|step| *step < steps);
+            record.stalled_at = record.stalled_at.filter(|step| *step < steps);
             self.push(record);
         }
+        let has_stalled = |number: &usize| self.record(*number).stalled_at.is_some();
+        let mut stalls: Vec<usize> = (0..self.records.len()).filter(has_stalled).collect();
+        stalls.sort_by_key(|number| self.record(*number).stalled_at);
+        self.stalls = stalls.into();
     }
 
     pub(crate) fn bytes(&self) -> usize {
@@ -170,6 +205,7 @@ impl TallyHistory {
             tally,
             new_votes,
             replaced_at: None,
+            stalled_at: None,
         });
     }
 
@@ -195,6 +231,9 @@ impl TallyHistory {
             let index = &mut self.collectors[oldest.tally.collector.index()];
             index.all.pop_front();
             index.open.retain(|number| *number != self.first_number);
+            if oldest.stalled_at.is_some() {
+                self.stalls.retain(|number| *number != self.first_number);
+            }
             self.first_number += 1;
         }
         let collector = record.tally.collector.index();

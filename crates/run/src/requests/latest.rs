@@ -44,7 +44,7 @@ impl Run {
         let last_invocation = self.requests().next_back()?.invoke_step;
         let id = self.last_lost_write()?;
         let is_new = self.fate(id)?.since_step > last_invocation;
-        is_new.then(|| self.requests().rfind(|request| request.id == id))?
+        is_new.then(|| self.request(id))?
     }
 
     /// If `latest` was made during a partition, returns the first of `earlier` that was made on
@@ -88,7 +88,8 @@ impl Run {
         side.unwrap_or_default()
     }
 
-    fn handling_node(&self, request: &RequestState) -> Option<NodeId> {
+    /// Returns the node at which a request is or was handled.
+    pub fn handling_node(&self, request: &RequestState) -> Option<NodeId> {
         let (world, id) = (&self.cursor.world, request.id);
         let pending = world.clients[id.client.index()].client.pending;
         let contacted = pending

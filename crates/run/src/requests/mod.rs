@@ -8,7 +8,8 @@ use quorate_check::fate::{Fate, WriteFate};
 use quorate_core::ids::Micros;
 use quorate_core::op::{Command, RequestId, Response};
 
-use crate::shortage::QuorumShortage;
+use crate::prospect::QuorumShortage;
+use crate::record::Operation;
 use crate::tree::Run;
 
 /// A request as of the cursor.
@@ -40,17 +41,28 @@ impl Run {
         let steps = self.cursor.world.steps();
         let operations = &self.branch().trace.operations;
         let invoked = operations.partition_point(|operation| operation.is_invoked_by(steps));
-        operations
-            .range(..invoked)
-            .map(move |operation| RequestState {
-                id: operation.id,
-                command: operation.command,
-                invoked_at: operation.invoked_at,
-                invoke_step: operation.invoke_step,
-                answered: operation.answered_by(steps),
-                shortage: operation.answered_by(steps).and(operation.shortage),
-                fate: self.fate(operation.id),
-            })
+        let invoked = operations.range(..invoked);
+        invoked.map(|operation| self.state_of(operation))
+    }
+
+    /// Returns a request as of the cursor, if it is retained.
+    pub fn request(&self, id: RequestId) -> Option<RequestState> {
+        let steps = self.cursor.world.steps();
+        let operation = self.operation(id).filter(|op| op.is_invoked_by(steps))?;
+        Some(self.state_of(operation))
+    }
+
+    fn state_of(&self, operation: &Operation) -> RequestState {
+        let answered = operation.answered_by(self.cursor.world.steps());
+        RequestState {
+            id: operation.id,
+            command: operation.command,
+            invoked_at: operation.invoked_at,
+            invoke_step: operation.invoke_step,
+            answered,
+            shortage: answered.and(operation.shortage),
+            fate: self.fate(operation.id),
+        }
     }
 
     /// Returns what has become of a write by the cursor. Returns `None` for a read, for a request

@@ -8,8 +8,9 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
 use quorate_run::probe::Diagnosis;
 use quorate_run::{BranchId, BranchSummary, ClientOp, PropertyState, Run, RunPosition};
+use quorate_view::spotlight::Spotlight;
 use quorate_view::status::{Status, status};
-use quorate_view::{ClusterView, NodeLabels, Side, UnappliedWrite, cluster_view};
+use quorate_view::{ClusterView, NodeLabels, Side, UnappliedWrite, diagnosed_cluster_view};
 
 use crate::Hidden;
 
@@ -45,8 +46,8 @@ pub struct PanelData {
 impl PanelData {
     pub fn capture(run: &Run, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
         let properties = run.properties();
-        let cluster = cluster_view(run);
-        let status = status(run, &cluster, &properties, diagnosis.as_deref());
+        let cluster = diagnosed_cluster_view(run, diagnosis.as_deref());
+        let status = status(run, &cluster, &properties);
         PanelData {
             revision: run.revision(),
             position: run.position(),
@@ -104,7 +105,7 @@ impl PanelData {
         cluster.components = vec![NodeSet::all(cluster.nodes.len() as u8)];
         cluster.sides = vec![Side::whole(cluster.nodes.len(), cluster.clients.len())];
         cluster.faults.clear();
-        cluster.tallies.clear();
+        cluster.spotlight = Spotlight::default();
         cluster.received_values.clear();
         cluster.coordinator = cluster.coordinator.filter(|node| *node == viewpoint);
     }

@@ -10,11 +10,11 @@ use quorate_protocol_api::definition::parse_params;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::scenario::Scenario;
+use quorate_view::cluster_sizes::NODES_PARAM;
 use quorate_view::status::{StatusKind, status};
 use quorate_view::{cluster_view, in_flight_messages};
 
 use crate::ActiveRun;
-use crate::cluster_controls::NODES_PARAM;
 use crate::course::position::CoursePosition;
 
 /// The protocol of the sandbox that the Explore view starts with.
@@ -100,7 +100,7 @@ pub(crate) fn advance_until_ready(run: &mut Run) {
     while run.position().at < MAX_STARTUP_TIME && run.position().step < MAX_STARTUP_EVENTS {
         in_flight_messages(run, &mut in_flight);
         if in_flight.iter().all(|message| message.background) {
-            let status = status(run, &cluster_view(run), &[], None);
+            let status = status(run, &cluster_view(run), &[]);
             if matches!(status.kind(), StatusKind::Idle | StatusKind::Committed) {
                 return;
             }

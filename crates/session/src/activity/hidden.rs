@@ -35,7 +35,7 @@ impl Hidden {
         match self {
             Hidden::Answer(ask_at) => return status.before_answer(now >= ask_at),
             Hidden::UnknownTo(node) => return status.replaced_by(StatusLine::YourMove(node)),
-            Hidden::Outcome => status.advice = None,
+            Hidden::Outcome => (status.remarks, status.advice) = (Vec::new(), None),
             Hidden::FaultTolerance => {
                 status
                     .advice

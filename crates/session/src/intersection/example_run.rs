@@ -101,7 +101,7 @@ impl ExampleRun {
             }
             _ => {
                 let cluster = cluster_view(&run);
-                let view = cluster.current_tally();
+                let view = cluster.spotlight.current_tally();
                 let (yes, quorum_size) = view.map_or((NodeSet::EMPTY, 0), |view| {
                     (
                         view.tally.yes,

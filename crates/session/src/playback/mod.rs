@@ -153,7 +153,7 @@ impl Playback {
             );
             is_notable && !earlier_kinds.contains(&kind)
         });
-        let mut quorums = panels.cluster.tallies.iter();
+        let mut quorums = panels.cluster.spotlight.tallies.iter();
         let decided =
             quorums.any(|quorum| quorum.tally.is_decision() && quorum.since > before.position.at);
         if (decided || status_changed)

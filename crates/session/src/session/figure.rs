@@ -4,10 +4,10 @@ use quorate_course::figure::{Cell, Evidence, Exercise, Grid, GridKind, Guess, In
 use quorate_homework::progress::Answer;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::cluster_sizes::NODES_PARAM;
 
 use super::Session;
 use crate::active_run::sandbox;
-use crate::cluster_controls::NODES_PARAM;
 use crate::figure::{Figure, FigureIntent, Origin};
 use crate::files::OpenedScenario;
 use crate::practice::results;

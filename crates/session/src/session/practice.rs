@@ -10,10 +10,10 @@ use quorate_course::practice::{self, Consequence, QuestionRequest, Topic};
 use quorate_run::{BranchId, Run};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::cluster_sizes::NODES_PARAM;
 
 use super::Session;
 use crate::active_run::sandbox;
-use crate::cluster_controls::NODES_PARAM;
 use crate::jobs::{JobOutput, JobResult};
 use crate::playback::pacing::Pacing;
 use crate::practice::jobs::PracticeJob;

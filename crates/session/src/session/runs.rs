@@ -14,6 +14,7 @@ use quorate_sim::scenario::file::ScenarioFile;
 
 use super::Session;
 use crate::active_run::compare::{with_extra_node_if_valid, with_setup};
+use crate::active_run::sandbox;
 use crate::files::OpenedScenario;
 use crate::jobs::JobResult;
 use crate::search::state::SearchTarget;
@@ -159,7 +160,7 @@ impl Session {
         self.reopen(Rc::new(with_rule(scenario, id, disabled)));
     }
 
-    /// Applies an intent from the settings panel to one of two compared runs.
+    /// Applies an intent from the settings panel or the top bar to one of two compared runs.
     pub(super) fn change_setup(&mut self, side: Side, intent: Intent) {
         match (side, intent) {
             (Side::Second, Intent::OpenScenario(scenario)) => {
@@ -178,6 +179,14 @@ impl Session {
             (Side::Second, Intent::DisableRule(id, disabled)) => {
                 let scenario = (*self.active_run.focused().initial_scenario).clone();
                 self.compare_with(&with_rule(scenario, id, disabled));
+            }
+            (Side::Second, Intent::SetParam(id, value)) => {
+                let scenario = (*self.active_run.focused().initial_scenario).clone();
+                self.compare_with(&sandbox::with_param(scenario, id, value));
+            }
+            (Side::Second, Intent::OpenSandbox(protocol)) => {
+                let scenario = sandbox::scenario_like(protocol, self.active_run.focused());
+                self.compare_with(&scenario);
             }
             (_, intent) => self.apply(intent),
         }

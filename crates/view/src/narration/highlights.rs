@@ -11,6 +11,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
+use quorate_run::prospect::prospect;
 use quorate_run::record::{MarkerEvent, TraceMarker};
 use quorate_run::{PropertyStatus, Run, describe_action, endpoint_label};
 use quorate_sim::action::Action;
@@ -20,9 +21,6 @@ use crate::history::message_detail;
 
 /// Only this many markers from the start of the trace are examined.
 const MAX_MARKERS: usize = 1_000;
-
-/// Requests pending for this long are reported as stalled.
-const STALL_THRESHOLD: Micros = Micros::from_millis(500);
 
 pub(super) struct TimedHighlight {
     pub at: Micros,
@@ -57,7 +55,8 @@ pub(super) enum NodeEvent {
 }
 
 /// Returns the highlights of the current branch in time order, except for setup at time zero.
-pub(super) fn highlights(run: &Run) -> Vec<TimedHighlight> {
+/// Moves the cursor.
+pub(super) fn highlights(run: &mut Run) -> Vec<TimedHighlight> {
     let mut state = NarrationState::default();
     let mut highlights = Vec::new();
     for marker in run.trace().markers.iter().take(MAX_MARKERS) {
@@ -81,44 +80,36 @@ pub(super) fn highlights(run: &Run) -> Vec<TimedHighlight> {
             });
         }
     }
-    highlights.extend(stalled_requests(run));
+    highlights.extend(stuck_requests(run));
     highlights.sort_by_key(|item| item.at);
     highlights
 }
 
-/// Reports requests that have been pending for at least `STALL_THRESHOLD` when the next fault
-/// or repair occurs.
-fn stalled_requests(run: &Run) -> Vec<TimedHighlight> {
-    let trace = run.trace();
-    let action_times = trace.markers.iter().take(MAX_MARKERS);
-    let action_times = action_times.filter_map(|marker| match marker.event {
-        MarkerEvent::Action(
-            Action::Request { .. }
-            | Action::RequestOnce { .. }
-            | Action::FireTimer { .. }
-            | Action::PlaceClient { .. },
-        ) => None,
-        MarkerEvent::Action(_) => Some(marker.at),
-        _ => None,
+/// Reports each request that is stuck just before a fault or a repair, once. Moves the cursor.
+fn stuck_requests(run: &mut Run) -> Vec<TimedHighlight> {
+    let markers = run.trace().markers.iter().take(MAX_MARKERS);
+    let faults = markers.filter(|marker| match marker.event {
+        MarkerEvent::Action(action) => action_highlight(&action).is_some(),
+        _ => false,
     });
-    let action_times: Vec<Micros> = action_times.collect();
-    let highlights = trace.operations.iter().filter_map(|op| {
-        let next = action_times.iter().find(|at| **at > op.invoked_at)?;
-        let is_pending = op.answered.is_none_or(|(at, _)| at >= *next);
-        let is_stalled = next.saturating_sub(op.invoked_at) >= STALL_THRESHOLD;
-        let (client, command) = (op.id.client, op.command);
-        (is_pending && is_stalled).then(|| TimedHighlight {
-            at: next
-                .saturating_sub(GROUPING_WINDOW)
-                .saturating_sub(GROUPING_WINDOW),
-            highlight: Highlight::Other(msg!(
-                "narration.stalled",
-                client = client,
-                command = command
-            )),
-        })
-    });
-    highlights.collect()
+    // Early enough for the caption to have a stop of its own.
+    let lead = GROUPING_WINDOW.saturating_add(GROUPING_WINDOW);
+    let times: Vec<Micros> = faults.map(|fault| fault.at.saturating_sub(lead)).collect();
+    let mut highlights: Vec<TimedHighlight> = Vec::new();
+    for at in times {
+        run.seek_to_time(at);
+        let clients = run.cursor().world.clients.iter();
+        let waiting = clients.filter_map(|state| run.request(state.client.pending?.id));
+        for request in waiting.filter(|request| prospect(run, request, None).is_stuck()) {
+            let (client, command) = (request.id.client, request.command);
+            let caption = msg!("narration.stalled", client = client, command = command);
+            let highlight = Highlight::Other(caption);
+            if highlights.iter().all(|known| known.highlight != highlight) {
+                highlights.push(TimedHighlight { at, highlight });
+            }
+        }
+    }
+    highlights
 }
 
 /// Returns the highlight for a trace marker, if any. Every node reports each decision, and only

@@ -68,7 +68,7 @@ pub fn narrate(
         run.advance_to(next);
         until = next.saturating_add(RESPONSE_LINGER);
     }
-    let mut groups = highlight_groups(&run);
+    let mut groups = highlight_groups(&mut run);
     groups.truncate(MAX_STOPS);
     let mut groups = groups.into_iter().peekable();
     let mut stops = Vec::new();
@@ -86,7 +86,7 @@ pub fn narrate(
     stops
 }
 
-fn highlight_groups(run: &Run) -> Vec<HighlightGroup> {
+fn highlight_groups(run: &mut Run) -> Vec<HighlightGroup> {
     let mut highlights = highlights(run);
     let is_routine = |item: &&TimedHighlight| item.highlight.is_routine();
     if highlights.iter().filter(is_routine).count() > MAX_ROUTINE_HIGHLIGHTS {

@@ -115,7 +115,7 @@ impl StoryBuilder {
         self.add_marker_notes(context, cause);
         self.add_dropped_messages(context);
         self.add_sent_messages(context, cause, sent);
-        self.report_stalled_tallies(context, cause);
+        self.report_stalls(context, cause);
     }
 
     pub fn origin(&self, id: MessageId) -> Option<Origin> {
@@ -173,10 +173,11 @@ impl StoryBuilder {
         let keeps_order = |index: usize| {
             let later = &self.stories[index + 1..];
             let is_chronological = self.detail == Detail::EveryMessage || topic == Topic::Faults;
+            let is_futile = self.are_futile_elections(&self.stories[index]);
             later.iter().all(|story| {
                 !is_chronological
                     && story.topic != Topic::Faults
-                    && !story.actors.intersects(participants)
+                    && (is_futile || !story.actors.intersects(participants))
             })
         };
         match self.latest_story(topic) {
@@ -185,6 +186,14 @@ impl StoryBuilder {
             }
             _ => self.start_story(topic, participants),
         }
+    }
+
+    /// Returns whether a story is about elections that too few nodes are left to win. They decide
+    /// nothing, so their order among other events does not matter.
+    fn are_futile_elections(&self, story: &Story) -> bool {
+        let failure = story.best_failure.as_ref();
+        matches!(story.topic, Topic::Elections(_))
+            && failure.is_some_and(|tally| !tally.is_quorum(self.cast.connected_voters(tally)))
     }
 
     /// Starts a story at the bottom and returns its index. The caller must leave a row in it.

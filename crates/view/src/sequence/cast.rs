@@ -6,6 +6,7 @@ use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, NodeId, No
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::record::MarkerEvent;
 use quorate_run::{Run, endpoint_label};
@@ -108,10 +109,18 @@ impl Cast {
     }
 
     /// Returns whether `voter` is running, and can exchange messages with `collector`.
-    pub fn is_connected(&self, voter: NodeId, collector: NodeId) -> bool {
+    fn is_connected(&self, voter: NodeId, collector: NodeId) -> bool {
         !self.crashed.union(self.paused).contains(voter)
             && self.links[voter.index()].contains(collector)
             && self.links[collector.index()].contains(voter)
+    }
+
+    /// Returns the voters that are running and connected to a tally's collector.
+    pub fn connected_voters(&self, tally: &Tally) -> NodeSet {
+        let voters = tally.voters.iter();
+        voters
+            .filter(|node| self.is_connected(*node, tally.collector))
+            .collect()
     }
 
     pub fn reaches_any(&self, sender: NodeId, recipients: NodeSet) -> bool {

@@ -58,9 +58,7 @@ impl StoryBuilder {
     fn watch_tallies(&mut self, context: EventContext<'_>, cause: Cause) {
         let newest_first: Vec<&Tally> = context.tallies().collect();
         for tally in newest_first.into_iter().rev() {
-            let mut unreported = self.unreported.iter();
-            let index = unreported.position(|other| other.is_same_attempt(tally));
-            let watched = index.map(|index| self.unreported.remove(index));
+            let was_watched = self.stop_watching(tally);
             let has_failed = matches!(tally.outcome, Outcome::Rejected | Outcome::Abandoned);
             // A crash has its own note.
             let is_crash = matches!(context.event.kind, SimEvent::Action(_));
@@ -69,36 +67,26 @@ impl StoryBuilder {
                     self.unreported.remove(0);
                 }
                 self.unreported.push(Rc::new(tally.clone()));
-            } else if has_failed && watched.is_some() && !is_crash {
+            } else if has_failed && was_watched && !is_crash {
                 self.add_shortfall(context, cause, tally);
             }
         }
     }
 
-    /// Reports the open tallies that have every vote that can still reach their collectors.
-    pub(super) fn report_stalled_tallies(&mut self, context: EventContext<'_>, cause: Cause) {
-        let is_stalled = |builder: &StoryBuilder, tally: &Tally| {
-            let undecided = tally.voters.difference(tally.yes.union(tally.no));
-            let is_awaited = |node: NodeId| builder.cast.is_connected(node, tally.collector);
-            !undecided.iter().any(is_awaited)
-                && !context.in_flight().any(|(_, message)| {
-                    message.end_step() != Some(context.step)
-                        && message.key.to == tally.collector.into()
-                        && message
-                            .key
-                            .from
-                            .node()
-                            .is_some_and(|node| undecided.contains(node))
-                })
-        };
-        while let Some(index) = self
-            .unreported
-            .iter()
-            .position(|tally| is_stalled(self, tally))
-        {
-            let tally = self.unreported.remove(index);
-            self.add_shortfall(context, cause, &tally);
+    /// Reports the open tallies that this event leaves without a possible vote.
+    pub(super) fn report_stalls(&mut self, context: EventContext<'_>, cause: Cause) {
+        for tally in context.trace().tallies.stalls_at(context.step) {
+            if self.stop_watching(tally) {
+                self.add_shortfall(context, cause, tally);
+            }
         }
+    }
+
+    /// Returns whether an attempt was among the unreported ones, and removes it.
+    fn stop_watching(&mut self, tally: &Tally) -> bool {
+        let mut unreported = self.unreported.iter();
+        let index = unreported.position(|other| other.is_same_attempt(tally));
+        index.map(|index| self.unreported.remove(index)).is_some()
     }
 
     fn add_shortfall(&mut self, context: EventContext<'_>, cause: Cause, tally: &Tally) {
@@ -106,11 +94,9 @@ impl StoryBuilder {
         if topic.is_none() || tally.count().missing() == 0 {
             return;
         }
-        let voters = tally.voters.iter();
-        let connected = voters.filter(|node| self.cast.is_connected(*node, tally.collector));
         let result = match tally.outcome {
             Outcome::Rejected => msg!("stage.verdict.rejected"),
-            Outcome::Abandoned if tally.is_quorum(connected.collect()) => {
+            Outcome::Abandoned if tally.is_quorum(self.cast.connected_voters(tally)) => {
                 msg!("stage.verdict.abandoned")
             }
             _ => shortfall_reason(tally),
@@ -137,6 +123,9 @@ impl StoryBuilder {
         let (count, votes) = (story.failures, best.count_label());
         story.best_failure = Some(best);
         let text = match story.topic {
+            Topic::Elections(_) if is_shared => {
+                msg!("sequence.failed_view_changes", count = count, votes = votes)
+            }
             Topic::Elections(_) => msg!("sequence.failed_elections", count = count, votes = votes),
             Topic::Reattempts(_) => msg!("sequence.failed_attempts", count = count, votes = votes),
             _ => return,

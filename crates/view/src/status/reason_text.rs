@@ -3,10 +3,13 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
+use quorate_run::prospect::{Obstacle, QuorumShortage};
 
+use super::Vocabulary;
 use super::text::{request_name, sentences};
-use super::{DiscardCause, Obstacle, QuorumShortage, Vocabulary};
+use crate::spotlight::DiscardCause;
 
 /// Whether an obstacle is that of a waiting request, or may have been removed since.
 #[derive(Clone, Copy)]
@@ -100,7 +103,10 @@ pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
 /// Says why the reachable nodes are too few.
 fn shortage_reason(shortage: QuorumShortage) -> LocalizedMsg {
     if shortage.needs_majority {
-        msg!("status.reason.no_majority")
+        msg!(
+            "status.reason.majority_takes",
+            count = majority(shortage.voters.len())
+        )
     } else {
         msg!("status.reason.no_quorum")
     }
@@ -121,11 +127,12 @@ fn describe_shortage(
     request: LocalizedMsg,
     tense: Tense,
 ) -> LocalizedMsg {
-    let (count, total) = (shortage.reachable.len(), shortage.voters.len());
+    // A tally beside this sentence may have fewer votes, so this count must not look like one.
+    let count = shortage.reachable.len();
     let nodes = if shortage.has_non_voters {
-        msg!("status.reachable.voters", count = count, total = total)
+        msg!("status.reachable.voters", count = count)
     } else {
-        msg!("status.reachable.nodes", count = count, total = total)
+        msg!("status.reachable.nodes", count = count)
     };
     let reason = shortage_reason(shortage);
     match tense {

@@ -5,18 +5,22 @@ use quorate_core::ids::ClientId;
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocol_api::tally::Count;
+use quorate_protocol_api::tally::{Count, Tally};
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::view_model::blocktree::Confirmation;
 use quorate_run::properties::violations::describe_value;
+use quorate_run::prospect::Obstacle;
 
 use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
-use super::{Commit, DiscardCause, Obstacle, Progress, Status, StatusKind, StatusLine, Vocabulary};
+use super::{Dissent, Remark, Status, StatusKind, StatusLine, Vocabulary};
+use crate::spotlight::{Caveat, Commit, DiscardCause, Progress, Succession};
 
 /// A status in one language.
 #[derive(Clone, PartialEq, Debug)]
 pub struct StatusText {
     pub lines: Vec<LineText>,
+    /// The remarks, which lead the line of advice.
+    pub remarks: Option<String>,
     pub advice: Option<String>,
 }
 
@@ -42,8 +46,29 @@ impl Status {
         let advice = self.advice.as_ref();
         StatusText {
             lines: lines.collect(),
+            remarks: self.remarks_message().map(|remarks| render(&remarks, lang)),
             advice: advice.map(|advice| render(&advice.to_message(self.vocabulary.leader), lang)),
         }
+    }
+
+    /// Returns the line below the others as plain text: the remarks and the advice.
+    pub fn detail(&self, lang: Lang) -> Option<String> {
+        let advice = self.advice.as_ref();
+        let advice = advice.map(|advice| advice.to_message(self.vocabulary.leader));
+        let parts = self.remarks_message().into_iter().chain(advice);
+        Some(render(&parts.reduce(sentences)?, lang))
+    }
+
+    fn remarks_message(&self) -> Option<LocalizedMsg> {
+        let remarks = self.remarks.iter().map(|remark| match *remark {
+            Remark::Converged {
+                write,
+                all_up: true,
+            } => msg!("status.converged", value = write),
+            Remark::Converged { write, .. } => msg!("status.converged.running", value = write),
+            Remark::Dissent(dissent) => describe_dissent(dissent),
+        });
+        remarks.reduce(sentences)
     }
 
     /// Returns the lines as plain text, separated by line breaks and without the advice.
@@ -75,11 +100,21 @@ fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
             (msg!("status.electing", role = role), describe_count(view))
         }
         StatusLine::Vote(view) => describe_vote(view, vocabulary),
+        StatusLine::Dissent(dissent) => (msg!("status.waiting"), describe_dissent(*dissent)),
+        StatusLine::Request {
+            command,
+            progress: Progress::Committed(commit),
+            succession: Some(succession),
+            id,
+            ..
+        } => describe_successive(commit, *succession, id.client, *command),
         StatusLine::Request {
             id,
             command,
             progress,
-        } => describe_progress(progress, id.client, *command, vocabulary),
+            caveat,
+            ..
+        } => describe_progress(progress, *caveat, id.client, *command, vocabulary),
         StatusLine::Violated(state) => (msg!("status.violated"), state.reason.clone()),
         StatusLine::Quiz => (msg!("status.quiz"), msg!("status.quiz.body")),
         StatusLine::YourMove(node) => (msg!("play.status"), msg!("play.status.body", node = *node)),
@@ -88,6 +123,7 @@ fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
 
 fn describe_progress(
     progress: &Progress,
+    caveat: Option<Caveat>,
     client: ClientId,
     command: Command,
     vocabulary: &Vocabulary,
@@ -126,9 +162,13 @@ fn describe_progress(
                 false => msg!("status.timed_out"),
             };
             let body = match obstacle {
+                Some(obstacle @ Obstacle::StaleLeader { .. }) => {
+                    describe_obstacle(obstacle, request, Tense::Past, vocabulary)
+                }
                 Some(obstacle) => sentences(
                     describe_obstacle(obstacle, request, Tense::Past, vocabulary),
-                    msg!("status.gave_up", client = client),
+                    explain_silence(caveat, client)
+                        .unwrap_or(msg!("status.gave_up", client = client)),
                 ),
                 None if *has_fate => {
                     msg!("status.still_pending", client = client, request = request)
@@ -151,10 +191,21 @@ fn describe_progress(
         ),
         Progress::Read(value) => {
             let value = describe_value(command.key().expect("a read has a key"), *value);
-            (
-                msg!("status.answered"),
-                msg!("status.read", client = client, value = value),
-            )
+            match caveat {
+                Some(Caveat::Stale(newer)) => (
+                    msg!("status.stale_read"),
+                    msg!(
+                        "status.stale_read.body",
+                        client = client,
+                        value = value,
+                        newer = newer
+                    ),
+                ),
+                _ => (
+                    msg!("status.answered"),
+                    msg!("status.read", client = client, value = value),
+                ),
+            }
         }
         Progress::Failed => (
             msg!("status.failed"),
@@ -170,7 +221,8 @@ fn describe_progress(
             // The sentence about a stale leader fills the line.
             let is_full = matches!(cause, DiscardCause::Obstacle(Obstacle::StaleLeader { .. }));
             if *is_client_unaware && !is_full {
-                body = sentences(body, msg!("status.client_unaware", client = client));
+                let unaware = msg!("status.client_unaware", client = client);
+                body = sentences(body, explain_silence(caveat, client).unwrap_or(unaware));
             }
             (msg!("status.discarded"), body)
         }
@@ -196,17 +248,7 @@ fn describe_commit(
 ) -> Wording {
     let decided = vocabulary.decided.clone();
     match *commit {
-        Commit::Quorum(ref view) => {
-            let (count, nodes) = (view.tally.count_label(), view.tally.counted_voters());
-            let body = msg!(
-                "status.quorum",
-                request = request,
-                count = count,
-                unit = vote_unit(&view.tally),
-                nodes = nodes
-            );
-            (decided, body)
-        }
+        Commit::Quorum(ref view) => (decided, describe_quorum(&view.tally, request)),
         Commit::Stored(holders) if holders.is_empty() => {
             (decided, msg!("status.took_effect", request = request))
         }
@@ -249,6 +291,70 @@ fn describe_commit(
             (msg!("status.at_risk"), body)
         }
     }
+}
+
+/// Describes one of two writes that took effect one after the other.
+fn describe_successive(
+    commit: &Commit,
+    succession: Succession,
+    client: ClientId,
+    command: Command,
+) -> Wording {
+    let request = request_name(command);
+    let was_retried = matches!(
+        succession,
+        Succession::Second {
+            was_retried: true,
+            ..
+        }
+    );
+    let body = match commit {
+        Commit::Quorum(view) if was_retried => msg!(
+            "status.quorum.retried",
+            request = request,
+            count = view.tally.count_label(),
+            unit = vote_unit(&view.tally)
+        ),
+        Commit::Quorum(view) => describe_quorum(&view.tally, request),
+        Commit::AfterTimeout => msg!("status.after_timeout", client = client, request = request),
+        _ => msg!("status.took_effect", request = request),
+    };
+    match succession {
+        Succession::First { .. } => (msg!("status.first"), body),
+        Succession::Second { replaces: None, .. } => (msg!("status.second"), body),
+        Succession::Second {
+            replaces: Some(other),
+            ..
+        } => {
+            let replacement = msg!("status.replaces", other = request_name(other));
+            (msg!("status.second"), sentences(body, replacement))
+        }
+    }
+}
+
+fn describe_quorum(tally: &Tally, request: LocalizedMsg) -> LocalizedMsg {
+    msg!(
+        "status.quorum",
+        request = request,
+        count = tally.count_label(),
+        unit = vote_unit(tally),
+        nodes = tally.counted_voters()
+    )
+}
+
+/// Says why a client has not learned the outcome, if there is more to it than a timeout.
+fn explain_silence(caveat: Option<Caveat>, client: ClientId) -> Option<LocalizedMsg> {
+    match caveat? {
+        Caveat::TimedOut {
+            deposed: Some(node),
+        } => Some(msg!("status.deposed", node = node, client = client)),
+        Caveat::NodeGaveUp(node) => Some(msg!("status.node_gave_up", node = node, client = client)),
+        Caveat::TimedOut { deposed: None } | Caveat::Stale(_) => None,
+    }
+}
+
+fn describe_dissent(Dissent { node, view, leader }: Dissent) -> LocalizedMsg {
+    msg!("status.dissent", node = node, view = view, leader = leader)
 }
 
 fn describe_vote(view: &TallyView, vocabulary: &Vocabulary) -> Wording {

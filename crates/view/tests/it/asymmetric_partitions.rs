@@ -250,7 +250,7 @@ fn cuts_before_first_election_do_not_block() {
         cut(&mut run, NodeId(follower), NodeId(0));
     }
     submit_write(&mut run, 2);
-    while status(&run, &cluster_view(&run), &[], None).kind() != StatusKind::Committed {
+    while status(&run, &cluster_view(&run), &[]).kind() != StatusKind::Committed {
         assert_ne!(liveness(&run).status, PropertyStatus::Blocked);
         advance_secs(&mut run, 1);
         assert!(run.position().at < Micros::from_millis(60_000));

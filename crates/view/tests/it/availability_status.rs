@@ -9,7 +9,8 @@ use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_view::phases::PhaseChartState;
-use quorate_view::status::{Commit, Progress, Status, StatusKind, StatusLine, diagnosed_status};
+use quorate_view::spotlight::{Commit, Progress};
+use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status};
 use quorate_view::{cluster_view, in_flight_messages, message_detail};
 
 fn vote(mode: &str, threshold: &str) -> Scenario {
@@ -51,7 +52,7 @@ fn kill(run: &mut Run, node: u8) {
 
 /// Returns the status without a diagnosis.
 fn status(run: &Run) -> Status {
-    quorate_view::status::status(run, &cluster_view(run), &[], None)
+    quorate_view::status::status(run, &cluster_view(run), &[])
 }
 
 /// Returns the progress of the request in the first line of the status, if there is one.
@@ -169,6 +170,7 @@ fn committed_status_names_the_nodes_of_the_highlighted_quorum() {
             };
             let cluster = cluster_view(&run);
             let shown = cluster
+                .spotlight
                 .current_tally()
                 .expect("the quorum stays on the stage");
             assert_eq!(named.tally.yes, shown.tally.yes, "{}", scenario.protocol);

@@ -8,7 +8,8 @@ use quorate_sim::scenario::Scenario;
 use quorate_test_support::tier;
 use quorate_view::cluster_view;
 use quorate_view::phases::PhaseChartState;
-use quorate_view::status::{Commit, Progress, StatusLine, status};
+use quorate_view::spotlight::{Commit, Progress};
+use quorate_view::status::{StatusLine, status};
 
 /// Runs the first three seconds of a scenario. After each event, records the node that is counting
 /// votes with its count, and the state of the phase chart.
@@ -23,6 +24,7 @@ fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChar
         chart.push(cluster.progress);
         counts.extend(
             cluster
+                .spotlight
                 .current_tally()
                 .map(|view| (view.tally.collector, view.tally.count().votes)),
         );
@@ -83,7 +85,7 @@ fn status_line_and_stage_show_the_same_count() {
             run.seek_to_step(step);
             let cluster = cluster_view(&run);
             let context = format!("{} at step {step}", entry.id);
-            for line in status(&run, &cluster, &[], None).lines {
+            for line in status(&run, &cluster, &[]).lines {
                 let (StatusLine::Vote(described)
                 | StatusLine::Request {
                     progress:
@@ -94,7 +96,7 @@ fn status_line_and_stage_show_the_same_count() {
                     continue;
                 };
                 // The stage may show another vote, but never another count for the same one.
-                let mut shown = cluster.tallies.iter().map(|view| &view.tally);
+                let mut shown = cluster.spotlight.tallies.iter().map(|view| &view.tally);
                 let described = &described.tally;
                 let is_same_vote = |tally: &&Tally| {
                     (tally.subject, tally.request) == (described.subject, described.request)

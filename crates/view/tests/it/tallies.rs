@@ -12,7 +12,7 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::tier;
 use quorate_test_support::{open_scenario, scenario_with};
-use quorate_view::{TallyView, cluster_view, shown_tallies};
+use quorate_view::{TallyView, cluster_view};
 
 fn advance_ms(run: &mut Run, millis: u64) {
     let now = run.position().at;
@@ -123,7 +123,7 @@ fn outcomes_match_counts_and_roles_under_faults_and_after_rewinding() {
                     cluster.nodes[view.tally.collector.index()].status == NodeStatus::Up
                 };
                 // A tally stays after its collector has crashed, but is no longer open.
-                let mut shown = cluster.tallies.iter();
+                let mut shown = cluster.spotlight.tallies.iter();
                 assert!(
                     shown.all(|view| is_up(view) || !view.tally.outcome.is_open()),
                     "{protocol}, seed {seed}, round {round}"
@@ -152,7 +152,7 @@ fn tallies_by_node(run: &Run, size: u64) -> Vec<Tally> {
 fn a_branch_continues_the_attempts_that_were_open_at_its_fork() {
     let mut run = settled_run("vote", &[("mode", "coordinator"), ("nodes", "5")]);
     run.act(write(None, 7)).expect("the client is idle");
-    while shown_tallies(&run).is_empty() {
+    while cluster_view(&run).spotlight.tallies.is_empty() {
         advance_ms(&mut run, 1);
     }
     let fork = run.position().step;
@@ -160,7 +160,11 @@ fn a_branch_continues_the_attempts_that_were_open_at_its_fork() {
     run.seek_to_step(fork);
     run.act(Action::Kill(NodeId(4))).expect("the node is up");
     advance_ms(&mut run, 200);
-    let tallies: Vec<_> = run.tallies_of(NodeId(0)).iter().map(describe).collect();
+    let tallies: Vec<_> = run
+        .tallies_of(NodeId(0))
+        .iter()
+        .map(|shown| describe(shown))
+        .collect();
     assert_eq!(tallies, ["Votes for x = 7: 3 of 5"]);
 }
 
@@ -172,7 +176,12 @@ fn an_election_is_not_mistaken_for_a_write() {
     run.act(write(Some(NodeId(0)), 3))
         .expect("the client is idle");
     advance_ms(&mut run, 4_000);
-    let shown: Vec<_> = shown_tallies(&run).iter().map(describe).collect();
+    let shown: Vec<_> = cluster_view(&run)
+        .spotlight
+        .tallies
+        .iter()
+        .map(|shown| describe(shown))
+        .collect();
     assert_eq!(shown[0], "Votes for x = 3: 4 of 7");
     assert!(shown[1].starts_with("Election of node"), "{shown:?}");
 }
@@ -190,7 +199,7 @@ fn joint_consensus_has_a_count_for_each_configuration() {
     run.act(Action::Admin { node, command })
         .expect("the leader is up");
     advance_ms(&mut run, 250);
-    let shown = &shown_tallies(&run)[0];
+    let shown = &cluster_view(&run).spotlight.tallies[0];
     assert_eq!(
         describe(shown),
         "Copies of the configuration: 3 of 5 old and 1 of 3 new"
@@ -220,7 +229,7 @@ fn counts_follow_the_quorum_system() {
         let mut run = settled_run(protocol, params);
         run.act(write(None, 7)).expect("the client is idle");
         advance_ms(&mut run, 500);
-        let tally = &shown_tallies(&run)[0].tally;
+        let tally = &cluster_view(&run).spotlight.tallies[0].tally;
         let count = tally.count();
         assert!(tally.is_decision(), "{params:?}: {tally:?}");
         assert_eq!(
@@ -248,13 +257,13 @@ fn a_request_keeps_its_count_after_the_coordinator_gives_up() {
     run.act(write(Some(NodeId(0)), 7))
         .expect("the client is idle");
     advance_ms(&mut run, 20_000);
-    let shown = &shown_tallies(&run)[0];
+    let shown = &cluster_view(&run).spotlight.tallies[0];
     assert_eq!(
         (shown.tally.outcome, shown.tally.count().votes),
         (Outcome::Abandoned, 2)
     );
     let request = shown.tally.request.expect("the tally is for the write");
-    assert_eq!(run.tally_for(request).as_ref(), Some(shown));
+    assert_eq!(run.tally_for(request).as_ref(), Some(&shown.view));
 }
 
 #[test]
@@ -262,7 +271,7 @@ fn a_python_program_shows_its_replies_without_a_threshold() {
     let mut run = settled_run("python", &[]);
     run.act(write(None, 7)).expect("the client is idle");
     advance_ms(&mut run, 500);
-    let shown = &shown_tallies(&run)[0];
+    let shown = &cluster_view(&run).spotlight.tallies[0];
     assert!(
         describe(shown).starts_with("Replies to "),
         "{}",

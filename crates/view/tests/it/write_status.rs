@@ -182,7 +182,7 @@ fn blocked_write_does_not_count_its_votes_while_they_arrive() {
     write(&mut run, B, 3);
     for _ in 0..60 {
         wait(&mut run, 5);
-        let status = status(&run, &cluster_view(&run), &[], None);
+        let status = status(&run, &cluster_view(&run), &[]);
         let text = status.to_plain_text(Lang::En);
         assert!(text.contains("only 3 of 7"), "{text}");
     }
@@ -318,7 +318,7 @@ fn lost_write_comes_first_until_the_next_request() {
     wait(&mut run, 300);
     for _ in 0..200 {
         wait(&mut run, 50);
-        let text = status(&run, &cluster_view(&run), &[], None).to_plain_text(Lang::En);
+        let text = status(&run, &cluster_view(&run), &[]).to_plain_text(Lang::En);
         assert!(
             text.contains("can still be lost") || text.contains("at risk"),
             "{text}"

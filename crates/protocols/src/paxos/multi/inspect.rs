@@ -34,6 +34,7 @@ impl Inspect for MultiPaxos {
                 phase!(paxos, chosen),
                 Phase::ANSWER,
             ],
+            name: key!("paxos.mode.multi"),
             supports_swap: true,
             supports_append: true,
             ..self.0.info(self, key!("paxos.description.multi"))

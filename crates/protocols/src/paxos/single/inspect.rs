@@ -3,7 +3,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::Key;
+use quorate_core::op::{Key, LogCommand};
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::DecisionLabels;
 use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
@@ -32,6 +32,7 @@ impl Inspect for SinglePaxos {
                 phase!(paxos, chosen),
                 Phase::ANSWER,
             ],
+            name: key!("paxos.mode.single"),
             has_leader: false,
             refusal_reason: Some(key!("status.refusal.already_chosen")),
             ..self.0.info(self, key!("paxos.description.single"))
@@ -46,11 +47,11 @@ impl Inspect for SinglePaxos {
         property_text(id)
     }
 
-    fn undecided_vote(&self, durable: &Durable) -> Option<LocalizedMsg> {
+    fn undecided_vote(&self, durable: &Durable) -> Option<(LogCommand, LocalizedMsg)> {
         let mut instances = durable.instances.iter();
         let accepted =
             instances.find_map(|instance| instance.accepted.filter(|_| instance.chosen.is_none()));
-        accepted.map(accepted_label)
+        accepted.map(|accepted @ (_, value)| (value, accepted_label(accepted)))
     }
 
     fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {

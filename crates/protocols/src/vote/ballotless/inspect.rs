@@ -19,21 +19,22 @@ impl Inspect for BallotlessVote {
         shared_info(self, &self.0)
     }
 
-    fn undecided_vote(&self, vote_log: &Durable) -> Option<LocalizedMsg> {
-        Some(msg!(
-            "value.command",
-            command = undecided_entry(vote_log)?.command
-        ))
+    fn undecided_vote(&self, vote_log: &Durable) -> Option<(LogCommand, LocalizedMsg)> {
+        let entry = undecided_entry(vote_log)?;
+        Some((entry, msg!("value.command", command = entry.command)))
     }
 
     fn describe_node(&self, _: NodeId, vote_log: &Durable, volatile: &Volatile) -> NodeReport {
         let mut report = voter_report(msg!("role.peer"), undecided_entry(vote_log));
-        if !volatile.proposals.is_empty() {
+        if let Some(proposal) = volatile.proposals.last() {
             report.kind = RoleKind::Coordinator;
             report.role = if self.broadcasts_votes() {
                 msg!("role.proposer")
             } else {
-                msg!("role.coordinator")
+                msg!(
+                    "role.coordinator_for",
+                    command = proposal.log_command.command
+                )
             };
         }
         report

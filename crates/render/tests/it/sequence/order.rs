@@ -66,14 +66,14 @@ fn dueling_proposers_alternate_and_are_not_folded() {
     let run = play("paxos-livelock", 0);
     let rows = log_of(&run, Detail::Summary, 12).to_sequence(&run).rows;
     let expected = [
-        "Prepare 1.1",
-        "Prepare 2.5",
-        "Accept 1.1",
-        "“Prepare 2.5” arrives late",
-        "Nack (promised 2.5)",
-        "Prepare 4.5",
-        "Accept 3.1",
-        "Nack (promised 4.5)",
+        "Prepare (1,1)",
+        "Prepare (2,5)",
+        "Accept (1,1)",
+        "“Prepare (2,5)” arrives late",
+        "Nack (promised (2,5))",
+        "Prepare (4,5)",
+        "Accept (3,1)",
+        "Nack (promised (4,5))",
     ];
     assert_order(&texts(&rows), &expected);
 }

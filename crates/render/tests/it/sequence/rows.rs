@@ -10,7 +10,7 @@ use quorate_render::picture::Shape;
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_view::sequence::{ArrowState, Detail, NoteKind};
-use quorate_view::{NodeDetail, cluster_view, shown_tallies};
+use quorate_view::{NodeDetail, cluster_view};
 
 use super::{
     act, advance_ms, idle_scenario, is_note, kill_two_followers, log_of, rows_of, settled_run,
@@ -98,7 +98,7 @@ fn diagram_explains_a_count_that_starts_again() {
     for _ in 0..20 {
         advance_ms(&mut run, 250);
         let texts = texts_from(&run, Detail::EveryMessage, NoteKind::Crash);
-        for shown in shown_tallies(&run) {
+        for shown in cluster_view(&run).spotlight.tallies {
             let count = render(&shown.tally.count_label(), Lang::En).replace('\u{a0}', " ");
             let is_explained = texts.iter().any(|row| row.contains(&count));
             assert!(is_explained, "{count}: {texts:#?}");
@@ -127,9 +127,10 @@ fn still_picture_shows_each_vote_as_soon_as_it_is_counted() {
         let picture =
             export_picture(&run, ExportFormat::Stage, options).expect("the stage has a picture");
         let has_text = |expected: &str| {
-            picture.shapes.iter().any(
-                |shape| matches!(shape, Shape::Text { text, .. } if text.starts_with(expected)),
-            )
+            picture
+                .shapes
+                .iter()
+                .any(|shape| matches!(shape, Shape::Text { text, .. } if text.contains(expected)))
         };
         let count = render(&votes.tally.count_label(), Lang::En);
         assert!(has_text("Copies of x = 1") && has_text(&count), "{count}");
@@ -156,7 +157,7 @@ fn vote_counts_match_the_stage() {
             if votes.tally.outcome == Outcome::Reached {
                 continue;
             }
-            let on_stage = &cluster_view(&run).tallies[0];
+            let on_stage = &cluster_view(&run).spotlight.tallies[0];
             assert_eq!(
                 (&votes.title, &*votes.tally),
                 (&on_stage.title, &on_stage.tally),

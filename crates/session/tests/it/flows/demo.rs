@@ -208,7 +208,7 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
         matches!(lines[..], [first, second]
             if first.contains(&format!("x = {committed} got 4 of 7"))
                 && second.contains(&format!("x = {blocked} "))
-                && second.contains("only 3 of 7")
+                && (second.contains("only 3 of 7") || second.contains("only 3 nodes"))
  && second.contains(": no majority")),
         "{status}: {}",
         presenter.context()

@@ -200,7 +200,12 @@ impl<'a> RenderedStage<'a> {
                 continue;
             };
             let side = |node: NodeId| self.layout.side_of(node.into());
-            let mut tallies = self.cluster.tallies.iter().map(|shown| &shown.tally);
+            let mut tallies = self
+                .cluster
+                .spotlight
+                .tallies
+                .iter()
+                .map(|shown| &shown.tally);
             let is_solid = paint.fill == paint.stroke;
             let is_justified = tallies.any(|tally| {
                 tally.yes.contains(node)
@@ -215,7 +220,12 @@ impl<'a> RenderedStage<'a> {
 
     /// A client's link may touch only its own node, and a spoke only the nodes of a tally.
     fn check_lines(&self, problems: &mut Vec<String>) {
-        let tallies = self.cluster.tallies.iter().map(|shown| &shown.tally);
+        let tallies = self
+            .cluster
+            .spotlight
+            .tallies
+            .iter()
+            .map(|shown| &shown.tally);
         let voters: NodeSet = tallies
             .flat_map(|tally| tally.yes.with(tally.collector).iter())
             .collect();

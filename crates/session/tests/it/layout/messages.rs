@@ -13,6 +13,9 @@ use super::bounds::DrawingArea;
 use super::states::Demo;
 use super::{LAPTOP, PHONE, PROJECTOR};
 
+/// How far the text of a label may be from its marker.
+const MAX_DISTANCE: f64 = 40.0;
+
 /// Plays the next 300 ms and returns the labels that were shown. Panics if one meets a node, a
 /// badge, a tag, a chip, a card or a marker.
 fn watch_labels(demo: &mut Demo, area: DrawingArea) -> BTreeSet<String> {
@@ -47,6 +50,11 @@ fn watch_labels(demo: &mut Demo, area: DrawingArea) -> BTreeSet<String> {
                     "“{text}” covers a marker"
                 );
             }
+            let mut positions = frame.moving.positions.iter();
+            let is_near = positions.any(|(_, position)| bounds.distance(*position) < MAX_DISTANCE);
+            // The cross of a lost message has a label too, but no position.
+            let has_loss = in_flight.iter().any(|message| message.lost.is_some());
+            assert!(is_near || has_loss, "“{text}” is far from every message");
             seen.insert(text.clone());
         }
     }

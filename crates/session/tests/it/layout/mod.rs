@@ -153,7 +153,7 @@ fn both_verdicts_stay_on_the_stage_and_are_legible_on_a_projector() {
                 let (reached, failed) = (verdicts(GroupKind::Quorum), verdicts(GroupKind::Tally));
                 let context = format!("{protocol}: {reached:?} and {failed:?}");
                 assert!(
-                    matches!(reached[..], ["4 of 7: committed" | "4 of 7: chosen"]),
+                    matches!(reached[..], ["committed at 4 of 7" | "chosen at 4 of 7"]),
                     "{context}"
                 );
                 assert!(

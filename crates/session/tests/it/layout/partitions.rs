@@ -9,7 +9,7 @@ use quorate_render::layout::StageLayout;
 use quorate_render::stage::{Focus, GroupKind, StageFrame, draw_cluster};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{cluster_view, shown_tallies};
+use quorate_view::cluster_view;
 
 use super::bounds::{RenderedStage, texts};
 use super::states::Demo;
@@ -109,9 +109,9 @@ fn write_that_is_cut_off_before_its_reply_keeps_its_tally() {
     demo.write(0);
     let voters = loop {
         demo.run.step_forward();
-        let tallies = shown_tallies(&demo.run).into_iter();
+        let tallies = cluster_view(&demo.run).spotlight.tallies.into_iter();
         let mut decisions = tallies
-            .map(|view| view.tally)
+            .map(|shown| shown.view.tally)
             .filter(|tally| tally.is_decision());
         let second = Command::Write {
             key: Key(0),
@@ -122,7 +122,7 @@ fn write_that_is_cut_off_before_its_reply_keeps_its_tally() {
         }
     };
     demo.act(Action::Partition(voters));
-    let shown = shown_tallies(&demo.run);
+    let shown = cluster_view(&demo.run).spotlight.tallies;
     assert!(
         shown
             .iter()
@@ -173,12 +173,25 @@ fn crash_of_a_leader_brings_back_no_earlier_election() {
         demo.wait(10_000);
         demo.act(Action::HealAll);
         demo.wait(10_000);
-        let before = shown_tallies(&demo.run);
+        let before = cluster_view(&demo.run).spotlight.tallies;
         let leader = cluster_view(&demo.run).coordinator;
         demo.act(Action::Kill(leader.expect("there is a leader")));
-        for view in shown_tallies(&demo.run) {
+        for view in cluster_view(&demo.run).spotlight.tallies {
             let was_shown = before.iter().any(|other| other.tally == view.tally);
             assert!(was_shown, "{protocol}: {:?}", view.tally);
         }
+    }
+}
+
+#[test]
+fn nodes_have_one_size_on_all_sides() {
+    for nodes in [7, 15, 31, 101] {
+        let mut demo = open("vote", nodes);
+        demo.partition(2, |node| u8::from(node < 5));
+        let discs = layout(&demo).nodes;
+        assert!(
+            discs.iter().all(|disc| disc.r == discs[0].r),
+            "{nodes} nodes"
+        );
     }
 }

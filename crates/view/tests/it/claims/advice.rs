@@ -13,7 +13,8 @@ use quorate_sim::action::Action;
 use quorate_sim::rng::KeyedRng;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{millis, open_scenario};
-use quorate_view::status::{Advice, Progress, StatusLine, Tolerance, diagnosed_status};
+use quorate_view::spotlight::Progress;
+use quorate_view::status::{Advice, StatusLine, Tolerance, diagnosed_status};
 
 use super::disk_history::{has_value, stores};
 use super::random_run::{all_nodes, heal, nodes_with_status, repair_everything, revive, wait};

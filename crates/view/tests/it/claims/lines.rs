@@ -9,7 +9,8 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::{ClientOp, Fate, PropertyState, Run};
-use quorate_view::status::{Commit, DiscardCause, Progress, StatusLine};
+use quorate_view::spotlight::{Commit, DiscardCause, Progress};
+use quorate_view::status::StatusLine;
 use quorate_view::{ClusterView, retained_event};
 
 use super::disk_history::{DiskHistory, greatest_depth};
@@ -38,12 +39,12 @@ pub fn check_lines(
     lines
         .iter()
         .try_for_each(|line| evidence.check_line(line))?;
-    for view in &cluster.tallies {
+    for view in &cluster.spotlight.tallies {
         check_tally(&evidence, view)
             .and_then(|()| check_leading_candidate(&evidence, view))
             .map_err(|error| format!("{error}, for {:?} on the stage", view.tally))?;
     }
-    evidence.check_loss_is_reported(&lines[0])
+    evidence.check_loss_is_reported(lines)
 }
 
 impl Evidence<'_> {
@@ -63,10 +64,14 @@ impl Evidence<'_> {
                 ensure!(!running.iter().any(is_leader), "a node leads");
             }
             StatusLine::Vote(view) => check_tally(self, view)?,
+            StatusLine::Dissent(dissent) => {
+                ensure!(is_leader(dissent.leader), "the node does not lead");
+            }
             StatusLine::Request {
                 id,
                 command,
                 progress,
+                ..
             } => {
                 let request = self.request(*id).ok_or("no client made the request")?;
                 ensure!(request.command == *command, "the command differs");
@@ -273,9 +278,9 @@ impl Evidence<'_> {
         Ok(())
     }
 
-    /// Requires the first line to report a loss if an acknowledged write has vanished since the
+    /// Requires a line to report a loss if an acknowledged write has vanished since the
     /// latest request.
-    fn check_loss_is_reported(&self, first: &StatusLine) -> Result<(), String> {
+    fn check_loss_is_reported(&self, lines: &[StatusLine]) -> Result<(), String> {
         let Some(latest) = self.run.requests().next_back() else {
             return Ok(());
         };
@@ -284,13 +289,15 @@ impl Evidence<'_> {
             is_acknowledged(*request)
                 && destroyed_at.is_some_and(|step| step > latest.invoke_step + 1)
         };
-        let is_reported = matches!(
-            first,
-            StatusLine::Request {
-                progress: Progress::Lost { .. },
-                ..
-            }
-        );
+        let is_reported = lines.iter().any(|line| {
+            matches!(
+                line,
+                StatusLine::Request {
+                    progress: Progress::Lost { .. },
+                    ..
+                }
+            )
+        });
         match self.run.history(usize::MAX).into_iter().find(is_news) {
             Some(lost) if !is_reported && !self.was_lost_before(lost, latest.invoke_step) => {
                 Err(format!("{:?} is lost", lost.command))

@@ -20,4 +20,5 @@ mod random_run;
 mod read_back;
 mod sequence;
 mod status;
+mod story;
 mod tallies;

@@ -6,7 +6,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::Run;
-use quorate_view::status::{Obstacle, QuorumShortage};
+use quorate_run::prospect::{Obstacle, QuorumShortage};
 
 use super::lines::Evidence;
 use super::random_run::{all_nodes, nodes_with_status};

@@ -177,13 +177,13 @@ fn check_random_run(random: &mut RandomRun, disks: &mut DiskHistory) -> Result<(
 
 fn check_status(run: &Run, disks: &DiskHistory) -> Result<(), String> {
     let cluster = cluster_view(run);
-    let status = status(run, &cluster, &run.properties(), None);
+    let status = status(run, &cluster, &run.properties());
     check_lines(run, &cluster, disks, &status.lines)
         .map_err(|error| format!("{error}, in {:?}", status.lines))
 }
 
 /// Performs one of the admin commands that the nodes offer. Returns `false` if there is none.
-fn administer(random: &mut RandomRun) -> bool {
+pub fn administer(random: &mut RandomRun) -> bool {
     let offered = admin_actions(&random.run);
     let Some(last) = offered.len().checked_sub(1) else {
         return false;

@@ -1,23 +1,34 @@
 //! The cluster size and quorum sizes that the top bar shows for a protocol.
 
 use quorate_core::i18n::TextKey;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_protocol_api::params::{ParamKind, ParamValue};
 use quorate_protocol_api::view_model::ProtocolInfo;
+
+use crate::ClusterView;
+use crate::spotlight::QuorumSize;
 
 /// The id of the parameter for the number of nodes.
 pub const NODES_PARAM: &str = "nodes";
 
-/// The parameters that get − and + buttons in the top bar, as pairs of parameter id and
-/// conventional symbol.
-const SYMBOLS: [(&str, &str); 7] = [
-    (NODES_PARAM, "N"),
-    ("f", "f"),
-    ("read", "R"),
-    ("write", "W"),
-    ("q1", "Q1"),
-    ("q2", "Q2"),
-    ("votes", "Q"),
+/// The parameters that get − and + buttons in the top bar: the parameter's id, its conventional
+/// symbol, and which of the protocol's two intersecting quorums it sizes.
+const SYMBOLS: [(&str, &str, Option<SizedQuorum>); 7] = [
+    (NODES_PARAM, "N", None),
+    ("f", "f", None),
+    ("read", "R", Some(SizedQuorum::Second)),
+    ("write", "W", Some(SizedQuorum::First)),
+    ("q1", "Q1", Some(SizedQuorum::First)),
+    ("q2", "Q2", Some(SizedQuorum::Second)),
+    ("votes", "Q", Some(SizedQuorum::Second)),
 ];
+
+#[derive(Clone, Copy)]
+enum SizedQuorum {
+    First,
+    Second,
+}
 
 /// A numeric parameter that can be changed in the top bar.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,6 +41,8 @@ pub struct SizeStepper {
     pub min: u32,
     pub max: u32,
     pub value: u32,
+    /// The size that nodes really use, if a disabled rule makes it differ from `value`.
+    pub effective: Option<u32>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -37,13 +50,21 @@ pub struct ClusterSizes {
     pub steppers: Vec<SizeStepper>,
     /// The number of nodes, if it follows from another parameter, as in N = 3f + 1.
     pub derived_nodes: Option<usize>,
-    /// The size of the smallest quorum, if the protocol has quorums but no stepper for them.
-    pub derived_quorum: Option<u8>,
+    /// The present quorum sizes, if the protocol has quorums but no stepper for them.
+    pub derived_quorums: Vec<QuorumSize>,
 }
 
 impl ClusterSizes {
-    pub fn new(protocol: &ProtocolInfo, node_count: usize) -> ClusterSizes {
-        let stepper = |(id, symbol)| {
+    pub fn new(protocol: &ProtocolInfo, cluster: &ClusterView) -> ClusterSizes {
+        let size_of = |sized: SizedQuorum| {
+            let quorums = protocol.intersections.first()?;
+            let named = match sized {
+                SizedQuorum::First => &quorums.first,
+                SizedQuorum::Second => &quorums.second,
+            };
+            Some(u32::from(QuorumSize::votes_of(&named.quorum)))
+        };
+        let stepper = |(id, symbol, sized): (_, _, Option<SizedQuorum>)| {
             let mut params = protocol.params.iter();
             let param = params.find(|param| param.id == id && !param.hidden)?;
             match (&param.kind, &param.value) {
@@ -55,6 +76,7 @@ impl ClusterSizes {
                         min,
                         max,
                         value,
+                        effective: sized.and_then(size_of).filter(|size| *size != value),
                     })
                 }
                 _ => None,
@@ -64,12 +86,31 @@ impl ClusterSizes {
         let sets_nodes = steppers.iter().any(|stepper| stepper.param == NODES_PARAM);
         // The first stepper sets the size of the cluster, and all others set quorums.
         let sets_quorum = steppers.len() > 1;
-        let quorum = protocol.intersections.first().filter(|_| !sets_quorum);
+        let quorums = cluster
+            .spotlight
+            .quorum_sizes
+            .iter()
+            .filter(|_| !sets_quorum);
         ClusterSizes {
             steppers,
-            derived_nodes: (!sets_nodes).then_some(node_count),
-            derived_quorum: quorum.map(|quorums| quorums.second.quorum.min_size()),
+            derived_nodes: (!sets_nodes).then_some(cluster.nodes.len()),
+            derived_quorums: quorums.copied().collect(),
         }
+    }
+
+    /// Returns a text such as "quorum: 3", if there are derived quorums.
+    pub fn quorum_label(&self) -> Option<LocalizedMsg> {
+        let sizes = self.derived_quorums.iter().map(|size| match *size {
+            QuorumSize::Votes(votes) => msg!("value.text", text = votes.to_string()),
+            QuorumSize::Joint { old, new } => msg!(
+                "tally.both",
+                first = msg!("tally.old_voters", count = old),
+                second = msg!("tally.new_voters", count = new)
+            ),
+        });
+        let size = sizes
+            .reduce(|first, second| msg!("bar.quorum.either", first = first, second = second))?;
+        Some(msg!("bar.quorum", size = size))
     }
 }
 
@@ -78,15 +119,14 @@ mod tests {
     use quorate_run::catalog;
 
     use super::*;
-    use crate::PanelData;
+    use crate::cluster_view;
 
     fn default_sizes(protocol: &str) -> ClusterSizes {
         let mut scenario = catalog::default_scenario();
         scenario.change_protocol(protocol);
         scenario.params.clear();
         let run = quorate_run::open(&scenario).expect("the default parameters are valid");
-        let panels = PanelData::capture(&run, None);
-        ClusterSizes::new(&panels.protocol, panels.cluster.nodes.len())
+        ClusterSizes::new(&run.protocol_info(), &cluster_view(&run))
     }
 
     fn steppers(sizes: &ClusterSizes) -> Vec<(&str, u32)> {
@@ -101,7 +141,7 @@ mod tests {
         for protocol in ["vote", "raft", "paxos"] {
             let sizes = default_sizes(protocol);
             assert_eq!(steppers(&sizes), [("N", 5)], "{protocol}");
-            assert_eq!(sizes.derived_quorum, Some(3), "{protocol}");
+            assert_eq!(sizes.derived_quorums, [QuorumSize::Votes(3)], "{protocol}");
         }
     }
 
@@ -109,7 +149,7 @@ mod tests {
     fn register_has_read_and_write_steppers() {
         let sizes = default_sizes("register");
         assert_eq!(steppers(&sizes), [("N", 3), ("R", 2), ("W", 2)]);
-        assert_eq!(sizes.derived_quorum, None);
+        assert_eq!(sizes.derived_quorums, []);
     }
 
     #[test]
@@ -117,6 +157,6 @@ mod tests {
         let sizes = default_sizes("pbft");
         assert_eq!(steppers(&sizes), [("f", 1)]);
         assert_eq!(sizes.derived_nodes, Some(4));
-        assert_eq!(sizes.derived_quorum, Some(3));
+        assert_eq!(sizes.derived_quorums, [QuorumSize::Votes(3)]);
     }
 }

@@ -4,80 +4,24 @@
 //! second tally is a rival of that request, or a vote that no client asked for, such as an election.
 
 use std::cmp::Reverse;
-use std::ops::Deref;
 
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
-use quorate_protocol_api::view_model::{QuorumState, TallyView};
+use quorate_protocol_api::view_model::QuorumState;
 use quorate_run::record::{MarkerEvent, TallyRecord};
 use quorate_run::tallies::Tallies;
-use quorate_run::{Fate, RequestState, Run};
+use quorate_run::{RequestState, Run};
 use quorate_sim::action::Action;
 
-use crate::cluster::cluster_view;
-use crate::{ClusterView, Side};
+use super::{ShownTally, Verdict, is_under_way};
+use crate::Side;
 
 /// The number of tallies that one side can show.
 const MAX_TALLIES_PER_SIDE: usize = 2;
 /// The number of a side's most recent internal votes that compete for a place.
 const MAX_INTERNAL_VOTES: usize = 64;
-
-/// A tally on the stage, with the facts that its card adds to the count.
-#[derive(Clone, PartialEq, Debug)]
-pub struct ShownTally {
-    pub view: TallyView,
-    /// The yes voters in the order in which they were counted.
-    pub arrivals: Vec<NodeId>,
-    /// In Paxos, the promises that allowed the proposer to ask for these acceptances.
-    pub promises: Option<Box<ShownTally>>,
-    /// What has become of the write that the tally is for.
-    pub fate: Option<Fate>,
-    /// When every node counts votes, the other nodes' tallies for the same vote.
-    pub peers: Vec<TallyView>,
-}
-
-impl Deref for ShownTally {
-    type Target = TallyView;
-
-    fn deref(&self) -> &TallyView {
-        &self.view
-    }
-}
-
-impl ShownTally {
-    /// Returns the same vote as `node` counts it, if that is one of the peers.
-    pub fn as_counted_by(&self, node: NodeId) -> Option<ShownTally> {
-        let view = self
-            .peers
-            .iter()
-            .find(|peer| peer.tally.collector == node)?;
-        Some(ShownTally {
-            view: view.clone(),
-            arrivals: view.tally.yes.iter().collect(),
-            ..self.clone()
-        })
-    }
-}
-
-impl ClusterView {
-    /// Returns the most relevant of the tallies shown: one that is under way, or else the latest. An
-    /// election that cannot be won comes last.
-    pub fn current_tally(&self) -> Option<&TallyView> {
-        let views = self.tallies.iter().map(|shown| &shown.view);
-        views.max_by_key(|view| {
-            let is_futile = view.tally.subject.is_election() && !view.tally.outcome.is_success();
-            (is_under_way(view), !is_futile, view.step)
-        })
-    }
-}
-
-/// Returns the tallies that the stage shows. See [`ClusterView::tallies`].
-pub fn shown_tallies(run: &Run) -> Vec<TallyView> {
-    let shown = cluster_view(run).tallies.into_iter();
-    shown.map(|shown| shown.view).collect()
-}
 
 /// Returns the step and time of the last action that cut links between nodes.
 fn last_cut(run: &Run) -> Option<(u64, Micros)> {
@@ -109,20 +53,27 @@ struct SideAttempts<'a> {
 }
 
 /// Chooses among the tallies at a run's cursor.
-pub(crate) struct TallyChooser<'a>(pub &'a Tallies<'a>);
-
-impl<'a> Deref for TallyChooser<'a> {
-    type Target = Tallies<'a>;
-
-    fn deref(&self) -> &Tallies<'a> {
-        self.0
-    }
+pub(super) struct TallyChooser<'a> {
+    run: &'a Run,
+    tallies: &'a Tallies<'a>,
 }
 
 impl<'a> TallyChooser<'a> {
+    pub(super) fn new(tallies: &'a Tallies<'a>) -> TallyChooser<'a> {
+        TallyChooser {
+            run: tallies.run,
+            tallies,
+        }
+    }
+
     /// Returns the tallies of each side, the most important first. `requests` are the recent
     /// requests, newest first.
-    pub(crate) fn shown(&self, sides: &[Side], requests: &[RequestState]) -> Vec<ShownTally> {
+    pub(super) fn choose_all(
+        &self,
+        sides: &[Side],
+        requests: &[RequestState],
+        in_focus: &[RequestState],
+    ) -> Vec<ShownTally> {
         let run = self.run;
         let first_step = requests
             .last()
@@ -131,10 +82,8 @@ impl<'a> TallyChooser<'a> {
         let recent = history.attempts_since(first_step, run.cursor().world.steps());
         let mut for_requests: Vec<&TallyRecord> = recent
             .filter(|record| record.tally.request.is_some())
-            .filter(|record| self.is_honest(record.tally.collector))
+            .filter(|record| self.tallies.is_honest(record.tally.collector))
             .collect();
-        let reported = run.newly_lost_write().into_iter();
-        let reported: Vec<RequestState> = reported.chain(run.reported_requests()).collect();
         let last_cut = (sides.len() > 1).then(|| last_cut(run)).flatten();
         let (cut_step, cut_at) = last_cut.unwrap_or_default();
         // A partition can strand a write that was committed just before it, with all of its votes.
@@ -160,7 +109,7 @@ impl<'a> TallyChooser<'a> {
         for_requests.retain(|record| !settled.contains(&record.tally.request));
 
         let mut shown = Vec::new();
-        for side in sides {
+        for (index, side) in sides.iter().enumerate() {
             // A tally that finished before a partition says nothing about its sides.
             let is_current = |record: &&TallyRecord| {
                 side.nodes.contains(record.tally.collector)
@@ -175,8 +124,12 @@ impl<'a> TallyChooser<'a> {
                 internal: internal.filter(is_current).collect(),
             };
             attempts.internal.sort_by_key(|record| Reverse(record.step));
-            let chosen = self.choose(&attempts, requests, &reported).into_iter();
-            shown.extend(chosen.map(|record| self.show(record, &attempts.for_requests)));
+            let chosen = self.choose(&attempts, requests, in_focus).into_iter();
+            shown.extend(chosen.enumerate().map(|(priority, record)| ShownTally {
+                side: index,
+                priority,
+                ..self.show(record, &attempts.for_requests)
+            }));
         }
         shown
     }
@@ -185,10 +138,12 @@ impl<'a> TallyChooser<'a> {
     /// crashes, but must not uncover the finished ones that its last success had replaced.
     fn internal_attempts(&self, nodes: NodeSet) -> impl Iterator<Item = &'a TallyRecord> {
         let attempts = move |nodes: NodeSet| {
-            let records = nodes.iter().flat_map(move |node| self.attempts(node));
+            let records = nodes
+                .iter()
+                .flat_map(move |node| self.tallies.attempts(node));
             records.filter(|record| record.tally.request.is_none())
         };
-        let running = nodes.intersection(self.cluster.running_nodes());
+        let running = nodes.intersection(self.run.running_nodes());
         let successes =
             attempts(nodes.difference(running)).filter(|record| record.tally.outcome.is_success());
         let since = successes.map(|record| record.step).max().unwrap_or(0);
@@ -200,12 +155,16 @@ impl<'a> TallyChooser<'a> {
         &self,
         attempts: &SideAttempts<'a>,
         requests: &[RequestState],
-        reported: &[RequestState],
+        in_focus: &[RequestState],
     ) -> Vec<&'a TallyRecord> {
         let tally_of = |request: &RequestState| self.of_request(request.id, &attempts.for_requests);
-        let mut chosen: Vec<&TallyRecord> = reported.iter().filter_map(tally_of).collect();
-        let latest = requests.iter().find_map(tally_of);
-        // The status leaves out a successful read, but the stage does not.
+        let mut chosen: Vec<&TallyRecord> = in_focus.iter().filter_map(tally_of).collect();
+        // A successful read is not in focus, but its tally is shown. So is that of an earlier write
+        // until a request in focus has one.
+        let is_shown = |request: &&RequestState| {
+            chosen.is_empty() || !request.command.is_write() || in_focus.contains(request)
+        };
+        let latest = requests.iter().filter(is_shown).find_map(tally_of);
         chosen.splice(0..0, latest);
 
         let internal = self.internal_vote(&attempts.internal).filter(|record| {
@@ -214,10 +173,10 @@ impl<'a> TallyChooser<'a> {
                 record.step > request.step
                     && (record.tally.outcome.is_success() || !self.has_failed(request))
             };
-            is_under_way(&self.view(record)) || latest.is_none_or(is_news)
+            is_under_way(&self.tallies.view(record)) || latest.is_none_or(is_news)
         });
         match internal {
-            Some(vote) if is_under_way(&self.view(vote)) => {
+            Some(vote) if is_under_way(&self.tallies.view(vote)) => {
                 chosen.insert(latest.iter().len(), vote);
             }
             vote => chosen.extend(vote),
@@ -246,7 +205,7 @@ impl<'a> TallyChooser<'a> {
         let attempts = records.iter().copied();
         let attempts = attempts.filter(|record| record.tally.request == Some(id));
         self.steadiest(attempts, |attempts| {
-            self.most_advanced(attempts.into_iter())
+            self.tallies.most_advanced(attempts.into_iter())
         })
     }
 
@@ -258,7 +217,7 @@ impl<'a> TallyChooser<'a> {
         select: impl Fn(Vec<&'a TallyRecord>) -> Option<&'a TallyRecord>,
     ) -> Option<&'a TallyRecord> {
         let best = select(attempts.clone().collect())?;
-        let view = self.view(best);
+        let view = self.tallies.view(best);
         if view.state() != QuorumState::Collecting || view.is_reachable() {
             return Some(best);
         }
@@ -289,7 +248,7 @@ impl<'a> TallyChooser<'a> {
             let tally = &record.tally;
             let progress = (tally.subject.term(), tally.phase, tally.yes.len());
             (
-                is_under_way(&self.view(record)),
+                is_under_way(&self.tallies.view(record)),
                 progress,
                 Reverse(tally.collector),
             )
@@ -305,7 +264,7 @@ impl<'a> TallyChooser<'a> {
 
     /// Returns whether all votes are in, and too few nodes can be reached for a quorum.
     fn has_failed(&self, record: &TallyRecord) -> bool {
-        let view = self.view(record);
+        let view = self.tallies.view(record);
         view.state() == QuorumState::Unreachable && !view.is_reachable()
     }
 
@@ -315,11 +274,11 @@ impl<'a> TallyChooser<'a> {
         self.run.cursor().monitor.violation(PropertyId::Agreement)?;
         let value = |tally: &Tally| (tally.request, tally.subject.command());
         let collector = shown.tally.collector;
-        let mut own = self.attempts(collector);
+        let mut own = self.tallies.attempts(collector);
         let own = own.find(|record| record.tally.is_decision())?;
         let slot = own.tally.subject.slot()?;
         let others = side.without(collector).iter();
-        let others = others.flat_map(|node| self.attempts(node));
+        let others = others.flat_map(|node| self.tallies.attempts(node));
         let conflicting = others.filter(|record| {
             let tally = &record.tally;
             tally.is_decision()
@@ -339,15 +298,42 @@ impl<'a> TallyChooser<'a> {
         };
         let peers = for_requests.iter().filter(is_peer);
         let write = tally.request.and_then(|id| self.run.fate(id));
+        let (view, fate) = (self.tallies.view(record), write.map(|write| write.fate));
+        let verdict = match (Verdict::of(&view, fate), self.unchallenged_leader(tally)) {
+            (Verdict::Counting, Some(leader)) => Verdict::Unsupported { leader },
+            (verdict, _) => verdict,
+        };
         ShownTally {
-            view: self.view(record),
+            view,
+            side: 0,
+            priority: 0,
+            verdict,
+            succession: None,
             arrivals: self.arrivals(record),
             promises: self
                 .promises(tally)
                 .map(|promises| Box::new(self.show(promises, &[]))),
-            fate: write.map(|write| write.fate),
-            peers: peers.map(|peer| self.view(peer)).collect(),
+            fate,
+            peers: peers.map(|peer| self.tallies.view(peer)).collect(),
         }
+    }
+
+    /// Returns the leader that everyone else follows, if a tally is one node's call for a new view.
+    /// Nodes do not answer such a call, but join it only if they suspect the leader too.
+    fn unchallenged_leader(&self, tally: &Tally) -> Option<NodeId> {
+        if !matches!(tally.subject, Subject::ViewChange { .. }) {
+            return None;
+        }
+        let is_changing = |node: NodeId| {
+            let mut attempts = self.tallies.attempts(node).map(|record| &record.tally);
+            attempts.any(|other| other.subject.is_election() && other.outcome.is_open())
+        };
+        let others = self.run.running_nodes().without(tally.collector);
+        let leader = self
+            .run
+            .newest_leader()
+            .filter(|leader| others.contains(*leader));
+        leader.filter(|_| !others.iter().any(is_changing))
     }
 
     fn arrivals(&self, record: &TallyRecord) -> Vec<NodeId> {
@@ -374,7 +360,7 @@ impl<'a> TallyChooser<'a> {
         let Subject::Promises { round, slot } = promises.subject else {
             return None;
         };
-        self.attempts(promises.collector).find(|record| {
+        self.tallies.attempts(promises.collector).find(|record| {
             matches!(
                 record.tally.subject,
                 Subject::Value { kind: VoteKind::Accept, term, slot: accepted, .. }
@@ -394,7 +380,7 @@ impl<'a> TallyChooser<'a> {
             return None;
         };
         let slot = Some(slot);
-        let mut attempts = self.attempts(accepts.collector);
+        let mut attempts = self.tallies.attempts(accepts.collector);
         attempts.find(|record| record.tally.subject == Subject::Promises { round, slot })
     }
 }
@@ -411,8 +397,4 @@ fn tied_candidates<'a>(
     })?;
     let is_contested = matches!(own.subject, Subject::Election { .. }) && own.yes.len() > 1;
     is_contested.then_some([election, rival])
-}
-
-fn is_under_way(view: &TallyView) -> bool {
-    view.tally.outcome.is_open() && view.is_reachable()
 }

@@ -1,0 +1,135 @@
+//! Counts the nodes that a request or a tally can still reach.
+
+use std::cell::OnceCell;
+
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::view_model::TallyView;
+use quorate_sim::world::World;
+
+use crate::any::AnyProtocol;
+use crate::{Cursor, RequestState, Run};
+
+/// Which nodes can still be heard by which others.
+pub(crate) struct Reach<'a> {
+    world: &'a World<AnyProtocol>,
+    /// For each node, the senders of the messages in flight to it. Only a fault makes this necessary.
+    senders: OnceCell<Vec<NodeSet>>,
+}
+
+impl<'a> Reach<'a> {
+    pub(crate) fn new(world: &'a World<AnyProtocol>) -> Reach<'a> {
+        Reach {
+            world,
+            senders: OnceCell::new(),
+        }
+    }
+
+    /// Returns the voters whose votes can still arrive: those that are connected to the collector,
+    /// and those with a message in flight to it.
+    pub(crate) fn possible_voters(&self, tally: &Tally) -> impl Iterator<Item = NodeId> {
+        let (world, collector) = (self.world, tally.collector);
+        let undecided = tally.voters.difference(tally.yes.union(tally.no));
+        let is_connected = move |voter: &NodeId| {
+            let network = &world.network;
+            world.nodes[voter.index()].status == NodeStatus::Up
+                && (*voter == collector || network.is_connected((*voter).into(), collector.into()))
+        };
+        let in_flight = undecided.iter().filter(move |voter| {
+            !is_connected(voter) && self.senders()[collector.index()].contains(*voter)
+        });
+        undecided.iter().filter(is_connected).chain(in_flight)
+    }
+
+    fn senders(&self) -> &[NodeSet] {
+        self.senders.get_or_init(|| {
+            let mut senders = vec![NodeSet::EMPTY; self.world.nodes.len()];
+            for message in self.world.in_flight() {
+                if let (Some(from), Some(to)) = (message.key.from.node(), message.key.to.node()) {
+                    senders[to.index()].insert(from);
+                }
+            }
+            senders
+        })
+    }
+}
+
+/// Returns whether a quorum has answered or still can. A node that has voted against this attempt
+/// may vote for the next one.
+pub(super) fn hears_quorum(view: &TallyView) -> bool {
+    let tally = &view.tally;
+    tally.is_quorum(tally.yes.union(tally.no).union(view.possible))
+}
+
+/// The voters that are running on one side of the network are no quorum.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct QuorumShortage {
+    pub reachable: NodeSet,
+    pub voters: NodeSet,
+    /// Some nodes, such as observers, have no vote.
+    pub has_non_voters: bool,
+    pub needs_majority: bool,
+}
+
+impl Run {
+    /// Returns the shortage on the side where a request is handled, or on all that its client reaches.
+    pub fn shortage_around(&self, request: &RequestState) -> Option<QuorumShortage> {
+        let components = self.components();
+        let side = components[self.side_of(request, &components)];
+        let shortage = self.cursor.shortage_in(side);
+        shortage.or_else(|| self.cursor.shortage_for(request.id.client))
+    }
+}
+
+impl Cursor {
+    /// Returns the shortage on the largest side that `client` reaches, if every such side has one.
+    pub(crate) fn shortage_for(&self, client: ClientId) -> Option<QuorumShortage> {
+        let network = &self.world.network;
+        let is_linked = |node: NodeId| network.is_connected(client.into(), node.into());
+        let sides = network.components().into_iter();
+        let sides = sides.filter(|side| self.running(*side).iter().any(is_linked));
+        let shortages: Option<Vec<_>> = sides.map(|side| self.shortage_in(side)).collect();
+        shortages?
+            .into_iter()
+            .max_by_key(|shortage| shortage.reachable.len())
+    }
+
+    /// Returns the shortage in a network component, if counting its nodes explains why it cannot
+    /// serve. It does not if the protocol relies on an external service.
+    pub fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
+        let (protocol, monitor) = (&*self.world.protocol, &self.monitor);
+        let (nodes, voters) = (self.running(side), monitor.voters(protocol));
+        let has_service = voters.iter().any(|node| protocol.is_external_service(node));
+        if has_service || nodes.is_empty() || monitor.can_serve(protocol, nodes) {
+            return None;
+        }
+        let serves =
+            |count: u8| monitor.can_serve(protocol, voters.iter().take(count.into()).collect());
+        let (reachable, majority) = (nodes.intersection(voters), majority(voters.len()));
+        // Equally many other nodes may be enough, for example if they have more weight.
+        if serves(reachable.len()) {
+            return None;
+        }
+        // Three of four nodes are a majority, but that is not why a Byzantine protocol needs three.
+        let intersections = protocol.info().intersections;
+        let is_byzantine = intersections.iter().any(|rule| rule.max_byzantine > 0);
+        Some(QuorumShortage {
+            reachable,
+            voters,
+            has_non_voters: voters.len() < protocol.size(),
+            needs_majority: !is_byzantine
+                && reachable.len() < majority
+                && serves(majority)
+                && !serves(majority - 1),
+        })
+    }
+
+    pub(crate) fn running(&self, nodes: NodeSet) -> NodeSet {
+        let is_up = |node: &NodeId| self.world.nodes[node.index()].status == NodeStatus::Up;
+        nodes.iter().filter(is_up).collect()
+    }
+}

@@ -1,0 +1,214 @@
+//! Whether a request can still succeed, and if not, why.
+//!
+//! [`prospect`] is the only place that decides this. It counts the voters that can be reached, which
+//! is immediate, and lets the result of a [probe](crate::probe) override the count. The status, the
+//! tallies, the captions and the liveness property all use it.
+
+mod count;
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::Response;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::TallyView;
+
+use crate::probe::Diagnosis;
+use crate::{Fate, RequestState, Run};
+pub use count::QuorumShortage;
+pub(crate) use count::Reach;
+
+/// What lies ahead of a request if the user does nothing.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Prospect {
+    /// Nothing stands in its way. A write can take effect even after its client has given up.
+    Proceeding,
+    /// It gets no further until something is repaired.
+    Stuck(Option<Obstacle>),
+    /// Its outcome is settled. If that is a failure, the obstacle says why.
+    Ended(Option<Obstacle>),
+}
+
+/// Why a request has not succeeded.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Obstacle {
+    /// This tally is short of its threshold.
+    TooFewVotes(TallyView),
+    /// As `TooFewVotes`, and the collector acts as leader although `successor` has been elected since.
+    StaleLeader { view: TallyView, successor: NodeId },
+    /// The shortage at the cursor, or at the moment when the request's client stopped waiting.
+    TooFewNodes(QuorumShortage),
+    /// No leader is running on the request's side.
+    NoLeader,
+    /// Too many voters have voted against it, for the reason that the protocol gives.
+    Rejected(LocalizedMsg),
+}
+
+impl Prospect {
+    pub fn is_stuck(&self) -> bool {
+        matches!(self, Prospect::Stuck(_))
+    }
+
+    pub fn obstacle(&self) -> Option<&Obstacle> {
+        match self {
+            Prospect::Proceeding => None,
+            Prospect::Stuck(obstacle) | Prospect::Ended(obstacle) => obstacle.as_ref(),
+        }
+    }
+}
+
+impl Obstacle {
+    /// Returns the tally that has too few votes, if that is the obstacle.
+    pub fn tally(&self) -> Option<&TallyView> {
+        match self {
+            Obstacle::TooFewVotes(view) | Obstacle::StaleLeader { view, .. } => Some(view),
+            Obstacle::TooFewNodes(_) | Obstacle::NoLeader | Obstacle::Rejected(_) => None,
+        }
+    }
+}
+
+/// Returns the prospect of a request at the cursor. `probe` is a full diagnosis of the same state,
+/// or its [first stage](Run::first_stage).
+pub fn prospect(run: &Run, request: &RequestState, probe: Option<&Diagnosis>) -> Prospect {
+    let situation = Situation::new(run, request, probe);
+    let response = request.answered.map(|(_, response)| response);
+    let is_acknowledged = matches!(
+        response,
+        Some(Response::Done { .. } | Response::Swapped { .. })
+    );
+    match (request.write_fate(), response) {
+        (Some(Fate::Discarded), None) if situation.prediction(false) == Some(true) => {
+            Prospect::Stuck(situation.final_obstacle())
+        }
+        (Some(Fate::Discarded), _) => Prospect::Ended(situation.final_obstacle()),
+        // Even a committed write is stuck if its client cannot be told.
+        (_, None) if situation.is_stuck() => Prospect::Stuck(situation.present_obstacle()),
+        (_, None) => Prospect::Proceeding,
+        (Some(Fate::Committed | Fate::Lost), _) => Prospect::Ended(None),
+        (Some(Fate::Pending), _) if situation.is_stuck() => {
+            Prospect::Stuck(situation.final_obstacle())
+        }
+        (Some(Fate::Pending), _) => Prospect::Proceeding,
+        (None, _) if is_acknowledged => Prospect::Ended(None),
+        (None, _) => Prospect::Ended(situation.final_obstacle()),
+    }
+}
+
+/// What is known about a request and the nodes around it.
+struct Situation<'a> {
+    run: &'a Run,
+    request: &'a RequestState,
+    probe: Option<&'a Diagnosis>,
+    /// The nodes on the side where the request is handled.
+    side: NodeSet,
+    shortage: Option<QuorumShortage>,
+    /// The request's most advanced attempt.
+    tally: Option<TallyView>,
+}
+
+impl<'a> Situation<'a> {
+    fn new(run: &'a Run, request: &'a RequestState, probe: Option<&'a Diagnosis>) -> Self {
+        let components = run.components();
+        Situation {
+            run,
+            request,
+            probe: probe.filter(|diagnosis| !diagnosis.not_applicable),
+            side: components[run.side_of(request, &components)],
+            shortage: run.shortage_around(request),
+            tally: run.tally_for(request.id),
+        }
+    }
+
+    fn is_stuck(&self) -> bool {
+        let by_count = match self.short_open_tally() {
+            Some(view) => !count::hears_quorum(view) || self.rejection().is_some(),
+            // A read may need fewer nodes than a write.
+            None => self.shortage.is_some() && self.request.command.is_write(),
+        };
+        self.prediction(by_count).unwrap_or(by_count)
+    }
+
+    /// Returns whether the probe predicts that the request gets nowhere without a repair, or `None`
+    /// if it says nothing about this request.
+    fn prediction(&self, is_stuck_by_count: bool) -> Option<bool> {
+        let (diagnosis, request) = (self.probe?, self.request);
+        match diagnosis.outlook(request.id).map(|outlook| outlook.unaided) {
+            Some(Fate::Pending) => Some(true),
+            // The write may be about to lose to a competing one, which is no fault of the cluster.
+            Some(Fate::Discarded) => Some(is_stuck_by_count || diagnosis.blocked),
+            Some(Fate::Committed | Fate::Lost) => Some(false),
+            None if diagnosis.blocked => Some(true),
+            None if diagnosis.request == Some(request.command) => Some(diagnosis.stranded),
+            None => None,
+        }
+    }
+
+    /// Returns what is in the way of a request whose client is waiting.
+    fn present_obstacle(&self) -> Option<Obstacle> {
+        // While votes are still on their way, the count of nodes says where they will end.
+        let is_final = |view: &&TallyView| {
+            view.possible.is_empty() || self.shortage.is_none() && !view.is_reachable()
+        };
+        let short = self.short_open_tally().filter(is_final);
+        self.rejection()
+            .map(Obstacle::Rejected)
+            .or_else(|| short.map(|view| self.too_few_votes(view)))
+            .or(self.shortage.map(Obstacle::TooFewNodes))
+            .or_else(|| self.lacks_leader().then_some(Obstacle::NoLeader))
+    }
+
+    /// Returns why a request did not succeed while its client was waiting.
+    fn final_obstacle(&self) -> Option<Obstacle> {
+        let request = self.request;
+        // The collector may have missed the votes of nodes that stored the write.
+        let stored_on = request
+            .fate
+            .map_or(NodeSet::EMPTY, |write| write.peak_holders);
+        let short = self.tally.as_ref().filter(|view| {
+            let tally = &view.tally;
+            tally.is_short() && (tally.outcome.is_open() || !tally.is_quorum(stored_on))
+        });
+        let shortage = match request.answered {
+            Some(_) => request.shortage,
+            None => self.shortage,
+        };
+        short
+            .map(|view| self.too_few_votes(view))
+            .or(shortage.map(Obstacle::TooFewNodes))
+    }
+
+    fn open_tally(&self) -> Option<&TallyView> {
+        let tally = self.tally.as_ref();
+        tally.filter(|view| view.tally.outcome.is_open())
+    }
+
+    fn short_open_tally(&self) -> Option<&TallyView> {
+        self.open_tally().filter(|view| view.tally.is_short())
+    }
+
+    /// Returns the protocol's explanation, if opposing votes have made a quorum impossible.
+    fn rejection(&self) -> Option<LocalizedMsg> {
+        let tally = &self.open_tally()?.tally;
+        let is_outvoted =
+            !tally.no.is_empty() && !tally.is_quorum(tally.voters.difference(tally.no));
+        let reason = self.run.protocol.rejection_reason();
+        reason.filter(|_| is_outvoted)
+    }
+
+    fn lacks_leader(&self) -> bool {
+        let has_leader = self.side.iter().any(|node| self.run.acts_as_leader(node));
+        self.run.protocol.info().has_leader && !has_leader
+    }
+
+    fn too_few_votes(&self, view: &TallyView) -> Obstacle {
+        let (run, collector, view) = (self.run, view.tally.collector, view.clone());
+        let successor = run.cursor.monitor.last_leader().filter(|successor| {
+            *successor != collector
+                && run.acts_as_leader(*successor)
+                && run.acts_as_leader(collector)
+        });
+        match successor {
+            Some(successor) => Obstacle::StaleLeader { view, successor },
+            None => Obstacle::TooFewVotes(view),
+        }
+    }
+}

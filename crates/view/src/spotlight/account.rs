@@ -1,0 +1,238 @@
+//! The account of one request in focus.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::{Command, Response};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::view_model::TallyView;
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_protocol_api::{MessageBody, Protocol};
+use quorate_run::probe::Diagnosis;
+use quorate_run::prospect::{Obstacle, Prospect, prospect};
+use quorate_run::{Fate, RequestState, Run, WriteFate};
+
+use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, Succession, caveat};
+
+/// Everything that the screen says about a request.
+#[derive(Clone, PartialEq, Debug)]
+pub struct RequestAccount {
+    pub state: RequestState,
+    /// The node at which it is or was handled.
+    pub node: Option<NodeId>,
+    /// The index of that node's network component. The largest comes first.
+    pub component: usize,
+    pub prospect: Prospect,
+    pub progress: Progress,
+    pub caveat: Option<Caveat>,
+    /// Present if the requests in focus are two writes that took effect one after the other.
+    pub succession: Option<Succession>,
+    /// It is a write that has been lost since the latest request was made.
+    pub is_new_loss: bool,
+}
+
+impl RequestAccount {
+    pub(super) fn new(
+        run: &Run,
+        state: RequestState,
+        shown: &[ShownTally],
+        diagnosis: Option<&Diagnosis>,
+    ) -> RequestAccount {
+        let components = run.components();
+        let component = run.side_of(&state, &components);
+        let mut prospect = prospect(run, &state, diagnosis);
+        quote_shown_attempt(&mut prospect, shown, &components);
+        let facts = Facts {
+            run,
+            state: &state,
+            side: components[component],
+            tally: run.tally_for(state.id),
+            prospect: &prospect,
+        };
+        RequestAccount {
+            state,
+            node: run.handling_node(&state),
+            component,
+            progress: facts.progress(),
+            prospect,
+            caveat: caveat::of_request(run, &state),
+            succession: None,
+            is_new_loss: false,
+        }
+    }
+}
+
+/// While a hopeless retry collects its votes, the attempt in focus is still the one that failed
+/// before it. The obstacle must give the same count.
+fn quote_shown_attempt(prospect: &mut Prospect, shown: &[ShownTally], components: &[NodeSet]) {
+    let (Prospect::Stuck(Some(obstacle)) | Prospect::Ended(Some(obstacle))) = prospect else {
+        return;
+    };
+    let (Obstacle::TooFewVotes(view) | Obstacle::StaleLeader { view, .. }) = obstacle else {
+        return;
+    };
+    let tally = &view.tally;
+    let side = components
+        .iter()
+        .find(|side| side.contains(tally.collector));
+    let in_focus = shown.iter().find(|shown| {
+        (shown.tally.request, shown.tally.phase) == (tally.request, tally.phase)
+            && side.is_some_and(|side| side.contains(shown.tally.collector))
+    });
+    if let Some(in_focus) = in_focus.filter(|shown| shown.tally.is_short()) {
+        view.clone_from(&in_focus.view);
+    }
+}
+
+/// What a request's [`Progress`] is derived from.
+struct Facts<'a> {
+    run: &'a Run,
+    state: &'a RequestState,
+    side: NodeSet,
+    tally: Option<TallyView>,
+    prospect: &'a Prospect,
+}
+
+impl Facts<'_> {
+    fn response(&self) -> Option<Response> {
+        self.state.answered.map(|(_, response)| response)
+    }
+
+    fn progress(&self) -> Progress {
+        let Some(write) = self.state.fate else {
+            return self.progress_at_client();
+        };
+        match write.fate {
+            Fate::Pending => self.progress_at_client(),
+            Fate::Committed => Progress::Committed(self.commit(write)),
+            Fate::Discarded => Progress::Discarded {
+                cause: self.discard_cause(write),
+                lacks_quorum: self.run.shortage_around(self.state).is_some(),
+                is_client_unaware: self.response() == Some(Response::Indeterminate),
+            },
+            Fate::Lost => Progress::Lost {
+                replaced_by: write.replaced_by,
+            },
+        }
+    }
+
+    /// Returns the progress of a request that has no fate, or one that is pending.
+    fn progress_at_client(&self) -> Progress {
+        let has_fate = self.state.fate.is_some();
+        let obstacle = self.prospect.obstacle().cloned();
+        match self.response() {
+            Some(Response::Done { value }) if !self.state.command.is_write() => {
+                Progress::Read(value)
+            }
+            Some(Response::Done { .. } | Response::Swapped { .. }) => {
+                Progress::Acknowledged { has_fate }
+            }
+            Some(Response::Failed) if !has_fate => Progress::Failed,
+            Some(_) => Progress::TimedOut { obstacle, has_fate },
+            None if self.prospect.is_stuck() => Progress::Blocked(obstacle),
+            None => self.current_step(),
+        }
+    }
+
+    /// Returns where a request is that nothing stands in the way of.
+    fn current_step(&self) -> Progress {
+        let (run, id) = (self.run, self.state.id);
+        let world = &run.cursor().world;
+        let open = self.tally.as_ref();
+        if let Some(view) = open.filter(|view| view.tally.outcome.is_open()) {
+            return Progress::Voting(view.clone());
+        }
+        let mut payments = run.pending_payments().into_iter();
+        let payment =
+            payments.find(|(node, payment)| payment.request == id && self.side.contains(*node));
+        if let Some((_, payment)) = payment {
+            return Progress::Confirming(payment.confirmation);
+        }
+        let mut bodies = world.in_flight().map(|message| &message.body);
+        if bodies.any(|body| matches!(body, MessageBody::Request { id: sent, .. } if *sent == id)) {
+            return Progress::Sent;
+        }
+        let is_processing = |node: &NodeId| {
+            let volatile = &world.nodes[node.index()].volatile;
+            run.protocol().is_processing(volatile, id)
+        };
+        Progress::Waiting {
+            node: run.running_nodes().iter().find(is_processing),
+        }
+    }
+
+    fn discard_cause(&self, write: WriteFate) -> DiscardCause {
+        if let (Command::Write { .. }, Some(Response::Failed), Some(reason)) = (
+            self.state.command,
+            self.response(),
+            self.run.protocol().info().refusal_reason,
+        ) {
+            return DiscardCause::Refused(reason);
+        }
+        let replacement = write.replaced_by.filter(|command| command.is_write());
+        let was_outvoted = |view: &TallyView| view.tally.outcome == Outcome::Rejected;
+        match (self.prospect.obstacle(), replacement) {
+            (_, Some(command)) if self.tally.as_ref().is_some_and(was_outvoted) => {
+                DiscardCause::Replaced(command)
+            }
+            (Some(obstacle), _) => DiscardCause::Obstacle(obstacle.clone()),
+            (None, Some(command)) => DiscardCause::Replaced(command),
+            (None, None) if write.peak_holders.is_empty() => DiscardCause::NeverStored,
+            (None, None) => DiscardCause::Other,
+        }
+    }
+
+    fn commit(&self, write: WriteFate) -> Commit {
+        if let Some(risk) = self.risk_of_loss(write.holders) {
+            return risk;
+        }
+        // A count would mislead if the collector needed no vote but its own.
+        let quorum = self
+            .tally
+            .as_ref()
+            .filter(|view| view.tally.outcome == Outcome::Committed && view.tally.yes.len() > 1);
+        match quorum {
+            _ if self.response() == Some(Response::Indeterminate) => Commit::AfterTimeout,
+            Some(view) => Commit::Quorum(view.clone()),
+            None => Commit::Stored(write.holders),
+        }
+    }
+
+    /// Returns how a committed write could still be lost, if it could.
+    fn risk_of_loss(&self, holders: NodeSet) -> Option<Commit> {
+        let (run, protocol) = (self.run, self.run.protocol());
+        if protocol.capabilities().confirmation_depth.is_some() {
+            let confirmations = self.confirmations(holders);
+            return Some(Commit::Provisional { confirmations });
+        }
+        if holders.is_empty() {
+            return None;
+        }
+        let recovers_writes = protocol.write_storage() != WriteStorage::Log;
+        let last_elected = run.cursor().monitor.last_leader();
+        match last_elected.filter(|leader| run.acts_as_leader(*leader)) {
+            Some(leader) if !recovers_writes && !holders.contains(leader) => {
+                Some(Commit::MissingFromLeader(leader))
+            }
+            _ if protocol.info().may_lose_commits() => {
+                let quorum = protocol.quorum_disjoint_from(holders);
+                quorum.map(|_| Commit::Exposed(holders))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the greatest depth of a payment's block in the chain of any node that has it.
+    fn confirmations(&self, holders: NodeSet) -> Option<u32> {
+        let depths = holders.iter().filter_map(|node| {
+            let node = &self.run.cursor().world.nodes[node.index()];
+            let log = self
+                .run
+                .protocol()
+                .log_view(&node.durable, &node.volatile)?;
+            let mut newest_first = log.entries.iter().rev();
+            let above = newest_first.position(|(_, command)| *command == self.state.command)?;
+            Some(above as u32 + 1)
+        });
+        depths.max()
+    }
+}

@@ -1,0 +1,80 @@
+//! What must be said about a client's result, so that it is not misread.
+
+use quorate_check::history::ClientOperation;
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::op::{Command, Response};
+use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
+use quorate_run::{RequestState, Run};
+
+/// The number of recent requests in which a client's last one, and a write that it missed, are sought.
+const MAX_REQUESTS_SEARCHED: usize = 64;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Caveat {
+    /// The read has missed this write, which was acknowledged before it began.
+    Stale(Command),
+    /// The outcome is unknown because no response came. `deposed` led when it took the request, and
+    /// has been replaced as leader since.
+    TimedOut { deposed: Option<NodeId> },
+    /// The outcome is unknown because this node has answered that it cannot tell.
+    NodeGaveUp(NodeId),
+}
+
+pub(super) fn of_all_clients(run: &Run) -> Vec<(ClientId, Caveat)> {
+    let clients = run.cursor().world.clients.iter();
+    let caveats = clients.filter_map(|state| {
+        let client = state.client.id;
+        let last = recent_operations(run).rfind(|operation| operation.id.client == client)?;
+        Some((client, of_request(run, &run.request(last.id)?)?))
+    });
+    caveats.collect()
+}
+
+pub(super) fn of_request(run: &Run, request: &RequestState) -> Option<Caveat> {
+    match request.answered? {
+        (_, Response::Indeterminate) => Some(uncertainty(run, request)),
+        _ if request.command.is_write() => None,
+        _ => {
+            let history: Vec<ClientOperation> = recent_operations(run).collect();
+            let read = history.iter().find(|read| read.id == request.id)?;
+            read.missed_write(&history).map(Caveat::Stale)
+        }
+    }
+}
+
+fn uncertainty(run: &Run, request: &RequestState) -> Caveat {
+    let response = run.response_message(request.id.client, request.id.number);
+    let responder = response.and_then(|id| run.trace().message(id.0)?.key.from.node());
+    if let Some(node) = responder {
+        return Caveat::NodeGaveUp(node);
+    }
+    let tally = run.tally_for(request.id).map(|view| view.tally);
+    let deposed = tally.filter(|tally| is_deposed(run, tally));
+    Caveat::TimedOut {
+        deposed: deposed.map(|tally| tally.collector),
+    }
+}
+
+/// Returns whether the collector of a tally led its term, and another node has been elected since.
+fn is_deposed(run: &Run, tally: &Tally) -> bool {
+    let last_elected = run.cursor().monitor.last_leader();
+    let needs_leader = matches!(
+        tally.subject,
+        Subject::Value {
+            kind: VoteKind::Vote | VoteKind::Copy | VoteKind::Accept,
+            ..
+        }
+    );
+    needs_leader && last_elected.is_some_and(|leader| leader != tally.collector)
+}
+
+/// Returns the recent operations as of the cursor, oldest first.
+fn recent_operations(run: &Run) -> impl DoubleEndedIterator<Item = ClientOperation> {
+    let (operations, steps) = (&run.trace().operations, run.position().step);
+    let end = operations.partition_point(|operation| operation.is_invoked_by(steps));
+    let recent = operations.range(end.saturating_sub(MAX_REQUESTS_SEARCHED)..end);
+    recent.map(move |operation| ClientOperation {
+        answered: operation.answered_by(steps),
+        ..operation.into()
+    })
+}

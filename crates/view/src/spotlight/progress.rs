@@ -1,0 +1,106 @@
+//! How far a request has come, as data that tests can check against the nodes.
+
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::Command;
+use quorate_protocol_api::view_model::TallyView;
+use quorate_protocol_api::view_model::blocktree::Confirmation;
+use quorate_run::prospect::Obstacle;
+use quorate_sim::scenario::assertions::StatusKind;
+
+/// How far a request has come.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Progress {
+    /// It is on its way to a node.
+    Sent,
+    /// No votes are being counted for it. `node` is working on it, if that is known.
+    Waiting {
+        node: Option<NodeId>,
+    },
+    Voting(TallyView),
+    /// A payment is waiting for its confirmations.
+    Confirming(Confirmation),
+    /// Its client is waiting, but it will not succeed unless something is repaired.
+    Blocked(Option<Obstacle>),
+    /// Its client has given up. If it has a fate, that is still pending.
+    TimedOut {
+        obstacle: Option<Obstacle>,
+        has_fate: bool,
+    },
+    /// Its client was told that it succeeded. If it has a fate, that is still pending.
+    Acknowledged {
+        has_fate: bool,
+    },
+    /// It is a read, and returned this value.
+    Read(Option<u32>),
+    /// It has no fate, and its client was told that it failed.
+    Failed,
+    Committed(Commit),
+    Discarded {
+        cause: DiscardCause,
+        /// The nodes on its side still lack a quorum.
+        lacks_quorum: bool,
+        /// Its client has stopped waiting without learning the outcome.
+        is_client_unaware: bool,
+    },
+    Lost {
+        replaced_by: Option<Command>,
+    },
+}
+
+/// The most important fact about a committed write.
+#[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::large_enum_variant, reason = "only two requests are in focus")]
+pub enum Commit {
+    /// This tally committed it.
+    Quorum(TallyView),
+    /// It needed no other node's vote. These nodes store it, unless a later write has replaced it.
+    Stored(NodeSet),
+    /// Its client had already given up.
+    AfterTimeout,
+    /// A longer chain can still revert it. `confirmations` is unknown for an old block.
+    Provisional { confirmations: Option<u32> },
+    /// Only these nodes store it, and the others can carry on without it.
+    Exposed(NodeSet),
+    /// The newest leader does not store it, and does not recover it from other nodes.
+    MissingFromLeader(NodeId),
+}
+
+/// Why a write can no longer take effect.
+#[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::large_enum_variant, reason = "only two requests are in focus")]
+pub enum DiscardCause {
+    Obstacle(Obstacle),
+    /// Its client was told that it failed, for the reason that the protocol gives.
+    Refused(TextKey),
+    /// No node ever stored it.
+    NeverStored,
+    /// This command took its place.
+    Replaced(Command),
+    Other,
+}
+
+impl Progress {
+    pub fn kind(&self) -> StatusKind {
+        match self {
+            Progress::Sent
+            | Progress::Waiting { .. }
+            | Progress::Voting(_)
+            | Progress::Confirming(_)
+            | Progress::Acknowledged { has_fate: true } => StatusKind::Working,
+            Progress::Blocked(_)
+            | Progress::Discarded {
+                lacks_quorum: true, ..
+            } => StatusKind::Blocked,
+            Progress::TimedOut { .. } => StatusKind::TimedOut,
+            Progress::Read(_)
+            | Progress::Failed
+            | Progress::Discarded { .. }
+            | Progress::Committed(Commit::MissingFromLeader(_)) => StatusKind::Idle,
+            Progress::Committed(_) | Progress::Acknowledged { has_fate: false } => {
+                StatusKind::Committed
+            }
+            Progress::Lost { .. } => StatusKind::Lost,
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! The size of the quorum that decides a write at the cursor.
+
+use quorate_core::ids::NodeSet;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::quorum::{Quorum, majority};
+use quorate_protocol_api::tally::{Requirement, Subject, VoteKind};
+use quorate_run::Run;
+
+use super::ShownTally;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum QuorumSize {
+    Votes(u8),
+    /// The majorities of both configurations, during joint consensus.
+    Joint {
+        old: u8,
+        new: u8,
+    },
+}
+
+impl QuorumSize {
+    /// Returns the votes that a quorum takes, or the size of the smallest set in a grid.
+    pub(crate) fn votes_of(quorum: &Quorum) -> u8 {
+        match quorum {
+            Quorum::Votes { required, .. } => *required,
+            Quorum::Sets(_) => quorum.min_size(),
+        }
+    }
+
+    fn of(requirement: &Requirement) -> Option<QuorumSize> {
+        match requirement {
+            Requirement::Quorum(quorum) => Some(QuorumSize::Votes(QuorumSize::votes_of(quorum))),
+            Requirement::Joint { old, new } => Some(QuorumSize::of_majorities(*old, *new)),
+            Requirement::Unknown => None,
+        }
+    }
+
+    /// `new` is empty unless the configuration is joint.
+    fn of_majorities(old: NodeSet, new: NodeSet) -> QuorumSize {
+        let old = majority(old.len());
+        match new.len() {
+            0 => QuorumSize::Votes(old),
+            voters => QuorumSize::Joint {
+                old,
+                new: majority(voters),
+            },
+        }
+    }
+}
+
+/// Returns the thresholds of the open tallies, since a node counts by the configuration in its own
+/// log. Without one, returns that of the committed configuration.
+pub(super) fn sizes(run: &Run, shown: &[ShownTally]) -> Vec<QuorumSize> {
+    let info = run.protocol().info();
+    let Some(quorums) = info.intersections.first() else {
+        return Vec::new();
+    };
+    let has_one_kind = quorums.first.quorum == quorums.second.quorum;
+    let is_deciding = |subject: Subject| match subject {
+        Subject::Value { kind, .. } => !matches!(kind, VoteKind::Prepare | VoteKind::Echo),
+        _ => has_one_kind && subject.is_election(),
+    };
+    let tallies = shown.iter().map(|shown| &shown.tally);
+    let open = tallies.filter(|tally| tally.outcome.is_open() && is_deciding(tally.subject));
+    let mut sizes: Vec<QuorumSize> = open
+        .filter_map(|tally| QuorumSize::of(&tally.requirement))
+        .collect();
+    sizes.sort();
+    sizes.dedup();
+    if sizes.is_empty() {
+        sizes.push(match run.cursor().monitor.membership() {
+            Some(members) => QuorumSize::of_majorities(members.voters, members.new_voters),
+            None => QuorumSize::Votes(QuorumSize::votes_of(&quorums.second.quorum)),
+        });
+    }
+    sizes
+}

@@ -1,0 +1,193 @@
+//! A tally in focus, with its verdict and the words for both.
+
+use std::ops::Deref;
+
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::NodeId;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_protocol_api::tally::{Outcome, Requirement};
+use quorate_protocol_api::view_model::{QuorumState, TallyView};
+use quorate_run::Fate;
+use quorate_run::prospect::Obstacle;
+
+use super::{RequestAccount, Succession};
+
+/// A tally on the stage, with the facts that its card adds to the count.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ShownTally {
+    pub view: TallyView,
+    /// The index of its collector's side of a partition.
+    pub side: usize,
+    /// 0 for the most important tally on that side.
+    pub priority: usize,
+    pub verdict: Verdict,
+    /// Present if it has decided one of two successive writes.
+    pub succession: Option<Succession>,
+    /// The yes voters in the order in which they were counted.
+    pub arrivals: Vec<NodeId>,
+    /// In Paxos, the promises that allowed the proposer to ask for these acceptances.
+    pub promises: Option<Box<ShownTally>>,
+    /// What has become of the write that the tally is for.
+    pub fate: Option<Fate>,
+    /// When every node counts votes, the other nodes' tallies for the same vote.
+    pub peers: Vec<TallyView>,
+}
+
+/// What a tally amounts to.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Verdict {
+    Counting,
+    /// The collector alone asks for a new view. The others follow `leader`, and have no reason to vote.
+    Unsupported {
+        leader: NodeId,
+    },
+    /// A quorum stores the value, but the protocol does not commit it yet.
+    Stored,
+    /// Too few voters can be reached.
+    NoQuorum,
+    Rejected,
+    /// The collector has stopped counting, although it could reach a quorum.
+    Abandoned,
+    /// The collector has enough votes to go on, but they decide nothing.
+    Reached,
+    Elected,
+    Committed,
+    /// The attempt has failed, but its write was committed in another way.
+    DecidedLater,
+    Discarded,
+    Lost,
+}
+
+impl Verdict {
+    pub(super) fn of(view: &TallyView, fate: Option<Fate>) -> Verdict {
+        let tally = &view.tally;
+        // While too few nodes can be reached, that explains a discarded write better.
+        let is_discarded =
+            fate == Some(Fate::Discarded) && !tally.outcome.is_success() && view.is_reachable();
+        let answering = tally.yes.union(tally.no).union(view.possible);
+        match tally.outcome {
+            _ if fate == Some(Fate::Lost) => Verdict::Lost,
+            _ if is_discarded => Verdict::Discarded,
+            Outcome::Elected => Verdict::Elected,
+            Outcome::Committed => Verdict::Committed,
+            Outcome::Reached => Verdict::Reached,
+            Outcome::Stored => Verdict::Stored,
+            Outcome::Rejected => Verdict::Rejected,
+            _ if view.state() == QuorumState::Collecting => Verdict::Counting,
+            outcome if !outcome.is_open() && fate == Some(Fate::Committed) => Verdict::DecidedLater,
+            _ if view.is_reachable() => Verdict::Abandoned,
+            _ if tally.is_quorum(answering) => Verdict::Rejected,
+            _ => Verdict::NoQuorum,
+        }
+    }
+
+    /// Returns whether the tally's write is gone.
+    pub fn is_destroyed(self) -> bool {
+        matches!(self, Verdict::Discarded | Verdict::Lost)
+    }
+}
+
+impl Deref for ShownTally {
+    type Target = TallyView;
+
+    fn deref(&self) -> &TallyView {
+        &self.view
+    }
+}
+
+impl ShownTally {
+    /// Takes over what the account of its request says.
+    pub(super) fn adopt(&mut self, requests: &[RequestAccount]) {
+        let mut accounts = requests.iter();
+        let Some(account) = accounts.find(|account| Some(account.state.id) == self.tally.request)
+        else {
+            return;
+        };
+        self.succession = account.succession.filter(|_| self.tally.is_decision());
+        // A probe can know that the missing votes will never come.
+        let obstacle = account.prospect.obstacle().and_then(Obstacle::tally);
+        if self.verdict == Verdict::Counting && obstacle == Some(&self.view) {
+            self.verdict = Verdict::NoQuorum;
+        }
+    }
+
+    /// Returns the same vote as `node` counts it, if that is one of the peers.
+    pub fn as_counted_by(&self, node: NodeId) -> Option<ShownTally> {
+        let mut peers = self.peers.iter();
+        let view = peers.find(|peer| peer.tally.collector == node)?;
+        Some(ShownTally {
+            view: view.clone(),
+            verdict: Verdict::of(view, self.fate),
+            arrivals: view.tally.yes.iter().collect(),
+            ..self.clone()
+        })
+    }
+
+    /// Returns whether the count is over, so that it says nothing about the present.
+    pub fn is_finished(&self) -> bool {
+        !self.tally.outcome.is_open() || self.verdict.is_destroyed()
+    }
+
+    /// Returns whether a later write has overwritten the one that this tally decided.
+    pub fn is_replaced(&self) -> bool {
+        matches!(
+            self.succession,
+            Some(Succession::First {
+                replaced_by: Some(_)
+            })
+        )
+    }
+
+    /// Returns the title, with the place in a succession and, if several nodes count, the collector.
+    pub fn heading(&self) -> LocalizedMsg {
+        let title = self.title.clone();
+        let title = match self.succession {
+            Some(Succession::First { .. }) => msg!("stage.tally.first", title = title),
+            Some(Succession::Second { .. }) => msg!("stage.tally.second", title = title),
+            None => title,
+        };
+        if self.peers.is_empty() {
+            return title;
+        }
+        let node = self.tally.collector;
+        msg!("stage.tally.at_node", title = title, node = node)
+    }
+
+    /// Returns the count with its verdict, such as "3 of 7: no majority" or, once it is finished,
+    /// "committed at 4 of 7". `leader_name` is the protocol's word for its leader.
+    pub fn verdict_text(&self, leader_name: TextKey) -> LocalizedMsg {
+        let (tally, count) = (&self.tally, self.tally.count_label());
+        let decided = self.decision_verb;
+        let result = match self.verdict {
+            Verdict::Counting => return count,
+            Verdict::Reached if tally.requirement == Requirement::Unknown => return count,
+            Verdict::Lost => return msg!("stage.verdict.lost"),
+            Verdict::DecidedLater => return msg!("stage.verdict.decided_later", decided = decided),
+            Verdict::Committed if self.is_replaced() => {
+                return msg!("stage.verdict.replaced", decided = decided);
+            }
+            Verdict::Unsupported { .. } => msg!("stage.verdict.unsupported"),
+            Verdict::Stored => msg!("area.stored"),
+            Verdict::NoQuorum if tally.subject.is_election() => {
+                msg!("stage.verdict.no_leader", role = leader_name)
+            }
+            Verdict::NoQuorum if tally.needs_majority() => msg!("stage.verdict.no_majority"),
+            Verdict::NoQuorum => msg!("stage.verdict.no_quorum"),
+            Verdict::Rejected => msg!("stage.verdict.rejected"),
+            Verdict::Abandoned => msg!("stage.verdict.abandoned"),
+            Verdict::Reached => msg!("area.reached"),
+            Verdict::Elected => msg!("area.elected"),
+            Verdict::Committed => decided.into(),
+            Verdict::Discarded => msg!("stage.verdict.discarded"),
+        };
+        match tally.requirement {
+            // Each row of a joint configuration shows its own count.
+            Requirement::Joint { .. } => result,
+            _ if self.is_finished() && self.verdict != Verdict::NoQuorum => {
+                msg!("stage.verdict.finished", count = count, result = result)
+            }
+            _ => msg!("stage.verdict", count = count, result = result),
+        }
+    }
+}

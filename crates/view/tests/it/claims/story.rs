@@ -1,0 +1,425 @@
+//! Checks after every event of random runs that the top bar, the tallies and the status tell one
+//! story, in the right order, and do not take back what they have called final.
+
+use std::collections::BTreeMap;
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::msg;
+use quorate_core::op::{Command, Key, RequestId};
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
+use quorate_run::{Fate, Run};
+use quorate_sim::action::Action;
+use quorate_test_support::{millis, tier};
+use quorate_view::cluster_sizes::ClusterSizes;
+use quorate_view::spotlight::{Commit, DiscardCause, Progress, QuorumSize, Verdict};
+use quorate_view::status::{Status, StatusLine, status};
+use quorate_view::{ClusterView, ShownTally, UnappliedWrite, cluster_view};
+use serde_json::json;
+
+use super::random_run::{RandomRun, all_nodes, check_all, repair_everything, settling_scenario};
+use super::status::administer;
+
+/// The number of episodes in a run. Each is a write, a fault, a membership change or a partition demo.
+const EPISODE_COUNT: u32 = 6;
+
+#[test]
+fn screen_tells_one_story_at_every_step() {
+    let seen = check_all(tier::seed_range(10, 300), |protocol, seed| {
+        let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
+        let mut reader = Reader::new(&random.run);
+        reader.play(&mut random).map_err(|error| {
+            let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+            format!("at {at:?}: {error}\n  {scenario}")
+        })?;
+        Ok(reader.has_seen_succession)
+    });
+    assert!(seen.contains(&true), "no run had two successive writes");
+}
+
+/// Follows a run as a student would, and remembers what the screen has said.
+struct Reader {
+    info: ProtocolInfo,
+    next_value: u32,
+    /// For each node and key, the values that it has had since it last started, oldest first.
+    values: BTreeMap<(NodeId, Key), Vec<u32>>,
+    /// The step at which each write was first seen to be committed.
+    commit_steps: BTreeMap<RequestId, u64>,
+    /// Whether each write was said to have taken effect, or never to, since the last action.
+    final_words: BTreeMap<RequestId, bool>,
+    has_seen_succession: bool,
+}
+
+impl Reader {
+    fn new(run: &Run) -> Reader {
+        Reader {
+            info: run.protocol_info(),
+            next_value: 1,
+            values: BTreeMap::new(),
+            commit_steps: BTreeMap::new(),
+            final_words: BTreeMap::new(),
+            has_seen_succession: false,
+        }
+    }
+
+    fn play(&mut self, random: &mut RandomRun) -> Result<(), String> {
+        self.watch(random, 1_500)?;
+        for _ in 0..EPISODE_COUNT {
+            match random.rng.between(0, 5) {
+                0 => random.random_fault(),
+                1 | 2 if administer(random) => {}
+                3 | 4 => self.write_on_both_sides_and_heal(random)?,
+                _ => {
+                    let key = Key(random.rng.between(0, 1) as u8);
+                    random.request(self.next_write(key));
+                }
+            }
+            let duration = random.rng.between(20, 1_500);
+            self.watch(random, duration)?;
+        }
+        Ok(())
+    }
+
+    fn write_on_both_sides_and_heal(&mut self, random: &mut RandomRun) -> Result<(), String> {
+        let cut_off: NodeSet = [random.random_node(), random.random_node()]
+            .into_iter()
+            .collect();
+        let sides = [cut_off, all_nodes(&random.run).difference(cut_off)];
+        // The cluster may be too small to be split, or split like this already.
+        if random.run.act(Action::Partition(cut_off)).is_err() {
+            return Ok(());
+        }
+        for (client, side) in (0..).map(ClientId).zip(sides) {
+            let protocol = &random.run.cursor().world.protocol;
+            let Some(node) = side.iter().find(|node| protocol.accepts_requests(*node)) else {
+                continue;
+            };
+            random.act(Action::PlaceClient { client, node });
+            let (node, command) = (Some(node), self.next_write(Key(0)));
+            random.act(Action::RequestOnce {
+                client,
+                node,
+                command,
+            });
+            let duration = random.rng.between(0, 300);
+            self.watch(random, duration)?;
+        }
+        let duration = random.rng.between(100, 2_500);
+        self.watch(random, duration)?;
+        repair_everything(&mut random.run);
+        self.watch(random, 800)
+    }
+
+    fn next_write(&mut self, key: Key) -> Command {
+        self.next_value += 1;
+        let value = self.next_value;
+        Command::Write { key, value }
+    }
+
+    /// Reads the screen after an action, and then after every event for `duration_ms`.
+    fn watch(&mut self, random: &mut RandomRun, duration_ms: u64) -> Result<(), String> {
+        let run = &mut random.run;
+        let until = run.position().at.saturating_add(millis(duration_ms));
+        self.final_words.clear();
+        self.read(run)?;
+        while run.next_event_at().is_some_and(|at| at <= until) {
+            run.step_forward();
+            self.read(run)?;
+        }
+        run.advance_to(until);
+        Ok(())
+    }
+
+    fn read(&mut self, run: &Run) -> Result<(), String> {
+        self.observe(run);
+        let cluster = cluster_view(run);
+        let status = status(run, &cluster, &[]);
+        check_top_bar(&self.info, &cluster)
+            .and_then(|()| check_counts(&cluster, &status))
+            .and_then(|()| check_losses(&cluster, &status))
+            .and_then(|()| self.check_order(&cluster, &status))
+            .and_then(|()| self.check_finality(&status))
+            .map_err(|error| format!("{error}, with {:?}", status.to_plain_text(Lang::En)))
+    }
+
+    /// Records what the nodes have applied and what is committed, without asking the spotlight.
+    fn observe(&mut self, run: &Run) {
+        for node in all_nodes(run).iter() {
+            for key in [Key(0), Key(1)] {
+                let values = self.values.entry((node, key)).or_default();
+                match run.local_value(node, key) {
+                    _ if !run.running_nodes().contains(node) => values.clear(),
+                    Some(value) if values.last() != Some(&value) => values.push(value),
+                    _ => {}
+                }
+            }
+        }
+        for request in run.requests() {
+            if request.write_fate() == Some(Fate::Committed) {
+                let step = run.position().step;
+                self.commit_steps.entry(request.id).or_insert(step);
+            }
+        }
+    }
+
+    fn check_order(&mut self, cluster: &ClusterView, status: &Status) -> Result<(), String> {
+        let lines: Vec<_> = request_lines(status).collect();
+        let [
+            (first_id, first, first_progress),
+            (second_id, second, second_progress),
+        ] = lines[..]
+        else {
+            return Ok(());
+        };
+        let on_stage = |id| {
+            let mut tallies = cluster.spotlight.tallies.iter().enumerate();
+            tallies.find(|(_, shown)| shown.tally.request == Some(id))
+        };
+        let cards = on_stage(first_id).zip(on_stage(second_id));
+        let cards = cards.filter(|((_, a), (_, b))| a.side == b.side);
+        ensure!(
+            cards.is_none_or(|((a, _), (b, _))| a < b),
+            "the tallies are in the other order"
+        );
+        if !is_safely_committed(second_progress) {
+            return Ok(());
+        }
+        ensure!(
+            matches!(
+                first_progress,
+                Progress::Committed(_) | Progress::Lost { .. } | Progress::Read(_)
+            ),
+            "a write that has not taken effect comes first"
+        );
+        if !is_safely_committed(first_progress) || !self.keeps_commits() {
+            return Ok(());
+        }
+        if let (
+            Command::Write {
+                key,
+                value: earlier,
+            },
+            Command::Write { value: later, .. },
+        ) = (first, second)
+            && second.key() == Some(key)
+        {
+            for (&(node, _), values) in &self.values {
+                let position = |value| values.iter().position(|other| *other == value);
+                let is_reversed = position(later)
+                    .zip(position(earlier))
+                    .is_some_and(|(a, b)| a < b);
+                ensure!(!is_reversed, "{node:?} applied them in the other order");
+            }
+        } else {
+            ensure!(
+                self.commit_steps[&first_id] <= self.commit_steps[&second_id],
+                "they were committed in the other order"
+            );
+        }
+        if let Some(((_, a), (_, b))) = cards
+            && [a, b]
+                .iter()
+                .all(|shown| shown.verdict == Verdict::Committed)
+            && cluster.components.len() == 1
+        {
+            let is_numbered = |shown: &ShownTally| shown.succession.is_some();
+            ensure!(
+                is_numbered(a) && is_numbered(b),
+                "two quorums look simultaneous"
+            );
+            self.has_seen_succession = true;
+        }
+        Ok(())
+    }
+
+    fn check_finality(&mut self, status: &Status) -> Result<(), String> {
+        for (id, command, progress) in request_lines(status) {
+            let takes_effect = match progress {
+                Progress::Committed(_) => Some(true),
+                Progress::Discarded { .. } | Progress::Lost { .. } => Some(false),
+                _ => None,
+            };
+            let said = self.final_words.get(&id).copied();
+            ensure!(
+                said.is_none() || said == takes_effect,
+                "the outcome of {command:?} has changed"
+            );
+            if takes_effect == Some(false) || is_safely_committed(progress) && self.keeps_commits()
+            {
+                self.final_words.insert(id, takes_effect == Some(true));
+            }
+            if let Progress::Blocked(Some(obstacle))
+            | Progress::TimedOut {
+                obstacle: Some(obstacle),
+                ..
+            } = progress
+            {
+                let is_counting =
+                    |view: &TallyView| view.tally.outcome.is_open() && view.is_reachable();
+                ensure!(
+                    !obstacle.tally().is_some_and(is_counting),
+                    "{command:?} can still get its votes"
+                );
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether the configuration promises that a committed write stays so.
+    fn keeps_commits(&self) -> bool {
+        self.info.unsafe_settings.is_empty() && !self.info.may_lose_commits()
+    }
+}
+
+fn request_lines(status: &Status) -> impl Iterator<Item = (RequestId, Command, &Progress)> {
+    status.lines.iter().filter_map(|line| match line {
+        StatusLine::Request {
+            id,
+            command,
+            progress,
+            ..
+        } => Some((*id, *command, progress)),
+        _ => None,
+    })
+}
+
+fn is_safely_committed(progress: &Progress) -> bool {
+    matches!(
+        progress,
+        Progress::Committed(Commit::Quorum(_) | Commit::Stored(_) | Commit::AfterTimeout)
+    )
+}
+
+/// The top bar must show the threshold of every vote on a write that is still being counted.
+fn check_top_bar(info: &ProtocolInfo, cluster: &ClusterView) -> Result<(), String> {
+    let sizes = ClusterSizes::new(info, cluster);
+    let stepper = |symbols: &[&str]| {
+        let mut steppers = sizes.steppers.iter();
+        let stepper = steppers.find(|stepper| symbols.contains(&stepper.symbol))?;
+        Some(QuorumSize::Votes(
+            stepper.effective.unwrap_or(stepper.value) as u8,
+        ))
+    };
+    let tallies = cluster.spotlight.tallies.iter().map(|shown| &shown.tally);
+    for tally in tallies.filter(|tally| tally.outcome.is_open()) {
+        let shown: Vec<QuorumSize> = match tally.subject {
+            Subject::Query { .. } => stepper(&["R"]).into_iter().collect(),
+            Subject::Store { .. } | Subject::WriteBack { .. } => {
+                stepper(&["W"]).into_iter().collect()
+            }
+            Subject::Value {
+                kind: VoteKind::Prepare | VoteKind::Echo,
+                ..
+            } => continue,
+            Subject::Value { .. } => {
+                let derived = sizes.derived_quorums.iter().copied();
+                derived.chain(stepper(&["Q", "Q2"])).collect()
+            }
+            _ => continue,
+        };
+        let needed = threshold(tally).filter(|_| !shown.is_empty());
+        ensure!(
+            needed.is_none_or(|needed| shown.contains(&needed)),
+            "the top bar says {shown:?}, and a tally {needed:?}"
+        );
+    }
+    Ok(())
+}
+
+/// Returns the thresholds that a tally's card marks. In a grid, that depends on the row.
+fn threshold(tally: &Tally) -> Option<QuorumSize> {
+    match tally.counts()[..] {
+        _ if matches!(tally.requirement, Requirement::Quorum(Quorum::Sets(_))) => None,
+        [old, new] => Some(QuorumSize::Joint {
+            old: old.required?,
+            new: new.required?,
+        }),
+        _ => tally.count().required.map(QuorumSize::Votes),
+    }
+}
+
+/// A count in a line of the status must be on the card of the same request, and a finished count
+/// must not read like one that is under way.
+fn check_counts(cluster: &ClusterView, status: &Status) -> Result<(), String> {
+    let tallies = &cluster.spotlight.tallies;
+    for (id, _, progress) in request_lines(status) {
+        let quoted = match progress {
+            Progress::Voting(view) | Progress::Committed(Commit::Quorum(view)) => Some(view),
+            Progress::Blocked(Some(obstacle))
+            | Progress::TimedOut {
+                obstacle: Some(obstacle),
+                ..
+            }
+            | Progress::Discarded {
+                cause: DiscardCause::Obstacle(obstacle),
+                ..
+            } => obstacle.tally(),
+            _ => None,
+        };
+        let Some(quoted) = quoted else {
+            continue;
+        };
+        let side = |node| {
+            cluster
+                .components
+                .iter()
+                .position(|side| side.contains(node))
+        };
+        let card = tallies.iter().find(|shown| {
+            (shown.tally.request, shown.tally.phase) == (Some(id), quoted.tally.phase)
+                && side(shown.tally.collector) == side(quoted.tally.collector)
+        });
+        ensure!(
+            card.is_none_or(|card| card.tally.counts() == quoted.tally.counts()),
+            "the card counts {:?}",
+            card.map(|card| card.tally.counts())
+        );
+    }
+    for shown in tallies
+        .iter()
+        .filter(|shown| shown.tally.outcome.is_success())
+    {
+        let verdict = render(&shown.verdict_text(cluster.leader_name), Lang::En);
+        let count = render(&shown.tally.count_label(), Lang::En);
+        ensure!(!verdict.starts_with(&count), "“{verdict}” reads as current");
+    }
+    Ok(())
+}
+
+/// The stage and the status must name the same lost write, and no node may show a write as undecided
+/// that a card calls discarded.
+fn check_losses(cluster: &ClusterView, status: &Status) -> Result<(), String> {
+    let lost =
+        request_lines(status).filter(|(.., progress)| matches!(progress, Progress::Lost { .. }));
+    let lost: Vec<RequestId> = lost.map(|(id, ..)| id).collect();
+    let cards = cluster.spotlight.tallies.iter();
+    let mut lost_cards = cards
+        .clone()
+        .filter(|shown| shown.verdict == Verdict::Lost)
+        .peekable();
+    if !lost.is_empty() && lost_cards.peek().is_some() && cluster.sides.len() == 1 {
+        let is_named =
+            |shown: &ShownTally| shown.tally.request.is_some_and(|id| lost.contains(&id));
+        ensure!(
+            lost_cards.any(is_named),
+            "the stage names another lost write"
+        );
+    }
+    let discarded = cards.filter(|shown| shown.verdict == Verdict::Discarded);
+    for command in discarded.filter_map(|shown| shown.tally.subject.command()) {
+        let chip = Some(UnappliedWrite::Undecided(msg!(
+            "value.command",
+            command = command
+        )));
+        let holder = cluster.nodes.iter().find(|node| node.labels.write == chip);
+        ensure!(
+            holder.is_none() || cluster.is_partitioned(),
+            "{:?} shows {command:?} as undecided",
+            holder.map(|node| node.id)
+        );
+    }
+    Ok(())
+}
