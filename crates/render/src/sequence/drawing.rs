@@ -198,7 +198,7 @@ impl Columns {
         }
     }
 
-    /// Pins a note to the lifelines of its participants, if it also covers that of another node.
+    /// Pins a note to the lifelines of its subjects, if it also covers that of another node.
     fn mark_participants(
         &self,
         picture: &mut Picture,
@@ -210,10 +210,10 @@ impl Columns {
             let members = column.lifeline.members;
             (bounds.x..bounds.right()).contains(&column.center())
                 && !members.nodes.is_empty()
-                && !members.intersects(note.participants)
+                && !members.intersects(note.subjects)
         });
         if covers_other_node {
-            for column in self.of(note.participants) {
+            for column in self.of(note.subjects) {
                 let pin = Outline::Circle(point(column.center(), bounds.y), PIN_RADIUS);
                 picture.draw(pin, Paint::fill(color));
             }

@@ -24,6 +24,8 @@ pub struct RecordedEvent {
     pub kind: SimEvent<AnyProtocol>,
     /// The number of the first message sent during or after this event.
     pub first_message: u32,
+    /// A node stored a new version of a key. That is too frequent to have a marker.
+    pub stores_version: bool,
 }
 
 /// A recorded message.

@@ -42,6 +42,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
             at,
             kind: event,
             first_message,
+            stores_version: false,
         });
         if let SimEvent::Action(action) = event {
             trace.push_marker(MarkerEvent::Action(action));
@@ -129,6 +130,11 @@ impl Observer<AnyProtocol> for Recorder<'_> {
     fn on_protocol_event(&mut self, node: NodeId, event: ProtocolEvent) {
         if let Some(trace) = &mut self.trace {
             trace.tallies.on_event(trace.current_event(), node, event);
+            if let (ProtocolEvent::VersionStored { .. }, Some(current)) =
+                (event, trace.events.back_mut())
+            {
+                current.stores_version = true;
+            }
         }
         self.monitor_events
             .push(MonitorEvent::Protocol(node, event));

@@ -63,7 +63,7 @@ impl StoryBuilder {
         }
     }
 
-    /// Lists a background message if it tells its recipient of a decision that a fault made it miss.
+    /// Lists a background message if it gives its recipient a decision or a version that it missed.
     fn add_catch_up(
         &mut self,
         context: EventContext<'_>,
@@ -80,7 +80,8 @@ impl StoryBuilder {
             }
             _ => false,
         });
-        if !was_missed || self.cast.sides.len() != 1 {
+        let is_news = context.event.stores_version || was_missed && self.cast.sides.len() == 1;
+        if !is_news {
             return None;
         }
         let group = MessageGroup::single(context.run, id, message);

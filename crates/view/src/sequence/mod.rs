@@ -138,6 +138,8 @@ pub struct Note {
     pub kind: NoteKind,
     /// Never empty.
     pub participants: EndpointSet,
+    /// The participants that the text is about, such as a quorum. A folded story spans more.
+    pub subjects: EndpointSet,
     pub text: LocalizedMsg,
     /// The write that the note reports as decided or discarded.
     pub write: Option<(RequestId, Command)>,
@@ -233,9 +235,11 @@ impl CountedVotes {
 
 impl Note {
     fn new(kind: NoteKind, participants: impl Into<EndpointSet>, text: LocalizedMsg) -> Note {
+        let participants = participants.into();
         Note {
             kind,
-            participants: participants.into(),
+            participants,
+            subjects: participants,
             text,
             write: None,
         }

@@ -98,13 +98,17 @@ impl StoryBuilder {
             Action::Cut { from, to, .. }
             | Action::Heal { from, to, .. }
             | Action::Degrade { a: from, b: to, .. } => {
-                note.participants = EndpointSet::from(from).with(to);
+                note = Note::new(note.kind, EndpointSet::from(from).with(to), note.text);
             }
             Action::Drop(key)
             | Action::Duplicate(key)
             | Action::DeliverNow(key)
             | Action::Delay { message: key, .. } => {
-                note.participants = EndpointSet::from(key.from).with(key.to);
+                note = Note::new(
+                    note.kind,
+                    EndpointSet::from(key.from).with(key.to),
+                    note.text,
+                );
                 topic = self.topic_of_message(context, key).unwrap_or(topic);
             }
             _ => {}
@@ -255,6 +259,7 @@ fn merge_notes(first: &Note, second: &Note) -> Option<Note> {
         (NoteKind::Restart, NoteKind::Restart) => Some(restart_note(participants.nodes)),
         _ => (first.text == second.text).then(|| Note {
             participants,
+            subjects: first.subjects.union(second.subjects),
             ..second.clone()
         }),
     }

@@ -155,6 +155,11 @@ fn with_loss(run: &Run, row: &SequenceRow) -> Option<Rc<SequenceRow>> {
     };
     Some(Rc::new(SequenceRow {
         position: row.position,
-        content: RowContent::Note(Note::new(NoteKind::Lost, note.participants, text)),
+        content: RowContent::Note(Note {
+            kind: NoteKind::Lost,
+            text,
+            write: None,
+            ..note.clone()
+        }),
     }))
 }
