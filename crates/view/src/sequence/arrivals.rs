@@ -85,17 +85,19 @@ impl StoryBuilder {
             return None;
         }
         let group = MessageGroup::single(context.run, id, message);
-        let round = self.find_row(Some(Topic::Other), |row| row.label == group.label);
+        let round = self.find_row(Some(Topic::CatchUp), |row| row.label == group.label);
         let round = round.map(|(place, _)| place);
-        Some(self.add_messages(context, Topic::Other, round, group, true))
+        Some(self.add_messages(context, Topic::CatchUp, round, group, true))
     }
 
     /// Returns the topic on which `endpoint` acted last.
     pub(super) fn last_topic_at(&self, endpoint: Endpoint) -> Topic {
         let mut stories = self.open_stories().map(|(_, story)| story);
         let last = stories.find(|story| {
-            !matches!(story.topic, Topic::Background | Topic::Faults)
-                && story.actors.contains(endpoint)
+            !matches!(
+                story.topic,
+                Topic::Background | Topic::CatchUp | Topic::Faults
+            ) && story.actors.contains(endpoint)
         });
         last.map_or(Topic::Other, |story| story.topic)
     }
@@ -132,7 +134,7 @@ impl StoryBuilder {
         let is_overtaken = self
             .stories_overtaking(origin.place?.story, recipient)
             .any(|story| match story.topic {
-                Topic::Background => false,
+                Topic::Background | Topic::CatchUp => false,
                 Topic::Elections(_) if from_client => false,
                 topic => topic != origin.topic,
             });

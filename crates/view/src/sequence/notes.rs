@@ -143,7 +143,12 @@ impl StoryBuilder {
                 ProtocolEvent::GaveUp { log_command } => log_command.request.map(Topic::Request),
                 ProtocolEvent::Abandoned { .. } => {
                     let topic = context.tallies().find_map(|tally| self.topic_of(tally));
-                    topic.or(cause.topic)
+                    let topic = topic.or(cause.topic);
+                    if let Some(note) = retry_note(context, node) {
+                        self.add_note(context, topic.unwrap_or(Topic::Other), None, note);
+                        continue;
+                    }
+                    topic
                 }
                 _ => continue,
             };
@@ -210,6 +215,19 @@ fn timeout_text(context: EventContext<'_>) -> LocalizedMsg {
         Some(tally) if has_dropped_votes => msg!("sequence.new_count", count = tally.count_label()),
         _ => msg!("sequence.timeout"),
     }
+}
+
+/// Returns a note that names the write, rather than the slot, of an attempt that a node abandons.
+fn retry_note(context: EventContext<'_>, node: NodeId) -> Option<Note> {
+    let mut commands = context
+        .tallies()
+        .filter_map(|tally| tally.subject.command());
+    let text = msg!(
+        "sequence.new_attempt",
+        node = node,
+        command = commands.next()?
+    );
+    Some(Note::new(NoteKind::Other, Endpoint::Node(node), text))
 }
 
 /// Lists the nodes of each side, or in a large cluster, counts them.

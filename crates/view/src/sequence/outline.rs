@@ -1,6 +1,6 @@
 //! Decides which stories are folded, and numbers the rows that are shown as a result.
 //!
-//! Elections and repeated failures are folded. Requests are unfolded from the newest backwards, as
+//! Elections, catching up and repeated failures are folded. Requests are unfolded from the newest backwards, as
 //! long as everything since the last partition or heal fits in view. Requests that race are never
 //! folded, because their order is the point.
 
@@ -104,7 +104,7 @@ impl Story {
         match self.topic {
             Topic::Background => true,
             Topic::Faults | Topic::Other => false,
-            Topic::Request(_) | Topic::Reattempts(_) | Topic::Elections(_) => {
+            Topic::Request(_) | Topic::Reattempts(_) | Topic::Elections(_) | Topic::CatchUp => {
                 detail == Detail::Summary && self.rows.len() > 1 && !self.is_racing
             }
         }
@@ -115,7 +115,7 @@ impl Story {
         match self.topic {
             Topic::Reattempts(_) => !self.ended_in(NoteKind::Shortfall),
             Topic::Elections(_) => self.verdict.is_none(),
-            Topic::Background => false,
+            Topic::Background | Topic::CatchUp => false,
             Topic::Request(_) | Topic::Faults | Topic::Other => true,
         }
     }

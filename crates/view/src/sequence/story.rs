@@ -18,6 +18,8 @@ pub(super) enum Topic {
     Elections(NodeId),
     /// The user's or the scenario's faults and repairs.
     Faults,
+    /// The periodic messages that have brought a node up to date.
+    CatchUp,
     /// Periodic messages, such as heartbeats, and the replies to them.
     Background,
     Other,
@@ -97,6 +99,17 @@ impl Story {
                     msg!("sequence.background", count = count)
                 };
                 Note::new(NoteKind::Other, self.actors, text)
+            }
+            (None, Topic::CatchUp) => {
+                let groups = self.rows.iter().filter_map(|row| row.messages());
+                let nodes = groups.fold(NodeSet::EMPTY, |all, group| {
+                    all.union(group.recipients.nodes)
+                });
+                Note::new(
+                    NoteKind::Other,
+                    nodes,
+                    msg!("sequence.catch_up", nodes = nodes),
+                )
             }
             (None, _) => Note::new(NoteKind::Other, self.actors, opening()),
         };

@@ -1,6 +1,7 @@
 //! Checks the live sequence diagram: its rows, how it follows the cursor, and the work it does.
 
 mod drawing;
+mod folds;
 mod order;
 mod rows;
 mod viewport;

@@ -1,0 +1,112 @@
+//! What folded rows say, and the rows after a heal.
+
+use quorate_core::ids::{EndpointSet, NodeId, NodeSet};
+use quorate_protocol_api::params::ParamValue;
+use quorate_run::Run;
+use quorate_sim::action::Action;
+use quorate_test_support::open_scenario;
+use quorate_view::sequence::{Detail, NoteKind, ShownRow};
+
+use super::{
+    act, advance_ms, idle_scenario, is_note, log_of, settled_run, texts, write_on_both_sides,
+};
+
+/// Returns the rows from the last partition or heal on, with as much folded as can be.
+fn rows_since_network_change(run: &Run) -> Vec<ShownRow> {
+    let mut rows = log_of(run, Detail::Summary, 0).to_sequence(run).rows;
+    let change = rows.iter().rposition(|row| is_note(row, NoteKind::Network));
+    rows.split_off(change.expect("the network has changed"))
+}
+
+fn two_followers(run: &Run) -> NodeSet {
+    let nodes = (0..5).map(NodeId).rev();
+    nodes
+        .filter(|node| !run.acts_as_leader(*node))
+        .take(2)
+        .collect()
+}
+
+/// Returns a run of five nodes in which both sides of a partition were written to before it healed.
+fn healed_run(protocol: &str, (param, value): (&str, &str)) -> Run {
+    let mut scenario = idle_scenario(protocol, 5);
+    scenario.set_param(param, ParamValue::from_input(value));
+    let mut run = open_scenario(&scenario);
+    write_on_both_sides(&mut run, [NodeId(3), NodeId(4)].into_iter().collect());
+    advance_ms(&mut run, 600);
+    act(&mut run, Action::HealAll);
+    advance_ms(&mut run, 5_000);
+    run
+}
+
+#[test]
+fn folded_decision_is_pinned_to_its_voters_only() {
+    let mut run = settled_run("raft", 5);
+    let minority = two_followers(&run);
+    write_on_both_sides(&mut run, minority);
+    advance_ms(&mut run, 10_000);
+    let rows = rows_since_network_change(&run);
+    let folded = rows
+        .iter()
+        .find(|row| row.fold.is_some() && is_note(row, NoteKind::Decision));
+    let note = folded
+        .and_then(|shown| shown.row.note())
+        .expect("the write is folded");
+    assert_eq!(
+        note.subjects,
+        EndpointSet::from(NodeSet::all(5).difference(minority))
+    );
+}
+
+#[test]
+fn hopeless_elections_stay_in_one_row_while_a_client_retries() {
+    let mut run = settled_run("raft", 5);
+    let minority = two_followers(&run);
+    write_on_both_sides(&mut run, minority);
+    advance_ms(&mut run, 20_000);
+    let texts = texts(&rows_since_network_change(&run));
+    let failures = texts.iter().filter(|text| text.contains("failed election"));
+    assert_eq!(failures.count(), 1, "{texts:#?}");
+}
+
+#[test]
+fn failed_view_change_is_not_called_an_election() {
+    let mut scenario = idle_scenario("pbft", 4);
+    scenario.params.clear();
+    let mut run = open_scenario(&scenario);
+    write_on_both_sides(&mut run, NodeSet::EMPTY.with(NodeId(3)));
+    advance_ms(&mut run, 20_000);
+    let text = texts(&rows_since_network_change(&run)).join("\n");
+    assert!(
+        text.contains("failed view change") && !text.contains("election"),
+        "{text}"
+    );
+}
+
+#[test]
+fn anti_entropy_has_an_arrow_to_each_replica_that_it_changes() {
+    let mut run = healed_run("register", ("anti_entropy", "true"));
+    let leftover = NodeSet::EMPTY.with(NodeId(4));
+    write_on_both_sides(&mut run, leftover);
+    advance_ms(&mut run, 20_000);
+    act(&mut run, Action::HealAll);
+    advance_ms(&mut run, 10_000);
+    let rows = rows_since_network_change(&run);
+    let mut groups = rows.iter().filter_map(|shown| shown.row.messages());
+    assert!(
+        groups.any(|group| group.recipients.nodes == leftover),
+        "{:#?}",
+        texts(&rows)
+    );
+}
+
+#[test]
+fn retry_after_a_heal_is_told_without_slots_or_late_messages() {
+    let run = healed_run("vote", ("mode", "leaderless"));
+    let rows = super::rows_of(&run, Detail::Summary);
+    let text = texts(&rows).join("\n");
+    assert!(text.contains("Node 4 will retry x = 3"), "{text}");
+    assert!(
+        !text.contains("slot") && !text.contains("arrives late"),
+        "{text}"
+    );
+}
