@@ -1,5 +1,6 @@
 //! Integration tests of `quorate-view`.
 
+mod after_heal;
 mod asymmetric_partitions;
 mod availability_status;
 mod claims;
@@ -7,4 +8,5 @@ mod happens_before;
 mod rules;
 mod status_line;
 mod tallies;
+mod v1_assertions;
 mod write_status;

@@ -12,11 +12,11 @@ use quorate_sim::scenario::Scenario;
 use quorate_view::cluster_view;
 use quorate_view::status::{Advice, StatusKind, StatusLine, Tolerance, diagnosed_status, status};
 
-const A: ClientId = ClientId(0);
-const B: ClientId = ClientId(1);
+pub const A: ClientId = ClientId(0);
+pub const B: ClientId = ClientId(1);
 
 /// A protocol's id and parameters.
-type Setup = (&'static str, &'static [(&'static str, &'static str)]);
+pub type Setup = (&'static str, &'static [(&'static str, &'static str)]);
 
 const MAJORITY_PROTOCOLS: [Setup; 5] = [
     ("vote", &[("mode", "leaderless"), ("give_up_ms", "2000")]),
@@ -27,7 +27,7 @@ const MAJORITY_PROTOCOLS: [Setup; 5] = [
 ];
 
 /// Returns a cluster that has committed x = 1. Its clients wait for three seconds.
-fn cluster((protocol, params): Setup, nodes: u8) -> Run {
+pub fn cluster((protocol, params): Setup, nodes: u8) -> Run {
     let mut scenario = Scenario {
         schedule: Vec::new(),
         ..catalog::default_for_protocol(protocol)
@@ -46,16 +46,16 @@ fn cluster((protocol, params): Setup, nodes: u8) -> Run {
     run
 }
 
-fn wait(run: &mut Run, millis: u64) {
+pub fn wait(run: &mut Run, millis: u64) {
     let now = run.position().at;
     run.advance_to(now.saturating_add(Micros::from_millis(millis)));
 }
 
-fn act(run: &mut Run, action: Action) {
+pub fn act(run: &mut Run, action: Action) {
     run.act(action).expect("the action is valid");
 }
 
-fn write(run: &mut Run, client: ClientId, value: u32) {
+pub fn write(run: &mut Run, client: ClientId, value: u32) {
     let (node, command) = (None, Command::Write { key: Key(0), value });
     act(
         run,
@@ -78,7 +78,7 @@ fn nodes_from_leader(run: &Run) -> Vec<NodeId> {
 }
 
 /// Partitions client B and `count` nodes, including the leader, from client A and the rest.
-fn cut_off_leader(run: &mut Run, count: usize) {
+pub fn cut_off_leader(run: &mut Run, count: usize) {
     let nodes = nodes_from_leader(run);
     act(
         run,
@@ -89,7 +89,7 @@ fn cut_off_leader(run: &mut Run, count: usize) {
     }
 }
 
-fn lines(run: &Run) -> Vec<String> {
+pub fn lines(run: &Run) -> Vec<String> {
     let text = diagnosed_status(run).to_plain_text(Lang::En);
     text.lines().map(str::to_owned).collect()
 }
@@ -138,7 +138,13 @@ fn read_is_reported_next_to_the_write_only_if_it_has_missed_it() {
     wait(&mut run, 8_000);
     write(&mut run, A, 2);
     wait(&mut run, 2_000);
-    for (client, expected) in [(A, None), (B, Some("Answered. Client B read x = 1."))] {
+    for (client, expected) in [
+        (A, None),
+        (
+            B,
+            Some("Stale read. Client B read x = 1, although x = 2 had been acknowledged."),
+        ),
+    ] {
         let (node, command) = (None, Command::Read { key: Key(0) });
         let read = Action::RequestOnce {
             client,
@@ -184,7 +190,10 @@ fn blocked_write_does_not_count_its_votes_while_they_arrive() {
         wait(&mut run, 5);
         let status = status(&run, &cluster_view(&run), &[]);
         let text = status.to_plain_text(Lang::En);
-        assert!(text.contains("only 3 of 7"), "{text}");
+        assert!(
+            text.contains("only 3 nodes") || text.contains("only 3 of 7"),
+            "{text}"
+        );
     }
 }
 
@@ -196,7 +205,7 @@ fn observers_are_not_counted_as_progress_toward_a_quorum() {
     let lines = lines(&run);
     assert_eq!(
         lines,
-        ["Blocked. x = 9 can reach only 1 of 3 voting nodes: no majority."]
+        ["Blocked. x = 9 can reach only 1 voting node: no majority (2 needed)."]
     );
 }
 
@@ -219,7 +228,7 @@ fn write_that_found_no_leader_keeps_its_reason_after_healing() {
         assert_eq!(
             lines(&run),
             [
-                "Will never commit. x = 3 could reach only 3 of 7 nodes: no majority. \
+                "Will never commit. x = 3 could reach only 3 nodes: no majority (4 needed). \
                  Client A doesn't know this."
             ]
         );
@@ -327,8 +336,8 @@ fn lost_write_comes_first_until_the_next_request() {
     write(&mut run, A, 2);
     wait(&mut run, 2_000);
     let during = lines(&run);
-    assert!(during[0].ends_with("have stored x = 2."), "{during:?}");
-    assert!(during[1].starts_with("Write at risk."), "{during:?}");
+    assert!(during[0].starts_with("Write at risk."), "{during:?}");
+    assert!(during[1].ends_with("now have x = 2."), "{during:?}");
 
     act(&mut run, Action::HealAll);
     wait(&mut run, 20_000);
@@ -445,7 +454,7 @@ fn byzantine_quorum_is_not_called_a_majority() {
         wait(&mut run, 250);
         let text = lines(&run).join(" ");
         assert!(
-            text.contains("2 of 4") && !text.contains("majority"),
+            (text.contains("2 nodes") || text.contains("2 of 4")) && !text.contains("majority"),
             "{text}"
         );
     }

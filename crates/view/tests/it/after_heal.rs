@@ -1,0 +1,176 @@
+//! Tests of what the screen says once a partition has healed.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::AdminCommand;
+use quorate_run::prospect::Prospect;
+use quorate_run::{Run, catalog};
+use quorate_sim::action::Action;
+use quorate_test_support::{millis, open_scenario, scenario_with};
+use quorate_view::cluster_sizes::ClusterSizes;
+use quorate_view::spotlight::{Caveat, Verdict};
+use quorate_view::status::{Remark, diagnosed_status};
+use quorate_view::{UnappliedWrite, cluster_view};
+
+use crate::write_status::{A, B, Setup, act, cluster, cut_off_leader, lines, wait, write};
+
+const VOTE: Setup = ("vote", &[("mode", "leaderless"), ("give_up_ms", "2000")]);
+
+/// Partitions client B and `count` nodes off, writes x = 2 there and x = 3 on the other side, and
+/// heals the network after `duration_ms`.
+fn write_on_both_sides_and_heal(run: &mut Run, count: usize, duration_ms: u64) {
+    cut_off_leader(run, count);
+    write(run, B, 2);
+    wait(run, 300);
+    write(run, A, 3);
+    wait(run, duration_ms);
+    act(run, Action::HealAll);
+}
+
+/// Returns the heading and the verdict of each tally.
+fn cards(run: &Run) -> Vec<String> {
+    let cluster = cluster_view(run);
+    let cards = cluster.spotlight.tallies.iter().map(|shown| {
+        let texts = [shown.heading(), shown.verdict_text(cluster.leader_name)];
+        texts.map(|text| render(&text, Lang::En)).join(" | ")
+    });
+    cards.collect()
+}
+
+fn remarks(run: &Run) -> Option<String> {
+    diagnosed_status(run).text(Lang::En).remarks
+}
+
+fn open_pbft() -> Run {
+    let mut scenario = scenario_with("pbft", &[]);
+    scenario.schedule.clear();
+    (scenario.clients.count, scenario.clients.timeout) = (2, millis(6_000));
+    open_scenario(&scenario)
+}
+
+#[test]
+fn retried_write_is_second_and_replaces_the_first() {
+    let mut run = cluster(("vote", &[("mode", "leaderless")]), 5);
+    write_on_both_sides_and_heal(&mut run, 2, 500);
+    wait(&mut run, 5_000);
+    let lines = lines(&run);
+    assert!(
+        lines[0].starts_with("Took effect first. x = 3 "),
+        "{lines:?}"
+    );
+    assert_eq!(
+        lines[1],
+        "Took effect second. x = 2 was retried and got 3 of 5 votes. It replaced x = 3."
+    );
+    assert_eq!(
+        cards(&run),
+        [
+            "1st: Votes for x = 3 | committed, then replaced",
+            "2nd: Votes for x = 2 | committed at 3 of 5"
+        ]
+    );
+    assert_eq!(remarks(&run).as_deref(), Some("Every node now has x = 2."));
+}
+
+#[test]
+fn discarded_writes_are_not_shown_as_undecided() {
+    let mut run = cluster(VOTE, 5);
+    act(&mut run, Action::Kill(NodeId(4)));
+    write_on_both_sides_and_heal(&mut run, 2, 5_000);
+    wait(&mut run, 3_000);
+    let cluster = cluster_view(&run);
+    let verdicts = cluster.spotlight.tallies.iter().map(|shown| shown.verdict);
+    assert_eq!(verdicts.collect::<Vec<_>>(), [Verdict::Discarded; 2]);
+    for node in &cluster.nodes[..4] {
+        let write = &node.labels.write;
+        assert!(matches!(write, Some(UnappliedWrite::Lost(_))), "{write:?}");
+    }
+}
+
+#[test]
+fn write_is_not_written_off_while_it_can_get_its_votes() {
+    let mut run = open_pbft();
+    cut_off_leader(&mut run, 2);
+    write(&mut run, B, 2);
+    wait(&mut run, 7_000);
+    let prospect = |run: &Run| cluster_view(run).spotlight.requests[0].prospect.clone();
+    assert!(prospect(&run).is_stuck());
+    act(&mut run, Action::HealAll);
+    assert_eq!(prospect(&run), Prospect::Proceeding);
+}
+
+#[test]
+fn view_change_that_no_one_joins_is_explained() {
+    let mut run = open_pbft();
+    write_on_both_sides_and_heal(&mut run, 1, 8_000);
+    wait(&mut run, 5_000);
+    let cards = cards(&run);
+    assert!(cards[1].ends_with("1 of 4: no one else asks"), "{cards:?}");
+    let remarks = diagnosed_status(&run).remarks;
+    let is_dissent =
+        |remark: &Remark| matches!(remark, Remark::Dissent(dissent) if dissent.node == NodeId(0));
+    assert!(remarks.iter().any(is_dissent), "{remarks:?}");
+}
+
+#[test]
+fn silence_of_a_deposed_leader_is_explained() {
+    let mut run = cluster(("raft", &[]), 5);
+    let deposed = run.newest_leader();
+    write_on_both_sides_and_heal(&mut run, 2, 6_000);
+    wait(&mut run, 3_000);
+    let caveat = cluster_view(&run).spotlight.caveat(B);
+    assert_eq!(caveat, Some(Caveat::TimedOut { deposed }));
+    let lines = lines(&run);
+    assert!(
+        lines[1].ends_with("was deposed and never answered B."),
+        "{lines:?}"
+    );
+}
+
+#[test]
+fn stale_read_is_marked() {
+    let mut run =
+        open_scenario(&catalog::by_id("register-small-write-quorum").expect("it is built in"));
+    wait(&mut run, 3_000);
+    let cluster = cluster_view(&run);
+    assert!(matches!(
+        cluster.spotlight.caveat(B),
+        Some(Caveat::Stale(_))
+    ));
+    // The disabled rule that causes it also shows in the top bar.
+    let steppers = ClusterSizes::new(&run.protocol_info(), &cluster).steppers;
+    let effective: Vec<_> = steppers
+        .iter()
+        .map(|stepper| (stepper.symbol, stepper.effective))
+        .collect();
+    assert_eq!(effective, [("N", None), ("R", None), ("W", Some(2))]);
+}
+
+#[test]
+fn top_bar_follows_joint_consensus() {
+    let mut run = cluster(
+        ("raft", &[("membership_change", "joint"), ("voters", "3")]),
+        5,
+    );
+    let label = |run: &Run| {
+        let sizes = ClusterSizes::new(&run.protocol_info(), &cluster_view(run));
+        render(&sizes.quorum_label().expect("Raft has a quorum"), Lang::En)
+    };
+    let mut labels = vec![label(&run)];
+    let node = run.newest_leader().expect("a leader has been elected");
+    let command = AdminCommand::SetVoters(NodeSet::all(5));
+    act(&mut run, Action::Admin { node, command });
+    for _ in 0..200 {
+        run.step_forward();
+        labels.push(label(&run));
+    }
+    labels.dedup();
+    assert_eq!(labels.first().map(String::as_str), Some("quorum: 2"));
+    assert!(
+        labels
+            .iter()
+            .any(|label| label == "quorum: 2 old and 3 new"),
+        "{labels:?}"
+    );
+    assert_eq!(labels.last().map(String::as_str), Some("quorum: 3"));
+}
