@@ -69,9 +69,7 @@ impl App {
         html! {
             <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()} node_count={cluster.nodes.len()}>
                 <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
-                if cluster.blocktree.is_none() {
-                    { layout_switcher(active.layout, cluster.has_logs(), lang) }
-                }
+                { layout_switcher(active.layout, cluster.layouts(), lang) }
                 if is_exploring {
                     <Button id="panel-open" class="tool panel-open" intent={Intent::Panel((!is_open).then_some(Panel::Sequence))} expanded={is_open}>
                         { outline_icon(Icon::SidePanel) }<span>{ t(lang, key!("panel.sequence")) }</span>

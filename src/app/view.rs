@@ -230,7 +230,7 @@ impl App {
         html! {
             <StageView has_action_bar={self.parent.is_some()} {editable_logs} slide={session.slide()} {requests} {incoming_message} played_node={practice.and_then(Practice::node)} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.activity().is_intro()}
                 selection={session.active_run().selection} partitioning={session.active_run().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
-                paused={!session.active_run().playing} is_under_load={session.active_run().is_under_load()} />
+                shown_attempt={session.active_run().shown_attempt} paused={!session.active_run().playing} is_under_load={session.active_run().is_under_load()} />
         }
     }
 

@@ -93,10 +93,16 @@ fn tool_prompt(tool: PendingTool, lang: Lang) -> Html {
     }
 }
 
-pub(crate) fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -> Html {
-    let offered = LayoutName::ALL
-        .into_iter()
-        .filter(|layout| *layout != LayoutName::Logs || has_logs);
+/// Returns a button for each of the `offered` layouts, if there is a choice.
+pub(crate) fn layout_switcher(current: LayoutName, offered: Vec<LayoutName>, lang: Lang) -> Html {
+    if offered.len() < 2 {
+        return Html::default();
+    }
+    let current = if offered.contains(&current) {
+        current
+    } else {
+        LayoutName::Ring
+    };
     let layout = |layout: LayoutName| {
         let name = match layout {
             LayoutName::Ring => key!("layout.ring"),
@@ -109,6 +115,6 @@ pub(crate) fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -
         }
     };
     html! {
-        <div class="layouts segmented-control" role="group" aria-label={t(lang, key!("tools.layout"))}>{ for offered.map(layout) }</div>
+        <div class="layouts segmented-control" role="group" aria-label={t(lang, key!("tools.layout"))}>{ for offered.into_iter().map(layout) }</div>
     }
 }

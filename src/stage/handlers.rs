@@ -234,14 +234,14 @@ fn endpoint_of(element: &Element) -> Option<Endpoint> {
     })
 }
 
-/// Returns whether the event targets the node toolbar or a client's buttons.
+/// Returns whether the event targets the node toolbar, a client's buttons or a chip.
 fn is_on_button(event: &PointerEvent) -> bool {
     event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok())
         .and_then(|target| {
             target
-                .closest(".node-action-bar, .client-buttons")
+                .closest(".node-action-bar, .client-buttons, .attempt-chip")
                 .ok()
                 .flatten()
         })

@@ -39,7 +39,7 @@ pub(crate) fn draw_group(group: &ShapeGroup) -> Html {
             <g><g key={texts.next().unwrap_or_default()} {class}>{ for shapes }</g></g>
         },
         // Hidden from screen readers, which get the same information as text elsewhere.
-        GroupKind::DegradedLink | GroupKind::Chart => {
+        GroupKind::DegradedLink | GroupKind::Edges => {
             html! { <g {class} aria-hidden="true">{ for shapes }</g> }
         }
         _ => html! { <g {class}>{ for shapes }</g> },

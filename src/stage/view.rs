@@ -15,11 +15,13 @@ use quorate_run::MessageId;
 use quorate_session::Selection;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::ClusterView;
+use quorate_view::flow::AttemptChoice;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 use super::action_bar::ActionBar;
 use super::aria_labels::{client_aria_label, drawn_node_aria_label};
+use super::attempt_chip::AttemptChip;
 use super::client_buttons::{ClientButtons, ClientRequests, button_height_px};
 use super::endpoint_button::{EndpointButton, endpoint_key};
 use super::gesture::Drag;
@@ -42,6 +44,9 @@ pub(crate) struct StageViewProps {
     pub cluster: Rc<ClusterView>,
     pub selection: Selection,
     pub layout: LayoutName,
+    /// The attempt that the user has chosen to see in the flowchart.
+    #[prop_or_default]
+    pub shown_attempt: Option<AttemptChoice>,
     /// Show only each node's value, as in the intro.
     #[prop_or_default]
     pub is_intro: bool,
@@ -85,11 +90,16 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
     let drag = use_mut_ref(Drag::default);
 
     let cluster = &props.cluster;
-    let stage_layout = use_layout(props, size);
     let selected_node = match props.selection {
         Selection::Node(node) => Some(node),
         _ => None,
     };
+    let focus = Focus {
+        selected: selected_node,
+        played: props.played_node,
+        attempt: props.shown_attempt,
+    };
+    let stage_layout = use_layout(props, size, focus);
     let network = use_memo(NetworkView::new(cluster, selected_node), NetworkView::clone);
     let link_groups = use_memo(
         (stage_layout.clone(), network.clone(), lang),
@@ -99,10 +109,6 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         (stage_layout.clone(), network),
         |(stage_layout, network)| network.visible_links(stage_layout),
     );
-    let focus = Focus {
-        selected: selected_node,
-        played: props.played_node,
-    };
     let groups = draw_cluster(cluster, &stage_layout, focus, lang);
     use_painter(props, &canvas, &stage_layout, Foreground::new(&groups));
 
@@ -148,7 +154,12 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         let groups = backdrop
             .iter()
             .filter(move |group| group.kind.is_ground() == is_ground);
-        groups.map(|group| html! { <ShapeGroups groups={Rc::new(vec![group.clone()])} /> })
+        groups.map(|group| match group.owner {
+            GroupOwner::Attempt(attempt) => {
+                html! { <AttemptChip {attempt} group={group.clone()} /> }
+            }
+            _ => html! { <ShapeGroups groups={Rc::new(vec![group.clone()])} /> },
+        })
     };
     // The shape groups of a node or client are contiguous, and the first is its body.
     let body = |groups: &[ShapeGroup]| {
@@ -219,7 +230,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
 /// Returns the layout for a stage of the given size in pixels. During a slide, it is on the way from
 /// the last layout at rest.
 #[hook]
-fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>) -> Rc<StageLayout> {
+fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>, focus: Focus) -> Rc<StageLayout> {
     let cluster = &props.cluster;
     let (arrangement, default_size) = if props.is_intro {
         (Arrangement::Intro, DEFAULT_INTRO_SIZE)
@@ -240,14 +251,33 @@ fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>) -> Rc<StageLayou
         cluster.sides.clone(),
     );
     let tree = cluster.blocktree.clone().map(|tree| (tree, settled));
+    let charts = cluster
+        .flow
+        .as_ref()
+        .filter(|_| arrangement == Arrangement::Flow);
+    let collectors = charts.map(|flow| {
+        let sides = 0..cluster.sides.len();
+        let collectors = sides.map(|side| cluster.chart_collector(side, focus.into()));
+        (flow.counting, collectors.collect::<Vec<_>>())
+    });
     let layout = use_memo(
-        (width, height, has_buttons, arrangement, members, tree),
+        (
+            width,
+            height,
+            has_buttons,
+            arrangement,
+            members,
+            tree,
+            collectors,
+        ),
         |_| {
             let mut viewport = Viewport::from_pixels(width, height);
             if has_buttons {
                 viewport = viewport.with_client_buttons(button_height_px());
             }
-            StageLayout::for_cluster(viewport, arrangement, cluster, settled)
+            let mut layout = StageLayout::for_cluster(viewport, arrangement, cluster, settled);
+            layout.focus_on(cluster, focus.into());
+            layout
         },
     );
     let at_rest = use_mut_ref(|| layout.clone());

@@ -205,6 +205,8 @@ macro_rules! protocol_info {
             intersections: Vec::new(),
             response_deadline: quorate_core::ids::Micros::from_millis(30_000),
             has_leader: true,
+            counting: Some($crate::view_model::Counting::Collector),
+            vote_name: $crate::tally::VoteKind::Copy.plural_name(),
             leader_name: quorate_core::key!("raft.role.leader"),
             term_name: quorate_core::key!("term_name.term"),
             decision_verb: quorate_core::key!("decided_name.committed"),

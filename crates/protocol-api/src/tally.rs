@@ -7,10 +7,11 @@
 //! The node that counts is the *collector*. An *attempt* is the series of tallies that one
 //! collector reports on one subject, up to the first that is not open.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{Command, RequestId};
+use quorate_core::{key, msg};
 
 use crate::quorum::{Quorum, majority};
 use crate::{Outbox, Protocol, Slot};
@@ -327,6 +328,21 @@ impl Subject {
             | Subject::Store { command }
             | Subject::WriteBack { command } => Some(command),
             _ => None,
+        }
+    }
+}
+
+impl VoteKind {
+    /// Returns the text key of the word for several such votes.
+    pub fn plural_name(self) -> TextKey {
+        match self {
+            VoteKind::Vote => key!("flow.unit.votes"),
+            VoteKind::Copy => key!("flow.unit.copies"),
+            VoteKind::Accept => key!("flow.unit.acceptances"),
+            VoteKind::Prepare => key!("flow.unit.prepares"),
+            VoteKind::Commit => key!("flow.unit.commits"),
+            VoteKind::Echo => key!("flow.unit.echoes"),
+            VoteKind::Ready => key!("flow.unit.readies"),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Builds the view of the cluster at the cursor: nodes, clients, faults and messages in flight.
 
 use crate::blocktree::blocktree;
+use crate::flow::FlowView;
 use crate::focus::focus;
 use crate::node_labels::node_labels;
 use crate::received_values::received_values;
@@ -53,6 +54,7 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
     let spotlight = Spotlight::new(&tallies, &sides, &requests, diagnosis);
     let (coordinator, progress) = focus(run, &cluster, &spotlight.tallies);
     ClusterView {
+        flow: FlowView::new(run, &info, &spotlight, &sides),
         spotlight,
         received_values: received_values(run, &nodes),
         blocktree: blocktree(run, &components),

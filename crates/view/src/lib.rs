@@ -13,6 +13,7 @@ pub mod contents;
 pub mod details;
 pub mod expect;
 mod fault_intervals;
+pub mod flow;
 mod focus;
 mod history;
 mod narration;
@@ -45,6 +46,7 @@ use quorate_sim::scenario::file::LayoutName;
 
 use blocktree::Blocktree;
 pub use cluster::{cluster_view, diagnosed_cluster_view, in_flight_messages};
+use flow::FlowView;
 pub use history::{
     arrows, last_event, message_detail, retained_event, timeline, typical_message_delay,
 };
@@ -182,8 +184,9 @@ pub struct ClusterView {
     pub received_values: Vec<ReceivedValues>,
     /// Present for blockchain protocols.
     pub blocktree: Option<Blocktree>,
-    /// The node that collects the votes in progress, or else the leader. The flowchart layout draws
-    /// it as the coordinator.
+    /// Present if the protocol has a flowchart.
+    pub flow: Option<FlowView>,
+    /// The node that collects the votes in progress, or else the leader.
     pub coordinator: Option<NodeId>,
     /// The current position in the protocol's phase chart.
     pub progress: PhaseChartState,
@@ -199,14 +202,26 @@ impl ClusterView {
         self.nodes.iter().any(|node| node.view.log.is_some())
     }
 
-    /// Returns the next layout in the cycle, skipping those that do not apply to the protocol.
-    pub fn next_layout(&self, layout: LayoutName) -> LayoutName {
-        match layout {
+    /// Returns the layouts that apply to the protocol. The first is the ring.
+    pub fn layouts(&self) -> Vec<LayoutName> {
+        let applies = |layout: &LayoutName| match layout {
+            LayoutName::Ring => true,
+            LayoutName::Chart => self.flow.is_some(),
             // A block tree has only one layout.
-            _ if self.blocktree.is_some() => layout,
-            LayoutName::Ring => LayoutName::Chart,
-            LayoutName::Chart if self.has_logs() => LayoutName::Logs,
-            LayoutName::Chart | LayoutName::Logs => LayoutName::Ring,
+            LayoutName::Logs => self.has_logs() && self.blocktree.is_none(),
+        };
+        LayoutName::ALL.into_iter().filter(applies).collect()
+    }
+
+    /// Returns the layout that follows `layout` in the cycle of those that apply. One that does not
+    /// apply is shown as the ring.
+    pub fn next_layout(&self, layout: LayoutName) -> LayoutName {
+        match &self.layouts()[..] {
+            [_] => layout,
+            layouts => {
+                let current = layouts.iter().position(|other| *other == layout);
+                layouts[(current.unwrap_or(0) + 1) % layouts.len()]
+            }
         }
     }
 

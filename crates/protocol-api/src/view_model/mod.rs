@@ -2,6 +2,7 @@
 //! renders these types without any protocol-specific code.
 
 pub mod blocktree;
+mod counting;
 mod kinds;
 mod property;
 mod tally;
@@ -16,6 +17,7 @@ use crate::budget::BudgetKind;
 use crate::intersection::QuorumIntersection;
 use crate::params::{ParamSpec, Params};
 use crate::{PropertyId, Slot};
+pub use counting::Counting;
 pub use kinds::{MessageKind, RoleKind};
 pub use property::PropertyInfo;
 pub use tally::{QuorumState, TallyView};
@@ -164,7 +166,11 @@ pub struct ProtocolInfo {
     pub response_deadline: Micros,
     /// Whether decisions require a leader.
     pub has_leader: bool,
-    /// Text key of the protocol's word for its leader.
+    /// `None` if the protocol reports no tallies, and so has no flowchart.
+    pub counting: Option<Counting>,
+    /// Text key of the plural word for what a write needs a quorum of, such as "votes" or "copies".
+    pub vote_name: TextKey,
+    /// Text key of the protocol's word for its leader, or else for the node that drives a request.
     pub leader_name: TextKey,
     /// Text key of the protocol's word for a period of leadership, such as "term" or "view".
     pub term_name: TextKey,

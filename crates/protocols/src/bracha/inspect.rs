@@ -11,7 +11,7 @@ use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeRepo
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
+use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{
     PropertyId, Protocol, Slot, message_report, param, phase, protocol_info, rule,
 };
@@ -75,6 +75,9 @@ impl Inspect for Bracha {
                 max_byzantine: self.f,
                 ..QuorumIntersection::for_votes(self.quorum(), self.size())
             }],
+            counting: Some(Counting::EveryNode),
+            vote_name: key!("flow.unit.readies"),
+            leader_name: key!("broadcast.role.sender"),
             ..protocol_info!(self, broadcast)
         }
     }

@@ -53,6 +53,7 @@ impl Inspect for FencedLock {
             supports_read: false,
             has_leader: false,
             refusal_reason: Some(key!("status.refusal.stale_token")),
+            counting: None,
             ..protocol_info!(self, lock)
         }
     }

@@ -100,6 +100,7 @@ impl Inspect for Nakamoto {
                 .max(self.capabilities().max_response_time),
             has_leader: false,
             intersections: self.finality.then(votes).into_iter().collect(),
+            counting: None,
             ..protocol_info!(self, blockchain)
         }
     }

@@ -10,7 +10,7 @@ use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport,
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
+use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{
     PropertyId, Protocol, Slot, message_report, param, phase, protocol_info, rule,
 };
@@ -96,6 +96,8 @@ impl Inspect for Pbft {
             }],
             leader_name: key!("pbft.role.primary"),
             term_name: key!("term_name.view"),
+            counting: Some(Counting::EveryNode),
+            vote_name: key!("flow.unit.commits"),
             ..protocol_info!(self, pbft)
         }
     }

@@ -55,6 +55,7 @@ impl Inspect for WorkQueue {
             phases: PHASES.to_vec(),
             supports_read: false,
             has_leader: false,
+            counting: None,
             ..protocol_info!(self, queue)
         }
     }

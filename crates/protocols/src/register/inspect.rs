@@ -48,6 +48,8 @@ impl Inspect for Register {
             intersections: vec![overlap(write, read), overlap(write, write)],
             response_deadline: response_deadline(self.timeout),
             has_leader: false,
+            vote_name: key!("flow.unit.acks"),
+            leader_name: key!("role.coordinator"),
             ..protocol_info!(self, register)
         }
     }

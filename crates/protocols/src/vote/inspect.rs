@@ -11,7 +11,7 @@ use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::quorum::{Threshold, majority, must_intersect};
 use quorate_protocol_api::tally::Tally;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind, UnsafeSetting};
+use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo, RoleKind, UnsafeSetting};
 use quorate_protocol_api::{
     PropertyId, choices, param, phase, protocol_info, rule, unsafe_setting,
 };
@@ -188,6 +188,11 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
         intersections: vec![QuorumIntersection::for_votes(quorum_size, config.nodes)],
         response_deadline: response_deadline(config.timeout),
         leader_name: key!("role.coordinator"),
+        counting: Some(match config.mode {
+            Mode::Coordinator | Mode::Leaderless => Counting::Collector,
+            Mode::AllToAll => Counting::EveryNode,
+        }),
+        vote_name: key!("flow.unit.votes"),
         ..protocol_info!(protocol, vote, description)
     }
 }

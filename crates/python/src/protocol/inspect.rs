@@ -10,7 +10,7 @@ use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::tally::{Subject, Tally};
-use quorate_protocol_api::view_model::{MessageKind, Phase, ProtocolInfo, RoleKind};
+use quorate_protocol_api::view_model::{Counting, MessageKind, Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{Protocol, Slot, param, phase, protocol_info};
 
@@ -80,6 +80,9 @@ impl Inspect for ScriptedProtocol {
             supports_append: has_method("append"),
             has_leader: false,
             id: PROTOCOL_ID,
+            counting: Some(Counting::Replies),
+            vote_name: key!("flow.unit.replies"),
+            leader_name: key!("flow.role.caller"),
             ..protocol_info!(self, scripted)
         }
     }

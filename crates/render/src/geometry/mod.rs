@@ -2,6 +2,7 @@
 
 pub(crate) mod hull;
 pub mod outline;
+pub mod route;
 
 use std::ops::{Add, Mul, Sub};
 

@@ -2,7 +2,8 @@
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 
-use crate::geometry::{Point, QuadBezier, polygon_contains, segments_intersect};
+use crate::geometry::route::Route;
+use crate::geometry::{Point, polygon_contains, segments_intersect};
 use crate::layout::{Arrangement, StageLayout};
 
 /// The effect of a cut gesture.
@@ -33,7 +34,8 @@ pub fn cut_effect(
         return CutEffect::Partition(nodes);
     }
     let is_crossed = |&(a, b): &(Endpoint, Endpoint)| {
-        let mut segments = layout.link(a, b).into_iter().flat_map(QuadBezier::segments);
+        let routes = layout.link_routes(a, b);
+        let mut segments = routes.iter().flat_map(Route::segments);
         segments.any(|(from, to)| segments_intersect(from, to, line[0], line[1]))
     };
     let crossed: Vec<_> = links.iter().copied().filter(is_crossed).collect();

@@ -4,7 +4,11 @@ use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_run::MessageId;
 
 use crate::geometry::Point;
-use crate::layout::StageLayout;
+use crate::geometry::route::Route;
+use crate::layout::{Disc, StageLayout};
+
+/// Added to the distance from a link for each unit of its length, to break ties.
+const LENGTH_PENALTY: f64 = 1e-6;
 
 /// A selectable object on the stage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -81,14 +85,23 @@ fn message_at(
     .map(HitTarget::Message)
 }
 
+/// In the flowchart, the collector's box stands for its node as well.
 fn node_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTarget> {
-    let distance = |disc: &crate::layout::Disc| (disc.center.distance(pointer) - disc.r).max(0.0);
-    let nodes = layout.nodes.iter().enumerate();
-    nearest(
-        nodes.map(|(i, disc)| (NodeId(i as u8), distance(disc))),
-        tolerance,
-    )
-    .map(HitTarget::Node)
+    let distance = |node: NodeId, disc: &Disc| match layout.diamond(node) {
+        Some(size) => size.distance(disc.center, pointer),
+        None => (disc.center.distance(pointer) - disc.r).max(0.0),
+    };
+    let nodes = (0..).map(NodeId).zip(&layout.nodes);
+    let nodes = nodes.map(|(node, disc)| (node, distance(node, disc)));
+    let charts = layout.flow.iter().flat_map(|flow| &flow.charts);
+    let boxes =
+        charts.filter_map(|chart| Some((chart.collector_node?, chart.collector.distance(pointer))));
+    // The edges between a flowchart's boxes are short, and must stay within reach.
+    let tolerance = match &layout.flow {
+        Some(flow) if flow.diamond.has_labels => tolerance.min(HitTolerance::MOUSE.body),
+        _ => tolerance,
+    };
+    nearest(nodes.chain(boxes), tolerance).map(HitTarget::Node)
 }
 
 fn client_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTarget> {
@@ -106,9 +119,12 @@ fn link_at(
     pointer: Point,
     tolerance: f64,
 ) -> Option<HitTarget> {
-    let candidates = links
-        .iter()
-        .filter_map(|&(a, b)| Some(((a, b), layout.link(a, b)?.distance(pointer))));
+    // Where edges share a stretch, it belongs to the shortest.
+    let distance = |route: Route| route.distance(pointer) + LENGTH_PENALTY * route.length();
+    let candidates = links.iter().flat_map(|&(a, b)| {
+        let routes = layout.link_routes(a, b).into_iter();
+        routes.map(move |route| ((a, b), distance(route)))
+    });
     nearest(candidates, tolerance).map(|(a, b)| HitTarget::Link(a, b))
 }
 

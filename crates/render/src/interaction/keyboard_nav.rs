@@ -58,12 +58,7 @@ mod tests {
 
     #[test]
     fn every_endpoint_is_reachable_from_node_1() {
-        for arrangement in [
-            Arrangement::Ring,
-            Arrangement::Chart {
-                coordinator: Some(NodeId(0)),
-            },
-        ] {
+        for arrangement in [Arrangement::Ring, Arrangement::Flow] {
             for nodes in [1, 2, 3, 5, 8, 15, 31, 101] {
                 let layout =
                     StageLayout::new(Viewport::from_pixels(812., 520.), arrangement, nodes, 3);

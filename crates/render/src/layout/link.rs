@@ -3,6 +3,7 @@
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 
 use super::{LabelPlaces, MAX_MESH_NODES, StageLayout, logs};
+use crate::geometry::route::Route;
 use crate::geometry::{Point, QuadBezier, point, segments_intersect};
 
 /// How far a message's path deviates from its link, as a fraction of its length.
@@ -32,8 +33,21 @@ impl StageLayout {
 
     /// Returns SVG path data for the given links.
     pub fn links_path(&self, links: impl IntoIterator<Item = (Endpoint, Endpoint)>) -> String {
-        let curves = links.into_iter().filter_map(|(a, b)| self.link(a, b));
+        let links = links.into_iter();
+        if let Some(flow) = &self.flow {
+            let edges = links.flat_map(|(a, b)| self.link_edges(flow, a, b));
+            return edges.map(|edge| edge.svg_path()).collect();
+        }
+        let curves = links.filter_map(|(a, b)| self.link(a, b));
         curves.map(QuadBezier::svg_path).collect()
+    }
+
+    /// Returns the lines with which a link is drawn. In the flowchart, it can have two.
+    pub(crate) fn link_routes(&self, a: Endpoint, b: Endpoint) -> Vec<Route> {
+        match &self.flow {
+            Some(flow) => self.link_edges(flow, a, b),
+            None => Vec::from_iter(self.link(a, b).map(Route::from)),
+        }
     }
 
     /// Returns whether a link passes beneath no node or client other than its endpoints and the
@@ -281,21 +295,8 @@ mod tests {
     }
 
     #[test]
-    fn chart_links_pass_the_nodes_in_between() {
-        let coordinator = Some(NodeId(0));
-        for (width, height) in [(1290., 700.), (812., 520.), (390., 420.)] {
-            let viewport = Viewport::from_pixels(width, height);
-            let layout = StageLayout::new(viewport, Arrangement::Chart { coordinator }, 5, 1);
-            for (a, b) in [(1, 3), (1, 4), (2, 4)] {
-                assert_clear(&layout, NodeId(a).into(), NodeId(b).into());
-            }
-        }
-    }
-
-    #[test]
     fn chart_falls_back_on_a_ring_where_it_does_not_fit() {
-        let arrangement = Arrangement::Chart { coordinator: None };
-        let layout = StageLayout::new(Viewport::from_pixels(360., 300.), arrangement, 5, 1);
+        let layout = StageLayout::new(Viewport::from_pixels(360., 300.), Arrangement::Flow, 5, 1);
         assert_eq!(layout.arrangement, Arrangement::Ring);
     }
 }

@@ -4,8 +4,8 @@
 //! A layout depends on the sides of a partition, but not on what the nodes are doing. Every mark
 //! has a place of its own, so marks never have to avoid each other.
 
-mod chart;
 pub(crate) mod clients;
+pub mod flow;
 mod link;
 pub mod logs;
 mod message_label;
@@ -15,13 +15,14 @@ mod ring;
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::flow::ChartFocus;
 use quorate_view::{ClusterView, Side};
 
 use crate::blocktree::BlockTreeLayout;
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect};
 use crate::viewport::Viewport;
-pub use chart::ChartLayout;
+use flow::FlowLayout;
 use logs::LogGrid;
 pub use places::{LabelPlaces, TALLY_HEIGHT, TallyArea};
 
@@ -38,9 +39,8 @@ const MAX_MESH_NODES: u8 = 9;
 pub enum Arrangement {
     /// One ring for each side of a partition.
     Ring,
-    /// A top-down flowchart: clients, the coordinator, the voting nodes and the tallies. Without a
-    /// coordinator, all nodes are in the voter rows.
-    Chart { coordinator: Option<NodeId> },
+    /// One flowchart for each side of a partition.
+    Flow,
     /// One row per node, showing its log. Only the leader's links are drawn.
     Logs { leader: Option<NodeId> },
     /// The layout of the first-visit intro: rings of large nodes that show only their stored value.
@@ -51,7 +51,7 @@ impl Arrangement {
     pub fn from_layout(layout: LayoutName, coordinator: Option<NodeId>) -> Arrangement {
         match layout {
             LayoutName::Ring => Arrangement::Ring,
-            LayoutName::Chart => Arrangement::Chart { coordinator },
+            LayoutName::Chart => Arrangement::Flow,
             LayoutName::Logs => Arrangement::Logs {
                 leader: coordinator,
             },
@@ -88,14 +88,15 @@ pub struct StageLayout {
     pub summaries: Vec<(NodeSet, Rect)>,
     /// The rings that are too large for straight links, each with its center.
     large_rings: Vec<(NodeSet, Point)>,
-    pub chart: Option<ChartLayout>,
+    pub flow: Option<FlowLayout>,
     pub log_grid: Option<LogGrid>,
     pub block_tree: Option<BlockTreeLayout>,
 }
 
 impl StageLayout {
     /// Lays out a cluster. Blockchain protocols ignore `arrangement` and use the block tree layout,
-    /// which is drawn in its final position if `skip_transitions` is set.
+    /// which is drawn in its final position if `skip_transitions` is set. A protocol without a
+    /// flowchart has rings instead.
     pub fn for_cluster(
         viewport: Viewport,
         arrangement: Arrangement,
@@ -104,10 +105,13 @@ impl StageLayout {
     ) -> StageLayout {
         let (nodes, clients) = (cluster.nodes.len(), cluster.clients.len());
         let blank = StageLayout::blank(viewport, &cluster.sides, nodes, clients);
-        match &cluster.blocktree {
-            Some(tree) => blank.with_block_tree(tree, skip_transitions),
-            None => blank.arrange(arrangement),
-        }
+        let mut layout = match (&cluster.blocktree, arrangement) {
+            (Some(tree), _) => blank.with_block_tree(tree, skip_transitions),
+            (None, Arrangement::Flow) if cluster.flow.is_none() => blank.arrange(Arrangement::Ring),
+            (None, _) => blank.arrange(arrangement),
+        };
+        layout.focus_on(cluster, ChartFocus::default());
+        layout
     }
 
     /// Lays out a cluster that is not partitioned.
@@ -136,7 +140,7 @@ impl StageLayout {
             tally_areas: Vec::new(),
             summaries: Vec::new(),
             large_rings: Vec::new(),
-            chart: None,
+            flow: None,
             log_grid: None,
             block_tree: None,
         }
@@ -150,7 +154,7 @@ impl StageLayout {
         };
         let arranged = match arrangement {
             Arrangement::Ring => None,
-            Arrangement::Chart { coordinator } => blank.with_chart(coordinator),
+            Arrangement::Flow => blank.with_flow(),
             Arrangement::Logs { .. } => blank.with_logs(),
             Arrangement::Intro => Some(blank.with_intro()),
         };
@@ -185,6 +189,9 @@ impl StageLayout {
         layout.shaded.clear();
         layout.tally_areas.clear();
         layout.summaries.clear();
+        if let Some(flow) = &mut layout.flow {
+            flow.is_sliding = true;
+        }
         layout
     }
 
@@ -205,7 +212,11 @@ impl StageLayout {
         Some(match endpoint {
             Endpoint::Node(node) => {
                 let Disc { center, r } = self.node(node)?;
-                Outline::Circle(center, r + (r * 0.2).min(6.0))
+                let margin = (r * 0.2).min(6.0);
+                match self.diamond(node) {
+                    Some(size) => Outline::Polygon(size.corners(center, 0.7 * margin).to_vec()),
+                    None => Outline::Circle(center, r + margin),
+                }
             }
             Endpoint::Client(client) => {
                 Outline::Rect(self.clients.get(client.index())?.inflate(4.0), 15.0)
@@ -248,8 +259,8 @@ impl StageLayout {
         nodes
     }
 
-    /// Returns the links that are drawn even when healthy: those of the coordinator or leader in
-    /// the chart and log layouts, and otherwise those within small sides and of the `selected` node.
+    /// Returns the links that are drawn even when healthy: those of the leader in the log layout,
+    /// and otherwise those within small sides and of the `selected` node.
     pub(crate) fn links(&self, selected: Option<NodeId>) -> Vec<(NodeId, NodeId)> {
         let all = NodeSet::all(self.nodes.len() as u8);
         let star = |hub: NodeId| {
@@ -258,9 +269,6 @@ impl StageLayout {
                 .map(move |b| (hub.min(b), hub.max(b)))
         };
         let mut links: Vec<(NodeId, NodeId)> = match self.arrangement {
-            Arrangement::Chart {
-                coordinator: Some(hub),
-            } => return star(hub).collect(),
             Arrangement::Logs { leader } => leader.into_iter().flat_map(star).collect(),
             _ => {
                 let is_hub = |node: &NodeId| match self.side_of((*node).into()) {

@@ -37,7 +37,9 @@ struct Parts {
 }
 
 impl StageLayout {
-    pub(super) fn place_regions(&mut self) {
+    /// Places the strip, the tray and the cracks. Returns the index and the bounds of each side that
+    /// is left to be shown in full, from left to right.
+    pub(super) fn divide_into_regions(&mut self) -> Vec<(usize, Rect)> {
         let sides = self.sides.clone();
         let mut area = self.place_strip();
         let capacity = (area.w / (MIN_TALLY_WIDTH + 2.0 * CRACK_CLEARANCE)) as usize;
@@ -53,13 +55,21 @@ impl StageLayout {
             self.place_tray(tray, &in_tray);
         }
 
-        let mut rings = Vec::new();
+        let mut regions = Vec::new();
         for (column, &index) in in_full.iter().enumerate() {
             let width = area.w / in_full.len() as f64;
             let bounds = area.cell_in_row(column, in_full.len(), width, 0.0);
             self.add_region(index, bounds);
             self.shaded.extend((column == 1).then_some(bounds));
-            let side = &sides[index];
+            regions.push((index, bounds));
+        }
+        regions
+    }
+
+    pub(super) fn place_regions(&mut self) {
+        let mut rings = Vec::new();
+        for (index, bounds) in self.divide_into_regions() {
+            let side = &self.sides[index].clone();
             let (w, h) = (
                 bounds.w - 2.0 * CRACK_CLEARANCE,
                 bounds.h - 2.0 * VERTICAL_MARGIN,
@@ -214,7 +224,7 @@ impl StageLayout {
         }
     }
 
-    fn set_clients(&mut self, clients: &[ClientId], places: Vec<Rect>) {
+    pub(super) fn set_clients(&mut self, clients: &[ClientId], places: Vec<Rect>) {
         for (client, place) in clients.iter().zip(places) {
             self.clients[client.index()] = place;
         }

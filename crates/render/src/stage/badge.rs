@@ -24,6 +24,9 @@ pub enum Badge {
 }
 
 impl Badge {
+    /// The direction from the center of a node, below the tag that covers its top.
+    pub(super) const ANGLE: f64 = -0.45;
+
     /// Returns the node's most important badge.
     pub(crate) fn for_node(node: &NodeDetail) -> Option<Badge> {
         match (node.status, node.view.kind) {
@@ -71,8 +74,7 @@ impl Badge {
         // Scale with the node, so that the badge does not hide a small node's number.
         let size = (disc.r * 0.6).clamp(7.0, 19.0);
         let stroke_width = size / 8.0;
-        // Below the tag, which covers the top of the node.
-        let center = Point::polar(disc.center, -0.45, disc.r);
+        let center = Point::polar(disc.center, Badge::ANGLE, disc.r);
         let (color, icon) = self.color_and_icon();
         let icon_paint = match self {
             Badge::Leader | Badge::Byzantine => Paint::fill(ColorToken::Background),

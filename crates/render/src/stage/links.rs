@@ -88,8 +88,11 @@ impl NetworkView {
         }
     }
 
-    /// Returns the links that are drawn and respond to clicks, sorted and without duplicates.
+    /// Returns the links that are drawn and respond to clicks, without duplicates.
     pub fn visible_links(&self, layout: &StageLayout) -> Vec<LinkEnds> {
+        if let Some(flow) = &layout.flow {
+            return layout.flow_links(flow);
+        }
         let faulty = self.faulty_links.iter().map(|(link, _)| *link);
         let mut links: Vec<LinkEnds> = self
             .mesh(layout)
@@ -116,16 +119,16 @@ impl NetworkView {
 
     pub fn draw(&self, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
         let mut groups = partitions::draw(layout);
+        // A flowchart shows the state of a link on its edges.
+        if layout.flow.is_some() {
+            return groups;
+        }
         let mut add = |kind, links: Vec<LinkEnds>, paint| {
             let path = Outline::Path(layout.links_path(links));
             groups.push(ShapeGroup::new(GroupOwner::Stage, kind).with_shape(path, paint));
         };
         let is_healthy = |link: &LinkEnds| search_link(&self.faulty_links, *link).is_err();
-        // The flowchart's coordinator is not on either side of the cracks between its voters.
-        let (severed, healthy): (Vec<_>, Vec<_>) = self
-            .mesh(layout)
-            .filter(is_healthy)
-            .partition(|(a, b)| layout.are_separated(*a, *b));
+        let healthy = self.mesh(layout).filter(is_healthy).collect();
         let width = if layout.nodes.len() > MAX_BOLD_LINK_NODES {
             0.8
         } else {
@@ -148,8 +151,7 @@ impl NetworkView {
             let paint = Paint::line(ColorToken::Client, 2.0).dashed(&[0.5, 6.0]);
             add(GroupKind::PendingRequest, vec![link], paint.round_caps());
         }
-        let severed = severed.into_iter().map(|link| (link, LinkCondition::Cut));
-        let faulty: Vec<_> = self.faulty_links.iter().copied().chain(severed).collect();
+        let faulty = &self.faulty_links;
         // Draw all lines before any marks, so that no line crosses out a label.
         groups.extend(faulty.iter().map(|fault| draw_faulty_link(layout, *fault)));
         let mut labeled = Vec::new();
@@ -266,7 +268,7 @@ fn draw_cut_mark(link: LinkEnds, condition: LinkCondition, curve: QuadBezier) ->
 }
 
 /// Returns two slanted strokes, like an axis break. A cross is reserved for lost messages.
-fn break_symbol(center: Point, tangent: Point) -> Outline {
+pub(super) fn break_symbol(center: Point, tangent: Point) -> Outline {
     let slant = tangent.perp() * 6.0 + tangent * 2.5;
     let strokes = [-2.5, 2.5].map(|offset| {
         let midpoint = center + tangent * offset;

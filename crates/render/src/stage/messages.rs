@@ -18,7 +18,7 @@ use quorate_run::{MessageId, Run};
 use quorate_view::{InFlightMessage, in_flight_messages};
 
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
-use super::{Foreground, Ripple};
+use super::{Foreground, Ripple, flow};
 use crate::geometry::outline::{CircularArc, MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::{Arrangement, Disc, StageLayout};
@@ -112,6 +112,10 @@ impl MessageLayer {
         if !is_intro && self.only_message.is_none() {
             self.draw_timers(run, context);
         }
+        if let Some(flow) = &context.layout.flow {
+            self.positions = flow::messages::draw(&mut self.picture, &self.messages, flow, context);
+            return;
+        }
         let mut queues = BTreeMap::new();
         let mut placed: Vec<PlacedMessage> = self
             .messages
@@ -203,6 +207,10 @@ impl MessageLayer {
             let Some(Disc { center, r }) = context.layout.node(node).filter(|_| is_shown) else {
                 continue;
             };
+            if let Some(size) = context.layout.diamond(node) {
+                flow::messages::draw_timer(&mut self.picture, center, size, remaining);
+                continue;
+            }
             let width = (r * 0.09).max(1.5);
             let arc = CircularArc {
                 center,

@@ -6,8 +6,8 @@
 mod badge;
 mod block_labels;
 mod blocktree;
-mod chart;
 mod client;
+pub(crate) mod flow;
 mod foreground;
 mod frame;
 pub mod intro;
@@ -24,6 +24,7 @@ mod tally_text;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_view::ClusterView;
+use quorate_view::flow::{AttemptChoice, AttemptId, ChartFocus};
 
 use crate::geometry::outline::Outline;
 use crate::layout::{Arrangement, StageLayout};
@@ -45,6 +46,8 @@ pub enum GroupOwner {
     Endpoint(Endpoint),
     /// A link, with the smaller endpoint first.
     Link(Endpoint, Endpoint),
+    /// An attempt that a flowchart can show.
+    Attempt(AttemptId),
 }
 
 impl From<NodeId> for GroupOwner {
@@ -70,8 +73,17 @@ pub enum GroupKind {
     CutLink,
     /// A slow or lossy link.
     DegradedLink,
-    /// The background of the chart layout.
-    Chart,
+    /// The edges of a flowchart, and the frames that they lead to.
+    Edges,
+    EdgeLabels,
+    /// The chain of steps beside a flowchart.
+    Steps,
+    /// The box of the node that collects votes in a flowchart.
+    Collector,
+    /// The count and the result of a flowchart that has no tally.
+    EmptyCount,
+    /// One line about an attempt that a flowchart does not show.
+    Chip,
     /// The lines from a tally's collector to its voters.
     Spokes,
     /// The card of a tally that has not reached its quorum.
@@ -118,7 +130,7 @@ impl GroupKind {
     pub fn is_ground(self) -> bool {
         matches!(
             self,
-            GroupKind::Chart
+            GroupKind::Edges
                 | GroupKind::Spokes
                 | GroupKind::Log
                 | GroupKind::LogGrid
@@ -139,7 +151,12 @@ impl GroupKind {
             GroupKind::PendingRequest => "pending-request",
             GroupKind::CutLink => "cut-link",
             GroupKind::DegradedLink => "degraded-link",
-            GroupKind::Chart => "chart",
+            GroupKind::Edges => "flow-edges",
+            GroupKind::EdgeLabels => "flow-labels",
+            GroupKind::Steps => "flow-steps",
+            GroupKind::Collector => "flow-collector",
+            GroupKind::EmptyCount => "flow-count",
+            GroupKind::Chip => "flow-chip",
             GroupKind::Spokes => "spokes",
             GroupKind::Tally => "tally",
             GroupKind::Quorum => "tally quorum",
@@ -205,12 +222,23 @@ impl ShapeGroup {
     }
 }
 
-/// The nodes that the user is concerned with.
+/// What the user is concerned with.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Focus {
     pub selected: Option<NodeId>,
     /// The node whose decisions the user makes.
     pub played: Option<NodeId>,
+    /// The attempt that the user has chosen to see in the flowchart.
+    pub attempt: Option<AttemptChoice>,
+}
+
+impl From<Focus> for ChartFocus {
+    fn from(focus: Focus) -> ChartFocus {
+        ChartFocus {
+            selected: focus.selected,
+            choice: focus.attempt,
+        }
+    }
 }
 
 /// Draws the parts that can change with every event, which go on top of the [`NetworkView`]. The
@@ -224,14 +252,17 @@ pub fn draw_cluster(
     if layout.arrangement == Arrangement::Intro {
         return intro::draw(cluster, layout, lang);
     }
-    let placed = tallies::place(cluster, layout, focus.selected);
     let painter = NodePainter {
         cluster,
         layout,
         focus,
         lang,
     };
-    let mut groups = Vec::from_iter(chart::draw(layout, &placed, lang));
+    if let Some(flow) = &layout.flow {
+        return flow::draw(&painter, flow);
+    }
+    let placed = tallies::place(cluster, layout, focus.selected);
+    let mut groups = Vec::new();
     groups.extend(logs::draw_logs(layout, cluster, lang));
     groups.extend(blocktree::draw(layout, cluster.blocktree.as_ref(), lang));
     groups.extend(

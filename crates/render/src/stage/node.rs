@@ -120,7 +120,12 @@ impl NodePainter<'_> {
     }
 
     /// Draws the write that the node has not applied, or else the protocol's own caption.
-    fn draw_note(&self, node: &NodeDetail, place: Rect, value: Option<&str>) -> Option<ShapeGroup> {
+    pub(super) fn draw_note(
+        &self,
+        node: &NodeDetail,
+        place: Rect,
+        value: Option<&str>,
+    ) -> Option<ShapeGroup> {
         let x = self.layout.nodes[node.id.index()].center.x;
         let fit = |texts| Label::fit(texts, NOTE_FONT_SIZE, place, x);
         let group = ShapeGroup::new(node.id, GroupKind::Note);

@@ -12,6 +12,7 @@ use super::tally_text::{tally_mark, voter_fill};
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
+use crate::layout::flow::DiamondSize;
 use crate::layout::{Arrangement, Disc, StageLayout};
 use crate::picture::{ColorToken, Paint, Picture};
 
@@ -169,12 +170,33 @@ pub struct Ripple {
     since: Micros,
     color: ColorToken,
     voters: Vec<Disc>,
+    /// The size of the voters, if they are diamonds.
+    diamond: Option<DiamondSize>,
     card: Option<Rect>,
 }
 
 impl Ripple {
+    pub(super) fn of_diamonds(
+        since: Micros,
+        color: ColorToken,
+        voters: Vec<Disc>,
+        size: DiamondSize,
+        card: Rect,
+    ) -> Ripple {
+        Ripple {
+            since,
+            color,
+            voters,
+            diamond: Some(size),
+            card: Some(card),
+        }
+    }
+
     /// Returns a ripple for each quorum on the stage.
     pub fn all(cluster: &ClusterView, layout: &StageLayout) -> Vec<Ripple> {
+        if let Some(flow) = &layout.flow {
+            return super::flow::ripples(cluster, layout, flow);
+        }
         let ripple = |shown: &ShownTally, voters: NodeSet, card| {
             let Fill::Solid(color) = voter_fill(shown) else {
                 return None;
@@ -185,6 +207,7 @@ impl Ripple {
                 since,
                 color,
                 voters,
+                diamond: None,
                 card,
             })
         };
@@ -209,7 +232,12 @@ impl Ripple {
         let spread = 1.0 - remaining * remaining;
         let paint = |width: f64| Paint::line(self.color, width).with_opacity(0.6 * remaining);
         for Disc { center, r } in &self.voters {
-            let ring = Outline::Circle(*center, r * (1.1 + 1.1 * spread));
+            let ring = match self.diamond {
+                Some(size) => {
+                    Outline::Polygon(size.corners(*center, r * (0.1 + 0.6 * spread)).to_vec())
+                }
+                None => Outline::Circle(*center, r * (1.1 + 1.1 * spread)),
+            };
             picture.draw(ring, paint(r * (0.3 - 0.2 * spread)));
         }
         if let Some(card) = self.card {

@@ -115,7 +115,7 @@ fn rows(shown: &ShownTally, lang: Lang) -> Vec<SeatRow> {
 
 /// Votes fill the seats from the left, in the order of their arrival. In a grid, each node has a
 /// fixed seat instead.
-fn row(shown: &ShownTally, count: Count, lang: Lang) -> SeatRow {
+pub(super) fn row(shown: &ShownTally, count: Count, lang: Lang) -> SeatRow {
     let tally = &shown.tally;
     let grid_columns = grid_columns(tally);
     let mut voters: Vec<NodeId> = tally.voters.iter().collect();

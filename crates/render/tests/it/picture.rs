@@ -14,11 +14,12 @@ use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;
 use quorate_render::stage::{Badge, GroupKind, GroupOwner, ShapeGroup, StageFrame};
 use quorate_run::catalog::{self, BUILT_IN_SCENARIOS};
+use quorate_run::probe::diagnose;
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
-use quorate_view::{ClusterView, cluster_view};
+use quorate_view::{ClusterView, cluster_view, diagnosed_cluster_view};
 
 const LAYOUTS: [LayoutName; 3] = [LayoutName::Ring, LayoutName::Chart, LayoutName::Logs];
 
@@ -140,7 +141,9 @@ impl DrawnStage<'_> {
             );
         }
         let is_partitioned = self.cluster.sides.len() > 1;
-        for fault in &self.cluster.faults {
+        // The flowchart has edges only for the links of its collectors, and draws them together.
+        let faults = self.cluster.faults.iter();
+        for fault in faults.filter(|_| self.layout.flow.is_none()) {
             let owner = GroupOwner::Link(fault.from.min(fault.to), fault.from.max(fault.to));
             let kinds = [GroupKind::CutLink, GroupKind::DegradedLink];
             let is_drawn = kinds.iter().any(|kind| self.group(owner, *kind).is_some());
@@ -149,8 +152,7 @@ impl DrawnStage<'_> {
             let is_implied = from.zip(to).is_some_and(|(from, to)| from != to);
             require(is_drawn || is_implied, format!("the fault on {owner:?}"));
         }
-        // In the flowchart, a crack needs two neighbors in the same row.
-        if is_partitioned && self.layout.chart.is_none() {
+        if is_partitioned {
             let crack = self.group(GroupOwner::Stage, GroupKind::PartitionLine);
             require(crack.is_some(), "the partition".to_owned());
         }
@@ -179,7 +181,8 @@ impl DrawnStage<'_> {
 /// Checks the stage in every layout, and returns the debug names of the group kinds that were
 /// drawn.
 fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
-    let cluster = cluster_view(run);
+    // The export takes a probe into account, which can change a result.
+    let cluster = diagnosed_cluster_view(run, Some(&diagnose(run)));
     let mut kinds = BTreeSet::new();
     for layout in LAYOUTS {
         let arrangement = Arrangement::from_layout(layout, cluster.coordinator);

@@ -24,6 +24,7 @@ use quorate_run::probe::Diagnosis;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
+use quorate_view::flow::AttemptChoice;
 use quorate_view::{InFlightMessage, in_flight_messages, message_detail};
 
 use crate::activity::Stop;
@@ -100,6 +101,8 @@ pub struct ActiveRun {
     replay: Option<PendingReplay>,
 
     pub layout: LayoutName,
+    /// The attempt that the user has chosen to see in the flowchart.
+    pub shown_attempt: Option<AttemptChoice>,
     pub selection: Selection,
     pub pointer: PointerMode,
     /// Why the last change of settings was rejected.
@@ -142,6 +145,7 @@ impl ActiveRun {
             probe_driver: ProbeDriver::default(),
             replay: None,
             layout: LayoutName::default(),
+            shown_attempt: None,
             selection: Selection::Nothing,
             pointer: PointerMode::Select,
             param_error: None,

@@ -13,6 +13,7 @@ use quorate_run::{BranchId, MessageId};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::flow::AttemptId;
 use serde::{Deserialize, Serialize};
 
 use crate::course::grading::GradingIntent;
@@ -211,6 +212,8 @@ pub enum Intent {
     Undo,
     Redo,
     Layout(LayoutName),
+    /// Shows another of the recent attempts in the flowchart.
+    ShowAttempt(AttemptId),
     /// Enters or leaves the mode in which nodes are selected for a partition.
     PartitionMode(bool),
     /// Activates a tool for the next click, or deactivates it if it is active. If a link is

@@ -162,6 +162,10 @@ impl Session {
                 self.effects.push(BrowserEffect::ApplyPreferences);
             }
             Intent::Layout(layout) => active.layout = layout,
+            Intent::ShowAttempt(attempt) => {
+                let flow = active.panels.cluster.flow.as_ref();
+                active.shown_attempt = flow.and_then(|flow| flow.choose(attempt));
+            }
             Intent::View(view) if active.activity.is_intro() => self.leave_intro(view),
             Intent::View(view) => self.switch_view(view),
             Intent::Panel(Some(tab)) => self.side_panel.open(tab),

@@ -34,6 +34,7 @@ impl Inspect for SinglePaxos {
             ],
             name: key!("paxos.mode.single"),
             has_leader: false,
+            leader_name: key!("role.proposer"),
             refusal_reason: Some(key!("status.refusal.already_chosen")),
             ..self.0.info(self, key!("paxos.description.single"))
         }

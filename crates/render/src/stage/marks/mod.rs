@@ -11,10 +11,11 @@ use crate::geometry::{Point, Rect, point};
 use crate::layout::{Disc, MIN_VALUE_RADIUS};
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
 use crate::text_metrics::{MIN_FONT_SIZE, first_fitting, text_width};
+pub(super) use tally::seat_shapes;
 pub use tally::{Seat, SeatRow, TallyMark};
 
 const HATCH_SPACING: f64 = 6.0;
-const HATCH_PAINT: Paint = Paint::line(ColorToken::Inactive, 1.4).with_opacity(0.45);
+pub(super) const HATCH_PAINT: Paint = Paint::line(ColorToken::Inactive, 1.4).with_opacity(0.45);
 
 /// The fill of a node or a seat.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -29,7 +30,7 @@ pub enum Fill {
 }
 
 impl Fill {
-    fn paint(self, border: ColorToken, border_width: f64) -> Paint {
+    pub(crate) fn paint(self, border: ColorToken, border_width: f64) -> Paint {
         let (fill, stroke) = match self {
             Fill::Empty | Fill::Hatched => (ColorToken::Panel, border),
             Fill::Pale(color) => (pale(color), color),
@@ -39,7 +40,7 @@ impl Fill {
     }
 
     /// Returns the color of text on this fill.
-    fn ink(self) -> ColorToken {
+    pub(crate) fn ink(self) -> ColorToken {
         match self {
             Fill::Empty | Fill::Pale(_) => ColorToken::Foreground,
             Fill::Solid(_) => ColorToken::Background,
@@ -175,7 +176,7 @@ fn hatch_circle(center: Point, r: f64) -> Vec<(Point, Point)> {
 }
 
 /// Returns diagonal lines that continue from one rectangle into its neighbors.
-fn hatch_rect(rect: Rect) -> impl Iterator<Item = (Point, Point)> {
+pub(super) fn hatch_rect(rect: Rect) -> impl Iterator<Item = (Point, Point)> {
     let spacing = HATCH_SPACING * 1.2;
     let first = ((rect.x + rect.y) / spacing).ceil() as i32;
     let last = ((rect.right() + rect.bottom()) / spacing) as i32;

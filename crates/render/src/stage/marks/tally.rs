@@ -112,6 +112,29 @@ impl TallyMark {
     }
 }
 
+/// Returns rows of seats without a card or the labels of their thresholds.
+pub(in crate::stage) fn seat_shapes(
+    rows: &[SeatRow],
+    area: Rect,
+    missing_color: ColorToken,
+) -> Vec<Shape> {
+    let mut shapes = Vec::new();
+    let mut painter = SeatPainter {
+        shapes: &mut shapes,
+        missing_color,
+    };
+    let height = area.h / rows.len() as f64;
+    for (index, row) in rows.iter().enumerate() {
+        let (y, h) = (area.y + index as f64 * height + 1.0, height - 2.0);
+        let place = Rect { y, h, ..area };
+        match row.grid_columns {
+            Some(columns) => painter.draw_grid(&row.seats, columns, place),
+            None => _ = painter.draw_row(row, place),
+        }
+    }
+    shapes
+}
+
 fn fitted_text(area: Rect, texts: Vec<String>, size: f64, color: ColorToken) -> Shape {
     let width = area.w - 1.5 * PADDING;
     let text = texts.last().cloned().unwrap_or_default();

@@ -13,6 +13,8 @@ use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::ClusterView;
 
+use super::flow_bounds;
+
 /// Padding included in text bounds, which is allowed to overlap.
 const TEXT_PADDING: f64 = 2.0;
 /// How far a crack extends from its center line.
@@ -71,6 +73,9 @@ impl<'a> RenderedStage<'a> {
 
     /// Returns a description of each problem.
     pub fn problems(&self) -> Vec<String> {
+        if let Some(flow) = &self.layout.flow {
+            return flow_bounds::problems(self.layout, flow, &self.groups);
+        }
         let mut problems = Vec::new();
         let marks = self.marks(&mut problems);
         self.check_overlaps(&marks, &mut problems);

@@ -2,6 +2,8 @@
 //! lecture slide and real-system example, on several screens and in both languages.
 
 mod bounds;
+mod flow_bounds;
+mod flow_random;
 mod messages;
 mod partitions;
 mod screens;

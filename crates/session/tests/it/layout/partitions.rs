@@ -152,6 +152,7 @@ fn selected_node_shows_its_own_count_when_every_node_counts() {
     let (cluster, layout) = (cluster_view(&demo.run), layout(&demo));
     for node in NodeSet::all(4).iter() {
         let focus = Focus {
+            attempt: None,
             selected: Some(node),
             played: None,
         };

@@ -1,0 +1,238 @@
+//! The routes of a flowchart's edges, the places of their labels, and the links that they stand for.
+
+use quorate_core::ids::{Endpoint, NodeId};
+
+use super::{ChartLayout, FlowLayout, Port};
+use crate::geometry::route::Route;
+use crate::geometry::{Point, Rect, point};
+use crate::layout::StageLayout;
+use crate::picture::Anchor;
+
+/// The space between an edge and its label.
+const LABEL_GAP: f64 = 9.0;
+const LABEL_HEIGHT: f64 = 15.0;
+/// The distance that an edge keeps from the corners of a box.
+const CORNER_CLEARANCE: f64 = 18.0;
+
+/// The place of an edge's label, and the end of it at which the edge is.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) struct LabelSlot {
+    pub bounds: Rect,
+    pub anchor: Anchor,
+}
+
+impl LabelSlot {
+    /// Returns the slot from an edge at `x` to `limit`, centered on `y`.
+    pub(crate) fn beside(x: f64, limit: f64, y: f64) -> LabelSlot {
+        let start = x + LABEL_GAP.copysign(limit - x);
+        let center = point((start + limit) / 2.0, y);
+        LabelSlot {
+            bounds: Rect::from_center(center, (limit - start).abs(), LABEL_HEIGHT),
+            anchor: if limit > x {
+                Anchor::Start
+            } else {
+                Anchor::End
+            },
+        }
+    }
+}
+
+fn top(rect: Rect) -> Point {
+    point(rect.center().x, rect.y)
+}
+
+fn bottom(rect: Rect) -> Point {
+    point(rect.center().x, rect.bottom())
+}
+
+/// Returns the route that goes down to `y`, across, and down again.
+fn stepped(from: Point, y: f64, to: Point) -> Route {
+    Route::new([from, point(from.x, y), point(to.x, y), to])
+}
+
+impl ChartLayout {
+    fn center_x(&self) -> f64 {
+        self.bounds.center().x
+    }
+
+    /// Returns the x coordinate of the chart's right edge for 1, and of its left edge for -1.
+    fn limit(&self, direction: f64) -> f64 {
+        self.center_x() + direction * self.bounds.w / 2.0
+    }
+
+    fn lane(&self, direction: f64) -> f64 {
+        self.lanes[usize::from(direction > 0.0)]
+    }
+
+    /// Returns the side on which a port's reply travels: away from its neighbor, or else away from
+    /// the crack.
+    fn outward(&self, port: &Port, is_alone: bool) -> f64 {
+        match &self.ports[..] {
+            [left, _] if left == port => -1.0,
+            [_, right] if right == port => 1.0,
+            _ if is_alone => 1.0,
+            _ => -self.inward,
+        }
+    }
+
+    pub fn request_edge(&self, port: &Port) -> Route {
+        let card = port.bounds;
+        if self.ports.contains(port) {
+            let reach = self.collector.w / 4.0;
+            let x = self.center_x() + (card.center().x - self.center_x()).clamp(-reach, reach);
+            return Route::new([point(x, card.bottom()), point(x, self.collector.y)]);
+        }
+        let inner = card.inflate(-CORNER_CLEARANCE);
+        let start = point(
+            self.center_x().min(inner.right()).max(inner.x),
+            card.bottom(),
+        );
+        if self.ports.is_empty() {
+            return stepped(start, self.bounds.y - 1.0, top(self.collector));
+        }
+        // The edge of a shared client has to get past the side's own clients.
+        let (lane, y) = (self.lane(self.inward), self.collector.center().y);
+        let end = point(self.center_x() + self.inward * self.collector.w / 2.0, y);
+        stepped(start, self.bounds.y - 7.0, point(lane, y)).followed_by(&Route::new([end]))
+    }
+
+    pub(crate) fn request_label(&self, port: &Port) -> Option<LabelSlot> {
+        let end = self.request_edge(port).end();
+        let is_left_of_two = self.ports.len() == 2 && end.x < self.center_x();
+        let limit = self.limit(if is_left_of_two { -1.0 } else { 1.0 });
+        let top = self.ports.iter().map(|port| port.bounds.bottom());
+        let y = (top.fold(self.bounds.y, f64::max) + end.y) / 2.0;
+        (end.y <= self.collector.y).then(|| LabelSlot::beside(end.x, limit, y))
+    }
+
+    /// Returns the edge that stands for those to the voters on other sides.
+    pub fn cut_off_edge(&self) -> Route {
+        let start = bottom(self.collector);
+        let end = point(self.limit(self.inward) - self.inward * 3.0, self.fork);
+        Route::new([start, point(start.x, self.fork), end])
+    }
+
+    pub(crate) fn cut_off_label(&self) -> LabelSlot {
+        LabelSlot::beside(
+            self.cut_off_edge().end().x,
+            self.center_x() + self.inward * LABEL_GAP / 2.0,
+            self.above_fork(),
+        )
+    }
+
+    /// The label is on the right, unless the edge to the other sides needs that place.
+    pub(crate) fn broadcast_label(&self, is_partitioned: bool) -> LabelSlot {
+        let direction = if is_partitioned { -self.inward } else { 1.0 };
+        LabelSlot::beside(self.center_x(), self.limit(direction), self.above_fork())
+    }
+
+    fn above_fork(&self) -> f64 {
+        (self.collector.bottom() + self.fork) / 2.0 - 0.5
+    }
+
+    /// Returns the place beside the edge that leaves a diamond at `x`.
+    pub(crate) fn vote_label(&self, x: f64, width: f64) -> LabelSlot {
+        LabelSlot::beside(x - 4.0, x + width, self.join - 9.0)
+    }
+
+    /// Returns the edges into and out of the frame, if there is one.
+    pub fn frame_edges(&self) -> Option<[Route; 2]> {
+        let frame = self.frame?;
+        Some([
+            Route::new([bottom(self.collector), top(frame)]),
+            Route::new([bottom(frame), top(self.count)]),
+        ])
+    }
+
+    pub fn result_edge(&self) -> Route {
+        Route::new([bottom(self.count), top(self.result)])
+    }
+
+    pub(crate) fn result_label(&self) -> LabelSlot {
+        let y = (self.count.bottom() + self.result.y) / 2.0;
+        LabelSlot::beside(self.center_x(), self.limit(1.0), y)
+    }
+}
+
+impl FlowLayout {
+    /// Returns the edge from the result up one of the lanes to a client.
+    pub fn reply_edge(&self, chart: &ChartLayout, port: &Port) -> Route {
+        let direction = chart.outward(port, self.charts.len() == 1);
+        let (lane, card) = (chart.lane(direction), port.bounds);
+        let start = chart.result.center() + point(direction * chart.result.w / 2.0, 0.0);
+        // A shared client can be right above the lane.
+        let end = card.clamp(point(lane, card.center().y));
+        let end = if end.x == lane {
+            point(lane, card.bottom())
+        } else {
+            end
+        };
+        Route::new([start, point(lane, start.y), point(lane, end.y), end])
+    }
+}
+
+impl StageLayout {
+    /// Returns the way from the collector to a diamond. Inside a frame, it is not drawn.
+    pub fn ask_edge(&self, chart: &ChartLayout, node: NodeId) -> Route {
+        let [tip, ..] = self.corners(node);
+        match chart.frame_edges() {
+            Some([into, _]) => into.followed_by(&Route::new([tip])),
+            None => stepped(bottom(chart.collector), chart.fork, tip),
+        }
+    }
+
+    /// Returns the way from a diamond to the count. Inside a frame, it is not drawn.
+    pub fn vote_edge(&self, chart: &ChartLayout, node: NodeId) -> Route {
+        let [_, _, tip, _] = self.corners(node);
+        match chart.frame_edges() {
+            Some([_, out]) => Route::new([tip]).followed_by(&out),
+            None => stepped(tip, chart.join, top(chart.count)),
+        }
+    }
+
+    fn corners(&self, node: NodeId) -> [Point; 4] {
+        let center = self.nodes[node.index()].center;
+        let size = self.diamond(node);
+        size.map_or([center; 4], |size| size.corners(center, 0.0))
+    }
+
+    /// Returns the links that have an edge of their own, each with the smaller endpoint first.
+    pub(crate) fn flow_links(&self, flow: &FlowLayout) -> Vec<(Endpoint, Endpoint)> {
+        let mut links = Vec::new();
+        for chart in &flow.charts {
+            let Some(collector) = chart.collector_node else {
+                continue;
+            };
+            let voters = chart.nodes.without(collector).iter().map(Endpoint::from);
+            let ports = flow.ports_of(chart).flat_map(|port| &port.clients);
+            let others = voters.chain(ports.map(|client| Endpoint::from(*client)));
+            let hub = Endpoint::from(collector);
+            links.extend(others.map(|other| (hub.min(other), hub.max(other))));
+        }
+        links.retain(|(a, b)| !self.link_edges(flow, *a, *b).is_empty());
+        links
+    }
+
+    /// Returns the edges that stand for the link between two endpoints, and for no other.
+    pub(crate) fn link_edges(&self, flow: &FlowLayout, a: Endpoint, b: Endpoint) -> Vec<Route> {
+        let from_collector = |(hub, other): (Endpoint, Endpoint)| {
+            let chart = flow.chart_of(hub.node()?)?;
+            (chart.collector_node == hub.node()).then_some(())?;
+            match other {
+                Endpoint::Node(node) if chart.nodes.contains(node) && chart.frame.is_none() => {
+                    Some(vec![
+                        self.ask_edge(chart, node),
+                        self.vote_edge(chart, node),
+                    ])
+                }
+                Endpoint::Node(_) => None,
+                Endpoint::Client(client) => {
+                    let port = flow.ports_of(chart).find(|port| port.clients == [client])?;
+                    Some(vec![chart.request_edge(port)])
+                }
+            }
+        };
+        let edges = [(a, b), (b, a)].into_iter().find_map(from_collector);
+        edges.unwrap_or_default()
+    }
+}

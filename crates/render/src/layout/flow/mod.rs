@@ -1,0 +1,242 @@
+//! The layout of the flowchart. Each side of a partition has a chart with five rows: its clients,
+//! the collector, a diamond for each node, the count and the result.
+//!
+//! A chart shows the steps of an attempt, and nodes fill its boxes. So nothing moves when a role
+//! changes hands. Clients and services that reach several sides, and sides for which there is no
+//! room, have the same places as beside rings.
+
+mod edges;
+mod rows;
+mod voters;
+
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_protocol_api::view_model::Counting;
+use quorate_view::ClusterView;
+use quorate_view::flow::ChartFocus;
+
+use super::StageLayout;
+use super::clients::place_clients;
+use crate::geometry::{Point, Rect, point};
+pub(crate) use edges::LabelSlot;
+use rows::Rows;
+
+const VERTICAL_MARGIN: f64 = 7.0;
+/// The space between a chart and the edge of the stage or the center line of a crack.
+const SIDE_MARGIN: f64 = 10.0;
+/// The space on either side of a chart in which replies travel back to the clients.
+const LANE_WIDTH: f64 = 14.0;
+const MAX_BOX_WIDTH: f64 = 318.0;
+const MAX_COUNT_WIDTH: f64 = 420.0;
+const STEPS_WIDTH: f64 = 122.0;
+/// The narrowest stage that has the chain of steps beside its chart.
+const MIN_WIDTH_FOR_STEPS: f64 = 560.0;
+/// The space between a group of clients and its frame.
+const GROUP_PADDING: f64 = 3.0;
+
+/// The parts of a layout that are specific to the flowchart.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FlowLayout {
+    pub charts: Vec<ChartLayout>,
+    pub diamond: DiamondSize,
+    /// The column for the chain of steps.
+    pub steps: Option<Rect>,
+    /// The clients that reach several sides.
+    pub shared_clients: Option<Port>,
+    /// The nodes are on their way to new places, so no edge can lead to them.
+    pub is_sliding: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct DiamondSize {
+    pub width: f64,
+    pub height: f64,
+    /// Whether there is room for a value and a note.
+    pub has_labels: bool,
+}
+
+/// Where the edges of clients attach: one card, or the frame around several.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Port {
+    pub clients: Vec<ClientId>,
+    pub bounds: Rect,
+}
+
+/// The places of one side's boxes.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ChartLayout {
+    /// Index into [`StageLayout::sides`].
+    pub side: usize,
+    pub nodes: NodeSet,
+    /// The node that fills the collector's box. No place depends on it.
+    pub collector_node: Option<NodeId>,
+    /// Every node keeps a count like the one shown.
+    pub(crate) is_count_shared: bool,
+    /// The side's own clients: one port, or two side by side.
+    pub ports: Vec<Port>,
+    pub collector: Rect,
+    /// Present if the diamonds do not fit into one row.
+    pub frame: Option<Rect>,
+    pub count: Rect,
+    pub result: Rect,
+    pub chips: Option<Rect>,
+    /// The area of the boxes and diamonds, between the two lanes.
+    pub(crate) bounds: Rect,
+    /// The y coordinates at which the edges to the voters fork, and those from them join.
+    fork: f64,
+    join: f64,
+    /// The x coordinates of the left and the right lane.
+    lanes: [f64; 2],
+    /// The direction of the other sides: 1 for right, and -1 for left.
+    inward: f64,
+}
+
+impl DiamondSize {
+    /// Returns the corners of a diamond, clockwise from the top, `margin` beyond its own.
+    pub fn corners(self, center: Point, margin: f64) -> [Point; 4] {
+        let (x, y) = (self.width / 2.0, self.height / 2.0);
+        let scale = 1.0 + margin * point(x, y).length() / (x * y);
+        [(0.0, -y), (x, 0.0), (0.0, y), (-x, 0.0)].map(|(x, y)| center + point(x, y) * scale)
+    }
+
+    /// Returns about how far `p` lies outside of a diamond.
+    pub(crate) fn distance(self, center: Point, p: Point) -> f64 {
+        let (x, y, offset) = (self.width / 2.0, self.height / 2.0, p - center);
+        let excess = offset.x.abs() / x + offset.y.abs() / y - 1.0;
+        (excess * x * y / point(x, y).length()).max(0.0)
+    }
+}
+
+impl FlowLayout {
+    /// Returns the chart in which a node has a diamond.
+    pub fn chart_of(&self, node: NodeId) -> Option<&ChartLayout> {
+        self.charts.iter().find(|chart| chart.nodes.contains(node))
+    }
+
+    /// Returns the ports from which an edge leads to a chart's collector.
+    pub fn ports_of<'a>(&'a self, chart: &'a ChartLayout) -> impl Iterator<Item = &'a Port> {
+        chart.ports.iter().chain(&self.shared_clients)
+    }
+}
+
+impl StageLayout {
+    /// Fills the collectors' boxes with the nodes whose attempts are shown.
+    pub fn focus_on(&mut self, cluster: &ClusterView, focus: ChartFocus) {
+        let counting = cluster.flow.as_ref().map(|flow| flow.counting);
+        for chart in self.flow.iter_mut().flat_map(|flow| &mut flow.charts) {
+            chart.collector_node = cluster.chart_collector(chart.side, focus);
+            chart.is_count_shared = counting == Some(Counting::EveryNode);
+        }
+    }
+
+    /// Returns the size of a node's diamond, unless the node is drawn as a circle.
+    pub fn diamond(&self, node: NodeId) -> Option<DiamondSize> {
+        let flow = self.flow.as_ref()?;
+        flow.chart_of(node).map(|_| flow.diamond)
+    }
+
+    /// Returns `None` if the stage is too low for the flowchart.
+    pub(super) fn with_flow(mut self) -> Option<StageLayout> {
+        let regions = self.divide_into_regions();
+        let mut areas: Vec<Rect> = regions.iter().map(|(_, bounds)| inset(*bounds)).collect();
+        let steps = self.has_room_for_steps(&areas).then(|| {
+            let steps;
+            (steps, areas[0]) = areas[0].split_left(STEPS_WIDTH);
+            steps
+        });
+        let between_lanes = |area: &Rect| narrowed(*area, area.w - 2.0 * LANE_WIDTH);
+        let areas: Vec<Rect> = areas.iter().map(between_lanes).collect();
+        let sides = regions.iter().map(|(side, _)| *side);
+        let ports: Vec<Vec<Port>> = (sides.clone().zip(&areas))
+            .map(|(side, area)| self.place_ports(side, *area))
+            .collect();
+        // The rows of all charts are level.
+        let bottoms = ports.iter().flatten().map(|port| port.bounds.bottom());
+        let clients_height = bottoms.fold(areas[0].y, f64::max) - areas[0].y;
+
+        let mut charts = Vec::new();
+        for (column, (side, ports)) in sides.zip(ports).enumerate() {
+            let area = areas[column];
+            let rows = Rows::fit(area.split_top(clients_height).1)?;
+            let is_last_of_several = column > 0 && column + 1 == areas.len();
+            let chart = ChartLayout {
+                side,
+                nodes: self.sides[side].nodes,
+                collector_node: None,
+                is_count_shared: false,
+                ports,
+                collector: narrowed(rows.collector, MAX_BOX_WIDTH),
+                frame: None,
+                count: narrowed(rows.count, MAX_COUNT_WIDTH),
+                result: narrowed(rows.result, MAX_BOX_WIDTH),
+                chips: rows.chips,
+                bounds: area,
+                fork: rows.fork,
+                join: rows.join,
+                lanes: [area.x - LANE_WIDTH, area.right() + LANE_WIDTH],
+                inward: if is_last_of_several { -1.0 } else { 1.0 },
+            };
+            charts.push((chart, rows));
+        }
+        let diamond = self.place_voters(&mut charts);
+        let bottom = charts[0].0.result.bottom();
+        self.flow = Some(FlowLayout {
+            charts: charts.into_iter().map(|(chart, _)| chart).collect(),
+            diamond,
+            steps: steps.map(|steps| steps.split_top(bottom - steps.y).0),
+            shared_clients: self.shared_port(),
+            is_sliding: false,
+        });
+        Some(self)
+    }
+
+    /// The chain of steps gives way if the diamonds need its space to stay in one row.
+    fn has_room_for_steps(&self, areas: &[Rect]) -> bool {
+        let ([area], [side]) = (areas, &self.sides[..]) else {
+            return false;
+        };
+        let fits = |width: f64| voters::fits_in_row(side.nodes.len(), width - 2.0 * LANE_WIDTH);
+        area.w >= MIN_WIDTH_FOR_STEPS && fits(area.w - STEPS_WIDTH) == fits(area.w)
+    }
+
+    /// Places a side's clients at the top of `area`. Clients in several rows share a frame, since
+    /// their edges would cross the lower rows.
+    fn place_ports(&mut self, side: usize, area: Rect) -> Vec<Port> {
+        let clients = self.sides[side].clients.clone();
+        let places = place_clients(self.viewport, Rect { h: 0.0, ..area }, clients.len());
+        self.set_clients(&clients, places.clone());
+        if places.iter().any(|place| place.y > places[0].y) {
+            return Vec::from_iter(self.port_around(clients));
+        }
+        let ports = clients.into_iter().map(|id| self.port_around(vec![id]));
+        ports.flatten().collect()
+    }
+
+    fn shared_port(&self) -> Option<Port> {
+        let clients = (0..self.clients.len() as u8).map(ClientId);
+        let shared = clients.filter(|id| self.side_of((*id).into()).is_none());
+        self.port_around(shared.collect())
+    }
+
+    fn port_around(&self, clients: Vec<ClientId>) -> Option<Port> {
+        let cards = clients.iter().map(|id| self.clients[id.index()]);
+        let padding = if clients.len() > 1 {
+            GROUP_PADDING
+        } else {
+            0.0
+        };
+        let bounds = cards.reduce(Rect::union)?.inflate(padding);
+        Some(Port { clients, bounds })
+    }
+}
+
+fn inset(region: Rect) -> Rect {
+    let (w, h) = (
+        region.w - 2.0 * SIDE_MARGIN,
+        region.h - 2.0 * VERTICAL_MARGIN,
+    );
+    Rect::from_center(region.center(), w, h)
+}
+
+fn narrowed(rect: Rect, max_width: f64) -> Rect {
+    Rect::from_center(rect.center(), rect.w.min(max_width), rect.h)
+}

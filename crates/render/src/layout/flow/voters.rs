@@ -1,0 +1,169 @@
+//! Places the diamonds of a flowchart: in one row per side, or else wrapped inside frames.
+
+use quorate_core::ids::NodeId;
+
+use super::rows::Rows;
+use super::{ChartLayout, DiamondSize, LANE_WIDTH};
+use crate::geometry::{Rect, point};
+use crate::layout::places::LABEL_HEIGHT;
+use crate::layout::{Disc, LabelPlaces, StageLayout};
+
+/// The smallest cell in which a diamond has room for its value, and for a note below that.
+const MIN_CELL: (f64, f64) = (50.0, 60.0);
+const MAX_CELL_WIDTH: f64 = 136.0;
+const MAX_CELL_HEIGHT_IN_FRAME: f64 = 84.0;
+/// The distance from a diamond's center to the lower edge of its note, at the least.
+const NOTE_REACH: f64 = 36.0;
+/// How far a note extends below the tip of a large diamond.
+const NOTE_OVERHANG: f64 = 3.0;
+/// The space between the edge that leads to a diamond and the role beside it.
+const ROLE_GAP: f64 = 8.0;
+/// A wider role would seem to belong to the neighbor.
+const MAX_ROLE_WIDTH: f64 = 84.0;
+const ROLE_HEIGHT: f64 = 14.0;
+const FRAME_PADDING: f64 = 5.0;
+/// How far a frame extends beyond the fork and the join, toward the diamonds.
+const FRAME_INSET: f64 = 7.0;
+const SUMMARY_HEIGHT: f64 = 21.0;
+
+/// Returns whether `count` diamonds fit side by side into `width`.
+pub(super) fn fits_in_row(count: u8, width: f64) -> bool {
+    width / f64::from(count) >= MIN_CELL.0
+}
+
+impl DiamondSize {
+    /// Returns the largest diamond that fits into a cell together with its note.
+    fn with_labels(w: f64, h: f64) -> DiamondSize {
+        let width = w - (0.16 * (w - MIN_CELL.0)).max(4.0);
+        let height = (h - NOTE_OVERHANG).min(2.0 * (h - NOTE_REACH));
+        DiamondSize {
+            width: width.min(1.6 * height),
+            height: height.min(1.35 * width),
+            has_labels: true,
+        }
+    }
+
+    fn without_labels(w: f64, h: f64) -> DiamondSize {
+        DiamondSize {
+            width: 0.94 * w.min(1.5 * h),
+            height: 0.94 * h.min(1.2 * w),
+            has_labels: false,
+        }
+    }
+}
+
+impl StageLayout {
+    /// Places the nodes of all charts, and returns the size that their diamonds share.
+    pub(super) fn place_voters(&mut self, charts: &mut [(ChartLayout, Rows)]) -> DiamondSize {
+        let most = charts.iter().map(|(chart, _)| chart.nodes.len()).max();
+        let (most, rows) = (most.unwrap_or(1), charts[0].1);
+        if !fits_in_row(most, rows.voters.w) {
+            return self.place_in_frames(charts, most.into());
+        }
+        let pitch = (rows.voters.w / f64::from(most)).min(MAX_CELL_WIDTH);
+        let size = DiamondSize::with_labels(pitch, rows.voters.h);
+        // The first role can extend across the left lane if no reply travels there.
+        let overhang = match &*charts {
+            [(chart, _)] if chart.ports.len() < 2 => LANE_WIDTH + ROLE_GAP,
+            _ => ROLE_GAP,
+        };
+        for (chart, rows) in charts {
+            let count = usize::from(chart.nodes.len());
+            for (index, node) in chart.nodes.iter().enumerate() {
+                let cell = rows.voters.cell_in_row(index, count, pitch, 0.0);
+                self.place_diamond(node, cell, size);
+                // The role is left of the edge, and stays clear of the neighbor's.
+                let (right, top) = (
+                    cell.center().x - ROLE_GAP,
+                    self.nodes[node.index()].center.y,
+                );
+                let width = (pitch - 2.0 * ROLE_GAP).min(MAX_ROLE_WIDTH);
+                let x = (right - width).max(rows.voters.x - overhang);
+                self.labels[node.index()].tag = Some(Rect {
+                    x,
+                    y: top - size.height / 2.0 - ROLE_HEIGHT,
+                    w: right - x,
+                    h: ROLE_HEIGHT,
+                });
+            }
+        }
+        size
+    }
+
+    /// Wraps every side's diamonds in a frame. If they are too small for values, a summary at the
+    /// bottom of the frame gives those.
+    fn place_in_frames(&mut self, charts: &mut [(ChartLayout, Rows)], most: usize) -> DiamondSize {
+        let frame_of = |rows: &Rows| Rect {
+            y: rows.fork + FRAME_INSET,
+            h: rows.join - rows.fork - 1.5 * FRAME_INSET,
+            ..rows.voters
+        };
+        let inner = frame_of(&charts[0].1).inflate(-FRAME_PADDING);
+        let (mut columns, mut w, mut h) = best_grid(most, inner.w, inner.h);
+        let has_labels = w >= MIN_CELL.0 && h >= MIN_CELL.1;
+        let size = if has_labels {
+            DiamondSize::with_labels(w, h)
+        } else {
+            (columns, w, h) = best_grid(most, inner.w, inner.h - SUMMARY_HEIGHT);
+            DiamondSize::without_labels(w, h)
+        };
+        for (chart, rows) in charts {
+            let frame = frame_of(rows);
+            chart.frame = Some(frame);
+            let mut area = frame.inflate(-FRAME_PADDING);
+            if !has_labels {
+                let summary;
+                (area, summary) = area.split_top(area.h - SUMMARY_HEIGHT);
+                self.summaries.push((chart.nodes, summary));
+            }
+            let nodes: Vec<NodeId> = chart.nodes.iter().collect();
+            let top = area.center().y - h * nodes.len().div_ceil(columns) as f64 / 2.0;
+            for (row, nodes) in nodes.chunks(columns).enumerate() {
+                let y = top + row as f64 * h;
+                for (column, node) in nodes.iter().enumerate() {
+                    let cell = Rect { y, h, ..area }.cell_in_row(column, nodes.len(), w, 0.0);
+                    self.place_diamond(*node, cell, size);
+                }
+            }
+        }
+        size
+    }
+
+    fn place_diamond(&mut self, node: NodeId, cell: Rect, size: DiamondSize) {
+        let note_reach = (size.height / 2.0 + NOTE_OVERHANG).max(NOTE_REACH);
+        let below = if size.has_labels {
+            note_reach
+        } else {
+            size.height / 2.0
+        };
+        let center = cell.center() + point(0.0, (size.height / 2.0 - below) / 2.0);
+        let r = size.width.min(size.height) / 2.0;
+        let note_center = center + point(0.0, below - LABEL_HEIGHT / 2.0);
+        let note = Rect::from_center(note_center, cell.w - 2.0, LABEL_HEIGHT);
+        self.nodes[node.index()] = Disc { center, r };
+        self.labels[node.index()] = LabelPlaces {
+            tag: None,
+            note: size.has_labels.then_some(note),
+        };
+    }
+}
+
+/// Returns the number of columns and the cell size that make `count` diamonds largest.
+fn best_grid(count: usize, width: f64, height: f64) -> (usize, f64, f64) {
+    let grid = |rows: usize| {
+        let columns = count.div_ceil(rows);
+        let w = (width / columns as f64).min(MAX_CELL_WIDTH);
+        (
+            columns,
+            w,
+            (height / rows as f64).min(MAX_CELL_HEIGHT_IN_FRAME),
+        )
+    };
+    let rank = |(_, w, h): &(usize, f64, f64)| {
+        let has_labels = *w >= MIN_CELL.0 && *h >= MIN_CELL.1;
+        (has_labels, (w.min(1.15 * h) * 100.0) as u32)
+    };
+    // Of several equal grids, `max_by_key` returns the last, which has the fewest rows.
+    let best = (1..=count).rev().map(grid).max_by_key(rank);
+    best.expect("a side has a node")
+}

@@ -1,0 +1,176 @@
+//! Draws a node as a diamond: its name and value inside, its role beside the edge that leads to it,
+//! and a note on its lower tip.
+
+use quorate_core::i18n::{render, t};
+use quorate_core::{key, msg};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::RoleKind;
+use quorate_view::NodeDetail;
+use quorate_view::flow::Voter;
+
+use super::boxes::BORDER_WIDTH;
+use super::{ChartPainter, fill, text};
+use crate::geometry::outline::Outline;
+use crate::geometry::{Point, point};
+use crate::layout::Disc;
+use crate::layout::flow::{DiamondSize, LabelSlot};
+use crate::picture::{Anchor, ColorToken, Shape};
+use crate::stage::marks::{Fill, HATCH_PAINT, centered_text};
+use crate::stage::{Badge, GroupKind, ShapeGroup, down_label};
+use crate::text_metrics::{MIN_FONT_SIZE, first_fitting, shortenings, text_width};
+
+const NAME_SIZE: f64 = 18.0;
+const VALUE_SIZE: f64 = 15.0;
+/// The distance of the name's center above the diamond's, and of the value's below it.
+const LINE_OFFSET: f64 = 9.0;
+/// The narrowest diamond that says "Node" before the number.
+const MIN_WIDTH_FOR_NAME: f64 = 84.0;
+/// Among narrower diamonds, the role that most nodes have would only be clutter.
+const MIN_WIDTH_FOR_ROLE: f64 = 72.0;
+const HATCH_SPACING: f64 = 6.0;
+
+impl ChartPainter<'_> {
+    /// Returns the node's groups, starting with its body, or `None` if it is not in this chart.
+    pub(super) fn draw_diamond(&self, node: &NodeDetail) -> Option<Vec<ShapeGroup>> {
+        let voter = self
+            .chart
+            .voters
+            .iter()
+            .find(|voter| voter.node == node.id)?;
+        let (size, center) = (self.flow.diamond, self.layout.nodes[node.id.index()].center);
+        let fill = match node.status {
+            NodeStatus::Down => Fill::Hatched,
+            _ if voter.takes_part() => fill(voter.tone),
+            _ => Fill::Pale(ColorToken::Inactive),
+        };
+        let group = |kind, shapes| ShapeGroup {
+            shapes,
+            ..ShapeGroup::new(node.id, kind)
+        };
+        let mut groups = vec![group(GroupKind::Body, self.body(node, center, fill))];
+        let value = node
+            .labels
+            .value
+            .as_ref()
+            .map(|value| render(value, self.lang));
+        let second_line = self.second_line(node, value.as_deref(), center, fill);
+        groups.extend(second_line.map(|text| group(GroupKind::Value, vec![text])));
+        groups
+            .extend(Badge::for_node(node).map(|badge| badge.draw(node, badge_disc(center, size))));
+        groups.extend(
+            self.role(node, voter)
+                .map(|text| group(GroupKind::Tag, vec![text])),
+        );
+        let note = self.layout.labels[node.id.index()].note;
+        groups.extend(note.and_then(|place| self.nodes.draw_note(node, place, value.as_deref())));
+        Some(groups)
+    }
+
+    fn body(&self, node: &NodeDetail, center: Point, fill: Fill) -> Vec<Shape> {
+        let size = self.flow.diamond;
+        let width = (size.height * 0.05).clamp(1.0, BORDER_WIDTH);
+        let mut paint = fill.paint(ColorToken::Inactive, width);
+        if !node.twins.is_empty() {
+            paint = paint.with_stroke(ColorToken::Danger, 1.5 * width);
+        }
+        let corners = size.corners(center, 0.0);
+        let mut shapes = vec![Shape::Path(Outline::Polygon(corners.to_vec()), paint)];
+        if fill == Fill::Hatched {
+            shapes.push(Shape::Path(Outline::Lines(hatch(corners)), HATCH_PAINT));
+        }
+        let mut name = node.id.display_number().to_string();
+        let (offset, font_size) = if size.has_labels {
+            if size.width >= MIN_WIDTH_FOR_NAME {
+                name = render(&msg!("stage.node", node = node.id), self.lang);
+            }
+            let fitting = chord(size, LINE_OFFSET + 4.0) / text_width(&name, 1.0);
+            (-LINE_OFFSET, fitting.min(NAME_SIZE))
+        } else {
+            let fitting = 0.66 * size.width / text_width(&name, 1.0);
+            (0.0, fitting.min(0.48 * size.height).min(NAME_SIZE))
+        };
+        shapes.push(centered_text(
+            center + point(0.0, offset),
+            &name,
+            font_size,
+            fill.ink(),
+        ));
+        shapes
+    }
+
+    /// Returns the value that the node has applied, or else says that it has none.
+    fn second_line(
+        &self,
+        node: &NodeDetail,
+        value: Option<&str>,
+        center: Point,
+        fill: Fill,
+    ) -> Option<Shape> {
+        let size = Some(self.flow.diamond).filter(|size| size.has_labels)?;
+        let texts = match (value, node.status) {
+            (Some(value), _) => vec![value.to_owned(), value.replace(' ', "")],
+            (None, _) if node.is_service => return None,
+            (None, NodeStatus::Down) => return None,
+            (None, _) => vec![t(self.lang, key!("flow.empty")).to_owned()],
+        };
+        let (text, _) = first_fitting(texts, MIN_FONT_SIZE, chord(size, LINE_OFFSET + 1.0))?;
+        let fitting = chord(size, LINE_OFFSET + 6.0) / text_width(&text, 1.0);
+        let font_size = fitting.clamp(MIN_FONT_SIZE, VALUE_SIZE);
+        let ink = match (value, fill) {
+            (None, Fill::Pale(ColorToken::Accent | ColorToken::Inactive)) => ColorToken::Muted,
+            _ => fill.ink(),
+        };
+        Some(centered_text(
+            center + point(0.0, LINE_OFFSET),
+            &text,
+            font_size,
+            ink,
+        ))
+    }
+
+    fn role(&self, node: &NodeDetail, voter: &Voter) -> Option<Shape> {
+        let bounds = self.layout.labels[node.id.index()].tag?;
+        let is_ordinary =
+            matches!(node.view.kind, RoleKind::Follower | RoleKind::Voted) && !node.is_service;
+        let word = |key| vec![t(self.lang, key).to_owned()];
+        let (texts, color) = match node.status {
+            NodeStatus::Down => (word(down_label(node)), ColorToken::Muted),
+            NodeStatus::Paused => (word(key!("stage.paused")), ColorToken::Pending),
+            _ if !node.twins.is_empty() => (word(key!("stage.equivocates")), ColorToken::Danger),
+            _ if !voter.remark.is_empty() => (
+                text::phrases(&voter.remark, self.lang).collect(),
+                ColorToken::Foreground,
+            ),
+            _ if is_ordinary && self.flow.diamond.width < MIN_WIDTH_FOR_ROLE => return None,
+            _ => (
+                shortenings(&render(&node.view.role, self.lang)),
+                ColorToken::Muted,
+            ),
+        };
+        let anchor = Anchor::End;
+        text::label(texts, LabelSlot { bounds, anchor }, MIN_FONT_SIZE, color)
+    }
+}
+
+/// Returns the width of a diamond at `offset` above or below its center.
+fn chord(size: DiamondSize, offset: f64) -> f64 {
+    size.width * (1.0 - 2.0 * offset / size.height)
+}
+
+/// Returns the circle whose badge lies on the diamond's upper right side, clear of its text.
+fn badge_disc(center: Point, size: DiamondSize) -> Disc {
+    let r = size.width.min(size.height) * 0.42;
+    let target = center + point(0.27 * size.width, -0.33 * size.height);
+    let center = target - Point::polar(Point::default(), Badge::ANGLE, r);
+    Disc { center, r }
+}
+
+/// Returns lines parallel to the upper left side of a diamond.
+fn hatch([top, right, bottom, left]: [Point; 4]) -> Vec<(Point, Point)> {
+    let count = (top.distance(right) / HATCH_SPACING).ceil() as u32;
+    let line = |index: u32| {
+        let t = f64::from(index) / f64::from(count);
+        (left.lerp(bottom, t), top.lerp(right, t))
+    };
+    (1..count).map(line).collect()
+}

@@ -1,0 +1,341 @@
+//! Draws the edges of a flowchart. An edge is dark at rest, and takes the color of what has passed
+//! over it.
+
+use quorate_core::i18n::{render, t};
+use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::{key, msg};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_sim::action::LinkOverride;
+use quorate_view::LinkFault;
+use quorate_view::flow::{Passage, Tone, Vote, Voter};
+
+use super::boxes::CORNER_RADIUS;
+use super::{ChartPainter, color, text, yes_color};
+use crate::geometry::outline::Outline;
+use crate::geometry::route::Route;
+use crate::geometry::{Point, point};
+use crate::layout::flow::Port;
+use crate::picture::{ColorToken, Paint, Shape};
+use crate::stage::links::break_symbol;
+use crate::stage::markers::cross;
+use crate::stage::{GroupKind, GroupOwner, ShapeGroup};
+use crate::text_metrics::{MIN_FONT_SIZE, shortenings};
+
+const LABEL_SIZE: f64 = 14.0;
+const ARROW_LENGTH: f64 = 10.0;
+const CROSS_RADIUS: f64 = 5.0;
+/// The distance of a cross or a break from the diamond to which its edge belongs.
+const MARK_DISTANCE: f64 = 9.0;
+
+/// The look of an edge. Where edges share a stretch, the later variant lies on top.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Stroke {
+    /// Nothing that counts has passed.
+    Faint,
+    /// The link is cut, or the message on it was lost.
+    Broken,
+    /// The link is slow or lossy.
+    Degraded,
+    Rest,
+    Used(ColorToken),
+}
+
+impl Stroke {
+    fn paint(self) -> Paint {
+        match self {
+            Stroke::Faint => Paint::line(ColorToken::Inactive, 1.5).dashed(&[4.0, 4.0]),
+            Stroke::Broken => Paint::line(ColorToken::Danger, 1.8).dashed(&[4.0, 4.0]),
+            Stroke::Degraded => Paint::line(ColorToken::Pending, 2.2).dashed(&[8.0, 4.0, 2.0, 4.0]),
+            Stroke::Rest => Paint::line(ColorToken::Foreground, 1.6),
+            Stroke::Used(color) => Paint::line(color, 3.0),
+        }
+    }
+}
+
+/// Collects edges, and draws all that look alike as one shape.
+#[derive(Default)]
+pub(super) struct Edges {
+    /// The path data of each stroke's lines and of its arrowheads.
+    paths: Vec<(Stroke, String, String)>,
+    crosses: Vec<(Point, Point)>,
+    breaks: Vec<Shape>,
+}
+
+impl Edges {
+    pub(super) fn arrow(&mut self, route: &Route, stroke: Stroke) {
+        let (tip, heading) = (route.end() - route.heading(), route.heading());
+        let (base, half) = (
+            tip - heading * ARROW_LENGTH,
+            heading.perp() * (ARROW_LENGTH / 2.0),
+        );
+        let head = Outline::Polygon(vec![tip, base + half, base - half]).svg_path();
+        self.add(&route.prefix(route.length() - ARROW_LENGTH), stroke, &head);
+    }
+
+    /// Adds an edge that ends in a cross, `shortfall` before the end of its route.
+    fn lost(&mut self, route: &Route, shortfall: f64, stroke: Stroke) {
+        let route = route.prefix(route.length() - shortfall);
+        self.crosses.extend(cross(route.end(), CROSS_RADIUS));
+        self.add(&route, stroke, "");
+    }
+
+    fn cut(&mut self, route: &Route, at: Point) {
+        self.add(route, Stroke::Broken, "");
+        let paint = Paint::line(ColorToken::Danger, 2.6).round_caps();
+        self.breaks
+            .push(Shape::Path(break_symbol(at, point(0.0, 1.0)), paint));
+    }
+
+    fn add(&mut self, line: &Route, stroke: Stroke, head: &str) {
+        let position = self
+            .paths
+            .binary_search_by_key(&stroke, |(stroke, ..)| *stroke);
+        let index = position.unwrap_or_else(|index| {
+            self.paths
+                .insert(index, (stroke, String::new(), String::new()));
+            index
+        });
+        self.paths[index].1.push_str(&line.svg_path());
+        self.paths[index].2.push_str(head);
+    }
+
+    pub(super) fn into_shapes(self) -> Vec<Shape> {
+        let mut shapes = Vec::new();
+        for (stroke, lines, heads) in self.paths {
+            shapes.push(Shape::Path(Outline::Path(lines), stroke.paint()));
+            if !heads.is_empty() {
+                shapes.push(Shape::Path(
+                    Outline::Path(heads),
+                    Paint::fill(stroke.paint().stroke),
+                ));
+            }
+        }
+        if !self.crosses.is_empty() {
+            let paint = Paint::line(ColorToken::Danger, 3.0).round_caps();
+            shapes.push(Shape::Path(Outline::Lines(self.crosses), paint));
+        }
+        shapes.extend(self.breaks);
+        shapes
+    }
+}
+
+impl ChartPainter<'_> {
+    /// Returns the edges with the frames that they lead to, and their labels.
+    pub(super) fn draw_edges(&self) -> [ShapeGroup; 2] {
+        let mut edges = Edges::default();
+        for port in self.flow.ports_of(self.places) {
+            self.add_client_edges(&mut edges, port);
+        }
+        match self.places.frame_edges() {
+            Some(routes) => self.add_frame_edges(&mut edges, &routes),
+            None => {
+                for voter in &self.chart.voters {
+                    self.add_ask_edge(&mut edges, voter);
+                    self.add_vote_edge(&mut edges, voter);
+                }
+            }
+        }
+        if self.chart.cut_off > 0 {
+            edges.lost(&self.places.cut_off_edge(), 0.0, Stroke::Broken);
+        }
+        let result = match self.chart.result.tone {
+            Tone::Neutral => Stroke::Rest,
+            Tone::Open => Stroke::Faint,
+            tone => Stroke::Used(color(tone)),
+        };
+        edges.arrow(&self.places.result_edge(), result);
+
+        let group = |kind, shapes| ShapeGroup {
+            shapes,
+            ..ShapeGroup::new(GroupOwner::Stage, kind)
+        };
+        let shapes = self.frames().chain(edges.into_shapes()).collect();
+        [
+            group(GroupKind::Edges, shapes),
+            group(GroupKind::EdgeLabels, self.edge_labels()),
+        ]
+    }
+
+    fn frames(&self) -> impl Iterator<Item = Shape> {
+        let groups = self
+            .flow
+            .ports_of(self.places)
+            .filter(|port| port.clients.len() > 1);
+        let frames = groups.map(|port| port.bounds).chain(self.places.frame);
+        let paint = Paint::line(ColorToken::Inactive, 1.2);
+        frames.map(move |bounds| Shape::Path(Outline::Rect(bounds, CORNER_RADIUS + 3.0), paint))
+    }
+
+    /// Returns the fault on the link from one endpoint to another.
+    fn fault(&self, from: Option<Endpoint>, to: Option<Endpoint>) -> Option<&LinkFault> {
+        let link = from.zip(to)?;
+        let faults = self.nodes.cluster.faults.iter();
+        let mut faults =
+            faults.filter(|fault| fault.cut || fault.degradation != LinkOverride::default());
+        faults.find(|fault| (fault.from, fault.to) == link)
+    }
+
+    fn collector(&self) -> Option<Endpoint> {
+        self.chart.collector.node.map(Endpoint::from)
+    }
+
+    fn add_client_edges(&self, edges: &mut Edges, port: &Port) {
+        let request = self.chart.request.as_ref();
+        let request = request.filter(|request| port.clients.contains(&request.client));
+        let route = self.places.request_edge(port);
+        let client = port.clients.first().filter(|_| port.clients.len() == 1);
+        let fault = self.fault(client.map(|client| (*client).into()), self.collector());
+        let used = Stroke::Used(ColorToken::Client);
+        match request.map(|request| request.request) {
+            Some(Passage::Delivered) => edges.arrow(&route, used),
+            Some(Passage::Lost) => edges.lost(&route, MARK_DISTANCE, used),
+            _ if fault.is_some_and(|fault| fault.cut) => {
+                edges.cut(&route, route.prefix(route.length() - MARK_DISTANCE).end());
+            }
+            _ => edges.arrow(&route, Stroke::Rest),
+        }
+        let Some(request) = request else {
+            return;
+        };
+        let route = self.flow.reply_edge(self.places, port);
+        let tone = if request.is_refused {
+            Tone::Failed
+        } else {
+            Tone::Decided
+        };
+        match request.reply {
+            Passage::Unused | Passage::InFlight => edges.arrow(&route, Stroke::Faint),
+            Passage::Delivered => edges.arrow(&route, Stroke::Used(color(tone))),
+            Passage::Lost => edges.lost(&route, route.length() / 2.0, Stroke::Used(color(tone))),
+        }
+    }
+
+    fn add_ask_edge(&self, edges: &mut Edges, voter: &Voter) {
+        let Some(ask) = voter.ask else {
+            return;
+        };
+        let route = self.layout.ask_edge(self.places, voter.node);
+        let used = Stroke::Used(ColorToken::Accent);
+        match (self.fault(self.collector(), Some(voter.node.into())), ask) {
+            (Some(fault), _) if fault.cut => {
+                edges.cut(&route, route.end() - point(0.0, MARK_DISTANCE));
+            }
+            (_, Passage::Lost) => edges.lost(&route, MARK_DISTANCE - 2.0, used),
+            (_, Passage::Delivered) => edges.arrow(&route, used),
+            (Some(_), _) => edges.arrow(&route, Stroke::Degraded),
+            (None, Passage::Unused | Passage::InFlight) => edges.arrow(&route, Stroke::Rest),
+        }
+    }
+
+    fn add_vote_edge(&self, edges: &mut Edges, voter: &Voter) {
+        let Some(vote) = voter.vote else {
+            return;
+        };
+        let route = self.layout.vote_edge(self.places, voter.node);
+        let mark = self.vote_mark(voter.node);
+        match (self.fault(Some(voter.node.into()), self.collector()), vote) {
+            (_, Vote::Yes) => edges.arrow(&route, Stroke::Used(yes_color(&self.chart))),
+            (_, Vote::No) => edges.arrow(&route, Stroke::Used(ColorToken::Danger)),
+            (Some(fault), _) if fault.cut => edges.cut(&route, mark),
+            (_, Vote::Lost) => {
+                let shortfall = route.length() - route.prefix(0.0).end().distance(mark);
+                edges.lost(&route, shortfall, Stroke::Broken);
+            }
+            _ if self.nodes.cluster.nodes[voter.node.index()].status == NodeStatus::Down => {}
+            (Some(_), _) => edges.arrow(&route, Stroke::Degraded),
+            (None, Vote::NotCalled) => edges.arrow(&route, Stroke::Rest),
+            (None, Vote::Missing | Vote::Late) => edges.arrow(&route, Stroke::Faint),
+        }
+    }
+
+    /// Returns the point on a vote's edge that is below the diamond's note.
+    fn vote_mark(&self, node: NodeId) -> Point {
+        let x = self.layout.nodes[node.index()].center.x;
+        point(x, self.places.vote_label(x, 0.0).bounds.center().y)
+    }
+
+    fn add_frame_edges(&self, edges: &mut Edges, [into, out]: &[Route; 2]) {
+        let voters = || self.chart.voters.iter();
+        let is_asked = voters().any(|voter| voter.ask == Some(Passage::Delivered));
+        edges.arrow(
+            into,
+            if is_asked {
+                Stroke::Used(ColorToken::Accent)
+            } else {
+                Stroke::Rest
+            },
+        );
+        let has = |vote| voters().any(|voter| voter.vote == Some(vote));
+        let stroke = match (has(Vote::Yes), has(Vote::NotCalled)) {
+            (true, _) => Stroke::Used(yes_color(&self.chart)),
+            (_, true) => Stroke::Rest,
+            _ => Stroke::Faint,
+        };
+        edges.arrow(out, stroke);
+    }
+
+    fn edge_labels(&self) -> Vec<Shape> {
+        let (chart, places, lang) = (&self.chart, self.places, self.lang);
+        let request = chart.request.as_ref().and_then(|request| {
+            let mut ports = self.flow.ports_of(places);
+            let port = ports.find(|port| port.clients.contains(&request.client))?;
+            let texts = text::phrases(&request.label, lang);
+            text::label(
+                texts,
+                places.request_label(port)?,
+                LABEL_SIZE,
+                ColorToken::Client,
+            )
+        });
+        // The label of a message starts with its name.
+        let name = chart.broadcast.last().map(|label| render(label, lang));
+        let name = name.iter().flat_map(|label| {
+            let first_word = label
+                .split([' ', ',', '，', '(', '（'])
+                .next()
+                .map(str::to_owned);
+            shortenings(label).into_iter().chain(first_word)
+        });
+        let texts = text::phrases(&chart.broadcast, lang).chain(name);
+        let slot = places.broadcast_label(self.layout.sides.len() > 1);
+        let broadcast = text::label(texts, slot, LABEL_SIZE, ColorToken::Accent);
+        let cut_off =
+            (chart.cut_off > 0).then(|| render(&msg!("flow.cut_off", count = chart.cut_off), lang));
+        let cut_off = text::label(
+            cut_off,
+            places.cut_off_label(),
+            LABEL_SIZE,
+            ColorToken::Danger,
+        );
+        let keys = [
+            key!("flow.everyone_counts"),
+            key!("flow.everyone_counts.short"),
+        ];
+        let keys = keys.into_iter().filter(|_| chart.count.is_one_of_many);
+        let texts = keys.map(|key| t(lang, key).to_owned());
+        let everyone = text::label(
+            texts,
+            places.result_label(),
+            MIN_FONT_SIZE,
+            ColorToken::Muted,
+        );
+
+        let votes = chart.voters.iter().filter(|_| places.frame.is_none());
+        let votes = votes.filter_map(|voter| self.vote_label(voter));
+        let labels = [request, broadcast, cut_off, everyone]
+            .into_iter()
+            .flatten();
+        labels.chain(votes).collect()
+    }
+
+    fn vote_label(&self, voter: &Voter) -> Option<Shape> {
+        let (key, color) = match voter.vote? {
+            Vote::Late => (key!("flow.late"), ColorToken::Muted),
+            Vote::No => (key!("flow.no"), ColorToken::Danger),
+            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => return None,
+        };
+        let x = self.layout.nodes[voter.node.index()].center.x;
+        let slot = self.places.vote_label(x, 0.75 * self.flow.diamond.width);
+        text::label([t(self.lang, key).to_owned()], slot, MIN_FONT_SIZE, color)
+    }
+}

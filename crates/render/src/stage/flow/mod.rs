@@ -1,0 +1,128 @@
+//! Draws the flowchart: its boxes and diamonds, its edges, the chain of steps, and the messages that
+//! travel along the edges.
+
+mod boxes;
+mod count;
+mod diamonds;
+mod edges;
+pub(super) mod messages;
+mod steps;
+mod text;
+
+use quorate_core::i18n::Lang;
+use quorate_core::ids::NodeSet;
+use quorate_view::ClusterView;
+use quorate_view::flow::{Chart, ChartFocus, Tone};
+
+use super::marks::Fill;
+use super::node::NodePainter;
+use super::{Ripple, ShapeGroup, client};
+use crate::layout::StageLayout;
+use crate::layout::flow::{ChartLayout, FlowLayout};
+use crate::picture::ColorToken;
+
+/// Draws one side's chart.
+struct ChartPainter<'a> {
+    nodes: &'a NodePainter<'a>,
+    layout: &'a StageLayout,
+    flow: &'a FlowLayout,
+    places: &'a ChartLayout,
+    chart: Chart,
+    lang: Lang,
+}
+
+/// Draws all charts. The groups of the clients and nodes come last, in the order of their ids.
+pub(super) fn draw(nodes: &NodePainter, flow: &FlowLayout) -> Vec<ShapeGroup> {
+    let (cluster, layout, lang) = (nodes.cluster, nodes.layout, nodes.lang);
+    let painters = flow.charts.iter().filter_map(|places| {
+        let chart = cluster.chart(places.side, nodes.focus.into())?;
+        Some(ChartPainter {
+            nodes,
+            layout,
+            flow,
+            places,
+            chart,
+            lang,
+        })
+    });
+    let painters: Vec<ChartPainter> = painters.collect();
+
+    let mut groups = Vec::new();
+    for painter in &painters {
+        groups.extend(painter.draw_steps());
+        if !flow.is_sliding {
+            groups.extend(painter.draw_edges());
+        }
+        groups.extend([painter.draw_collector(), painter.draw_count_and_result()]);
+    }
+    groups.extend(painters.iter().flat_map(ChartPainter::draw_chips));
+    let summaries = layout.summaries.iter();
+    groups.extend(summaries.filter_map(|(members, place)| nodes.draw_summary(*members, *place)));
+    let clients = cluster.clients.iter();
+    groups.extend(clients.flat_map(|client| {
+        client::draw(client, cluster.spotlight.caveat(client.id), layout, lang)
+    }));
+    for node in &cluster.nodes {
+        let diamond = painters
+            .iter()
+            .find_map(|painter| painter.draw_diamond(node));
+        groups.extend(diamond.unwrap_or_else(|| nodes.draw(node, Fill::Empty)));
+    }
+    groups
+}
+
+/// Returns the rings that spread from the deciding voters and the result of each chart
+/// that has reached its quorum.
+pub(super) fn ripples(
+    cluster: &ClusterView,
+    layout: &StageLayout,
+    flow: &FlowLayout,
+) -> Vec<Ripple> {
+    let of_chart = |places: &ChartLayout| {
+        let chart = cluster.chart(places.side, ChartFocus::default())?;
+        let (shown, Fill::Solid(color)) = (chart.count.tally()?, fill(chart.count.tone)) else {
+            return None;
+        };
+        let voters: NodeSet = shown.tally.counted_voters().intersection(places.nodes);
+        let discs = voters.iter().filter_map(|node| layout.node(node)).collect();
+        Some(Ripple::of_diamonds(
+            shown.since,
+            color,
+            discs,
+            flow.diamond,
+            places.result,
+        ))
+    };
+    flow.charts.iter().filter_map(of_chart).collect()
+}
+
+/// Returns the fill of a box or diamond.
+pub(crate) fn fill(tone: Tone) -> Fill {
+    match tone {
+        Tone::Neutral => Fill::Pale(ColorToken::Accent),
+        Tone::Open => Fill::Empty,
+        Tone::Pending => Fill::Pale(ColorToken::Pending),
+        Tone::Reached => Fill::Solid(ColorToken::Accent),
+        Tone::Decided => Fill::Solid(ColorToken::Success),
+        Tone::Failed => Fill::Pale(ColorToken::Danger),
+    }
+}
+
+/// Returns the color of an edge, or of text on a plain background.
+pub(crate) fn color(tone: Tone) -> ColorToken {
+    match tone {
+        Tone::Neutral => ColorToken::Foreground,
+        Tone::Open | Tone::Pending => ColorToken::Pending,
+        Tone::Reached => ColorToken::Accent,
+        Tone::Decided => ColorToken::Success,
+        Tone::Failed => ColorToken::Danger,
+    }
+}
+
+/// Yes votes are amber until they have decided something, also in a count that has failed.
+pub(crate) fn yes_color(chart: &Chart) -> ColorToken {
+    match chart.count.tone {
+        tone @ (Tone::Reached | Tone::Decided) => color(tone),
+        _ => ColorToken::Pending,
+    }
+}

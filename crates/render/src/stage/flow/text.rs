@@ -1,0 +1,51 @@
+//! Fits the flowchart's text into its places. A truncated word or value would mislead, so a text of
+//! which no wording fits is left out.
+
+use quorate_core::i18n::{Lang, render, render_capitalized};
+use quorate_core::localized::LocalizedMsg;
+
+use crate::geometry::{Rect, point};
+use crate::layout::flow::LabelSlot;
+use crate::picture::{Anchor, ColorToken, Shape, TextStyle};
+use crate::stage::marks::centered_text;
+use crate::text_metrics::first_fitting;
+
+/// The space that text leaves free at each end of a box.
+const PADDING: f64 = 5.0;
+
+pub(super) fn phrases(wordings: &[LocalizedMsg], lang: Lang) -> impl Iterator<Item = String> {
+    wordings.iter().map(move |wording| render(wording, lang))
+}
+
+/// Returns the longest wording that fits, capitalized and centered in `area`.
+pub(super) fn line(
+    wordings: &[LocalizedMsg],
+    lang: Lang,
+    area: Rect,
+    size: f64,
+    color: ColorToken,
+) -> Option<Shape> {
+    let texts = wordings.iter().map(|text| render_capitalized(text, lang));
+    let (text, size) = first_fitting(texts, size, area.w - 2.0 * PADDING)?;
+    Some(centered_text(area.center(), &text, size, color))
+}
+
+/// Returns the first of `texts` that fits beside an edge.
+pub(super) fn label(
+    texts: impl IntoIterator<Item = String>,
+    LabelSlot { bounds, anchor }: LabelSlot,
+    size: f64,
+    color: ColorToken,
+) -> Option<Shape> {
+    let (text, size) = first_fitting(texts, size, bounds.w)?;
+    let x = match anchor {
+        Anchor::Start => bounds.x,
+        Anchor::Middle => bounds.center().x,
+        Anchor::End => bounds.right(),
+    };
+    Some(Shape::Text {
+        position: point(x, bounds.center().y + 0.36 * size),
+        text,
+        style: TextStyle::new(size, anchor, color).bold().halo(0.0),
+    })
+}

@@ -1,0 +1,152 @@
+//! Draws the flowchart of random runs, with 1 to 101 nodes on up to three sides.
+
+use std::collections::BTreeSet;
+
+use quorate_core::ids::NodeId;
+use quorate_render::geometry::Rect;
+use quorate_render::layout::{Disc, StageLayout};
+use quorate_run::{catalog, protocol_info, registry};
+use quorate_sim::action::Action;
+use quorate_sim::rng::{KeyedRng, RngPurpose};
+use quorate_sim::scenario::file::LayoutName;
+use quorate_test_support::{par_map, tier};
+use quorate_view::{ClusterView, cluster_view};
+
+use super::bounds::DrawingArea;
+use super::states::Demo;
+use super::{LAPTOP, PHONE, PROJECTOR, Problems, area};
+
+const ACTIONS_PER_RUN: usize = 12;
+const MAX_NODES: u64 = 101;
+/// Where every node sends to all others, larger clusters are left to the soak tests.
+const MAX_QUICK_BROADCAST_NODES: u64 = 22;
+
+/// The places that only the sides and the membership may change.
+type Places = (Vec<Disc>, Vec<Rect>, Vec<[Rect; 3]>);
+
+#[test]
+fn flowcharts_of_random_runs_keep_their_places() {
+    let has_flowchart = |id: &&str| {
+        let info = protocol_info(&catalog::default_for_protocol(id));
+        info.expect("the defaults are valid").counting.is_some()
+    };
+    let protocols = registry::PROTOCOLS.iter().map(|protocol| protocol.id);
+    let cases = protocols
+        .filter(has_flowchart)
+        .flat_map(|protocol| tier::seed_range(5, 60).map(move |seed| (protocol, seed)));
+    let side_counts = par_map(cases, |(protocol, seed)| check_run(protocol, seed));
+    let side_counts: BTreeSet<usize> = side_counts.into_iter().flatten().collect();
+    assert!(
+        side_counts.is_superset(&[1, 2, 3].into()),
+        "{side_counts:?}"
+    );
+}
+
+/// Checks the stage after each random action, and returns the numbers of charts that it had.
+fn check_run(protocol: &str, seed: u64) -> Vec<usize> {
+    let mut rng = KeyedRng::new(seed, RngPurpose::Command, protocol.len() as u64, 0);
+    let mut demo = open_random_size(protocol, seed, &mut rng);
+    let size = (
+        rng.between(360, 1_900) as f64,
+        rng.between(540, 1_000) as f64,
+    );
+    let areas = [LAPTOP, PROJECTOR, PHONE, area(size.0, size.1, None)];
+    let (mut problems, mut chart_counts) = (Problems::default(), Vec::new());
+    let mut before = cluster_view(&demo.run);
+    for step in 0..ACTIONS_PER_RUN {
+        random_action(&mut demo, &before, &mut rng);
+        let longest = [60, 200, 1_200][rng.between(0, 2) as usize];
+        demo.wait(rng.between(0, longest));
+        let cluster = cluster_view(&demo.run);
+        let name = format!(
+            "{protocol}, seed {seed}, {} nodes, action {step}",
+            cluster.nodes.len()
+        );
+        problems.check(&name, &demo.run, &cluster, LayoutName::Chart, &areas);
+        for area in areas {
+            let now = places(area, &cluster);
+            assert!(
+                now.is_some() || area.size == LAPTOP.size,
+                "{name}: no flowchart in {:?}",
+                area.size
+            );
+            if cluster.sides == before.sides && cluster.clients.len() == before.clients.len() {
+                assert_eq!(now, places(area, &before), "{name}: something has moved");
+            }
+            chart_counts.extend(now.map(|(.., charts)| charts.len()));
+        }
+        before = cluster;
+    }
+    problems.assert_none(ACTIONS_PER_RUN);
+    chart_counts
+}
+
+/// Consecutive seeds cover the smallest cluster, small ones, any size, and the largest.
+fn open_random_size(protocol: &str, seed: u64, rng: &mut KeyedRng) -> Demo {
+    let largest = match protocol {
+        "pbft" | "broadcast" => tier::quick_or_soak(MAX_QUICK_BROADCAST_NODES, MAX_NODES),
+        _ => MAX_NODES,
+    };
+    let wanted = match seed % 5 {
+        0 => 1,
+        1 => rng.between(2, 7),
+        2 => rng.between(5, 16),
+        3 => rng.between(8, largest),
+        _ => largest,
+    } as u8;
+    let mut sizes: Vec<u8> = (1..=MAX_NODES as u8).collect();
+    sizes.sort_by_key(|size| size.abs_diff(wanted));
+    let demo = sizes
+        .into_iter()
+        .find_map(|size| Demo::open(protocol, size));
+    demo.expect("the protocol allows some size")
+}
+
+fn random_action(demo: &mut Demo, cluster: &ClusterView, rng: &mut KeyedRng) {
+    let mut random_node = || NodeId(rng.between(0, cluster.nodes.len() as u64 - 1) as u8);
+    let (node, other) = (random_node(), random_node());
+    let leader = cluster.coordinator.unwrap_or(node);
+    let action = match rng.between(0, 11) {
+        0 => Action::Kill(node),
+        1 => Action::Kill(leader),
+        2 => Action::Restart(node),
+        3 => Action::Cut {
+            from: leader.into(),
+            to: other.into(),
+            both: rng.bernoulli_permille(500),
+        },
+        4 => Action::HealAll,
+        5..=7 if cluster.sides.len() == 1 => {
+            let sides = rng.between(2, 3);
+            let assignment: Vec<u8> = cluster
+                .nodes
+                .iter()
+                .map(|_| rng.between(0, sides - 1) as u8)
+                .collect();
+            // The first nodes make sure that no side is empty.
+            let side_of = |node: u8| {
+                if u64::from(node) < sides {
+                    node
+                } else {
+                    assignment[usize::from(node)]
+                }
+            };
+            return demo.partition(sides as u8, side_of);
+        }
+        _ => return demo.write(rng.between(0, cluster.clients.len() as u64 - 1) as u8),
+    };
+    // An action that does not apply, such as restarting a running node, only lets time pass.
+    demo.run.act(action).ok();
+}
+
+fn places(area: DrawingArea, cluster: &ClusterView) -> Option<Places> {
+    let StageLayout {
+        nodes,
+        clients,
+        flow,
+        ..
+    } = area.layout(cluster, LayoutName::Chart);
+    let charts = flow?.charts.into_iter();
+    let boxes = charts.map(|chart| [chart.collector, chart.count, chart.result]);
+    Some((nodes, clients, boxes.collect()))
+}

@@ -1,0 +1,163 @@
+//! The contents of one flowchart, from its top row to its bottom row.
+
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::localized::LocalizedMsg;
+
+use super::AttemptId;
+use crate::ShownTally;
+
+/// Ways to say one thing, from the longest to the shortest.
+pub type Wordings = Vec<LocalizedMsg>;
+
+/// The flowchart of one side of a partition, or of the whole cluster.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Chart {
+    /// `None` at rest, and for a vote that no client waits for.
+    pub request: Option<RequestEdges>,
+    pub collector: Collector,
+    /// Names the messages that the collector has sent to the voters.
+    pub broadcast: Wordings,
+    /// One entry for each node on the side, in order.
+    pub voters: Vec<Voter>,
+    /// The number of voters that are on other sides.
+    pub cut_off: u8,
+    pub count: CountBox,
+    pub result: ResultBox,
+    /// One entry for each of [`FlowView::steps`](super::FlowView::steps).
+    pub steps: Vec<StepState>,
+    /// The side's other recent attempts, in the order of their outcomes.
+    pub chips: Vec<Chip>,
+}
+
+/// The edge from a client to the collector, and the one from the result back to the client.
+#[derive(Clone, PartialEq, Debug)]
+pub struct RequestEdges {
+    pub client: ClientId,
+    pub label: Wordings,
+    pub request: Passage,
+    pub reply: Passage,
+    /// The reply says that the request has failed, or may have.
+    pub is_refused: bool,
+}
+
+/// What has passed over an edge.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Passage {
+    #[default]
+    Unused,
+    InFlight,
+    Delivered,
+    Lost,
+}
+
+/// The node that asks for votes and counts them.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Collector {
+    /// `None` while there is no leader, or if any node can take the next request.
+    pub node: Option<NodeId>,
+    pub title: Wordings,
+    /// The second line: the rounds of the attempt, the term, or a crash.
+    pub detail: Wordings,
+    /// The protocol needs a leader, and this side has none.
+    pub is_vacant: bool,
+}
+
+/// A node with its two edges. A node that has neither takes no part in the attempt.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Voter {
+    pub node: NodeId,
+    /// The edge from the collector.
+    pub ask: Option<Passage>,
+    /// The edge to the count.
+    pub vote: Option<Vote>,
+    pub tone: Tone,
+    /// Takes the place of the node's role, such as "own vote" or "not asked".
+    pub remark: Wordings,
+}
+
+/// A node's vote, as far as it has come.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Vote {
+    /// No vote has been called.
+    NotCalled,
+    /// The collector has not counted one.
+    Missing,
+    Lost,
+    Yes,
+    No,
+    /// It arrived after the count had reached its quorum.
+    Late,
+}
+
+/// The meaning of a mark's color.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Tone {
+    Neutral,
+    /// The outcome is still open.
+    Open,
+    /// A vote that has not decided anything, or an attempt whose outcome is unknown.
+    Pending,
+    /// A quorum for something other than a value, such as an election.
+    Reached,
+    Decided,
+    Failed,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct CountBox {
+    pub text: Wordings,
+    pub seats: Seats,
+    pub tone: Tone,
+    /// The count is one of many, because every node keeps its own.
+    pub is_one_of_many: bool,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub enum Seats {
+    None,
+    /// The quorum that the next request will need.
+    Empty {
+        required: u8,
+        total: u8,
+    },
+    Counted(Box<ShownTally>),
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct ResultBox {
+    pub text: Wordings,
+    pub tone: Tone,
+}
+
+/// The state of one link in the chain of steps.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum StepState {
+    NotReached,
+    Active,
+    Done,
+    /// The attempt has failed or is stuck in this step.
+    Halted,
+}
+
+/// One line about an attempt that the chart does not show.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Chip {
+    pub attempt: AttemptId,
+    pub text: Wordings,
+    pub tone: Tone,
+}
+
+impl Voter {
+    pub fn takes_part(&self) -> bool {
+        self.ask.is_some() || self.vote.is_some()
+    }
+}
+
+impl CountBox {
+    pub fn tally(&self) -> Option<&ShownTally> {
+        match &self.seats {
+            Seats::Counted(shown) => Some(shown),
+            Seats::None | Seats::Empty { .. } => None,
+        }
+    }
+}

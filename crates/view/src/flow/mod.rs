@@ -1,0 +1,138 @@
+//! The flowchart of one attempt: a client, the node that collects votes, the voters, the count and
+//! the result.
+//!
+//! A [`FlowView`] has the attempts of the [`Spotlight`], each with what has passed over its edges
+//! (`attempts`, `traffic`). [`ClusterView::chart`] turns the one that a side shows into a [`Chart`]
+//! (`builder`, `steps`, `text`), which both the stage and the Mermaid export draw.
+
+mod attempts;
+mod builder;
+mod chart;
+mod result;
+mod steps;
+mod text;
+mod traffic;
+
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::NodeId;
+use quorate_core::key;
+use quorate_core::op::RequestId;
+use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::tally::Subject;
+use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
+use quorate_run::Run;
+
+use crate::spotlight::{QuorumSize, Spotlight};
+use crate::{ClusterView, Side};
+use attempts::{Attempt, SideAttempts};
+use builder::ChartBuilder;
+pub use chart::{
+    Chart, Chip, Collector, CountBox, Passage, RequestEdges, ResultBox, Seats, StepState, Tone,
+    Vote, Voter, Wordings,
+};
+
+/// What the flowcharts of a cluster are built from.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FlowView {
+    /// The chain of steps: the protocol's phases, followed by recovery.
+    pub steps: Vec<TextKey>,
+    pub counting: Counting,
+    /// One entry for each of [`ClusterView::sides`].
+    sides: Vec<SideAttempts>,
+    /// The yes votes that a write needs and the number of voters, if they are fixed.
+    threshold: Option<(u8, u8)>,
+    vote_name: TextKey,
+    term_name: TextKey,
+}
+
+/// Identifies an attempt while its count changes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct AttemptId {
+    request: Option<RequestId>,
+    /// The collector and the subject of a vote that belongs to no request.
+    vote: Option<(NodeId, Subject)>,
+}
+
+/// The user's choice of an attempt. It lapses once another attempt becomes the most important one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct AttemptChoice {
+    shown: AttemptId,
+    instead_of: AttemptId,
+}
+
+/// What the user wants to see in the charts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ChartFocus {
+    /// Where every node counts, this node's count is shown.
+    pub selected: Option<NodeId>,
+    pub choice: Option<AttemptChoice>,
+}
+
+impl FlowView {
+    /// Returns `None` for a protocol in which no node counts anything.
+    pub(crate) fn new(
+        run: &Run,
+        info: &ProtocolInfo,
+        spotlight: &Spotlight,
+        sides: &[Side],
+    ) -> Option<FlowView> {
+        let counting = info.counting?;
+        let phases = info.phases.iter().map(|phase| phase.name);
+        Some(FlowView {
+            steps: phases.chain([key!("flow.step.recover")]).collect(),
+            counting,
+            sides: SideAttempts::of_all(run, spotlight, sides, counting),
+            threshold: threshold(run, info, spotlight),
+            vote_name: info.vote_name,
+            term_name: info.term_name,
+        })
+    }
+
+    /// Returns the choice that shows an attempt, unless the attempt is no longer recent.
+    pub fn choose(&self, attempt: AttemptId) -> Option<AttemptChoice> {
+        let side = self.sides.iter().find(|side| side.get(attempt).is_some())?;
+        Some(AttemptChoice {
+            shown: attempt,
+            instead_of: side.main()?.id,
+        })
+    }
+
+    fn shown(&self, side: usize, focus: ChartFocus) -> Option<&Attempt> {
+        let side = self.sides.get(side)?;
+        let main = side.main()?;
+        let choice = focus.choice.filter(|choice| choice.instead_of == main.id);
+        choice
+            .and_then(|choice| side.get(choice.shown))
+            .or(Some(main))
+    }
+
+    fn step_of(&self, phase: Phase) -> Option<usize> {
+        self.steps.iter().position(|name| *name == phase.name)
+    }
+}
+
+impl ClusterView {
+    /// Returns the flowchart of a side, or `None` if the protocol has none.
+    pub fn chart(&self, side: usize, focus: ChartFocus) -> Option<Chart> {
+        Some(ChartBuilder::new(self, side, focus)?.build())
+    }
+
+    /// Returns the node in the collector's box of [`ClusterView::chart`].
+    pub fn chart_collector(&self, side: usize, focus: ChartFocus) -> Option<NodeId> {
+        ChartBuilder::new(self, side, focus)?.collector_node()
+    }
+}
+
+/// The configured threshold no longer applies after a change of membership.
+fn threshold(run: &Run, info: &ProtocolInfo, spotlight: &Spotlight) -> Option<(u8, u8)> {
+    let quorums = info.intersections.first()?;
+    let quorum = &info.intersections.last()?.second.quorum;
+    let required = QuorumSize::votes_of(quorum);
+    let is_plain = *quorum == Quorum::of_size(required);
+    let membership = run.cursor().monitor.membership();
+    let is_current = membership.is_none_or(|members| {
+        members.voters.len() == quorums.nodes
+            && spotlight.quorum_sizes == [QuorumSize::Votes(required)]
+    });
+    (is_plain && is_current).then_some((required, quorums.nodes))
+}

@@ -1,0 +1,265 @@
+//! The last two rows of a chart: the count and the result.
+
+use quorate_core::i18n::format_assignment;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::{Command, Response};
+use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
+use quorate_protocol_api::view_model::Counting;
+
+use super::attempts::{Attempt, Request};
+use super::builder::ChartBuilder;
+use super::{CountBox, ResultBox, Seats, Tone, Wordings, text};
+use crate::spotlight::{ShownTally, Verdict};
+
+/// Returns the color of a tally's result. A program does not say what its replies amount to.
+pub(super) fn tone(shown: &ShownTally) -> Tone {
+    match shown.verdict {
+        Verdict::Counting => Tone::Open,
+        _ if matches!(shown.tally.subject, Subject::Replies { .. }) => Tone::Neutral,
+        Verdict::Committed if shown.tally.is_decision() => Tone::Decided,
+        Verdict::Committed | Verdict::Reached | Verdict::Elected => Tone::Reached,
+        Verdict::DecidedLater => Tone::Neutral,
+        Verdict::Stored | Verdict::Abandoned | Verdict::Unsupported { .. } => Tone::Pending,
+        Verdict::NoQuorum | Verdict::Rejected | Verdict::Discarded | Verdict::Lost => Tone::Failed,
+    }
+}
+
+impl ChartBuilder<'_> {
+    pub(super) fn count(&self) -> CountBox {
+        let is_one_of_many = self.flow.counting == Counting::EveryNode;
+        if let Some(shown) = self.tally() {
+            return CountBox {
+                text: text::count(shown, self.cluster.has_leader),
+                seats: Seats::Counted(Box::new(shown.clone())),
+                tone: tone(shown),
+                is_one_of_many,
+            };
+        }
+        let is_byzantine = self
+            .collector_node()
+            .is_some_and(|node| !self.node(node).twins.is_empty());
+        let is_answered = self
+            .request()
+            .is_some_and(|request| request.traffic.response.is_some());
+        let unit = self.flow.vote_name;
+        let (text, seats) = match self.flow.threshold {
+            _ if is_byzantine && self.attempt.is_some() => {
+                (vec![msg!("flow.count.hidden")], Seats::None)
+            }
+            _ if is_answered => (vec![msg!("flow.count.none")], Seats::None),
+            _ if self.flow.counting == Counting::Replies => (vec![msg!("tally.call")], Seats::None),
+            Some((required, total)) => {
+                let full = msg!("flow.count", count = required, total = total, unit = unit);
+                let short = msg!("area.count", count = required, total = total);
+                let question = |count| msg!("flow.count.at_least", count = count);
+                (
+                    vec![question(full), question(short)],
+                    Seats::Empty { required, total },
+                )
+            }
+            None => (vec![msg!("flow.count.enough")], Seats::None),
+        };
+        CountBox {
+            text,
+            seats,
+            tone: Tone::Neutral,
+            is_one_of_many,
+        }
+    }
+
+    pub(super) fn result(&self, attempt: Option<&Attempt>) -> ResultBox {
+        let request = attempt.and_then(|attempt| attempt.request.as_ref());
+        let (text, tone) = match (attempt.and_then(Attempt::tally), request) {
+            (Some(shown), _) => (self.verdict(shown, request), tone(shown)),
+            (None, Some(request)) => self.uncounted_result(request),
+            (None, None) if self.flow.counting == Counting::Replies => {
+                (vec![msg!("flow.result.program")], Tone::Neutral)
+            }
+            (None, None) => (vec![msg!("flow.result.at_rest")], Tone::Neutral),
+        };
+        ResultBox { text, tone }
+    }
+
+    fn uncounted_result(&self, request: &Request) -> (Wordings, Tone) {
+        let (text, tone) = match request.traffic.response {
+            Some(Response::Done { .. } | Response::Swapped { succeeded: true }) => {
+                let text = read_result(request).unwrap_or(msg!("flow.result.acknowledged"));
+                (text, Tone::Neutral)
+            }
+            Some(Response::Failed | Response::Swapped { .. }) => {
+                (msg!("flow.result.refused"), Tone::Failed)
+            }
+            _ if request.lacks_leader => (
+                msg!("flow.role.vacant", role = self.cluster.leader_name),
+                Tone::Failed,
+            ),
+            _ if request.state.answered.is_some() => (msg!("flow.result.none"), Tone::Pending),
+            _ if request.is_stuck => (msg!("flow.result.none_yet"), Tone::Pending),
+            _ => (msg!("flow.result.open"), Tone::Open),
+        };
+        (vec![text], tone)
+    }
+
+    /// Returns the verdict in a sentence, followed by its short form.
+    fn verdict(&self, shown: &ShownTally, request: Option<&Request>) -> Wordings {
+        let (tally, decided) = (&shown.tally, shown.decision_verb);
+        if let Subject::Replies { .. } = tally.subject {
+            return vec![match shown.verdict {
+                Verdict::Counting => msg!("flow.result.waiting"),
+                _ => msg!("flow.result.program"),
+            }];
+        }
+        let (node, command) = (tally.collector, tally.subject.command());
+        let about = |sentence: &dyn Fn(Command) -> LocalizedMsg, short: LocalizedMsg| {
+            command.map(sentence).into_iter().chain([short]).collect()
+        };
+        match shown.verdict {
+            Verdict::Counting => undecided(tally),
+            Verdict::Unsupported { .. } => vec![msg!("stage.verdict.unsupported")],
+            Verdict::Stored => about(
+                &|command| msg!("flow.result.stored", command = command),
+                msg!("area.stored"),
+            ),
+            Verdict::NoQuorum => self.no_quorum(tally),
+            Verdict::Rejected => vec![
+                msg!("flow.result.rejected", node = node),
+                msg!("stage.verdict.rejected"),
+            ],
+            Verdict::Abandoned => vec![
+                msg!("flow.result.abandoned", node = node),
+                msg!("stage.verdict.abandoned"),
+            ],
+            Verdict::Reached => {
+                let sentence = self.reached(shown, request);
+                sentence.into_iter().chain([msg!("area.reached")]).collect()
+            }
+            Verdict::Elected => vec![self.elected(shown), msg!("area.elected")],
+            Verdict::Committed => self.committed(shown, request),
+            Verdict::DecidedLater => about(
+                &|command| {
+                    msg!(
+                        "flow.result.decided_later",
+                        command = command,
+                        decided = decided
+                    )
+                },
+                msg!("stage.verdict.decided_later", decided = decided),
+            ),
+            Verdict::Discarded => about(
+                &|command| msg!("flow.result.discarded", command = command),
+                msg!("stage.verdict.discarded"),
+            ),
+            Verdict::Lost => {
+                let lost = command.into_iter().flat_map(|command| {
+                    [
+                        msg!("flow.result.lost", command = command),
+                        msg!("flow.result.lost.short", command = command),
+                    ]
+                });
+                lost.chain([msg!("stage.verdict.lost")]).collect()
+            }
+        }
+    }
+
+    fn no_quorum(&self, tally: &Tally) -> Wordings {
+        let lack = if tally.needs_majority() {
+            msg!("stage.verdict.no_majority")
+        } else {
+            msg!("stage.verdict.no_quorum")
+        };
+        let sentence = match (tally.subject, tally.subject.command()) {
+            (_, Some(command)) => msg!("flow.result.lacks", lack = lack.clone(), subject = command),
+            (Subject::ViewChange { view }, _) => {
+                let view = msg!("flow.term", name = self.flow.term_name, term = view);
+                msg!("flow.result.lacks", lack = lack.clone(), subject = view)
+            }
+            _ => msg!(
+                "flow.result.lacks.node",
+                lack = lack.clone(),
+                node = tally.collector
+            ),
+        };
+        vec![sentence, lack]
+    }
+
+    fn committed(&self, shown: &ShownTally, request: Option<&Request>) -> Wordings {
+        let (tally, decided) = (&shown.tally, shown.decision_verb);
+        let mut wordings = Vec::from_iter(request.and_then(read_result));
+        if let Some(command) = tally.subject.command() {
+            let is_alone = tally.yes.len() == 1 && tally.count().required == Some(1);
+            if shown.is_replaced() {
+                wordings.push(msg!(
+                    "flow.result.replaced",
+                    command = command,
+                    decided = decided
+                ));
+            } else if is_alone && self.cluster.nodes.len() > 1 {
+                wordings.push(msg!(
+                    "flow.result.alone",
+                    command = command,
+                    decided = decided,
+                    node = tally.collector
+                ));
+            }
+            wordings.push(msg!(
+                "flow.result.decided",
+                command = command,
+                decided = decided
+            ));
+        }
+        wordings.push(decided.into());
+        wordings
+    }
+
+    fn elected(&self, shown: &ShownTally) -> LocalizedMsg {
+        let (node, term) = (shown.tally.collector, shown.tally.subject.term());
+        let name = self.flow.term_name;
+        if self.leads(node) {
+            msg!("flow.result.leads", node = node, name = name, term = term)
+        } else {
+            msg!("flow.result.won", node = node, name = name, term = term)
+        }
+    }
+
+    /// Says what a quorum that decides nothing is good for.
+    fn reached(&self, shown: &ShownTally, request: Option<&Request>) -> Option<LocalizedMsg> {
+        let node = shown.tally.collector;
+        Some(match shown.tally.subject {
+            Subject::PreVote { .. } => msg!("flow.result.may_campaign", node = node),
+            Subject::Promises { .. } => msg!("flow.result.may_propose", node = node),
+            Subject::History { .. } => msg!("flow.result.synchronized", node = node),
+            Subject::Value {
+                kind: VoteKind::Prepare,
+                command,
+                ..
+            } => msg!("flow.result.prepared", command = command),
+            Subject::Query { .. } | Subject::WriteBack { .. } => read_result(request?)?,
+            _ => return None,
+        })
+    }
+}
+
+fn undecided(tally: &Tally) -> Wordings {
+    let sentence = match tally.subject {
+        Subject::Value { command, .. } => msg!("flow.result.open_for", command = command),
+        Subject::Election { .. } | Subject::Promises { slot: None, .. } => {
+            msg!("flow.result.campaigning", node = tally.collector)
+        }
+        _ => return vec![msg!("flow.result.waiting")],
+    };
+    vec![sentence, msg!("flow.result.open")]
+}
+
+/// Returns what a read has found, once its reply has been sent.
+fn read_result(request: &Request) -> Option<LocalizedMsg> {
+    let (Command::Read { key }, Response::Done { value }) =
+        (request.state.command, request.traffic.response?)
+    else {
+        return None;
+    };
+    Some(match value {
+        Some(value) => msg!("flow.result.read", value = format_assignment(key, value)),
+        None => msg!("flow.result.read_nothing"),
+    })
+}

@@ -1,0 +1,111 @@
+//! Lights the chain of steps for the attempt that a chart shows.
+
+use quorate_protocol_api::tally::Subject;
+use quorate_protocol_api::view_model::Phase;
+
+use super::attempts::Request;
+use super::builder::ChartBuilder;
+use super::traffic::VoteTraffic;
+use super::{Passage, StepState, Tone, result};
+use crate::spotlight::ShownTally;
+
+impl ChartBuilder<'_> {
+    pub(super) fn steps(&self) -> Vec<StepState> {
+        let mut steps = vec![StepState::NotReached; self.flow.steps.len()];
+        let Some(attempt) = &self.attempt else {
+            return steps;
+        };
+        let (phases, recovery) = steps.split_at_mut(self.flow.steps.len() - 1);
+        let start = self.flow.step_of(Phase::REQUEST).unwrap_or(0);
+        let answer = self.flow.step_of(Phase::ANSWER).unwrap_or(phases.len() - 1);
+        match (self.vote(), self.request()) {
+            // Some protocols have no step for an election.
+            (Some((shown, _)), _) if shown.tally.subject.is_election() => {
+                if shown.tally.phase < start {
+                    light_vote(phases, shown);
+                }
+            }
+            (Some((shown, traffic)), request) => {
+                light_vote(phases, shown);
+                // The leader may have been there from the start, and a write may skip its read.
+                phases[..start].fill(StepState::NotReached);
+                if matches!(shown.tally.subject, Subject::Store { .. })
+                    && traffic.earlier_rounds.is_empty()
+                {
+                    phases[start + 1..shown.tally.phase].fill(StepState::NotReached);
+                }
+                match request {
+                    Some(request) => self.light_conclusion(phases, answer, shown, traffic, request),
+                    None => phases[start] = StepState::NotReached,
+                }
+            }
+            (None, Some(request)) => {
+                phases[start] = match request.traffic.response {
+                    Some(_) => StepState::Done,
+                    None if request.is_stuck || request.state.answered.is_some() => {
+                        StepState::Halted
+                    }
+                    None => StepState::Active,
+                };
+                phases[answer] = reply_state(request);
+            }
+            (None, None) => {}
+        }
+        if attempt.is_recovery {
+            recovery.fill(StepState::Active);
+        }
+        steps
+    }
+
+    /// Lights the steps that follow the vote.
+    fn light_conclusion(
+        &self,
+        phases: &mut [StepState],
+        answer: usize,
+        shown: &ShownTally,
+        traffic: &VoteTraffic,
+        request: &Request,
+    ) {
+        let phase = shown.tally.phase;
+        if shown.tally.is_decision() {
+            for (index, state) in phases.iter_mut().enumerate().take(answer).skip(phase + 1) {
+                *state = if self.cluster.progress.is_active(index) {
+                    StepState::Active
+                } else {
+                    StepState::Done
+                };
+            }
+        }
+        phases[answer] = reply_state(request);
+        // Asynchronous replication comes after the reply, and no count waits for it.
+        if phase > answer {
+            let mut asks = traffic
+                .asked()
+                .iter()
+                .map(|node| traffic.exchange(node).ask);
+            if !asks.any(|ask| ask == Passage::Delivered) {
+                phases[phase] = StepState::Active;
+            }
+        }
+    }
+}
+
+/// Lights the step of a vote, after all earlier ones.
+fn light_vote(phases: &mut [StepState], shown: &ShownTally) {
+    let tally = &shown.tally;
+    phases[..tally.phase].fill(StepState::Done);
+    phases[tally.phase] = match result::tone(shown) {
+        _ if tally.outcome.is_success() => StepState::Done,
+        Tone::Open | Tone::Pending if tally.outcome.is_open() => StepState::Active,
+        _ => StepState::Halted,
+    };
+}
+
+fn reply_state(request: &Request) -> StepState {
+    match request.traffic.reply {
+        Passage::Unused => StepState::NotReached,
+        Passage::InFlight => StepState::Active,
+        Passage::Delivered => StepState::Done,
+        Passage::Lost => StepState::Halted,
+    }
+}

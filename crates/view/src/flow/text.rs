@@ -1,0 +1,175 @@
+//! The words for a chart's count, rounds, edges and chips.
+
+use quorate_core::i18n::TextKey;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::{key, msg};
+use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
+
+use super::Wordings;
+use super::traffic::VoteTraffic;
+use crate::spotlight::{ShownTally, Succession};
+
+/// Says what the collector has received, and what it needs. A finished count is in the past tense.
+pub(super) fn count(shown: &ShownTally, has_leader: bool) -> Wordings {
+    let (tally, node) = (&shown.tally, shown.tally.collector);
+    let (votes, total) = match tally.requirement {
+        // The count of a grid covers only its most complete line.
+        Requirement::Quorum(Quorum::Sets(_)) => (tally.yes.len(), tally.voters.len()),
+        _ => (tally.count().votes, tally.count().total),
+    };
+    let (count, short) = match tally.requirement {
+        Requirement::Joint { .. } => (tally.count_label(), tally.count_label()),
+        _ => (
+            msg!(
+                "flow.count",
+                count = votes,
+                total = total,
+                unit = unit(tally.subject)
+            ),
+            msg!("area.count", count = votes, total = total),
+        ),
+    };
+    // More copies can exist than the collector knows of.
+    let is_copy = unit(tally.subject) == VoteKind::Copy.plural_name();
+    let with_node = |count: LocalizedMsg| match (is_copy, shown.is_finished()) {
+        (false, false) => msg!("flow.count.has", node = node, count = count),
+        (false, true) => msg!("flow.count.got", node = node, count = count),
+        (true, false) => msg!("flow.count.knows", node = node, count = count),
+        (true, true) => msg!("flow.count.knew", node = node, count = count),
+    };
+    let with_need = |count: LocalizedMsg| match needed(tally, has_leader) {
+        Some(needed) if shown.is_finished() => {
+            msg!("flow.count.needed", count = count, needed = needed)
+        }
+        Some(needed) => msg!("flow.count.needs", count = count, needed = needed),
+        None => count,
+    };
+    let counts = [
+        with_node(count.clone()),
+        with_node(short.clone()),
+        count,
+        short.clone(),
+    ];
+    counts.into_iter().map(with_need).chain([short]).collect()
+}
+
+fn needed(tally: &Tally, has_leader: bool) -> Option<LocalizedMsg> {
+    let count = tally.count().required?;
+    Some(match (&tally.requirement, tally.subject) {
+        (Requirement::Joint { .. }, _) => msg!("flow.needed.joint"),
+        (Requirement::Quorum(Quorum::Sets(_)), _) => msg!("flow.needed.grid"),
+        (_, Subject::Query { .. }) if !has_leader => msg!("flow.needed.read", count = count),
+        (_, Subject::Store { .. } | Subject::WriteBack { .. }) => {
+            msg!("flow.needed.write", count = count)
+        }
+        (_, subject) if is_ballot(subject) => msg!("flow.needed.votes", count = count),
+        _ => msg!("flow.needed.other", count = count),
+    })
+}
+
+/// Returns whether the answers are votes in the everyday sense.
+fn is_ballot(subject: Subject) -> bool {
+    matches!(
+        subject,
+        Subject::PreVote { .. }
+            | Subject::Election { .. }
+            | Subject::ViewChange { .. }
+            | Subject::Value {
+                kind: VoteKind::Vote,
+                ..
+            }
+    )
+}
+
+/// Names the answers that a tally counts, in the plural.
+fn unit(subject: Subject) -> TextKey {
+    match subject {
+        Subject::PreVote { .. } | Subject::Election { .. } | Subject::ViewChange { .. } => {
+            key!("flow.unit.votes")
+        }
+        Subject::Value { kind, .. } => kind.plural_name(),
+        Subject::History { .. } => VoteKind::Copy.plural_name(),
+        Subject::Promises { .. } => key!("flow.unit.promises"),
+        Subject::Query { .. } | Subject::Replies { .. } => key!("flow.unit.replies"),
+        Subject::Epoch { .. } | Subject::Store { .. } | Subject::WriteBack { .. } => {
+            key!("flow.unit.acks")
+        }
+    }
+}
+
+/// Marks the collector's own diamond.
+pub(super) fn own_vote(subject: Subject) -> Wordings {
+    let full = match subject {
+        Subject::Value {
+            kind: VoteKind::Copy,
+            ..
+        }
+        | Subject::History { .. }
+        | Subject::Query { .. }
+        | Subject::Store { .. }
+        | Subject::WriteBack { .. } => Some(msg!("flow.own.copy")),
+        Subject::Replies { .. } => None,
+        _ => Some(msg!("flow.own.vote")),
+    };
+    full.into_iter().chain([msg!("flow.own")]).collect()
+}
+
+/// Lists the rounds of an attempt that has several, and ticks off those that are over.
+pub(super) fn rounds(tally: &Tally, earlier: &[Tally], steps: &[TextKey]) -> Wordings {
+    let has_next = match tally.subject {
+        Subject::Promises { slot, .. } => slot.is_some(),
+        Subject::Value { kind, .. } => matches!(kind, VoteKind::Prepare | VoteKind::Echo),
+        Subject::Query { command } => command.is_write(),
+        _ => false,
+    };
+    if earlier.is_empty() && !has_next {
+        return Vec::new();
+    }
+    let list = |has_counts: bool| {
+        let done = earlier.iter().map(|round| match steps[round.phase] {
+            name if has_counts => msg!(
+                "flow.round.counted",
+                round = name,
+                count = round.count_label()
+            ),
+            name => msg!("flow.round.done", round = name),
+        });
+        let current = match steps[tally.phase] {
+            name if tally.outcome.is_success() => msg!("flow.round.done", round = name),
+            name => name.into(),
+        };
+        let next = has_next.then(|| steps[tally.phase + 1].into());
+        let rounds = done.chain([current]).chain(next);
+        rounds.reduce(|first, second| msg!("flow.rounds", first = first, second = second))
+    };
+    [true, false].into_iter().filter_map(list).collect()
+}
+
+/// Names the collector's question, and the announcement that has followed it.
+pub(super) fn broadcast(traffic: &VoteTraffic) -> Wordings {
+    let both = traffic.question.clone().zip(traffic.announcement.clone());
+    let both = both.map(|(first, second)| msg!("flow.then", first = first, second = second));
+    both.into_iter().chain(traffic.question.clone()).collect()
+}
+
+/// Prefixes a result with its relation to the attempt that the chart shows, or with the title of a
+/// vote that is not about a value.
+pub(super) fn chip(shown: Option<&ShownTally>, result: Wordings) -> Wordings {
+    let (Some(shown), Some(full), Some(short)) = (shown, result.first(), result.last()) else {
+        return result;
+    };
+    let prefixed = match shown.succession {
+        Some(Succession::First { .. }) => msg!("flow.chip.earlier", result = full.clone()),
+        Some(Succession::Second { .. }) => msg!("flow.chip.later", result = full.clone()),
+        None if shown.tally.subject.command().is_some() => {
+            msg!("flow.chip.other", result = full.clone())
+        }
+        None => msg!(
+            "flow.chip.titled",
+            title = shown.title.clone(),
+            result = short.clone()
+        ),
+    };
+    [prefixed].into_iter().chain(result).collect()
+}

@@ -1,0 +1,242 @@
+//! What has passed over the edges of an attempt, according to the trace.
+//!
+//! This only explains where messages went. Whether a vote counts is for the tally to say.
+
+use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::Response;
+use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
+use quorate_protocol_api::view_model::{Counting, MessageKind, TallyView};
+use quorate_run::record::{RecordedMessage, TallyRecord};
+use quorate_run::{RequestState, Run};
+
+use super::Passage;
+use crate::DeliveryStatus;
+use crate::cluster::{message_kind, recorded_message_view};
+
+/// Limits on the messages and tally records that are searched, so that the cost of a chart does not
+/// grow with its age.
+const MAX_MESSAGES_SEARCHED: usize = 2_048;
+const MAX_RECORDS_SEARCHED: usize = 512;
+
+/// The messages between a collector and its voters.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(super) struct VoteTraffic {
+    /// When the collector began to count.
+    pub first_step: u64,
+    pub started_at: Micros,
+    /// The successful tallies that came before this one for the same request, oldest first.
+    pub earlier_rounds: Vec<Tally>,
+    /// The label of the message that asks for votes.
+    pub question: Option<LocalizedMsg>,
+    /// The label of the message that the collector sent on reaching its quorum.
+    pub announcement: Option<LocalizedMsg>,
+    /// Indexed by node, or empty if the messages are not known.
+    exchanges: Vec<Exchange>,
+}
+
+/// The collector's message to one node, and that node's answer.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub(super) struct Exchange {
+    pub ask: Passage,
+    pub answer: Passage,
+    /// The answer is an acknowledgment.
+    pub is_yes: bool,
+}
+
+/// The messages between a client and the cluster.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub(super) struct ClientTraffic {
+    /// The node to which the client last sent the request.
+    pub contacted: Option<NodeId>,
+    pub request: Passage,
+    pub reply: Passage,
+    pub response: Option<Response>,
+}
+
+impl VoteTraffic {
+    pub(super) fn new(run: &Run, view: &TallyView, counting: Counting) -> VoteTraffic {
+        let mut traffic = VoteTraffic {
+            first_step: view.step,
+            started_at: view.since,
+            exchanges: vec![Exchange::default(); run.cursor().world.nodes.len()],
+            ..VoteTraffic::default()
+        };
+        traffic.read_history(run, view);
+        traffic.read_messages(run, view, counting);
+        traffic
+    }
+
+    pub(super) fn exchange(&self, node: NodeId) -> Exchange {
+        self.exchanges
+            .get(node.index())
+            .copied()
+            .unwrap_or_default()
+    }
+
+    /// Returns the nodes to which the collector has sent its question.
+    pub(super) fn asked(&self) -> NodeSet {
+        let nodes = (0..).map(NodeId).zip(&self.exchanges);
+        let asked = nodes.filter(|(_, exchange)| exchange.ask != Passage::Unused);
+        asked.map(|(node, _)| node).collect()
+    }
+
+    fn read_history(&mut self, run: &Run, view: &TallyView) {
+        let tally = &view.tally;
+        let records = run
+            .trace()
+            .tallies
+            .of_collector(tally.collector, view.step + 1);
+        let mut has_found_start = false;
+        for TallyRecord {
+            step,
+            at,
+            tally: earlier,
+            ..
+        } in records.take(MAX_RECORDS_SEARCHED)
+        {
+            if earlier.is_same_attempt(tally) {
+                // A closed record ends an earlier attempt on the same subject.
+                has_found_start |= *step < view.step && !earlier.outcome.is_open();
+                if !has_found_start {
+                    (self.first_step, self.started_at) = (*step, *at);
+                }
+            } else if leads_to(earlier, self.earlier_rounds.first().unwrap_or(tally)) {
+                self.earlier_rounds.insert(0, earlier.clone());
+            }
+        }
+    }
+
+    fn read_messages(&mut self, run: &Run, view: &TallyView, counting: Counting) {
+        let tally = &view.tally;
+        let closed_at = (!tally.outcome.is_open()).then_some(view.step);
+        // A collector that needs no vote but its own sends the copies afterward.
+        let is_asynchronous = closed_at == Some(self.first_step);
+        let messages = messages_since(run, self.first_step);
+        for message in messages.filter(|message| message.key.from == tally.collector.into()) {
+            let Endpoint::Node(node) = message.key.to else {
+                continue;
+            };
+            let (kind, is_background) = message_kind(run, message);
+            let label = || Some(recorded_message_view(run, message).label);
+            if !is_asynchronous && closed_at.is_some_and(|step| message.send_step >= step) {
+                if closed_at == Some(message.send_step) && tally.is_decision() && !is_background {
+                    self.announcement = label();
+                }
+                break;
+            }
+            let is_question = match (is_background, tally.subject) {
+                // A leader confirms a read with heartbeats.
+                (true, Subject::PreVote { .. } | Subject::Query { .. }) => {
+                    message.send_step == self.first_step
+                }
+                (true, _) => false,
+                _ if counting == Counting::EveryNode => true,
+                _ => matches!(kind, MessageKind::Proposal | MessageKind::Poll),
+            };
+            if is_question {
+                self.question = self.question.take().or_else(label);
+                self.exchanges[node.index()].add(run, message);
+            }
+        }
+    }
+}
+
+impl Exchange {
+    /// Adds one of the collector's messages. A retry changes nothing until it has come further than
+    /// the messages before it, so that the edges do not flicker.
+    fn add(&mut self, run: &Run, ask: &RecordedMessage) {
+        let passage = passage(run, ask);
+        self.ask = furthest(self.ask, passage);
+        if passage != Passage::Delivered || self.answer == Passage::Delivered {
+            return;
+        }
+        let sent = messages_since(run, ask.status_step);
+        let mut sent = sent.take_while(|message| message.send_step == ask.status_step);
+        if let Some(answer) = sent.find(|message| message.key.to == ask.key.from) {
+            self.answer = furthest(self.answer, self::passage(run, answer));
+            self.is_yes = message_kind(run, answer).0 == MessageKind::Ack;
+        }
+    }
+}
+
+impl ClientTraffic {
+    /// `counted_at` is the step of the last change to the request's tally, after which a reply is
+    /// to be expected.
+    pub(super) fn new(run: &Run, request: &RequestState, counted_at: Option<u64>) -> ClientTraffic {
+        let mut traffic = ClientTraffic::default();
+        for message in messages_since(run, request.invoke_step) {
+            if matches!(message.body, MessageBody::Request { id, .. } if id == request.id) {
+                let passage = passage(run, message);
+                // Once a node counts for the request, what matters is how it got there.
+                if counted_at.is_none() || furthest(traffic.request, passage) == passage {
+                    (traffic.contacted, traffic.request) = (message.key.to.node(), passage);
+                }
+            }
+        }
+        for message in messages_since(run, counted_at.unwrap_or(request.invoke_step)) {
+            if let MessageBody::Response { id, response } = message.body
+                && id == request.id
+                && !matches!(response, Response::Redirect(_) | Response::Busy)
+            {
+                traffic.reply = furthest(traffic.reply, passage(run, message));
+                traffic.response = Some(response);
+            }
+        }
+        match request.answered.map(|(_, response)| response) {
+            // A client that has timed out ignores the reply.
+            Some(Response::Indeterminate) if traffic.response != Some(Response::Indeterminate) => {
+                traffic.reply = Passage::Unused;
+            }
+            None | Some(Response::Indeterminate) => {}
+            response => (traffic.reply, traffic.response) = (Passage::Delivered, response),
+        }
+        traffic
+    }
+}
+
+/// Returns whether `earlier` is the round whose quorum allowed `later` to begin.
+fn leads_to(earlier: &Tally, later: &Tally) -> bool {
+    let is_same_series = match (earlier.subject, later.subject) {
+        // A proposer may have had to adopt the value of another request.
+        (
+            Subject::Promises { round, slot },
+            Subject::Value {
+                kind: VoteKind::Accept,
+                ..
+            },
+        ) => (round, slot) == (later.subject.term(), later.subject.slot()),
+        _ => later.request.is_some() && earlier.request == later.request,
+    };
+    is_same_series && earlier.outcome.is_success() && earlier.phase < later.phase
+}
+
+/// Returns the first messages that were sent from `step` on and before the cursor, in order.
+fn messages_since(run: &Run, step: u64) -> impl Iterator<Item = &RecordedMessage> {
+    let (trace, end) = (run.trace(), run.cursor().world.messages_sent());
+    let first = trace.event(step).map_or(end, |event| event.first_message);
+    let numbers = (first..end).take(MAX_MESSAGES_SEARCHED);
+    numbers.filter_map(|number| trace.message(number))
+}
+
+/// The trace may already know what becomes of a message after the cursor.
+fn passage(run: &Run, message: &RecordedMessage) -> Passage {
+    let position = run.position();
+    match message.status {
+        _ if message.status_step >= position.step => Passage::InFlight,
+        DeliveryStatus::Delivered(_) => Passage::Delivered,
+        DeliveryStatus::Lost(at, _) if at <= position.at => Passage::Lost,
+        _ => Passage::InFlight,
+    }
+}
+
+fn furthest(a: Passage, b: Passage) -> Passage {
+    let rank = |passage: &Passage| match passage {
+        Passage::Unused => 0,
+        Passage::InFlight => 1,
+        Passage::Lost => 2,
+        Passage::Delivered => 3,
+    };
+    std::cmp::max_by_key(a, b, rank)
+}
