@@ -44,6 +44,17 @@ impl Viewport {
         }
     }
 
+    /// Returns the same pixels with smaller units, unless the units are at their nominal size or
+    /// larger. `factor` is less than 1.
+    pub(crate) fn zoomed_out(self, factor: f64) -> Option<Viewport> {
+        (self.scale < 1.0).then(|| Viewport {
+            width: self.width / factor,
+            height: self.height / factor,
+            scale: self.scale * factor,
+            client_button_height: self.client_button_height / factor,
+        })
+    }
+
     pub fn bounds(self) -> Rect {
         Rect {
             x: 0.0,

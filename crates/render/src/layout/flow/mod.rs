@@ -30,6 +30,8 @@ const MAX_COUNT_WIDTH: f64 = 420.0;
 const STEPS_WIDTH: f64 = 122.0;
 /// The narrowest stage that has the chain of steps beside its chart.
 const MIN_WIDTH_FOR_STEPS: f64 = 560.0;
+/// A low stage, such as that above a panel on a phone, shrinks its chart before it gives up on it.
+const ZOOM_FACTORS: [f64; 2] = [0.9, 0.8];
 /// The space between a group of clients and its frame.
 const GROUP_PADDING: f64 = 3.0;
 
@@ -135,7 +137,21 @@ impl StageLayout {
     }
 
     /// Returns `None` if the stage is too low for the flowchart.
-    pub(super) fn with_flow(mut self) -> Option<StageLayout> {
+    pub(super) fn with_flow(self) -> Option<StageLayout> {
+        let smaller = ZOOM_FACTORS.map(|factor| self.viewport.zoomed_out(factor));
+        let mut viewports = [self.viewport]
+            .into_iter()
+            .chain(smaller.into_iter().flatten());
+        viewports.find_map(|viewport| {
+            StageLayout {
+                viewport,
+                ..self.clone()
+            }
+            .with_charts()
+        })
+    }
+
+    fn with_charts(mut self) -> Option<StageLayout> {
         let regions = self.divide_into_regions();
         let mut areas: Vec<Rect> = regions.iter().map(|(_, bounds)| inset(*bounds)).collect();
         let steps = self.has_room_for_steps(&areas).then(|| {
