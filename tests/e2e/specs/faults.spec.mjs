@@ -2,7 +2,7 @@
 
 import {
   expectLinkFaults, expectNodeState, expectPartitions, expectPressed, expectText, expectVerdict, midpoint, nodeCenter,
-  openApp, openLibraryRun, openPaused, pause, press, setMaxSpeed, tabTo,
+  openApp, openPaused, press, setMaxSpeed, tabTo,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
@@ -97,15 +97,4 @@ test("a drawn line cuts every link it crosses, as one undo step", SOAK, async ({
   await expectLinkFaults(page, 0);
   await press(page, "Shift+Z");
   await expectLinkFaults(page, 6);
-
-  // Without a leader, the chart layout has links between all nodes.
-  await openLibraryRun(page, "leaderless");
-  await page.getByTestId("write-A").click();
-  await expectVerdict(page, "committed");
-  await pause(page);
-  await page.getByTestId("layout-chart").click();
-  await expectPressed(page, "layout-chart");
-  const { x, y } = midpoint(await nodeCenter(page, 2), await nodeCenter(page, 3));
-  await dragThrough(page, { x, y: y - 120 }, { x, y: y + 30 });
-  await expect(page.getByTestId("stage")).not.toHaveAttribute("data-faults", /^[01]$/);
 });

@@ -4,6 +4,7 @@ mod after_heal;
 mod asymmetric_partitions;
 mod availability_status;
 mod claims;
+mod flow;
 mod happens_before;
 mod rules;
 mod status_line;

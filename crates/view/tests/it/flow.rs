@@ -1,0 +1,237 @@
+//! Tests of what the flowchart says about an attempt.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::op::{Command, Key};
+use quorate_run::catalog::BUILT_IN_SCENARIOS;
+use quorate_run::{Run, catalog};
+use quorate_sim::action::Action;
+use quorate_test_support::{millis, open_scenario, scenario_with};
+use quorate_view::cluster_view;
+use quorate_view::flow::{Chart, ChartFocus, Passage, StepState, Tone, Vote, Wordings};
+
+fn wait(run: &mut Run, ms: u64) {
+    run.advance_to(run.position().at.saturating_add(millis(ms)));
+}
+
+/// Returns an idle run that has had time to elect a leader.
+fn settled_run(protocol: &str, params: &[(&str, &str)]) -> Run {
+    let mut scenario = scenario_with(protocol, params);
+    scenario.schedule.clear();
+    let mut run = open_scenario(&scenario);
+    wait(&mut run, 3_000);
+    run
+}
+
+fn leaderless_vote() -> Run {
+    settled_run("vote", &[("mode", "leaderless"), ("nodes", "5")])
+}
+
+fn act(run: &mut Run, action: Action) {
+    run.act(action).expect("the action applies");
+}
+
+fn write(run: &mut Run, client: u8, node: NodeId, value: u32) {
+    let request = Action::RequestOnce {
+        client: ClientId(client),
+        node: Some(node),
+        command: Command::Write { key: Key(0), value },
+    };
+    act(run, request);
+}
+
+fn chart_of(run: &Run, side: usize) -> Chart {
+    let chart = cluster_view(run).chart(side, ChartFocus::default());
+    chart.expect("the protocol has a flowchart")
+}
+
+/// Advances the run until its chart meets a condition, and returns that chart.
+fn play_until(run: &mut Run, condition: impl Fn(&Chart) -> bool) -> Chart {
+    let found = (0..2_000).find_map(|_| {
+        wait(run, 1);
+        Some(chart_of(run, 0)).filter(&condition)
+    });
+    found.expect("the chart comes to meet the condition")
+}
+
+fn english(wordings: &Wordings) -> String {
+    render(&wordings[0], Lang::En)
+}
+
+fn count_votes(chart: &Chart, vote: Vote) -> usize {
+    let voters = chart.voters.iter();
+    voters.filter(|voter| voter.vote == Some(vote)).count()
+}
+
+#[test]
+fn voters_turn_green_only_once_they_learn_of_the_commit() {
+    let mut run = leaderless_vote();
+    assert_eq!(
+        english(&chart_of(&run, 0).count.text),
+        "At least 3 of 5 votes?"
+    );
+    write(&mut run, 0, NodeId(0), 7);
+    let green = |chart: &Chart| -> NodeSet {
+        let voters = chart
+            .voters
+            .iter()
+            .filter(|voter| voter.tone == Tone::Decided);
+        voters.map(|voter| voter.node).collect()
+    };
+    let at_quorum = play_until(&mut run, |chart| chart.result.tone == Tone::Decided);
+    assert_eq!(green(&at_quorum), NodeSet::EMPTY.with(NodeId(0)));
+    assert_eq!(count_votes(&at_quorum, Vote::Late), 0);
+
+    wait(&mut run, 500);
+    let chart = chart_of(&run, 0);
+    assert_eq!(
+        english(&chart.count.text),
+        "Node 1 got 3 of 5 votes, needed 3"
+    );
+    assert_eq!(
+        (green(&chart).len(), count_votes(&chart, Vote::Late)),
+        (3, 2)
+    );
+    assert_eq!(
+        chart.request.map(|edges| edges.reply),
+        Some(Passage::Delivered)
+    );
+}
+
+#[test]
+fn rewound_chart_does_not_show_what_happens_later() {
+    let mut run = leaderless_vote();
+    act(&mut run, Action::Kill(NodeId(4)));
+    write(&mut run, 0, NodeId(0), 7);
+    let proposing = play_until(&mut run, |chart| chart.count.tally().is_some());
+    let step = run.position().step;
+    wait(&mut run, 500);
+    assert_eq!(chart_of(&run, 0).voters[4].ask, Some(Passage::Lost));
+    run.seek_to_step(step);
+    assert_eq!(chart_of(&run, 0), proposing);
+    assert_eq!(proposing.voters[4].ask, Some(Passage::InFlight));
+}
+
+#[test]
+fn each_side_has_its_own_result_and_a_heal_keeps_both() {
+    let mut run = leaderless_vote();
+    for (client, node) in [(ClientId(0), NodeId(0)), (ClientId(1), NodeId(4))] {
+        act(&mut run, Action::PlaceClient { client, node });
+    }
+    act(
+        &mut run,
+        Action::Partition([NodeId(3), NodeId(4)].into_iter().collect()),
+    );
+    write(&mut run, 0, NodeId(0), 1);
+    write(&mut run, 1, NodeId(4), 2);
+    wait(&mut run, 600);
+    let [majority, minority] = [0, 1].map(|side| chart_of(&run, side));
+    assert_eq!(
+        (english(&majority.result.text).as_str(), majority.cut_off),
+        ("x = 1 is committed", 2)
+    );
+    assert_eq!(
+        (english(&minority.result.text).as_str(), minority.cut_off),
+        ("no majority for x = 2", 3)
+    );
+    assert!(minority.steps.contains(&StepState::Halted));
+
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 3_000);
+    let (cluster, chart) = (cluster_view(&run), chart_of(&run, 0));
+    let choice = cluster
+        .flow
+        .as_ref()
+        .and_then(|flow| flow.choose(chart.chips[0].attempt));
+    let focus = ChartFocus {
+        choice,
+        selected: None,
+    };
+    assert_eq!(chart.collector.node, Some(NodeId(4)));
+    assert_eq!(cluster.chart_collector(0, focus), Some(NodeId(0)));
+
+    // The choice lapses with the next request.
+    write(&mut run, 0, NodeId(2), 3);
+    wait(&mut run, 500);
+    assert_eq!(
+        cluster_view(&run).chart_collector(0, focus),
+        Some(NodeId(2))
+    );
+}
+
+#[test]
+fn chart_outlives_its_collector_until_an_election_replaces_it() {
+    let mut run = settled_run("raft", &[("nodes", "5")]);
+    let leader = cluster_view(&run).coordinator.expect("there is a leader");
+    write(&mut run, 0, leader, 7);
+    wait(&mut run, 500);
+    act(&mut run, Action::Kill(leader));
+    let chart = chart_of(&run, 0);
+    assert_eq!(chart.collector.node, Some(leader));
+    assert_eq!(english(&chart.collector.detail), "down");
+    assert_eq!(english(&chart.result.text), "x = 7 is committed");
+
+    let election = play_until(&mut run, |chart| chart.collector.node != Some(leader));
+    assert!(english(&election.collector.title).starts_with("candidate: "));
+    assert_eq!(election.steps.last(), Some(&StepState::Active));
+    wait(&mut run, 3_000);
+    assert!(english(&chart_of(&run, 0).result.text).contains(" leads term "));
+}
+
+#[test]
+fn asynchronous_replication_has_its_result_before_any_copy_arrives() {
+    let mut run = settled_run("primary_backup", &[]);
+    write(&mut run, 0, NodeId(0), 7);
+    let chart = play_until(&mut run, |chart| chart.result.tone == Tone::Decided);
+    assert_eq!(
+        english(&chart.result.text),
+        "x = 7 is committed by node 1 alone"
+    );
+    let mut replicas = chart.voters[1..].iter();
+    assert!(replicas.all(|voter| voter.ask != Some(Passage::Delivered)));
+}
+
+#[test]
+fn selected_node_is_the_collector_where_every_node_counts() {
+    let mut run = settled_run("pbft", &[]);
+    write(&mut run, 0, NodeId(0), 7);
+    wait(&mut run, 500);
+    let cluster = cluster_view(&run);
+    for selected in cluster.nodes.iter().map(|node| Some(node.id)) {
+        let chart = cluster.chart(
+            0,
+            ChartFocus {
+                selected,
+                choice: None,
+            },
+        );
+        let chart = chart.expect("PBFT has a flowchart");
+        assert_eq!(chart.collector.node, selected);
+        assert!(chart.count.is_one_of_many);
+    }
+}
+
+#[test]
+fn python_program_shows_replies_but_no_verdict() {
+    let mut entries = BUILT_IN_SCENARIOS.iter();
+    let entry = entries.find(|entry| entry.id == "python-majority-write");
+    let mut run = open_scenario(&entry.expect("the scenario exists").scenario());
+    let chart = play_until(&mut run, |chart| {
+        let counted = chart.count.tally();
+        counted.is_some_and(|shown| shown.tally.outcome.is_success())
+    });
+    assert_eq!(english(&chart.count.text), "Node 1 got 2 of 3 replies");
+    assert_eq!(
+        (english(&chart.result.text).as_str(), chart.result.tone),
+        ("up to the program", Tone::Neutral)
+    );
+    assert!(chart.request.is_some());
+}
+
+#[test]
+fn protocols_without_tallies_have_no_flowchart() {
+    for protocol in ["blockchain", "lock", "queue"] {
+        let run = open_scenario(&catalog::default_for_protocol(protocol));
+        assert_eq!(cluster_view(&run).flow, None, "{protocol}");
+    }
+}
