@@ -2,16 +2,21 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
+use quorate_render::export::flowchart::flowchart;
 use quorate_session::badge::Badge;
 use quorate_session::input::commands::heal_all;
-use quorate_session::{Intent, Panel, View};
+use quorate_session::{Intent, Panel, Selection, View};
+use quorate_sim::scenario::file::LayoutName;
 use quorate_view::cluster_sizes::ClusterSizes;
+use quorate_view::flow::ChartFocus;
 use yew::prelude::*;
 
 use super::App;
+use crate::browser::clipboard;
 use crate::context::Button;
 use crate::shell::{ClusterControls, Menu, Toolbar, TopBar, layout_switcher};
 use crate::stage::compare::SideScope;
+use crate::widgets::CopyMermaid;
 use crate::widgets::icons::{Icon, outline_icon};
 
 impl App {
@@ -57,6 +62,24 @@ impl App {
         html! { <Menu view={session.view()} theme={session.theme()} {next_layout} is_open={session.is_menu_open()} /> }
     }
 
+    /// Returns a callback that copies the flowchart as the stage shows it.
+    fn copy_flowchart(&self) -> Callback<Callback<bool>> {
+        let (active, lang) = (self.session.active_run(), self.session.lang());
+        let cluster = active.panels.cluster.clone();
+        let focus = ChartFocus {
+            selected: match active.selection {
+                Selection::Node(node) => Some(node),
+                _ => None,
+            },
+            choice: active.shown_attempt,
+        };
+        Callback::from(move |on_done: Callback<bool>| {
+            if let Some(text) = flowchart(&cluster, focus, lang) {
+                clipboard::copy(&text, move |succeeded| on_done.emit(succeeded));
+            }
+        })
+    }
+
     pub(super) fn toolbar(&self) -> Html {
         let session = &self.session;
         let (active, lang) = (session.active_run(), session.lang());
@@ -69,6 +92,9 @@ impl App {
         html! {
             <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()} node_count={cluster.nodes.len()}>
                 <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
+                if is_exploring && active.layout == LayoutName::Chart && cluster.flow.is_some() {
+                    <CopyMermaid id="flow-copy" on_copy={self.copy_flowchart()} />
+                }
                 { layout_switcher(active.layout, cluster.layouts(), lang) }
                 if is_exploring {
                     <Button id="panel-open" class="tool panel-open" intent={Intent::Panel((!is_open).then_some(Panel::Sequence))} expanded={is_open}>

@@ -1,5 +1,6 @@
 //! Small widgets and helpers shared by the panels.
 
+mod copy_mermaid;
 pub(crate) mod dialog;
 pub(crate) mod icons;
 pub mod number_field;
@@ -11,6 +12,8 @@ use quorate_protocol_api::view_model::SemanticColor;
 use quorate_view::status::StatusKind;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
+
+pub(crate) use copy_mermaid::CopyMermaid;
 
 /// Renders text in which `**` delimits bold spans and backticks delimit code. HTML is escaped.
 pub(crate) fn inline_markup(text: &str) -> Html {

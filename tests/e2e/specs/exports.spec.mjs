@@ -4,8 +4,8 @@
 import { createRequire } from "node:module";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  closeDialog, download, openApp, openLibraryRun, openPaused, openShareDialog, press, readRun, repeat, setMaxSpeed,
-  waitForRun,
+  closeDialog, download, openApp, openLibraryRun, openPaused, openScenario, openShareDialog, press, readRun, repeat,
+  setMaxSpeed, waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CHINESE_TEXT, CLIPBOARD_PERMISSIONS } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -13,7 +13,7 @@ import { SOAK, expect, test } from "../support/fixtures.mjs";
 const MERMAID_JS = createRequire(import.meta.url).resolve("@mermaid-js/tiny/dist/mermaid.tiny.js");
 
 /** Mermaid's diagram type for each export format. */
-const MERMAID_TYPES = { sequence: "sequence", phases: "flowchart-v2" };
+const MERMAID_TYPES = { sequence: "sequence", flowchart: "flowchart-v2" };
 
 const save = (page, button = "save-export") => download(page, () => page.getByTestId(button).click());
 
@@ -42,6 +42,46 @@ test("Mermaid renders a saved sequence diagram", async ({ page, newUserPage }) =
   const viewer = await loadMermaid(await newUserPage());
   const svg = await viewer.evaluate(async (text) => (await globalThis.mermaid.render("diagram", text)).svg, file.text);
   for (const label of ["Client A", "Node 5", "Propose x = 7"]) expect(svg).toContain(label);
+});
+
+test.describe("the copied flowchart", () => {
+  test.use({ permissions: CLIPBOARD_PERMISSIONS });
+
+  /** Returns the flowchart of a vote in which the last two nodes are cut off from a write. */
+  async function copyFlowchart(page, nodes, lang) {
+    const write = { request: { client: "A", node: 1, command: { write: { key: "x", value: 7 } } } };
+    const plan = [{ at: 0, action: { partition: [nodes - 1, nodes] } }, { at: 1000, action: write }];
+    await openApp(page, "?view=explore");
+    await setMaxSpeed(page);
+    await openScenario(page, { version: 2, protocol: "vote", params: { mode: "leaderless", nodes }, layout: "chart", plan });
+    await expect(page.locator(".quorum")).toBeVisible();
+    if (lang === "zh") {
+      await press(page, "l");
+      await expect(page.locator(".quorum")).toContainText(CHINESE_TEXT);
+    }
+    await page.getByTestId("flow-copy").click();
+    await expect(page.getByTestId("flow-copy")).not.toContainText("Mermaid");
+    return page.evaluate(() => navigator.clipboard.readText());
+  }
+
+  const CASES = [
+    { nodes: 5, lang: "zh", labels: ["协调者：节点 1", "2 个被隔离"], result: "x = 7 已提交" },
+    { nodes: 101, lang: "en", labels: ["Node 101", "Node 1 got 51 of 101 votes, needed 51"], result: "x = 7 is committed" },
+  ];
+  for (const { nodes, lang, labels, result } of CASES) {
+    test(`is rendered by Mermaid with ${nodes} nodes in ${lang}`, async ({ page, newUserPage }) => {
+      const text = await copyFlowchart(page, nodes, lang);
+      const viewer = await loadMermaid(await newUserPage());
+      await viewer.evaluate(async (text) => {
+        document.body.innerHTML = (await globalThis.mermaid.render("diagram", text)).svg;
+      }, text);
+      // Each side also has a hexagon.
+      await expect(viewer.locator(".node polygon")).toHaveCount(nodes + 2);
+      for (const label of labels) await expect(viewer.locator("svg")).toContainText(label);
+      await expect(viewer.locator(".node", { hasText: result }).locator("rect").first()).toHaveCSS("fill", "rgb(8, 112, 79)");
+      await expect(viewer.locator("path[marker-end*=cross]")).toHaveCount(2);
+    });
+  }
 });
 
 // One eventful scenario per protocol.
@@ -173,10 +213,10 @@ test("data is exported as JSON or CSV, and text can be copied", SOAK, async ({ p
   expect(rows[1][2]).toBe("x = 7");
   for (const row of rows) expect(row).toHaveLength(7);
 
-  await page.getByTestId("export-phases").check();
+  await page.getByTestId("export-flowchart").check();
   await page.getByTestId("copy-export").click();
   await expect(page.getByTestId("notice")).toBeVisible();
-  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^flowchart LR/);
+  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^graph TB/);
 });
 
 test.describe("on a phone in Chinese", () => {

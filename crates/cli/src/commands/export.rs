@@ -25,7 +25,7 @@ const LAYOUTS: [(&str, LayoutName); 3] = [
 #[command(after_long_help = "\
 Formats:
   mermaid    Mermaid sequence diagram
-  flowchart  Mermaid flowchart of the protocol's phases
+  flowchart  Mermaid flowchart of the latest attempt
   svg        Space-time diagram
   stage      SVG picture of the cluster at the end of the run
   json       All events

@@ -1,4 +1,4 @@
-//! Exports sequence diagrams and flowcharts in [Mermaid](https://mermaid.js.org) syntax.
+//! Exports sequence diagrams and chains of phases in [Mermaid](https://mermaid.js.org) syntax.
 
 use std::fmt::Write;
 
@@ -115,7 +115,7 @@ fn note_statement(
 pub(crate) fn phase_flowchart(run: &Run, lang: Lang) -> String {
     let spec = run.protocol_info();
     let progress = cluster_view(run).progress;
-    let mut out = String::from("flowchart LR\n");
+    let mut out = String::from("graph TB\n");
     for (index, phase) in spec.phases.iter().enumerate() {
         let name = escape(t(lang, phase.name));
         let done = progress.is_completed(index) && !progress.is_active(index);
@@ -144,7 +144,7 @@ fn participant_id(lifeline: &Lifeline) -> String {
 }
 
 /// Replaces characters that would end a statement or start markup with Mermaid entity codes.
-fn escape(text: &str) -> String {
+pub(super) fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for ch in text.chars() {
         match ch {

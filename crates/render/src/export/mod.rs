@@ -5,6 +5,7 @@
 pub mod animation;
 mod csv;
 mod diagram;
+pub mod flowchart;
 mod json;
 pub mod mermaid;
 pub mod options;
@@ -16,6 +17,8 @@ use quorate_core::ids::Micros;
 use quorate_run::Run;
 use quorate_run::probe::diagnose;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::diagnosed_cluster_view;
+use quorate_view::flow::ChartFocus;
 use quorate_view::sequence::{Detail, sequence};
 
 use crate::picture::{Picture, Theme};
@@ -24,8 +27,8 @@ use crate::picture::{Picture, Theme};
 pub enum ExportFormat {
     /// The messages, as a Mermaid `sequenceDiagram`.
     Sequence,
-    /// The protocol's phases, as a Mermaid `flowchart`.
-    Phases,
+    /// The flowchart at the cursor, as a Mermaid `graph`. A protocol without one has its phases.
+    Flowchart,
     /// The space-time diagram, as SVG.
     Diagram,
     /// The stage at the cursor, as SVG.
@@ -39,7 +42,7 @@ pub enum ExportFormat {
 /// Each format with its CLI name and file extension.
 pub const FORMATS: [(ExportFormat, &str, &str); 6] = [
     (ExportFormat::Sequence, "mermaid", "mmd"),
-    (ExportFormat::Phases, "flowchart", "mmd"),
+    (ExportFormat::Flowchart, "flowchart", "mmd"),
     (ExportFormat::Diagram, "svg", "svg"),
     (ExportFormat::Stage, "stage", "svg"),
     (ExportFormat::Json, "json", "json"),
@@ -55,7 +58,7 @@ pub struct TimeSpan {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RenderOptions {
-    /// The time range to export. The stage and phase formats use the cursor instead.
+    /// The time range to export. The stage and the flowchart use the cursor instead.
     pub span: TimeSpan,
     pub lang: Lang,
     pub theme: Theme,
@@ -97,7 +100,11 @@ pub fn export(run: &Run, format: ExportFormat, options: RenderOptions) -> String
             };
             mermaid::sequence_diagram(&sequence(run, span.from, span.to, detail), lang)
         }
-        ExportFormat::Phases => mermaid::phase_flowchart(run, lang),
+        ExportFormat::Flowchart => {
+            let cluster = diagnosed_cluster_view(run, Some(&diagnose(run)));
+            let chart = flowchart::flowchart(&cluster, ChartFocus::default(), lang);
+            chart.unwrap_or_else(|| mermaid::phase_flowchart(run, lang))
+        }
         ExportFormat::Json => json::run_json(run, span, lang),
         ExportFormat::Csv => csv::history_csv(run, lang),
         ExportFormat::Diagram | ExportFormat::Stage => export_picture(run, format, options)
@@ -120,8 +127,9 @@ pub fn export_picture(run: &Run, format: ExportFormat, options: RenderOptions) -
                 options.pending_quiz_at,
             ))
         }
-        ExportFormat::Sequence | ExportFormat::Phases | ExportFormat::Json | ExportFormat::Csv => {
-            None
-        }
+        ExportFormat::Sequence
+        | ExportFormat::Flowchart
+        | ExportFormat::Json
+        | ExportFormat::Csv => None,
     }
 }

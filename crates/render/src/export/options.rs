@@ -24,8 +24,8 @@ pub enum ExportKind {
     Diagram,
     /// The messages, as a Mermaid sequence diagram.
     Sequence,
-    /// The protocol's phases, as a Mermaid flowchart.
-    Phases,
+    /// The current attempt, as a Mermaid flowchart.
+    Flowchart,
     /// The client history, as CSV.
     History,
     /// The run's events and messages, as JSON.
@@ -41,7 +41,7 @@ impl ExportKind {
         ExportKind::Gif,
         ExportKind::Diagram,
         ExportKind::Sequence,
-        ExportKind::Phases,
+        ExportKind::Flowchart,
         ExportKind::History,
         ExportKind::Run,
     ];
@@ -53,7 +53,7 @@ impl ExportKind {
             ExportKind::Stage => "stage",
             ExportKind::Diagram => "diagram",
             ExportKind::Sequence => "sequence",
-            ExportKind::Phases => "phases",
+            ExportKind::Flowchart => "flowchart",
             ExportKind::History => "history",
             ExportKind::Run => "run",
             ExportKind::Gif => "film",
@@ -67,7 +67,7 @@ impl ExportKind {
             ExportKind::Stage => (key!("export.stage"), key!("export.stage.hint")),
             ExportKind::Diagram => (key!("export.diagram"), key!("export.diagram.hint")),
             ExportKind::Sequence => (key!("export.sequence"), key!("export.sequence.hint")),
-            ExportKind::Phases => (key!("export.phases"), key!("export.phases.hint")),
+            ExportKind::Flowchart => (key!("export.flowchart"), key!("export.flowchart.hint")),
             ExportKind::History => (key!("export.history"), key!("export.history.hint")),
             ExportKind::Run => (key!("export.run"), key!("export.run.hint")),
             ExportKind::Gif => (key!("export.animation"), key!("export.animation.hint")),
@@ -94,7 +94,7 @@ impl ExportKind {
         match self {
             ExportKind::Scenario | ExportKind::Run => ("json", "application/json"),
             ExportKind::Stage | ExportKind::Diagram => ("svg", "image/svg+xml"),
-            ExportKind::Sequence | ExportKind::Phases => ("mmd", "text/vnd.mermaid"),
+            ExportKind::Sequence | ExportKind::Flowchart => ("mmd", "text/vnd.mermaid"),
             ExportKind::History => ("csv", "text/csv"),
             ExportKind::Gif => ("gif", "image/gif"),
         }
@@ -106,7 +106,7 @@ impl ExportKind {
             ExportKind::Stage | ExportKind::Gif => ExportFormat::Stage,
             ExportKind::Diagram => ExportFormat::Diagram,
             ExportKind::Sequence => ExportFormat::Sequence,
-            ExportKind::Phases => ExportFormat::Phases,
+            ExportKind::Flowchart => ExportFormat::Flowchart,
             ExportKind::History => ExportFormat::Csv,
             ExportKind::Run => ExportFormat::Json,
         })

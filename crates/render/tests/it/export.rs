@@ -2,13 +2,15 @@
 //! requested language.
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::Micros;
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::op::{Command, Key};
 use quorate_render::export::{ExportFormat, RenderOptions, export, export_picture};
 use quorate_render::geometry::Rect;
 use quorate_render::picture::{Anchor, Shape, Theme};
 use quorate_render::text_metrics::text_width;
-use quorate_run::catalog::{BUILT_IN_SCENARIOS, default_scenario};
+use quorate_run::catalog::{self, BUILT_IN_SCENARIOS, default_scenario};
 use quorate_run::{Run, open};
+use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
 use quorate_view::cluster_view;
@@ -230,13 +232,43 @@ fn stage_export_shows_property_violation() {
 }
 
 #[test]
-fn flowchart_highlights_current_phase() {
-    let run = run_until(&default_scenario(), 150);
-    let text = export(&run, ExportFormat::Phases, default_options(&run));
-    let progress = cluster_view(&run).progress;
-    let active = (0..run.protocol_info().phases.len()).find(|index| progress.is_active(*index));
-    let phase = active.expect("a vote is in progress");
-    assert!(text.contains(&format!("class p{phase} now")), "{text}");
+fn flowchart_has_every_node_with_its_color_and_lost_edges() {
+    let mut scenario = default_scenario();
+    scenario.schedule.clear();
+    let mut run = run_until(&scenario, 1_000);
+    let write = Action::Request {
+        client: ClientId(0),
+        node: Some(NodeId(0)),
+        command: Command::Write {
+            key: Key(0),
+            value: 7,
+        },
+    };
+    let crashes = [3, 4].map(|node| Action::Kill(NodeId(node)));
+    run.act_as_group(&[crashes[0], crashes[1], write])
+        .expect("the actions apply");
+    run.advance_to(Micros::from_millis(2_000));
+    let text = export(&run, ExportFormat::Flowchart, default_options(&run));
+    let lines: Vec<&str> = text.lines().map(str::trim).collect();
+    assert_eq!(lines[0], "graph TB");
+    for expected in [
+        r#"n2{"Node 2<br>x = 7"}"#,
+        r#"count1{{"Node 1 got 3 of 5 votes, needed 3"}}"#,
+        r#"clientA -->|"write x = 7"| collector1"#,
+        r#"collector1 --x|"Propose x = 7"| n5"#,
+        "n3 --> count1",
+        "class n1,n2,n3,result1 decided",
+        "class n4,n5 down",
+    ] {
+        assert!(lines.contains(&expected), "{expected} is not in {text}");
+    }
+}
+
+#[test]
+fn flowchart_of_a_protocol_without_tallies_has_its_phases() {
+    let run = run_until(&catalog::default_for_protocol("lock"), 150);
+    let text = export(&run, ExportFormat::Flowchart, default_options(&run));
+    assert!(text.starts_with("graph TB"), "{text}");
     let phase_count = run.protocol_info().phases.len();
     assert_eq!(text.matches("-->").count(), phase_count - 1);
 }

@@ -1,0 +1,346 @@
+//! Exports the flowchart of the stage in [Mermaid](https://mermaid.js.org) syntax.
+
+use quorate_core::i18n::{Lang, render, render_capitalized};
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_view::flow::{Chart, ChartFocus, Passage, Tone, Vote, Voter};
+use quorate_view::{ClusterView, NodeDetail, UnappliedWrite};
+
+use super::mermaid::escape;
+use crate::picture::{ColorToken, Theme};
+use crate::stage::down_label;
+use crate::stage::flow::{color, fill, yes_color};
+use crate::stage::marks::Fill;
+
+/// With more voters than this, only the first edge of a broadcast has a label.
+const MAX_LABELED_EDGES: usize = 7;
+
+const ARROW: &str = "-->";
+const DOTTED: &str = "-.->";
+const LOST: &str = "--x";
+
+/// Returns the charts of all sides as one graph, or `None` if the protocol has no flowchart.
+pub fn flowchart(cluster: &ClusterView, focus: ChartFocus, lang: Lang) -> Option<String> {
+    let mut graph = Graph {
+        cluster,
+        lang,
+        statements: Vec::new(),
+        edges: Vec::new(),
+        classes: Vec::new(),
+    };
+    let is_shared = |endpoint| !cluster.sides.iter().any(|side| side.contains(endpoint));
+    for client in cluster
+        .clients
+        .iter()
+        .filter(|client| is_shared(client.id.into()))
+    {
+        graph.add_client(client.id);
+    }
+    for node in cluster
+        .nodes
+        .iter()
+        .filter(|node| is_shared(node.id.into()))
+    {
+        graph.add_node(node, None);
+    }
+    for side in 0..cluster.sides.len() {
+        graph.add_side(side, &cluster.chart(side, focus)?);
+    }
+    Some(graph.into_text())
+}
+
+struct Graph<'a> {
+    cluster: &'a ClusterView,
+    lang: Lang,
+    /// The declarations of boxes and subgraphs.
+    statements: Vec<String>,
+    /// Each edge, with its color if something has passed over it.
+    edges: Vec<(String, Option<ColorToken>)>,
+    /// Each fill that is used, with the boxes that have it.
+    classes: Vec<(Fill, Vec<String>)>,
+}
+
+impl Graph<'_> {
+    fn add_side(&mut self, side: usize, chart: &Chart) {
+        let (cluster, number) = (self.cluster, side + 1);
+        let is_partitioned = cluster.sides.len() > 1;
+        if is_partitioned {
+            let title = self.text(&msg!("flow.side", nodes = cluster.sides[side].nodes));
+            self.statements
+                .push(format!("subgraph side{number}[\"{title}\"]"));
+            // Mermaid would turn a subgraph on its side.
+            self.statements.push("direction TB".to_owned());
+        }
+        let [collector, count, result] =
+            ["collector", "count", "result"].map(|row| format!("{row}{number}"));
+        for client in &cluster.sides[side].clients {
+            self.add_client(*client);
+        }
+        self.add_collector(&collector, chart);
+        self.add_client_edges(side, chart, &collector, &result);
+        for (index, voter) in chart.voters.iter().enumerate() {
+            self.add_node(&cluster.nodes[voter.node.index()], Some(voter));
+            let is_labeled = index == 0 || chart.voters.len() <= MAX_LABELED_EDGES;
+            let label = chart.broadcast.last().filter(|_| is_labeled);
+            self.add_voter_edges(chart, voter, [&collector, &count], label);
+        }
+        if chart.cut_off > 0 {
+            let (id, text) = (
+                format!("cutOff{number}"),
+                msg!("flow.cut_off", count = chart.cut_off),
+            );
+            self.add_box(&id, ["([", "])"], [&text], fill(Tone::Failed));
+            self.add_edge([&collector, &id], LOST, None, Some(ColorToken::Danger));
+        }
+        let everyone = chart
+            .count
+            .is_one_of_many
+            .then(|| msg!("flow.everyone_counts"));
+        let lines = chart.count.text.first().into_iter().chain(&everyone);
+        self.add_box(&count, ["{{", "}}"], lines, Fill::Empty);
+        let tone = chart.result.tone;
+        self.add_box(&result, ["[", "]"], chart.result.text.first(), fill(tone));
+        let is_settled = !matches!(tone, Tone::Neutral | Tone::Open);
+        self.add_edge(
+            [&count, &result],
+            ARROW,
+            None,
+            is_settled.then(|| color(tone)),
+        );
+        for (index, chip) in chart.chips.iter().enumerate() {
+            let id = format!("other{number}_{index}");
+            self.add_box(&id, ["([", "])"], chip.text.first(), Fill::Empty);
+            self.add_edge([&result, &id], "~~~", None, None);
+        }
+        if is_partitioned {
+            self.statements.push("end".to_owned());
+            self.statements
+                .push(format!("style side{number} fill:none"));
+        }
+    }
+
+    fn add_client(&mut self, client: ClientId) {
+        let name = msg!("stage.client", client = client);
+        self.add_box(&client_id(client), ["[", "]"], [&name], Fill::Empty);
+    }
+
+    fn add_collector(&mut self, id: &str, chart: &Chart) {
+        let collector = &chart.collector;
+        let status = collector
+            .node
+            .map(|node| self.cluster.nodes[node.index()].status);
+        let fill = match status {
+            Some(NodeStatus::Down) => Fill::Hatched,
+            _ if collector.is_vacant => Fill::Empty,
+            _ => fill(Tone::Neutral),
+        };
+        let lines = [collector.title.first(), collector.detail.first()];
+        self.add_box(id, ["[", "]"], lines.into_iter().flatten(), fill);
+    }
+
+    /// `voter` is `None` for a service that reaches several sides.
+    fn add_node(&mut self, node: &NodeDetail, voter: Option<&Voter>) {
+        let remark = match node.status {
+            NodeStatus::Down => Some(down_label(node).into()),
+            NodeStatus::Paused => Some(msg!("stage.paused")),
+            _ if !node.twins.is_empty() => Some(msg!("stage.equivocates")),
+            _ if node.is_service => Some(node.view.role.clone()),
+            NodeStatus::Up => voter.and_then(|voter| voter.remark.first().cloned()),
+        };
+        let pending = match &node.labels.write {
+            Some(UnappliedWrite::Undecided(value)) => {
+                Some(msg!("stage.undecided", value = value.clone()))
+            }
+            _ => None,
+        };
+        let fill = match voter.filter(|voter| voter.takes_part()) {
+            _ if node.status == NodeStatus::Down => Fill::Hatched,
+            Some(voter) => fill(voter.tone),
+            None => Fill::Pale(ColorToken::Inactive),
+        };
+        let lines = [
+            Some(msg!("stage.node", node = node.id)),
+            node.labels.value.clone(),
+            pending,
+            remark,
+        ];
+        self.add_box(&node_id(node.id), ["{", "}"], lines.iter().flatten(), fill);
+    }
+
+    fn add_client_edges(&mut self, side: usize, chart: &Chart, collector: &str, result: &str) {
+        let cluster = self.cluster;
+        for client in cluster.clients.iter().map(|client| client.id) {
+            let home = cluster
+                .sides
+                .iter()
+                .position(|side| side.clients.contains(&client));
+            let (id, request) = (client_id(client), chart.request.as_ref());
+            let Some(request) = request.filter(|request| request.client == client) else {
+                if home.is_none_or(|home| home == side) {
+                    self.add_edge([&id, collector], ARROW, None, None);
+                }
+                continue;
+            };
+            let label = request.label.first();
+            self.add_passage([&id, collector], request.request, label, ColorToken::Client);
+            if request.reply != Passage::Unused {
+                let tone = if request.is_refused {
+                    Tone::Failed
+                } else {
+                    Tone::Decided
+                };
+                self.add_passage(
+                    [result, &id],
+                    request.reply,
+                    Some(&msg!("phase.answer")),
+                    color(tone),
+                );
+            }
+        }
+    }
+
+    fn add_voter_edges(
+        &mut self,
+        chart: &Chart,
+        voter: &Voter,
+        [collector, count]: [&str; 2],
+        label: Option<&LocalizedMsg>,
+    ) {
+        let id = node_id(voter.node);
+        let is_cut = |from: Option<NodeId>, to: Option<NodeId>| {
+            let mut faults = self.cluster.faults.iter();
+            from.zip(to).is_some_and(|(from, to)| {
+                faults.any(|fault| fault.cut && (fault.from, fault.to) == (from.into(), to.into()))
+            })
+        };
+        let (hub, node) = (chart.collector.node, Some(voter.node));
+        let (is_ask_cut, is_vote_cut) = (is_cut(hub, node), is_cut(node, hub));
+        if let Some(ask) = voter.ask {
+            let passage = if is_ask_cut { Passage::Lost } else { ask };
+            let label = label.filter(|_| ask != Passage::Unused && hub != node);
+            self.add_passage([collector, &id], passage, label, ColorToken::Accent);
+        }
+        let (line, label, color) = match voter.vote {
+            None => return,
+            Some(Vote::Yes) => (ARROW, None, Some(yes_color(chart))),
+            Some(Vote::No) => (ARROW, Some(msg!("flow.no")), Some(ColorToken::Danger)),
+            Some(vote) if is_vote_cut || vote == Vote::Lost => {
+                (LOST, None, Some(ColorToken::Danger))
+            }
+            Some(Vote::NotCalled) => (ARROW, None, None),
+            Some(Vote::Late) => (DOTTED, Some(msg!("flow.late")), None),
+            Some(Vote::Missing | Vote::Lost) => (DOTTED, None, None),
+        };
+        self.add_edge([&id, count], line, label.as_ref(), color);
+    }
+
+    fn add_passage(
+        &mut self,
+        ends: [&str; 2],
+        passage: Passage,
+        label: Option<&LocalizedMsg>,
+        color: ColorToken,
+    ) {
+        let (line, color) = match passage {
+            Passage::Unused => (ARROW, None),
+            Passage::InFlight => (DOTTED, Some(color)),
+            Passage::Delivered => (ARROW, Some(color)),
+            Passage::Lost => (LOST, Some(ColorToken::Danger)),
+        };
+        self.add_edge(ends, line, label, color);
+    }
+
+    fn add_edge(
+        &mut self,
+        [from, to]: [&str; 2],
+        line: &str,
+        label: Option<&LocalizedMsg>,
+        color: Option<ColorToken>,
+    ) {
+        let label = label.map(|label| format!("|\"{}\"|", escape(&render(label, self.lang))));
+        let label = label.unwrap_or_default();
+        self.edges
+            .push((format!("{from} {line}{label} {to}"), color));
+    }
+
+    fn add_box<'m>(
+        &mut self,
+        id: &str,
+        [open, close]: [&str; 2],
+        lines: impl IntoIterator<Item = &'m LocalizedMsg>,
+        fill: Fill,
+    ) {
+        let lines: Vec<String> = lines.into_iter().map(|line| self.text(line)).collect();
+        self.statements
+            .push(format!("{id}{open}\"{}\"{close}", lines.join("<br>")));
+        match self.classes.iter_mut().find(|(known, _)| *known == fill) {
+            Some((_, ids)) => ids.push(id.to_owned()),
+            None => self.classes.push((fill, vec![id.to_owned()])),
+        }
+    }
+
+    fn text(&self, message: &LocalizedMsg) -> String {
+        escape(&render_capitalized(message, self.lang))
+    }
+
+    fn into_text(self) -> String {
+        let mut lines = vec!["graph TB".to_owned()];
+        lines.extend(self.statements);
+        lines.extend(self.edges.iter().map(|(edge, _)| edge.clone()));
+        for (fill, ids) in &self.classes {
+            let (name, style) = class(*fill);
+            lines.push(format!("classDef {name} {style}"));
+            lines.push(format!("class {} {name}", ids.join(",")));
+        }
+        for (color, ..) in ColorToken::ALL {
+            let edges = self.edges.iter().enumerate();
+            let edges = edges.filter(|(_, (_, used))| *used == Some(color));
+            let numbers: Vec<String> = edges.map(|(number, _)| number.to_string()).collect();
+            if !numbers.is_empty() {
+                lines.push(format!(
+                    "linkStyle {} stroke:{},stroke-width:3px",
+                    numbers.join(","),
+                    color.hex(Theme::Light)
+                ));
+            }
+        }
+        lines.join("\n    ") + "\n"
+    }
+}
+
+/// Returns the name and the style of a fill's class. Mermaid cannot hatch a box, so a crashed node
+/// has a dashed border.
+fn class(fill: Fill) -> (&'static str, String) {
+    let name = match fill {
+        Fill::Empty => "plain",
+        Fill::Hatched => "down",
+        Fill::Solid(ColorToken::Success) => "decided",
+        Fill::Solid(_) => "reached",
+        Fill::Pale(ColorToken::Accent) => "idle",
+        Fill::Pale(ColorToken::Pending) => "pending",
+        Fill::Pale(ColorToken::Danger) => "failed",
+        Fill::Pale(_) => "unused",
+    };
+    let paint = fill.paint(ColorToken::Inactive, 1.0);
+    let [area, border, ink] =
+        [paint.fill, paint.stroke, fill.ink()].map(|color| color.hex(Theme::Light));
+    let dashes = if fill == Fill::Hatched {
+        ",stroke-dasharray:4"
+    } else {
+        ""
+    };
+    (
+        name,
+        format!("fill:{area},stroke:{border},color:{ink}{dashes}"),
+    )
+}
+
+fn node_id(node: NodeId) -> String {
+    format!("n{}", node.display_number())
+}
+
+fn client_id(client: ClientId) -> String {
+    format!("client{}", client.letter())
+}
