@@ -17,4 +17,6 @@ pub(crate) const PUBLIC_URL_KEY: &str = "quorate-public-url";
 pub(crate) const STUDENT_KEY: &str = "quorate-student";
 /// Key of the results of practice rounds, as JSON.
 pub(crate) const PRACTICE_KEY: &str = "quorate-practice";
+/// Key of the layout that the user last chose in a sandbox.
+pub(crate) const LAYOUT_KEY: &str = "quorate-layout";
 pub const THEME_KEY: &str = "quorate-theme";

@@ -10,15 +10,18 @@ use quorate_protocol_api::definition::parse_params;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::file::LayoutName;
 use quorate_view::cluster_sizes::NODES_PARAM;
 use quorate_view::status::{StatusKind, status};
 use quorate_view::{cluster_view, in_flight_messages};
 
-use crate::ActiveRun;
 use crate::course::position::CoursePosition;
+use crate::{ActiveRun, Storage, storage};
 
 /// The protocol of the sandbox that the Explore view starts with.
 pub(crate) const DEFAULT_PROTOCOL: &str = "vote";
+/// Its layout, until the user chooses another.
+const DEFAULT_LAYOUT: LayoutName = LayoutName::Chart;
 /// The interval at which a starting cluster is checked for readiness.
 const READY_POLL_INTERVAL: Micros = Micros::from_millis(20);
 /// Limits on the wait for a leader, since some settings never elect one. If either limit is
@@ -86,12 +89,23 @@ pub(crate) fn is_idle(scenario: &Scenario) -> bool {
     scenario.schedule.is_empty() && scenario.clients.request_interval.is_none()
 }
 
-/// Opens the sandbox that the Explore view starts with.
-pub(crate) fn open_default(position: CoursePosition) -> ActiveRun {
+/// Opens the sandbox that the Explore view starts with, in the layout that the user last chose.
+pub(crate) fn open_default(position: CoursePosition, storage: &dyn Storage) -> ActiveRun {
     let scenario = scenario(DEFAULT_PROTOCOL);
     let mut run = quorate_run::open(&scenario).expect("the default sandbox is valid");
     advance_until_ready(&mut run);
-    ActiveRun::new(Rc::new(scenario), run, position)
+    let chosen = storage.get(storage::LAYOUT_KEY);
+    let chosen = chosen.and_then(|name| LayoutName::from_name(&name));
+    let mut active = ActiveRun::new(Rc::new(scenario), run, position);
+    active.layout = chosen.unwrap_or(DEFAULT_LAYOUT);
+    active
+}
+
+/// Remembers the user's choice for the next visit. The default sandbox has no logs to show.
+pub(crate) fn remember_layout(layout: LayoutName, storage: &dyn Storage) {
+    if layout != LayoutName::Logs {
+        storage.set(storage::LAYOUT_KEY, layout.name());
+    }
 }
 
 /// Advances a new run until it has a leader, if it needs one, and only heartbeats are in flight.

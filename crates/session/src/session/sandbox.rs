@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::file::LayoutName;
 
 use super::Session;
 use crate::active_run::sandbox;
@@ -54,6 +55,11 @@ impl Session {
         self.open_scenario(Rc::new(scenario));
     }
 
+    pub(super) fn choose_layout(&mut self, layout: LayoutName) {
+        self.active_run.layout = layout;
+        sandbox::remember_layout(layout, &*self.storage);
+    }
+
     pub(super) fn reset_run(&mut self) {
         let active = &self.active_run;
         if let Some(attempt) = active.activity.challenge() {
@@ -70,7 +76,8 @@ impl Session {
     }
 
     pub(super) fn leave_intro_for_sandbox(&mut self) {
-        self.load(sandbox::open_default(self.active_run.position.clone()));
+        let position = self.active_run.position.clone();
+        self.load(sandbox::open_default(position, &*self.storage));
         self.history.clear_undo();
         self.switch_view(View::Explore);
         self.active_run.playing = !self.reduced_motion();

@@ -161,7 +161,7 @@ impl Session {
                 self.preferences.set_theme(theme, &*self.storage);
                 self.effects.push(BrowserEffect::ApplyPreferences);
             }
-            Intent::Layout(layout) => active.layout = layout,
+            Intent::Layout(layout) => self.choose_layout(layout),
             Intent::ShowAttempt(attempt) => {
                 let flow = active.panels.cluster.flow.as_ref();
                 active.shown_attempt = flow.and_then(|flow| flow.choose(attempt));

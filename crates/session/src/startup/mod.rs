@@ -130,7 +130,7 @@ impl StartupParams {
             // An embedded page has no controls for sending a request.
             ActiveRun::open(catalog::default_scenario(), position)
         } else {
-            sandbox::open_default(position)
+            sandbox::open_default(position, &*self.storage)
         };
         active.playing = !paused;
         active

@@ -1,15 +1,17 @@
 //! Opening, resizing and resetting sandboxes, and their direct controls.
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::key;
 use quorate_core::op::{Command, Key, Response};
 use quorate_course::lesson::StepIndex;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::PROTOCOLS;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
-use quorate_session::{Intent, LearnIntent, PendingTool, PointerMode, Selection, View};
+use quorate_session::{Intent, LearnIntent, PendingTool, PointerMode, Selection, Side, Tool, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::file::LayoutName;
 use quorate_view::ClusterView;
 use quorate_view::status::StatusKind;
 
@@ -212,4 +214,33 @@ fn time_stands_still_while_the_nodes_slide() {
     user.session.set_reduced_motion(true);
     user.dispatch(Intent::ApplyAction(Action::Isolate(NodeId(3))));
     assert_eq!(user.session.slide(), None, "the nodes jump");
+}
+
+#[test]
+fn offer_of_the_previous_run_ends_with_the_next_action() {
+    let mut user = open_explore();
+    await_response(&mut user, Intent::Write(CLIENT_A));
+    user.dispatch(Intent::ResetRun);
+    assert_eq!(user.toast_key(), Some(key!("toast.restarted")));
+    user.dispatch(Intent::Write(CLIENT_A));
+    assert_eq!(user.toast_key(), None);
+}
+
+#[test]
+fn top_bar_resizes_the_selected_side_of_a_comparison() {
+    let mut user = open_explore();
+    user.dispatch(Intent::OpenTool(Tool::Compare));
+    let resize = Box::new(Intent::SetParam("nodes", 9));
+    user.dispatch(Intent::Configure(Side::Second, resize));
+    let focused = &user.session.active_run().focused().panels.cluster;
+    assert_eq!((cluster(&user).nodes.len(), focused.nodes.len()), (5, 9));
+}
+
+#[test]
+fn sandbox_opens_in_flow_until_the_user_chooses_the_ring() {
+    let mut user = open_explore();
+    assert_eq!(user.session.active_run().layout, LayoutName::Chart);
+    user.dispatch(Intent::Layout(LayoutName::Ring));
+    let later_visit = user.open_tab(&[("view", "explore")]);
+    assert_eq!(later_visit.session.active_run().layout, LayoutName::Ring);
 }
