@@ -199,6 +199,10 @@ impl StoryBuilder {
                 return Some(place);
             }
         }
+        // A retry is listed when it arrives, which may be after its sender has dropped the write.
+        if !origin.is_reply && has_discarded_since(context, message) {
+            group.label = msg!("sequence.sent_earlier", label = group.label);
+        }
         let vote = context.vote().filter(|_| !is_lost);
         group.votes = vote.map(|tally| CountedVotes {
             title: context.run.protocol().tally_title(tally),
@@ -207,4 +211,19 @@ impl StoryBuilder {
         });
         Some(self.add_messages(context, origin.topic, origin.place, group, has_effect))
     }
+}
+
+/// Returns whether the sender of a message has discarded a write between sending it and this event.
+fn has_discarded_since(context: EventContext<'_>, message: &RecordedMessage) -> bool {
+    let markers = &context.trace().markers;
+    let start = markers.partition_point(|marker| marker.step <= message.send_step);
+    let mut since = markers
+        .range(start..)
+        .take_while(|marker| marker.step < context.step);
+    since.any(|marker| {
+        matches!(
+            marker.event,
+            MarkerEvent::Protocol(node, ProtocolEvent::Discarded { .. }) if message.key.from == node.into()
+        )
+    })
 }

@@ -110,3 +110,30 @@ fn retry_after_a_heal_is_told_without_slots_or_late_messages() {
         "{text}"
     );
 }
+
+#[test]
+fn deposed_leader_is_not_shown_sending_a_write_that_it_has_discarded() {
+    let mut marked = 0;
+    for delay_ms in (0..200).step_by(10) {
+        let mut run = settled_run("raft", 5);
+        let leader = run.newest_leader().expect("a leader has been elected");
+        write_on_both_sides(&mut run, NodeSet::EMPTY.with(leader));
+        advance_ms(&mut run, 5_000 + delay_ms);
+        act(&mut run, Action::HealAll);
+        advance_ms(&mut run, 1_000);
+        let rows = super::rows_of(&run, Detail::Summary);
+        let discard = rows.iter().rposition(|row| is_note(row, NoteKind::Discard));
+        let later = texts(&rows[discard.expect("the write is discarded")..]);
+        for text in later
+            .iter()
+            .filter(|text| text.starts_with("AppendEntries x = 3"))
+        {
+            assert!(text.contains("sent earlier"), "{later:#?}");
+            marked += 1;
+        }
+    }
+    assert!(
+        marked > 0,
+        "no retry was in flight when the write was discarded"
+    );
+}
