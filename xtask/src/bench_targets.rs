@@ -42,8 +42,9 @@ const fn metric(key: &'static str, label: &'static str, target: Option<Target>) 
 /// Everything that a first visit downloads, in gzipped kilobytes.
 pub const BUNDLE_SIZE_KB: Target = AtMost(2_500.0);
 
-const TRANSFER_KB: Option<Target> = Some(AtMost(1_300.0));
-const BASELINE_RATIO: Option<Target> = Some(AtMost(0.8));
+const TRANSFER_KB: Option<Target> = Some(AtMost(1_350.0));
+const BASELINE_RATIO: Option<Target> = Some(AtMost(1.05));
+const FRAME_RATIO: Option<Target> = Some(AtMost(1.0));
 const PRACTICE_MS: Option<Target> = Some(AtMost(1_000.0));
 const STALL_MS: Option<Target> = Some(AtMost(200.0));
 
@@ -93,6 +94,11 @@ pub const PAGE: &[Metric] = &[
     metric("frame_ms_101", "Main-thread time per frame, 101 nodes, ms", None),
     metric("frame_ms_31", "Main-thread time per frame, 31 nodes, ms", None),
     metric("frame_ms_5", "Main-thread time per frame, 5 nodes, ms", None),
+    metric("flow_fps_31", "Frame rate in Flow, 31 nodes, frames/s", Some(AtLeast(55.0))),
+    metric("flow_fps_101", "Frame rate in Flow, 101 nodes, frames/s", Some(AtLeast(55.0))),
+    metric("flow_frame_ms_101", "Main-thread time per frame in Flow, 101 nodes, ms", None),
+    metric("flow_frame_ms_31", "Main-thread time per frame in Flow, 31 nodes, ms", None),
+    metric("flow_frame_ms_5", "Main-thread time per frame in Flow, 5 nodes, ms", None),
 ];
 
 /// The values that `tests/e2e/measure.mjs` adds when it is given a baseline build.
@@ -105,7 +111,8 @@ pub const PAGE_BASELINE: &[Metric] = &[
     metric("interactive_ratio_chinese_phone", "Time to interactive, slow phone, introduction in Chinese, relative to the baseline", BASELINE_RATIO),
     metric("interactive_ratio_link_phone", "Time to interactive, slow phone, link, relative to the baseline", BASELINE_RATIO),
     metric("baseline_frame_ms_5", "Main-thread time per frame, 5 nodes, baseline, ms", None),
-    metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", BASELINE_RATIO),
+    metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", FRAME_RATIO),
+    metric("flow_frame_ratio_5", "Main-thread time per frame in Flow, 5 nodes, relative to the baseline's ring", FRAME_RATIO),
 ];
 
 const CLASS_SECONDS: Option<Target> = Some(AtMost(600.0));

@@ -6,13 +6,16 @@ import { EXPLORE, expect, expectPlaying, openApp, openTab, waitForRun } from "..
 import { median, report, withNewPage } from "./common.mjs";
 
 const CLUSTER_SIZES = [5, 31, 101];
+/** The layouts, with the prefixes of their metrics. */
+const LAYOUTS = { ring: "", chart: "flow_" };
 const SAMPLE_COUNT = 9;
 const SAMPLE_DURATION_MS = 3_000;
 const WARM_UP_MS = 1_500;
 
 /** Majority voting, with one client that sends a request every 100 ms. */
-const busyCluster = (nodes) => ({
+const busyCluster = (nodes, layout) => ({
   version: 2,
+  layout,
   protocol: "vote",
   params: { nodes },
   clients: { count: 1, request_interval: 100_000 },
@@ -52,10 +55,10 @@ async function samplePlayback(page) {
 }
 
 /** Plays a busy cluster in a new page, with the sequence diagram open. */
-const sampleCluster = (browser, baseURL, nodes) =>
+const sampleCluster = (browser, baseURL, nodes, layout) =>
   withNewPage(browser, { baseURL }, async (page) => {
     await openApp(page, EXPLORE);
-    await page.evaluate(dropFile, JSON.stringify(busyCluster(nodes)));
+    await page.evaluate(dropFile, JSON.stringify(busyCluster(nodes, layout)));
     await waitForRun(page, (run) => run.inFlight > 0);
     await expect(page.getByTestId(`node-${nodes}`)).toBeAttached();
     await openTab(page, "sequence");
@@ -66,21 +69,20 @@ const sampleCluster = (browser, baseURL, nodes) =>
   });
 
 export async function measureFrames(browser, baseURL, baselineURL) {
-  const samples = new Map(CLUSTER_SIZES.map((nodes) => [nodes, []]));
+  const cases = Object.keys(LAYOUTS).flatMap((layout) => CLUSTER_SIZES.map((nodes) => ({ layout, nodes, samples: [] })));
   const baseline = [];
   // Alternate between the builds under comparison, so that changes in machine load affect them
   // equally.
   for (let round = 0; round < SAMPLE_COUNT; round++) {
-    if (baselineURL) baseline.push(await sampleCluster(browser, baselineURL, 5));
-    for (const nodes of CLUSTER_SIZES) samples.get(nodes).push(await sampleCluster(browser, baseURL, nodes));
+    if (baselineURL) baseline.push(await sampleCluster(browser, baselineURL, 5, "ring"));
+    for (const { layout, nodes, samples } of cases) samples.push(await sampleCluster(browser, baseURL, nodes, layout));
   }
   const frameMs = (samples) => median(samples.map((sample) => sample.frameMs));
-  for (const nodes of CLUSTER_SIZES) {
-    report(`frame_ms_${nodes}`, frameMs(samples.get(nodes)));
-    report(`fps_${nodes}`, median(samples.get(nodes).map(({ fps }) => fps)));
-  }
-  if (baselineURL) {
-    report("baseline_frame_ms_5", frameMs(baseline));
-    report("frame_ratio_5", frameMs(samples.get(5)) / frameMs(baseline));
+  if (baselineURL) report("baseline_frame_ms_5", frameMs(baseline));
+  for (const { layout, nodes, samples } of cases) {
+    const prefix = LAYOUTS[layout];
+    report(`${prefix}frame_ms_${nodes}`, frameMs(samples));
+    report(`${prefix}fps_${nodes}`, median(samples.map(({ fps }) => fps)));
+    if (baselineURL && nodes === 5) report(`${prefix}frame_ratio_5`, frameMs(samples) / frameMs(baseline));
   }
 }
