@@ -194,9 +194,32 @@ async fn write(client: char, value: u32, outcome: &str) {
     expect_text(&test_id, outcome).await;
 }
 
+async fn expect_tallies(labels: &[&str]) {
+    for label in labels {
+        select(&format!("[data-testid=tally][aria-label*='{label}']")).await;
+    }
+}
+
 #[wasm_bindgen_test]
-async fn majority_commits_minority_blocks_and_nodes_converge() {
+async fn majority_commits_minority_blocks_and_nodes_converge_in_flow() {
     let _page = Page::open_explore().await;
+    select("[data-testid=layout-chart][aria-pressed=true]").await;
+    play_partition_demo(&[
+        "got 4 of 7 votes, needed 4, x = 2 is committed",
+        "got 3 of 7 votes, needed 4, No majority for x = 3",
+    ])
+    .await;
+}
+
+#[wasm_bindgen_test]
+async fn majority_commits_minority_blocks_and_nodes_converge_on_the_ring() {
+    let _page = Page::open_explore().await;
+    click("layout-ring").await;
+    play_partition_demo(&["committed at 4 of 7", "3 of 7: no majority"]).await;
+}
+
+/// Plays the demo with seven nodes. The two sides must end with these `tallies`.
+async fn play_partition_demo(tallies: &[&str]) {
     for added_node in ["node-6", "node-7"] {
         let more = select("[data-testid=cluster-nodes] ~ button").await;
         more.unchecked_into::<HtmlElement>().click();
@@ -213,9 +236,7 @@ async fn majority_commits_minority_blocks_and_nodes_converge() {
     write('B', 3, "failed").await;
     expect_text("status-body", "4 of 7").await;
     expect_text("second-body", "3 of 7 votes: no majority").await;
-    for verdict in ["committed at 4 of 7", "3 of 7: no majority"] {
-        select(&format!("[data-testid=tally][aria-label$='{verdict}']")).await;
-    }
+    expect_tallies(tallies).await;
 
     click("heal").await;
     for node in 1..=7 {
@@ -227,7 +248,7 @@ async fn majority_commits_minority_blocks_and_nodes_converge() {
 }
 
 #[wasm_bindgen_test]
-async fn write_blocks_once_a_majority_is_killed() {
+async fn write_blocks_in_flow_once_a_majority_is_killed() {
     let _page = Page::open_explore().await;
     click("tool-kill").await;
     for node in [5, 4] {
@@ -240,6 +261,7 @@ async fn write_blocks_once_a_majority_is_killed() {
     select("[data-testid=node-3][data-status=down]").await;
     write('A', 2, "failed").await;
     expect_text("status-body", "2 of 5 votes: no majority").await;
+    expect_tallies(&["No majority for x = 2"]).await;
     expect_text("status-detail", "then write again").await;
 
     // A restart rescues a write that its proposer has not given up on yet.
@@ -254,6 +276,7 @@ async fn write_blocks_once_a_majority_is_killed() {
 #[wasm_bindgen_test]
 async fn partition_and_both_verdicts_stay_in_view() {
     let _page = Page::open_explore().await;
+    click("layout-ring").await;
     for added_node in ["node-6", "node-7"] {
         let more = select("[data-testid=cluster-nodes] ~ button").await;
         more.unchecked_into::<HtmlElement>().click();
@@ -279,9 +302,7 @@ async fn partition_and_both_verdicts_stay_in_view() {
         play_for(Duration::from_secs(30)).await;
 
         select("[data-testid=stage][data-components='1 2 3 4|5 6 7']").await;
-        for verdict in [&format!("{decided} at 4 of 7"), "3 of 7: no "] {
-            select(&format!("[data-testid=tally][aria-label*='{verdict}']")).await;
-        }
+        expect_tallies(&[&format!("{decided} at 4 of 7"), "3 of 7: no "]).await;
         expect_text("status-body", "x = 2 got 4 of 7").await;
         expect_text("second-body", "only 3 ").await;
         let rows = diagram_rows_in_view();

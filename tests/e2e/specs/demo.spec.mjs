@@ -1,5 +1,5 @@
 // The core demo (seven nodes, a write, a 4|3 partition, a write on each side and a heal) takes few
-// steps with any input device, and can be read on a projector.
+// steps in Flow with any input device, and can be read on a projector.
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press, tabTo } from "../support/app.mjs";
@@ -36,7 +36,7 @@ function countActivations() {
 }
 
 async function expectBothVerdicts(page) {
-  for (const verdict of ["committed at 4 of 7", "3 of 7: no majority"]) await expectText(page.getByTestId("tally"), verdict);
+  for (const verdict of [/got 4 of 7 .* is committed/, /3 of 7 .*No majority/]) await expectText(page.getByTestId("tally"), verdict);
   await expectText(page.getByTestId("status-body"), "4 of 7");
   await expectText(page.getByTestId("second-body"), "3 of 7");
   for (const testId of ["status-body", "second-body"]) await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
