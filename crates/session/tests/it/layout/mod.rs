@@ -106,6 +106,19 @@ fn course_marks_keep_their_places() {
 }
 
 #[test]
+fn course_marks_keep_their_places_in_the_flowchart() {
+    let mut problems = Problems::default();
+    visit_all(&mut |screen: &Screen| {
+        let active = screen.session.active_run();
+        let (run, cluster) = (active.run(), &active.panels.cluster);
+        if cluster.flow.is_some() && active.layout != LayoutName::Chart {
+            problems.check(&screen.name, run, cluster, LayoutName::Chart, &COURSE_AREAS);
+        }
+    });
+    problems.assert_none(1_000);
+}
+
+#[test]
 fn demo_marks_keep_their_places() {
     let mut problems = Problems::default();
     for protocol in registry::PROTOCOLS.iter().map(|protocol| protocol.id) {
