@@ -96,7 +96,7 @@ impl ChartBuilder<'_> {
             ),
             _ if request.state.answered.is_some() => (msg!("flow.result.none"), Tone::Pending),
             _ if request.is_stuck => (msg!("flow.result.none_yet"), Tone::Pending),
-            _ => (msg!("flow.result.open"), Tone::Open),
+            _ => (msg!("flow.result.none_yet"), Tone::Open),
         };
         (vec![text], tone)
     }
@@ -110,9 +110,14 @@ impl ChartBuilder<'_> {
                 _ => msg!("flow.result.program"),
             }];
         }
-        let (node, command) = (tally.collector, tally.subject.command());
-        let about = |sentence: &dyn Fn(Command) -> LocalizedMsg, short: LocalizedMsg| {
-            command.map(sentence).into_iter().chain([short]).collect()
+        let (node, command) = (tally.collector, command_name(tally));
+        let about = |sentence: &dyn Fn(LocalizedMsg) -> LocalizedMsg, short: LocalizedMsg| {
+            command
+                .clone()
+                .map(sentence)
+                .into_iter()
+                .chain([short])
+                .collect()
         };
         match shown.verdict {
             Verdict::Counting => undecided(tally),
@@ -153,7 +158,7 @@ impl ChartBuilder<'_> {
             Verdict::Lost => {
                 let lost = command.into_iter().flat_map(|command| {
                     [
-                        msg!("flow.result.lost", command = command),
+                        msg!("flow.result.lost", command = command.clone()),
                         msg!("flow.result.lost.short", command = command),
                     ]
                 });
@@ -168,7 +173,7 @@ impl ChartBuilder<'_> {
         } else {
             msg!("stage.verdict.no_quorum")
         };
-        let sentence = match (tally.subject, tally.subject.command()) {
+        let sentence = match (tally.subject, command_name(tally)) {
             (_, Some(command)) => msg!("flow.result.lacks", lack = lack.clone(), subject = command),
             (Subject::ViewChange { view }, _) => {
                 let view = msg!("flow.term", name = self.flow.term_name, term = view);
@@ -186,18 +191,18 @@ impl ChartBuilder<'_> {
     fn committed(&self, shown: &ShownTally, request: Option<&Request>) -> Wordings {
         let (tally, decided) = (&shown.tally, shown.decision_verb);
         let mut wordings = Vec::from_iter(request.and_then(read_result));
-        if let Some(command) = tally.subject.command() {
+        if let Some(command) = command_name(tally) {
             let is_alone = tally.yes.len() == 1 && tally.count().required == Some(1);
             if shown.is_replaced() {
                 wordings.push(msg!(
                     "flow.result.replaced",
-                    command = command,
+                    command = command.clone(),
                     decided = decided
                 ));
             } else if is_alone && self.cluster.nodes.len() > 1 {
                 wordings.push(msg!(
                     "flow.result.alone",
-                    command = command,
+                    command = command.clone(),
                     decided = decided,
                     node = tally.collector
                 ));
@@ -240,10 +245,19 @@ impl ChartBuilder<'_> {
     }
 }
 
+/// Names a tally's command so that it can be the subject of a sentence.
+fn command_name(tally: &Tally) -> Option<LocalizedMsg> {
+    Some(match tally.subject.command()? {
+        Command::Reconfigure { .. } => msg!("op.reconfigure"),
+        command => msg!("value.command", command = command),
+    })
+}
+
+/// The voters may have decided a value already, so the words are only about the collector.
 fn undecided(tally: &Tally) -> Wordings {
-    let sentence = match tally.subject {
-        Subject::Value { command, .. } => msg!("flow.result.open_for", command = command),
-        Subject::Election { .. } | Subject::Promises { slot: None, .. } => {
+    let sentence = match (tally.subject, command_name(tally)) {
+        (Subject::Value { .. }, Some(command)) => msg!("flow.result.open_for", command = command),
+        (Subject::Election { .. } | Subject::Promises { slot: None, .. }, _) => {
             msg!("flow.result.campaigning", node = tally.collector)
         }
         _ => return vec![msg!("flow.result.waiting")],

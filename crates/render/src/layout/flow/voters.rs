@@ -64,7 +64,7 @@ impl StageLayout {
         let size = DiamondSize::with_labels(pitch, rows.voters.h);
         // The first role can extend across the left lane if no reply travels there.
         let overhang = match &*charts {
-            [(chart, _)] if chart.ports.len() < 2 => LANE_WIDTH + ROLE_GAP,
+            [(chart, _)] if chart.ports.len() < 2 => LANE_WIDTH + ROLE_GAP / 2.0,
             _ => ROLE_GAP,
         };
         for (chart, rows) in charts {

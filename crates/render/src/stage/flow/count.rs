@@ -117,9 +117,12 @@ impl ChartPainter<'_> {
             .iter_mut()
             .filter(|seat| seat.fill == Fill::Hatched);
         for (seat, node) in hatched.zip(silent.iter()) {
-            if nodes[node.index()].status != NodeStatus::Down {
-                (seat.fill, seat.name) = (Fill::Pale(ColorToken::Inactive), "×".to_owned());
-            }
+            let name = match nodes[node.index()].status {
+                NodeStatus::Down => continue,
+                NodeStatus::Paused => "",
+                NodeStatus::Up => "×",
+            };
+            (seat.fill, seat.name) = (Fill::Pale(ColorToken::Inactive), name.to_owned());
         }
     }
 }
