@@ -22,9 +22,10 @@ use rows::Rows;
 
 const VERTICAL_MARGIN: f64 = 7.0;
 /// The space between a chart and the edge of the stage or the center line of a crack.
-const SIDE_MARGIN: f64 = 10.0;
-/// The space on either side of a chart in which replies travel back to the clients.
-const LANE_WIDTH: f64 = 14.0;
+const SIDE_MARGIN: f64 = 9.0;
+/// The space on either side of a chart in which replies travel back to the clients. It leaves
+/// half of a projector's stage wide enough for a card with its buttons beside the text.
+const LANE_WIDTH: f64 = 11.5;
 const MAX_BOX_WIDTH: f64 = 318.0;
 const MAX_COUNT_WIDTH: f64 = 420.0;
 const STEPS_WIDTH: f64 = 122.0;

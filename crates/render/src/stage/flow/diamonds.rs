@@ -83,8 +83,8 @@ impl ChartPainter<'_> {
             if size.width >= MIN_WIDTH_FOR_NAME {
                 name = render(&msg!("stage.node", node = node.id), self.lang);
             }
-            let fitting = chord(size, LINE_OFFSET + 4.0) / text_width(&name, 1.0);
-            (-LINE_OFFSET, fitting.min(NAME_SIZE))
+            let fitting = chord(size, LINE_OFFSET + 6.0) / text_width(&name, 1.0);
+            (-LINE_OFFSET, fitting.clamp(MIN_FONT_SIZE, NAME_SIZE))
         } else {
             let fitting = 0.66 * size.width / text_width(&name, 1.0);
             (0.0, fitting.min(0.48 * size.height).min(NAME_SIZE))
