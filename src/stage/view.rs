@@ -257,7 +257,12 @@ fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>, focus: Focus) ->
         .filter(|_| arrangement == Arrangement::Flow);
     let collectors = charts.map(|flow| {
         let sides = 0..cluster.sides.len();
-        let collectors = sides.map(|side| cluster.chart_collector(side, focus.into()));
+        let collectors = sides.map(|side| {
+            (
+                cluster.chart_collector(side, focus.into()),
+                cluster.chart_past_phase(side, focus.into()),
+            )
+        });
         (flow.counting, collectors.collect::<Vec<_>>())
     });
     let layout = use_memo(

@@ -336,10 +336,10 @@ impl VoteKind {
     /// Returns the text key of the word for several such votes.
     pub fn plural_name(self) -> TextKey {
         match self {
-            VoteKind::Vote => key!("flow.unit.votes"),
+            // The vote of a primary is its pre-prepare, not a prepare.
+            VoteKind::Vote | VoteKind::Prepare => key!("flow.unit.votes"),
             VoteKind::Copy => key!("flow.unit.copies"),
             VoteKind::Accept => key!("flow.unit.acceptances"),
-            VoteKind::Prepare => key!("flow.unit.prepares"),
             VoteKind::Commit => key!("flow.unit.commits"),
             VoteKind::Echo => key!("flow.unit.echoes"),
             VoteKind::Ready => key!("flow.unit.readies"),

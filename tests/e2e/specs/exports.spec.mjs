@@ -65,7 +65,7 @@ test.describe("the copied flowchart", () => {
   }
 
   const CASES = [
-    { nodes: 5, lang: "zh", labels: ["协调者：节点 1", "2 个被隔离"], result: "x = 7 已提交" },
+    { nodes: 5, lang: "zh", labels: ["协调者：节点 1", "2 个节点被隔离"], result: "x = 7 已提交" },
     { nodes: 101, lang: "en", labels: ["Node 101", "Node 1 got 51 of 101 votes, needed 51"], result: "x = 7 is committed" },
   ];
   for (const { nodes, lang, labels, result } of CASES) {

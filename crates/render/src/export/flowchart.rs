@@ -178,7 +178,7 @@ impl Graph<'_> {
                 .position(|side| side.clients.contains(&client));
             let (id, request) = (client_id(client), chart.request.as_ref());
             let Some(request) = request.filter(|request| request.client == client) else {
-                if home.is_none_or(|home| home == side) {
+                if chart.is_at_rest && home.is_none_or(|home| home == side) {
                     self.add_edge([&id, collector], ARROW, None, None);
                 }
                 continue;
@@ -219,7 +219,8 @@ impl Graph<'_> {
         let (is_ask_cut, is_vote_cut) = (is_cut(hub, node), is_cut(node, hub));
         if let Some(ask) = voter.ask {
             let passage = if is_ask_cut { Passage::Lost } else { ask };
-            let label = label.filter(|_| ask != Passage::Unused && hub != node);
+            let label =
+                label.filter(|_| !matches!(ask, Passage::Unused | Passage::Moot) && hub != node);
             self.add_passage([collector, &id], passage, label, ColorToken::Accent);
         }
         let (line, label, color) = match voter.vote {
@@ -245,6 +246,7 @@ impl Graph<'_> {
     ) {
         let (line, color) = match passage {
             Passage::Unused => (ARROW, None),
+            Passage::Moot => (DOTTED, None),
             Passage::InFlight => (DOTTED, Some(color)),
             Passage::Delivered => (ARROW, Some(color)),
             Passage::Lost => (LOST, Some(ColorToken::Danger)),

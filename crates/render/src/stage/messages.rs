@@ -113,7 +113,8 @@ impl MessageLayer {
             self.draw_timers(run, context);
         }
         if let Some(flow) = &context.layout.flow {
-            self.positions = flow::messages::draw(&mut self.picture, &self.messages, flow, context);
+            self.positions =
+                flow::messages::draw(&mut self.picture, run, &self.messages, flow, context);
             return;
         }
         let mut queues = BTreeMap::new();

@@ -132,6 +132,15 @@ impl Attempt {
 }
 
 impl Request {
+    pub(super) fn has_timed_out(&self) -> bool {
+        self.traffic.response.is_none() && self.state.answered.is_some()
+    }
+
+    /// Returns whether a node has sent its reply, or the client has stopped waiting for one.
+    pub(super) fn is_over(&self) -> bool {
+        self.traffic.response.is_some() || self.state.answered.is_some()
+    }
+
     /// `counted_at` is the step of the last change to the request's tally.
     fn new(
         run: &Run,

@@ -5,19 +5,17 @@ use std::borrow::Cow;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, Response};
+use quorate_core::op::Response;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, RoleKind};
 
 use super::attempts::{Attempt, Request};
-use super::traffic::{Exchange, VoteTraffic};
-use super::{
-    Chart, ChartFocus, Chip, Collector, FlowView, Passage, RequestEdges, Tone, Vote, Voter,
-    Wordings, text,
-};
-use crate::spotlight::{ShownTally, Verdict};
-use crate::{ClusterView, NodeDetail, UnappliedWrite};
+use super::traffic::VoteTraffic;
+use super::voters::may_vote;
+use super::{Chart, ChartFocus, Chip, Collector, FlowView, Passage, RequestEdges, Wordings, text};
+use crate::spotlight::ShownTally;
+use crate::{ClusterView, NodeDetail};
 
 pub(super) struct ChartBuilder<'a> {
     pub cluster: &'a ClusterView,
@@ -58,11 +56,12 @@ impl<'a> ChartBuilder<'a> {
             .tally()
             .map_or_else(members, |shown| shown.tally.voters);
         Chart {
+            is_at_rest: self.attempt.is_none(),
             request: self.request().map(|request| self.request_edges(request)),
             collector: self.collector(),
-            broadcast: self
-                .vote()
-                .map_or_else(Vec::new, |(_, traffic)| text::broadcast(traffic)),
+            broadcast: self.vote().map_or_else(Vec::new, |(shown, traffic)| {
+                text::broadcast(&shown.tally, traffic)
+            }),
             voters: self
                 .nodes
                 .iter()
@@ -119,34 +118,30 @@ impl<'a> ChartBuilder<'a> {
         let via = traffic
             .contacted
             .filter(|node| Some(*node) != self.collector_node());
-        let is_election = self
-            .tally()
-            .is_some_and(|shown| shown.tally.subject.is_election());
-        let detailed = match via {
-            _ if is_election => Some(msg!(
-                "flow.request.needs_leader",
-                request = plain.clone(),
-                role = self.cluster.leader_name
-            )),
-            Some(node) => Some(msg!(
-                "flow.request.via",
-                request = plain.clone(),
-                node = node
-            )),
-            None => None,
+        let (label, passage) = match self.tally().map(|shown| &shown.tally) {
+            // The request only waits for an election, and may not have gone to the candidate.
+            Some(tally) if tally.subject.is_election() => (
+                text::waiting_request(plain, via, self.cluster.leader_name),
+                Passage::Moot,
+            ),
+            tally => {
+                let detailed =
+                    via.map(|node| msg!("flow.request.via", request = plain.clone(), node = node));
+                let is_counted = tally.is_some_and(|tally| tally.request.is_some());
+                let passage = if is_counted {
+                    Passage::Delivered
+                } else {
+                    traffic.request
+                };
+                (detailed.into_iter().chain([plain]).collect(), passage)
+            }
         };
-        let is_counted = self
-            .tally()
-            .is_some_and(|shown| shown.tally.request.is_some());
         RequestEdges {
             client: request.state.id.client,
-            label: detailed.into_iter().chain([plain]).collect(),
-            request: if is_counted {
-                Passage::Delivered
-            } else {
-                traffic.request
-            },
+            label,
+            request: passage,
             reply: traffic.reply,
+            reply_label: text::replies_needed(self.flow.replies_needed),
             is_refused: !matches!(
                 traffic.response,
                 None | Some(Response::Done { .. } | Response::Swapped { succeeded: true })
@@ -208,6 +203,8 @@ impl<'a> ChartBuilder<'a> {
                     role.into()
                 });
             }
+            // The node may have become the leader only after the client had given up.
+            None if has_leader && self.request().is_some_and(Request::has_timed_out) => false,
             _ if has_leader => self.leads(node),
             Some(_) => self
                 .request()
@@ -225,79 +222,17 @@ impl<'a> ChartBuilder<'a> {
         wordings
     }
 
-    fn voter(&self, node: &NodeDetail) -> Voter {
-        let without_edges = Voter {
-            node: node.id,
-            ask: None,
-            vote: None,
-            tone: Tone::Neutral,
-            remark: Vec::new(),
+    /// Returns whether the chart shows a request that has not led to a vote, and is not about to.
+    pub(super) fn is_without_vote(&self) -> bool {
+        let (None, Some(request)) = (self.tally(), self.request()) else {
+            return false;
         };
-        let Some((shown, traffic)) = self.vote() else {
-            return Voter {
-                ask: (!node.is_service).then_some(Passage::Unused),
-                vote: may_vote(node).then_some(Vote::NotCalled),
-                ..without_edges
-            };
-        };
-        let tally = &shown.tally;
-        let is_asked = traffic.exchange(node.id).ask != Passage::Unused && !node.is_service
-            || tally.yes.union(tally.no).contains(node.id);
-        // A register or a program chooses whom to ask, whereas a vote on a slot goes to all voters.
-        let is_selective = !self.cluster.has_leader && tally.subject.slot().is_none();
-        if !is_asked && is_selective && !traffic.asked().is_empty() {
-            let remark = vec![msg!("flow.not_asked")];
-            return Voter {
-                remark,
-                ..without_edges
-            };
-        }
-        if is_asked || tally.voters.contains(node.id) {
-            self.participant(node, shown, traffic.exchange(node.id))
-        } else {
-            without_edges
-        }
-    }
-
-    fn participant(&self, node: &NodeDetail, shown: &ShownTally, exchange: Exchange) -> Voter {
-        let (tally, id) = (&shown.tally, node.id);
-        let is_collector = id == tally.collector;
-        let has_voted = tally.yes.union(tally.no).contains(id);
-        let vote = match exchange.answer {
-            _ if tally.yes.contains(id) => Vote::Yes,
-            _ if tally.no.contains(id) => Vote::No,
-            Passage::Delivered if tally.outcome.is_success() && exchange.is_yes => Vote::Late,
-            Passage::Lost => Vote::Lost,
-            _ => Vote::Missing,
-        };
-        // Where every node counts, a vote need not answer a message of the collector.
-        let has_answered = has_voted && (is_collector || self.flow.counting != Counting::EveryNode);
-        let tone = match vote {
-            Vote::Yes => yes_tone(shown, node),
-            Vote::No => Tone::Failed,
-            _ if exchange.is_yes
-                && tally.outcome.is_open()
-                && exchange.answer != Passage::Delivered =>
-            {
-                Tone::Pending
-            }
-            _ => Tone::Neutral,
-        };
-        Voter {
-            node: id,
-            ask: Some(if has_answered {
-                Passage::Delivered
-            } else {
-                exchange.ask
-            }),
-            vote: tally.voters.contains(id).then_some(vote),
-            tone,
-            remark: if is_collector && has_voted {
-                text::own_vote(tally.subject)
-            } else {
-                Vec::new()
-            },
-        }
+        let collector = self.collector_node();
+        // A Byzantine node may have held a vote without reporting it.
+        let is_honest = collector.is_none_or(|node| self.node(node).twins.is_empty());
+        let lacks_leader =
+            self.cluster.has_leader && !collector.is_some_and(|node| self.leads(node));
+        is_honest && (lacks_leader || request.is_stuck || request.is_over())
     }
 
     fn chips(&self) -> Vec<Chip> {
@@ -313,25 +248,5 @@ impl<'a> ChartBuilder<'a> {
             }
         };
         others.map(chip).collect()
-    }
-}
-
-fn may_vote(node: &NodeDetail) -> bool {
-    !node.is_service && node.view.kind != RoleKind::NonVoter
-}
-
-/// A voter takes the color of a decision only once it has learned of it.
-fn yes_tone(shown: &ShownTally, node: &NodeDetail) -> Tone {
-    let is_unaware = matches!(node.labels.write, Some(UnappliedWrite::Undecided(_)));
-    let subject = shown.tally.subject;
-    let is_logged_write =
-        subject.slot().is_some() && subject.command().is_some_and(Command::is_write);
-    let has_lost_value = is_logged_write && node.labels.value.is_none();
-    match (shown.verdict, super::result::tone(shown)) {
-        (Verdict::Discarded | Verdict::Lost | Verdict::DecidedLater, _) => Tone::Neutral,
-        (_, Tone::Decided) if is_unaware => Tone::Pending,
-        (_, Tone::Decided) if has_lost_value => Tone::Neutral,
-        (_, tone @ (Tone::Decided | Tone::Reached)) => tone,
-        _ => Tone::Pending,
     }
 }

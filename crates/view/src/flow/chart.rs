@@ -12,6 +12,8 @@ pub type Wordings = Vec<LocalizedMsg>;
 /// The flowchart of one side of a partition, or of the whole cluster.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Chart {
+    /// There is no attempt to show, so the chart shows the way that the next one will take.
+    pub is_at_rest: bool,
     /// `None` at rest, and for a vote that no client waits for.
     pub request: Option<RequestEdges>,
     pub collector: Collector,
@@ -36,6 +38,8 @@ pub struct RequestEdges {
     pub label: Wordings,
     pub request: Passage,
     pub reply: Passage,
+    /// Says how many replies the client waits for, if one is not enough.
+    pub reply_label: Wordings,
     /// The reply says that the request has failed, or may have.
     pub is_refused: bool,
 }
@@ -48,6 +52,8 @@ pub enum Passage {
     InFlight,
     Delivered,
     Lost,
+    /// The attempt does not use the edge, or what happened on it no longer matters.
+    Moot,
 }
 
 /// The node that asks for votes and counts them.

@@ -3,7 +3,7 @@
 //!
 //! A [`FlowView`] has the attempts of the [`Spotlight`], each with what has passed over its edges
 //! (`attempts`, `traffic`). [`ClusterView::chart`] turns the one that a side shows into a [`Chart`]
-//! (`builder`, `steps`, `text`), which both the stage and the Mermaid export draw.
+//! (`builder`, `voters`, `result`, `steps`), which both the stage and the Mermaid export draw.
 
 mod attempts;
 mod builder;
@@ -12,15 +12,18 @@ mod result;
 mod steps;
 mod text;
 mod traffic;
+mod voters;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_core::op::RequestId;
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
-use quorate_run::Run;
+use quorate_protocol_api::{MessageBody, Protocol as _};
+use quorate_run::{MessageId, Run};
 
 use crate::spotlight::{QuorumSize, Spotlight};
 use crate::{ClusterView, Side};
@@ -41,6 +44,8 @@ pub struct FlowView {
     sides: Vec<SideAttempts>,
     /// The yes votes that a write needs and the number of voters, if they are fixed.
     threshold: Option<(u8, u8)>,
+    /// The number of matching replies that a client waits for.
+    replies_needed: u8,
     vote_name: TextKey,
     term_name: TextKey,
 }
@@ -83,6 +88,7 @@ impl FlowView {
             counting,
             sides: SideAttempts::of_all(run, spotlight, sides, counting),
             threshold: threshold(run, info, spotlight),
+            replies_needed: run.protocol().capabilities().replies_needed,
             vote_name: info.vote_name,
             term_name: info.term_name,
         })
@@ -121,6 +127,12 @@ impl ClusterView {
     pub fn chart_collector(&self, side: usize, focus: ChartFocus) -> Option<NodeId> {
         ChartBuilder::new(self, side, focus)?.collector_node()
     }
+
+    /// Returns the last phase of a chart's attempt whose round is over, if it has several rounds.
+    pub fn chart_past_phase(&self, side: usize, focus: ChartFocus) -> Option<usize> {
+        let (_, traffic) = self.flow.as_ref()?.shown(side, focus)?.vote.as_ref()?;
+        traffic.earlier_rounds.last().map(|round| round.phase)
+    }
 }
 
 /// The configured threshold no longer applies after a change of membership.
@@ -135,4 +147,12 @@ fn threshold(run: &Run, info: &ProtocolInfo, spotlight: &Spotlight) -> Option<(u
             && spotlight.quorum_sizes == [QuorumSize::Votes(required)]
     });
     (is_plain && is_current).then_some((required, quorums.nodes))
+}
+
+/// Returns the phase to which a message between two nodes belongs.
+pub fn message_phase(run: &Run, message: MessageId) -> Option<usize> {
+    match &run.trace().message(message.0)?.body {
+        MessageBody::Protocol(body) => run.protocol().describe_message(body).phase,
+        MessageBody::Request { .. } | MessageBody::Response { .. } => None,
+    }
 }

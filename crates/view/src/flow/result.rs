@@ -1,11 +1,13 @@
 //! The last two rows of a chart: the count and the result.
 
 use quorate_core::i18n::format_assignment;
+use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::Counting;
+use quorate_run::Fate;
 
 use super::attempts::{Attempt, Request};
 use super::builder::ChartBuilder;
@@ -25,6 +27,11 @@ pub(super) fn tone(shown: &ShownTally) -> Tone {
     }
 }
 
+/// Returns whether the collector has decided a value without any vote but its own.
+pub(super) fn is_decided_alone(tally: &Tally) -> bool {
+    tally.is_decision() && tally.yes == NodeSet::EMPTY.with(tally.collector)
+}
+
 impl ChartBuilder<'_> {
     pub(super) fn count(&self) -> CountBox {
         let is_one_of_many = self.flow.counting == Counting::EveryNode;
@@ -39,15 +46,14 @@ impl ChartBuilder<'_> {
         let is_byzantine = self
             .collector_node()
             .is_some_and(|node| !self.node(node).twins.is_empty());
-        let is_answered = self
-            .request()
-            .is_some_and(|request| request.traffic.response.is_some());
+        let is_over = self.request().is_some_and(Request::is_over);
         let unit = self.flow.vote_name;
         let (text, seats) = match self.flow.threshold {
             _ if is_byzantine && self.attempt.is_some() => {
                 (vec![msg!("flow.count.hidden")], Seats::None)
             }
-            _ if is_answered => (vec![msg!("flow.count.none")], Seats::None),
+            _ if is_over => (vec![msg!("flow.count.none")], Seats::None),
+            _ if self.is_without_vote() => (vec![msg!("flow.count.none_yet")], Seats::None),
             _ if self.flow.counting == Counting::Replies => (vec![msg!("tally.call")], Seats::None),
             Some((required, total)) => {
                 let full = msg!("flow.count", count = required, total = total, unit = unit);
@@ -64,7 +70,7 @@ impl ChartBuilder<'_> {
             text,
             seats,
             tone: Tone::Neutral,
-            is_one_of_many,
+            is_one_of_many: is_one_of_many && !self.is_without_vote(),
         }
     }
 
@@ -90,6 +96,10 @@ impl ChartBuilder<'_> {
             Some(Response::Failed | Response::Swapped { .. }) => {
                 (msg!("flow.result.refused"), Tone::Failed)
             }
+            _ if request.state.write_fate() == Some(Fate::Discarded) => {
+                let never = msg!("flow.result.never", command = request.state.command);
+                return (vec![never, msg!("stage.verdict.discarded")], Tone::Failed);
+            }
             _ if request.lacks_leader => (
                 msg!("flow.role.vacant", role = self.cluster.leader_name),
                 Tone::Failed,
@@ -111,6 +121,11 @@ impl ChartBuilder<'_> {
             }];
         }
         let (node, command) = (tally.collector, command_name(tally));
+        // A register first asks for versions, and nobody votes on the value.
+        let is_version_query =
+            matches!(tally.subject, Subject::Query { command } if command.is_write());
+        let fate = request.and_then(|request| request.state.fate);
+        let was_never_stored = fate.is_some_and(|write| write.peak_holders.is_empty());
         let about = |sentence: &dyn Fn(LocalizedMsg) -> LocalizedMsg, short: LocalizedMsg| {
             command
                 .clone()
@@ -125,6 +140,14 @@ impl ChartBuilder<'_> {
             Verdict::Stored => about(
                 &|command| msg!("flow.result.stored", command = command),
                 msg!("area.stored"),
+            ),
+            Verdict::NoQuorum if is_version_query => about(
+                &|command| msg!("flow.result.few_replies", command = command),
+                msg!("flow.result.few_replies.short"),
+            ),
+            Verdict::Discarded if is_version_query && was_never_stored => about(
+                &|command| msg!("flow.result.unwritten", command = command),
+                msg!("flow.result.few_replies.short"),
             ),
             Verdict::NoQuorum => self.no_quorum(tally),
             Verdict::Rejected => vec![
@@ -192,14 +215,13 @@ impl ChartBuilder<'_> {
         let (tally, decided) = (&shown.tally, shown.decision_verb);
         let mut wordings = Vec::from_iter(request.and_then(read_result));
         if let Some(command) = command_name(tally) {
-            let is_alone = tally.yes.len() == 1 && tally.count().required == Some(1);
             if shown.is_replaced() {
                 wordings.push(msg!(
                     "flow.result.replaced",
                     command = command.clone(),
                     decided = decided
                 ));
-            } else if is_alone && self.cluster.nodes.len() > 1 {
+            } else if is_decided_alone(tally) && self.cluster.nodes.len() > 1 {
                 wordings.push(msg!(
                     "flow.result.alone",
                     command = command.clone(),

@@ -7,7 +7,7 @@ use super::attempts::Request;
 use super::builder::ChartBuilder;
 use super::traffic::VoteTraffic;
 use super::{Passage, StepState, Tone, result};
-use crate::spotlight::ShownTally;
+use crate::spotlight::{ShownTally, Succession};
 
 impl ChartBuilder<'_> {
     pub(super) fn steps(&self) -> Vec<StepState> {
@@ -53,6 +53,11 @@ impl ChartBuilder<'_> {
         }
         if attempt.is_recovery {
             recovery.fill(StepState::Active);
+        } else if self
+            .vote()
+            .is_some_and(|(shown, traffic)| has_recovered(shown, traffic))
+        {
+            recovery.fill(StepState::Done);
         }
         steps
     }
@@ -101,9 +106,24 @@ fn light_vote(phases: &mut [StepState], shown: &ShownTally) {
     };
 }
 
+/// Returns whether a vote has succeeded as a failover, or only after it was called again.
+fn has_recovered(shown: &ShownTally, traffic: &VoteTraffic) -> bool {
+    let tally = &shown.tally;
+    let is_failover = tally.subject.is_election() && tally.subject.term() > 1;
+    let is_retry = matches!(
+        shown.succession,
+        Some(Succession::Second {
+            was_retried: true,
+            ..
+        })
+    );
+    let was_asked_again = |node| traffic.exchange(node).loss.is_some();
+    tally.outcome.is_success() && (is_failover || is_retry || tally.yes.iter().any(was_asked_again))
+}
+
 fn reply_state(request: &Request) -> StepState {
     match request.traffic.reply {
-        Passage::Unused => StepState::NotReached,
+        Passage::Unused | Passage::Moot => StepState::NotReached,
         Passage::InFlight => StepState::Active,
         Passage::Delivered => StepState::Done,
         Passage::Lost => StepState::Halted,

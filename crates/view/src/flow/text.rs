@@ -1,14 +1,16 @@
 //! The words for a chart's count, rounds, edges and chips.
 
 use quorate_core::i18n::TextKey;
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 
 use super::Wordings;
+use super::result::is_decided_alone;
 use super::traffic::VoteTraffic;
-use crate::spotlight::{ShownTally, Succession};
+use crate::spotlight::{ShownTally, Succession, Verdict};
 
 /// Says what the collector has received, and what it needs. A finished count is in the past tense.
 pub(super) fn count(shown: &ShownTally, has_leader: bool) -> Wordings {
@@ -76,7 +78,7 @@ fn is_ballot(subject: Subject) -> bool {
             | Subject::Election { .. }
             | Subject::ViewChange { .. }
             | Subject::Value {
-                kind: VoteKind::Vote,
+                kind: VoteKind::Vote | VoteKind::Prepare,
                 ..
             }
     )
@@ -128,7 +130,8 @@ pub(super) fn rounds(tally: &Tally, earlier: &[Tally], steps: &[TextKey]) -> Wor
     }
     let list = |has_counts: bool| {
         let done = earlier.iter().map(|round| match steps[round.phase] {
-            name if has_counts => msg!(
+            // The count of a prepare round includes the primary, which sends no prepare.
+            name if has_counts && !is_ballot(round.subject) => msg!(
                 "flow.round.counted",
                 round = name,
                 count = round.count_label()
@@ -147,10 +150,47 @@ pub(super) fn rounds(tally: &Tally, earlier: &[Tally], steps: &[TextKey]) -> Wor
 }
 
 /// Names the collector's question, and the announcement that has followed it.
-pub(super) fn broadcast(traffic: &VoteTraffic) -> Wordings {
+pub(super) fn broadcast(tally: &Tally, traffic: &VoteTraffic) -> Wordings {
+    if let Some(question) = traffic.question.clone().filter(|_| is_decided_alone(tally)) {
+        return vec![
+            msg!("flow.background", message = question.clone()),
+            question,
+        ];
+    }
     let both = traffic.question.clone().zip(traffic.announcement.clone());
     let both = both.map(|(first, second)| msg!("flow.then", first = first, second = second));
     both.into_iter().chain(traffic.question.clone()).collect()
+}
+
+/// Says that a request, which was sent to `via` if that is not the candidate, needs a leader.
+pub(super) fn waiting_request(
+    request: LocalizedMsg,
+    via: Option<NodeId>,
+    role: TextKey,
+) -> Wordings {
+    let detailed = via.map(|node| {
+        msg!(
+            "flow.request.needs_leader.via",
+            request = request.clone(),
+            node = node,
+            role = role
+        )
+    });
+    let shorter = [
+        msg!("flow.request.needs_leader", request = request, role = role),
+        msg!("flow.request.needs_leader.short", role = role),
+    ];
+    detailed.into_iter().chain(shorter).collect()
+}
+
+pub(super) fn replies_needed(count: u8) -> Wordings {
+    match count {
+        0 | 1 => Vec::new(),
+        _ => vec![
+            msg!("flow.reply.needed", count = count),
+            msg!("flow.reply.needed.short", count = count),
+        ],
+    }
 }
 
 /// Prefixes a result with its relation to the attempt that the chart shows, or with the title of a
@@ -162,7 +202,7 @@ pub(super) fn chip(shown: Option<&ShownTally>, result: Wordings) -> Wordings {
     let prefixed = match shown.succession {
         Some(Succession::First { .. }) => msg!("flow.chip.earlier", result = full.clone()),
         Some(Succession::Second { .. }) => msg!("flow.chip.later", result = full.clone()),
-        None if shown.tally.subject.command().is_some() => {
+        None if shown.tally.subject.command().is_some() || shown.verdict == Verdict::Elected => {
             msg!("flow.chip.other", result = full.clone())
         }
         None => msg!(

@@ -6,14 +6,15 @@ use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Response;
 use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{Counting, MessageKind, TallyView};
 use quorate_run::record::{RecordedMessage, TallyRecord};
 use quorate_run::{RequestState, Run};
 
 use super::Passage;
-use crate::DeliveryStatus;
 use crate::cluster::{message_kind, recorded_message_view};
+use crate::{DeliveryStatus, LossReason};
 
 /// Limits on the messages and tally records that are searched, so that the cost of a chart does not
 /// grow with its age.
@@ -43,6 +44,8 @@ pub(super) struct Exchange {
     pub answer: Passage,
     /// The answer is an acknowledgment.
     pub is_yes: bool,
+    /// Why the last of the collector's lost messages was lost.
+    pub loss: Option<LossReason>,
 }
 
 /// The messages between a client and the cluster.
@@ -65,6 +68,9 @@ impl VoteTraffic {
         };
         traffic.read_history(run, view);
         traffic.read_messages(run, view, counting);
+        if counting == Counting::EveryNode {
+            traffic.read_broadcast_votes(run, view);
+        }
         traffic
     }
 
@@ -137,7 +143,41 @@ impl VoteTraffic {
             };
             if is_question {
                 self.question = self.question.take().or_else(label);
-                self.exchanges[node.index()].add(run, message);
+                let exchange = &mut self.exchanges[node.index()];
+                exchange.add_question(run, message);
+                if counting != Counting::EveryNode {
+                    exchange.add_answer_to(run, message);
+                }
+            }
+        }
+    }
+
+    /// Finds the votes that the tally has not counted, where they answer no message of the collector.
+    fn read_broadcast_votes(&mut self, run: &Run, view: &TallyView) {
+        let (tally, position) = (&view.tally, run.position());
+        let Subject::Value { kind, command, .. } = tally.subject else {
+            return;
+        };
+        let messages = run.trace().messages_between(view.since, position.at);
+        for (_, message) in messages.take(MAX_MESSAGES_SEARCHED) {
+            let (Endpoint::Node(voter), MessageBody::Protocol(body)) =
+                (message.key.from, &message.body)
+            else {
+                continue;
+            };
+            if message.key.to != tally.collector.into()
+                || message.send_step >= position.step
+                || run.protocol().command_in(body) != Some(command)
+            {
+                continue;
+            }
+            let report = run.protocol().describe_message(body);
+            let is_vote = match kind {
+                VoteKind::Vote => report.kind == MessageKind::Ack,
+                _ => report.phase == Some(tally.phase),
+            };
+            if is_vote {
+                self.exchanges[voter.index()].add_answer(run, message, true);
             }
         }
     }
@@ -146,18 +186,36 @@ impl VoteTraffic {
 impl Exchange {
     /// Adds one of the collector's messages. A retry changes nothing until it has come further than
     /// the messages before it, so that the edges do not flicker.
-    fn add(&mut self, run: &Run, ask: &RecordedMessage) {
+    fn add_question(&mut self, run: &Run, ask: &RecordedMessage) {
         let passage = passage(run, ask);
         self.ask = furthest(self.ask, passage);
-        if passage != Passage::Delivered || self.answer == Passage::Delivered {
+        if let (Passage::Lost, DeliveryStatus::Lost(_, reason)) = (passage, ask.status) {
+            self.loss = Some(reason);
+        }
+    }
+
+    /// Adds what the node sent back in the step in which it received `ask`.
+    fn add_answer_to(&mut self, run: &Run, ask: &RecordedMessage) {
+        if passage(run, ask) != Passage::Delivered || self.answer == Passage::Delivered {
             return;
         }
         let sent = messages_since(run, ask.status_step);
         let mut sent = sent.take_while(|message| message.send_step == ask.status_step);
         if let Some(answer) = sent.find(|message| message.key.to == ask.key.from) {
-            self.answer = furthest(self.answer, self::passage(run, answer));
-            self.is_yes = message_kind(run, answer).0 == MessageKind::Ack;
+            self.add_answer(run, answer, message_kind(run, answer).0 == MessageKind::Ack);
         }
+    }
+
+    /// A cut link and a crashed collector have marks of their own, which go when they are repaired.
+    fn add_answer(&mut self, run: &Run, answer: &RecordedMessage, is_yes: bool) {
+        let passage = match (passage(run, answer), answer.status) {
+            (
+                Passage::Lost,
+                DeliveryStatus::Lost(_, LossReason::Cut | LossReason::ReceiverDown),
+            ) => Passage::Moot,
+            (passage, _) => passage,
+        };
+        (self.answer, self.is_yes) = (furthest(self.answer, passage), is_yes);
     }
 }
 
@@ -233,7 +291,7 @@ fn passage(run: &Run, message: &RecordedMessage) -> Passage {
 
 fn furthest(a: Passage, b: Passage) -> Passage {
     let rank = |passage: &Passage| match passage {
-        Passage::Unused => 0,
+        Passage::Unused | Passage::Moot => 0,
         Passage::InFlight => 1,
         Passage::Lost => 2,
         Passage::Delivered => 3,

@@ -160,6 +160,18 @@ fn each_side_has_its_own_result_and_a_heal_keeps_both() {
 }
 
 #[test]
+fn cross_of_a_lost_message_goes_once_its_cause_is_repaired() {
+    let mut run = leaderless_vote();
+    act(&mut run, Action::Kill(NodeId(4)));
+    write(&mut run, 0, NodeId(0), 7);
+    wait(&mut run, 500);
+    act(&mut run, Action::Restart(NodeId(4)));
+    let voter = &chart_of(&run, 0).voters[4];
+    assert_eq!(voter.ask, Some(Passage::Moot));
+    assert_eq!(english(&voter.remark), "was down");
+}
+
+#[test]
 fn chart_outlives_its_collector_until_an_election_replaces_it() {
     let mut run = settled_run("raft", &[("nodes", "5")]);
     let leader = cluster_view(&run).coordinator.expect("there is a leader");

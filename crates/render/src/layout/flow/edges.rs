@@ -155,6 +155,17 @@ impl ChartLayout {
 }
 
 impl FlowLayout {
+    /// Returns the place above the first stretch of a reply's edge.
+    pub(crate) fn reply_label(&self, chart: &ChartLayout, port: &Port) -> LabelSlot {
+        let direction = chart.outward(port, self.charts.len() == 1);
+        let start = chart.result.center() + point(direction * chart.result.w / 2.0, 0.0);
+        LabelSlot::beside(
+            start.x,
+            chart.lane(direction) - direction * 2.0,
+            start.y - 10.0,
+        )
+    }
+
     /// Returns the edge from the result up one of the lanes to a client.
     pub fn reply_edge(&self, chart: &ChartLayout, port: &Port) -> Route {
         let direction = chart.outward(port, self.charts.len() == 1);

@@ -74,6 +74,8 @@ pub struct ChartLayout {
     pub collector_node: Option<NodeId>,
     /// Every node keeps a count like the one shown.
     pub(crate) is_count_shared: bool,
+    /// The last phase whose round is over. Its votes no longer count.
+    pub(crate) past_phase: Option<usize>,
     /// The side's own clients: one port, or two side by side.
     pub ports: Vec<Port>,
     pub collector: Rect,
@@ -127,6 +129,7 @@ impl StageLayout {
         let counting = cluster.flow.as_ref().map(|flow| flow.counting);
         for chart in self.flow.iter_mut().flat_map(|flow| &mut flow.charts) {
             chart.collector_node = cluster.chart_collector(chart.side, focus);
+            chart.past_phase = cluster.chart_past_phase(chart.side, focus);
             chart.is_count_shared = counting == Some(Counting::EveryNode);
         }
     }
@@ -180,6 +183,7 @@ impl StageLayout {
                 nodes: self.sides[side].nodes,
                 collector_node: None,
                 is_count_shared: false,
+                past_phase: None,
                 ports,
                 collector: narrowed(rows.collector, MAX_BOX_WIDTH),
                 frame: None,

@@ -5,6 +5,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Count;
 use quorate_view::ShownTally;
 use quorate_view::flow::{Seats, Tone};
+use quorate_view::spotlight::Verdict;
 
 use super::boxes::BORDER_WIDTH;
 use super::{ChartPainter, color, fill, text};
@@ -77,6 +78,12 @@ impl ChartPainter<'_> {
             Seats::None => Vec::new(),
             Seats::Empty { required, total } => vec![empty_row(*required, *total)],
             Seats::Counted(shown) => {
+                // The seats of a discarded write are not struck out, which would look like no votes.
+                let mut shown = ShownTally::clone(shown);
+                if shown.verdict == Verdict::Discarded {
+                    shown.verdict = Verdict::Abandoned;
+                }
+                let shown = &shown;
                 let row = |count: Count| {
                     let mut row = tally_text::row(shown, count, self.lang);
                     let voters = row

@@ -83,7 +83,7 @@ impl ChartPainter<'_> {
             if size.width >= MIN_WIDTH_FOR_NAME {
                 name = render(&msg!("stage.node", node = node.id), self.lang);
             }
-            let fitting = chord(size, LINE_OFFSET + 6.0) / text_width(&name, 1.0);
+            let fitting = chord(size, LINE_OFFSET + 8.0) / text_width(&name, 1.0);
             (-LINE_OFFSET, fitting.clamp(MIN_FONT_SIZE, NAME_SIZE))
         } else {
             let fitting = 0.66 * size.width / text_width(&name, 1.0);
@@ -109,7 +109,8 @@ impl ChartPainter<'_> {
         let size = Some(self.flow.diamond).filter(|size| size.has_labels)?;
         let texts = match (value, node.status) {
             (Some(value), _) => vec![value.to_owned(), value.replace(' ', "")],
-            (None, _) if node.is_service => return None,
+            // A node that holds an undecided value is not empty.
+            (None, _) if node.is_service || node.labels.write.is_some() => return None,
             (None, NodeStatus::Down) => return None,
             (None, _) => vec![t(self.lang, key!("flow.empty")).to_owned()],
         };

@@ -1,16 +1,14 @@
 //! Draws the edges of a flowchart. An edge is dark at rest, and takes the color of what has passed
 //! over it.
 
-use quorate_core::i18n::{render, t};
 use quorate_core::ids::{Endpoint, NodeId};
-use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::action::LinkOverride;
 use quorate_view::LinkFault;
 use quorate_view::flow::{Passage, Tone, Vote, Voter};
 
 use super::boxes::CORNER_RADIUS;
-use super::{ChartPainter, color, text, yes_color};
+use super::{ChartPainter, color, yes_color};
 use crate::geometry::outline::Outline;
 use crate::geometry::route::Route;
 use crate::geometry::{Point, point};
@@ -19,9 +17,7 @@ use crate::picture::{ColorToken, Paint, Shape};
 use crate::stage::links::break_symbol;
 use crate::stage::markers::cross;
 use crate::stage::{GroupKind, GroupOwner, ShapeGroup};
-use crate::text_metrics::{MIN_FONT_SIZE, shortenings};
 
-const LABEL_SIZE: f64 = 14.0;
 const ARROW_LENGTH: f64 = 10.0;
 const CROSS_RADIUS: f64 = 5.0;
 /// The distance of a cross or a break from the diamond to which its edge belongs.
@@ -192,6 +188,9 @@ impl ChartPainter<'_> {
             _ if fault.is_some_and(|fault| fault.cut) => {
                 edges.cut(&route, route.prefix(route.length() - MARK_DISTANCE).end());
             }
+            Some(Passage::Moot) => edges.add(&route, Stroke::Faint, ""),
+            // The collector may never have served another client.
+            None if !self.chart.is_at_rest => {}
             _ => edges.arrow(&route, Stroke::Rest),
         }
         let Some(request) = request else {
@@ -204,7 +203,9 @@ impl ChartPainter<'_> {
             Tone::Decided
         };
         match request.reply {
-            Passage::Unused | Passage::InFlight => edges.arrow(&route, Stroke::Faint),
+            Passage::Unused | Passage::InFlight | Passage::Moot => {
+                edges.arrow(&route, Stroke::Faint)
+            }
             Passage::Delivered => edges.arrow(&route, Stroke::Used(color(tone))),
             Passage::Lost => edges.lost(&route, route.length() / 2.0, Stroke::Used(color(tone))),
         }
@@ -223,6 +224,7 @@ impl ChartPainter<'_> {
             (_, Passage::Lost) => edges.lost(&route, MARK_DISTANCE - 2.0, used),
             (_, Passage::Delivered) => edges.arrow(&route, used),
             (Some(_), _) => edges.arrow(&route, Stroke::Degraded),
+            (None, Passage::Moot) => edges.arrow(&route, Stroke::Faint),
             (None, Passage::Unused | Passage::InFlight) => edges.arrow(&route, Stroke::Rest),
         }
     }
@@ -256,15 +258,13 @@ impl ChartPainter<'_> {
 
     fn add_frame_edges(&self, edges: &mut Edges, [into, out]: &[Route; 2]) {
         let voters = || self.chart.voters.iter();
-        let is_asked = voters().any(|voter| voter.ask == Some(Passage::Delivered));
-        edges.arrow(
-            into,
-            if is_asked {
-                Stroke::Used(ColorToken::Accent)
-            } else {
-                Stroke::Rest
-            },
-        );
+        let any_ask = |passage| voters().any(|voter| voter.ask == Some(passage));
+        let stroke = match (any_ask(Passage::Delivered), any_ask(Passage::Moot)) {
+            (true, _) => Stroke::Used(ColorToken::Accent),
+            (_, true) => Stroke::Faint,
+            _ => Stroke::Rest,
+        };
+        edges.arrow(into, stroke);
         let has = |vote| voters().any(|voter| voter.vote == Some(vote));
         let stroke = match (has(Vote::Yes), has(Vote::NotCalled)) {
             (true, _) => Stroke::Used(yes_color(&self.chart)),
@@ -272,70 +272,5 @@ impl ChartPainter<'_> {
             _ => Stroke::Faint,
         };
         edges.arrow(out, stroke);
-    }
-
-    fn edge_labels(&self) -> Vec<Shape> {
-        let (chart, places, lang) = (&self.chart, self.places, self.lang);
-        let request = chart.request.as_ref().and_then(|request| {
-            let mut ports = self.flow.ports_of(places);
-            let port = ports.find(|port| port.clients.contains(&request.client))?;
-            let texts = text::phrases(&request.label, lang);
-            text::label(
-                texts,
-                places.request_label(port)?,
-                LABEL_SIZE,
-                ColorToken::Client,
-            )
-        });
-        // The label of a message starts with its name.
-        let name = chart.broadcast.last().map(|label| render(label, lang));
-        let name = name.iter().flat_map(|label| {
-            let first_word = label
-                .split([' ', ',', '，', '(', '（'])
-                .next()
-                .map(str::to_owned);
-            shortenings(label).into_iter().chain(first_word)
-        });
-        let texts = text::phrases(&chart.broadcast, lang).chain(name);
-        let slot = places.broadcast_label(self.layout.sides.len() > 1);
-        let broadcast = text::label(texts, slot, LABEL_SIZE, ColorToken::Accent);
-        let cut_off =
-            (chart.cut_off > 0).then(|| render(&msg!("flow.cut_off", count = chart.cut_off), lang));
-        let cut_off = text::label(
-            cut_off,
-            places.cut_off_label(),
-            LABEL_SIZE,
-            ColorToken::Danger,
-        );
-        let keys = [
-            key!("flow.everyone_counts"),
-            key!("flow.everyone_counts.short"),
-        ];
-        let keys = keys.into_iter().filter(|_| chart.count.is_one_of_many);
-        let texts = keys.map(|key| t(lang, key).to_owned());
-        let everyone = text::label(
-            texts,
-            places.result_label(),
-            MIN_FONT_SIZE,
-            ColorToken::Muted,
-        );
-
-        let votes = chart.voters.iter().filter(|_| places.frame.is_none());
-        let votes = votes.filter_map(|voter| self.vote_label(voter));
-        let labels = [request, broadcast, cut_off, everyone]
-            .into_iter()
-            .flatten();
-        labels.chain(votes).collect()
-    }
-
-    fn vote_label(&self, voter: &Voter) -> Option<Shape> {
-        let (key, color) = match voter.vote? {
-            Vote::Late => (key!("flow.late"), ColorToken::Muted),
-            Vote::No => (key!("flow.no"), ColorToken::Danger),
-            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => return None,
-        };
-        let x = self.layout.nodes[voter.node.index()].center.x;
-        let slot = self.places.vote_label(x, 0.75 * self.flow.diamond.width);
-        text::label([t(self.lang, key).to_owned()], slot, MIN_FONT_SIZE, color)
     }
 }

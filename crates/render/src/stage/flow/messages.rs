@@ -5,14 +5,15 @@
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_protocol_api::view_model::SemanticColor;
-use quorate_run::MessageId;
+use quorate_run::{MessageId, Run};
 use quorate_view::InFlightMessage;
+use quorate_view::flow::message_phase;
 
 use crate::geometry::Point;
 use crate::geometry::outline::Outline;
 use crate::geometry::route::Route;
 use crate::layout::StageLayout;
-use crate::layout::flow::{DiamondSize, FlowLayout};
+use crate::layout::flow::{ChartLayout, DiamondSize, FlowLayout};
 use crate::picture::{ColorToken, Paint, Picture};
 use crate::stage::markers::{draw_lost, draw_marker, marker_for, message_color};
 use crate::stage::{DrawContext, MESSAGE_RADIUS};
@@ -25,19 +26,21 @@ const QUEUE_DISTANCE: f64 = 12.0;
 const TIMER_WIDTH: f64 = 3.0;
 
 /// A message with the part of its edge that it has covered.
-struct RoutedMessage<'a> {
-    message: &'a InFlightMessage,
+struct RoutedMessage {
+    message: InFlightMessage,
     trail: Route,
 }
 
 /// Draws the messages that have an edge, and returns the positions of those that are not lost.
 pub(in crate::stage) fn draw(
     picture: &mut Picture,
+    run: &Run,
     messages: &[InFlightMessage],
     flow: &FlowLayout,
     context: DrawContext,
 ) -> Vec<(MessageId, Point)> {
     let router = Router {
+        run,
         layout: context.layout,
         flow,
     };
@@ -113,12 +116,13 @@ pub(in crate::stage) fn draw_timer(
 }
 
 struct Router<'a> {
+    run: &'a Run,
     layout: &'a StageLayout,
     flow: &'a FlowLayout,
 }
 
 impl Router<'_> {
-    fn place<'a>(&self, message: &'a InFlightMessage) -> Option<RoutedMessage<'a>> {
+    fn place(&self, message: &InFlightMessage) -> Option<RoutedMessage> {
         let route = match (message.from, message.to) {
             (Endpoint::Node(from), Endpoint::Node(to)) => {
                 self.between_nodes(from, to, message.color)?
@@ -143,7 +147,26 @@ impl Router<'_> {
             progress * length
         };
         let trail = route.prefix(covered);
+        let message = InFlightMessage {
+            background: message.background || self.is_obsolete(message),
+            ..*message
+        };
         Some(RoutedMessage { message, trail })
+    }
+
+    /// Returns whether a message belongs to a round that is over. It is drawn like a heartbeat, so
+    /// that it is not taken for part of the current round.
+    fn is_obsolete(&self, message: &InFlightMessage) -> bool {
+        let chart = message
+            .from
+            .node()
+            .and_then(|node| self.flow.chart_of(node));
+        let past = chart.and_then(|chart| chart.past_phase);
+        // A rejection can end the current round, whichever phase it names.
+        past.is_some_and(|past| {
+            message.color != SemanticColor::Danger
+                && message_phase(self.run, message.message).is_some_and(|phase| phase <= past)
+        })
     }
 
     fn between_nodes(&self, from: NodeId, to: NodeId, color: SemanticColor) -> Option<Route> {
@@ -167,7 +190,9 @@ impl Router<'_> {
     }
 
     fn request(&self, client: ClientId, node: NodeId) -> Option<Route> {
-        let chart = self.flow.chart_of(node)?;
+        let is_collector =
+            |chart: &&ChartLayout| chart.is_count_shared || chart.collector_node == Some(node);
+        let chart = self.flow.chart_of(node).filter(is_collector)?;
         let mut ports = self.flow.ports_of(chart);
         Some(chart.request_edge(ports.find(|port| port.clients.contains(&client))?))
     }

@@ -4,6 +4,7 @@
 mod boxes;
 mod count;
 mod diamonds;
+mod edge_labels;
 mod edges;
 pub(super) mod messages;
 mod steps;

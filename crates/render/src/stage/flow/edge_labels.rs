@@ -1,0 +1,108 @@
+//! Writes the labels beside the edges of a flowchart.
+
+use quorate_core::i18n::render;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_view::flow::{RequestEdges, Vote, Voter};
+
+use super::{ChartPainter, text};
+use crate::layout::flow::LabelSlot;
+use crate::picture::{ColorToken, Shape};
+use crate::text_metrics::{MIN_FONT_SIZE, shortenings};
+
+const LABEL_SIZE: f64 = 14.0;
+
+impl ChartPainter<'_> {
+    pub(super) fn edge_labels(&self) -> Vec<Shape> {
+        let (chart, places) = (&self.chart, self.places);
+        let mut labels = Vec::from_iter(self.broadcast_label());
+        labels.extend(
+            chart
+                .request
+                .iter()
+                .flat_map(|request| self.client_labels(request)),
+        );
+        if chart.cut_off > 0 {
+            let count = chart.cut_off;
+            let wordings = [
+                msg!("flow.cut_off", count = count),
+                msg!("flow.cut_off.short", count = count),
+            ];
+            labels.extend(self.label(
+                &wordings,
+                places.cut_off_label(),
+                LABEL_SIZE,
+                ColorToken::Danger,
+            ));
+        }
+        if chart.count.is_one_of_many {
+            let wordings = [
+                msg!("flow.everyone_counts"),
+                msg!("flow.everyone_counts.short"),
+            ];
+            labels.extend(self.label(
+                &wordings,
+                places.result_label(),
+                MIN_FONT_SIZE,
+                ColorToken::Muted,
+            ));
+        }
+        if places.frame.is_none() {
+            labels.extend(
+                chart
+                    .voters
+                    .iter()
+                    .filter_map(|voter| self.vote_label(voter)),
+            );
+        }
+        labels
+    }
+
+    fn client_labels(&self, request: &RequestEdges) -> Vec<Shape> {
+        let mut ports = self.flow.ports_of(self.places);
+        let Some(port) = ports.find(|port| port.clients.contains(&request.client)) else {
+            return Vec::new();
+        };
+        let slot = self.places.request_label(port);
+        let sent =
+            slot.and_then(|slot| self.label(&request.label, slot, LABEL_SIZE, ColorToken::Client));
+        let slot = self.flow.reply_label(self.places, port);
+        let reply = self.label(&request.reply_label, slot, MIN_FONT_SIZE, ColorToken::Muted);
+        sent.into_iter().chain(reply).collect()
+    }
+
+    /// The label of a message starts with its name, which is the last resort.
+    fn broadcast_label(&self) -> Option<Shape> {
+        let wordings = &self.chart.broadcast;
+        let label = render(wordings.last()?, self.lang);
+        let name = label
+            .split([' ', ',', '，', '(', '（'])
+            .next()
+            .map(str::to_owned);
+        let shorter = shortenings(&label).into_iter().chain(name);
+        let texts = text::phrases(wordings, self.lang).chain(shorter);
+        let slot = self.places.broadcast_label(self.layout.sides.len() > 1);
+        text::label(texts, slot, LABEL_SIZE, ColorToken::Accent)
+    }
+
+    fn vote_label(&self, voter: &Voter) -> Option<Shape> {
+        let (word, color) = match voter.vote? {
+            Vote::Late => (msg!("flow.late"), ColorToken::Muted),
+            Vote::No => (msg!("flow.no"), ColorToken::Danger),
+            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => return None,
+        };
+        let x = self.layout.nodes[voter.node.index()].center.x;
+        let slot = self.places.vote_label(x, 0.75 * self.flow.diamond.width);
+        self.label(&[word], slot, MIN_FONT_SIZE, color)
+    }
+
+    fn label(
+        &self,
+        wordings: &[LocalizedMsg],
+        slot: LabelSlot,
+        size: f64,
+        color: ColorToken,
+    ) -> Option<Shape> {
+        text::label(text::phrases(wordings, self.lang), slot, size, color)
+    }
+}

@@ -1,0 +1,155 @@
+//! The middle row of a chart: each node with its edges, its color and a remark.
+
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::Command;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
+use quorate_protocol_api::view_model::{Counting, RoleKind};
+
+use super::builder::ChartBuilder;
+use super::result::is_decided_alone;
+use super::traffic::Exchange;
+use super::{Passage, Tone, Vote, Voter, Wordings, text};
+use crate::spotlight::{ShownTally, Verdict};
+use crate::{LossReason, NodeDetail, UnappliedWrite};
+
+impl ChartBuilder<'_> {
+    pub(super) fn voter(&self, node: &NodeDetail) -> Voter {
+        let without_edges = Voter {
+            node: node.id,
+            ask: None,
+            vote: None,
+            tone: Tone::Neutral,
+            remark: Vec::new(),
+        };
+        let Some((shown, traffic)) = self.vote() else {
+            let (ask, vote) = if self.is_without_vote() {
+                (Passage::Moot, Vote::Missing)
+            } else {
+                (Passage::Unused, Vote::NotCalled)
+            };
+            return Voter {
+                ask: (!node.is_service).then_some(ask),
+                vote: may_vote(node).then_some(vote),
+                ..without_edges
+            };
+        };
+        let tally = &shown.tally;
+        let is_asked = traffic.exchange(node.id).ask != Passage::Unused && !node.is_service
+            || tally.yes.union(tally.no).contains(node.id);
+        // A register or a program chooses whom to ask, whereas a vote on a slot goes to all voters.
+        let is_selective = !self.cluster.has_leader && tally.subject.slot().is_none();
+        if !is_asked && is_selective && !traffic.asked().is_empty() {
+            let remark = vec![msg!("flow.not_asked")];
+            return Voter {
+                remark,
+                ..without_edges
+            };
+        }
+        if is_asked || tally.voters.contains(node.id) {
+            self.participant(node, shown, traffic.exchange(node.id))
+        } else {
+            without_edges
+        }
+    }
+
+    fn participant(&self, node: &NodeDetail, shown: &ShownTally, exchange: Exchange) -> Voter {
+        let (tally, id) = (&shown.tally, node.id);
+        let is_late = tally.outcome.is_success() && !is_decided_alone(tally);
+        let vote = match exchange.answer {
+            _ if tally.yes.contains(id) => Vote::Yes,
+            _ if tally.no.contains(id) => Vote::No,
+            Passage::Delivered if is_late && exchange.is_yes => Vote::Late,
+            Passage::Lost => Vote::Lost,
+            _ => Vote::Missing,
+        };
+        let is_on_its_way = exchange.is_yes && exchange.answer != Passage::Delivered;
+        let tone = match vote {
+            Vote::Yes => yes_tone(shown, node),
+            Vote::No => Tone::Failed,
+            _ if is_on_its_way && tally.outcome.is_open() => Tone::Pending,
+            _ => Tone::Neutral,
+        };
+        let has_voted = matches!(vote, Vote::Yes | Vote::No);
+        let past_fault = self
+            .repaired_fault(node, tally, exchange)
+            .filter(|_| !has_voted);
+        // Where every node counts, a vote need not answer a message of the collector.
+        let is_answer = id == tally.collector || self.flow.counting != Counting::EveryNode;
+        let ask = match past_fault {
+            Some(_) => Passage::Moot,
+            None if has_voted && is_answer => Passage::Delivered,
+            None => exchange.ask,
+        };
+        Voter {
+            node: id,
+            ask: Some(ask),
+            vote: tally.voters.contains(id).then_some(vote),
+            tone,
+            remark: if has_voted {
+                self.vote_remark(node, tally)
+            } else {
+                Vec::from_iter(past_fault)
+            },
+        }
+    }
+
+    /// Names the fault that kept the collector's question from a node, if that has been repaired. A
+    /// cross would suggest that it lasts.
+    fn repaired_fault(
+        &self,
+        node: &NodeDetail,
+        tally: &Tally,
+        exchange: Exchange,
+    ) -> Option<LocalizedMsg> {
+        let loss = exchange
+            .loss
+            .filter(|_| exchange.ask == Passage::Lost && node.status != NodeStatus::Down)?;
+        let link = (tally.collector.into(), node.id.into());
+        let mut faults = self.cluster.faults.iter();
+        match loss {
+            LossReason::Cut if !faults.any(|fault| fault.cut && (fault.from, fault.to) == link) => {
+                Some(msg!("flow.was_cut_off"))
+            }
+            LossReason::ReceiverDown => Some(msg!("flow.was_down")),
+            LossReason::Cut | LossReason::Random | LossReason::Dropped => None,
+        }
+    }
+
+    fn vote_remark(&self, node: &NodeDetail, tally: &Tally) -> Wordings {
+        let is_prepare = matches!(
+            tally.subject,
+            Subject::Value {
+                kind: VoteKind::Prepare,
+                ..
+            }
+        );
+        let pre_prepare = (is_prepare && self.leads(node.id)).then(|| msg!("flow.pre_prepare"));
+        let own = (node.id == tally.collector).then(|| text::own_vote(tally.subject));
+        pre_prepare
+            .into_iter()
+            .chain(own.into_iter().flatten())
+            .collect()
+    }
+}
+
+pub(super) fn may_vote(node: &NodeDetail) -> bool {
+    !node.is_service && node.view.kind != RoleKind::NonVoter
+}
+
+/// A voter takes the color of a decision only once it has learned of it.
+fn yes_tone(shown: &ShownTally, node: &NodeDetail) -> Tone {
+    let is_unaware = matches!(node.labels.write, Some(UnappliedWrite::Undecided(_)));
+    let subject = shown.tally.subject;
+    let is_logged_write =
+        subject.slot().is_some() && subject.command().is_some_and(Command::is_write);
+    let has_lost_value = is_logged_write && node.labels.value.is_none();
+    match (shown.verdict, super::result::tone(shown)) {
+        (Verdict::Discarded | Verdict::Lost | Verdict::DecidedLater, _) => Tone::Neutral,
+        (_, Tone::Decided) if is_unaware => Tone::Pending,
+        (_, Tone::Decided) if has_lost_value => Tone::Neutral,
+        (_, tone @ (Tone::Decided | Tone::Reached)) => tone,
+        _ => Tone::Pending,
+    }
+}
