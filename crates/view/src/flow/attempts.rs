@@ -1,5 +1,7 @@
 //! Pairs the tallies and requests of the spotlight into the attempts of one side.
 
+use quorate_protocol_api::MessageBody;
+use quorate_core::op::RequestId;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::op::Response;
 use quorate_protocol_api::tally::{Subject, Tally};
@@ -28,6 +30,7 @@ pub(super) struct Attempt {
 pub(super) struct Request {
     pub state: RequestState,
     pub traffic: ClientTraffic,
+    /// It gets no further without a repair, and is no longer on its way to a node.
     pub is_stuck: bool,
     pub lacks_leader: bool,
 }
@@ -154,10 +157,20 @@ impl Request {
         Request {
             state,
             traffic: ClientTraffic::new(run, &state, counted_at),
-            is_stuck: prospect.is_some_and(Prospect::is_stuck),
+            is_stuck: prospect.is_some_and(Prospect::is_stuck) && !is_on_first_trip(run, state.id),
             lacks_leader: prospect.and_then(Prospect::obstacle) == Some(&Obstacle::NoLeader),
         }
     }
+}
+
+/// Returns whether the first message of a request is in flight. Until it arrives, the chart must not
+/// anticipate what becomes of it.
+fn is_on_first_trip(run: &Run, id: RequestId) -> bool {
+    let world = &run.cursor().world;
+    let pending = world.clients[id.client.index()].client.pending;
+    let mut bodies = world.in_flight().map(|message| &message.body);
+    pending.is_some_and(|pending| pending.attempts == 1)
+        && bodies.any(|body| matches!(body, MessageBody::Request { id: sent, .. } if *sent == id))
 }
 
 /// Returns the requests for which no honest node has counted anything, each with the place where it

@@ -247,3 +247,18 @@ fn protocols_without_tallies_have_no_flowchart() {
         assert_eq!(cluster_view(&run).flow, None, "{protocol}");
     }
 }
+
+/// A lesson asks which side commits while both requests are on their way.
+#[test]
+fn both_sides_look_alike_until_their_requests_arrive() {
+    let mut run = leaderless_vote();
+    let minority = [NodeId(3), NodeId(4)].into_iter().collect();
+    act(&mut run, Action::Partition(minority));
+    for (client, node) in [(0, NodeId(0)), (1, NodeId(3))] {
+        act(&mut run, Action::PlaceClient { client: ClientId(client), node });
+        write(&mut run, client, node, 7);
+    }
+    let [first, second] = [0, 1].map(|side| chart_of(&run, side));
+    assert_eq!(first.count.text, second.count.text);
+    assert_eq!(first.result.tone, second.result.tone);
+}
