@@ -1,9 +1,9 @@
 //! Pairs the tallies and requests of the spotlight into the attempts of one side.
 
-use quorate_protocol_api::MessageBody;
-use quorate_core::op::RequestId;
 use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::op::RequestId;
 use quorate_core::op::Response;
+use quorate_protocol_api::MessageBody;
 use quorate_protocol_api::tally::{Subject, Tally};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::prospect::{Obstacle, Prospect};

@@ -255,7 +255,13 @@ fn both_sides_look_alike_until_their_requests_arrive() {
     let minority = [NodeId(3), NodeId(4)].into_iter().collect();
     act(&mut run, Action::Partition(minority));
     for (client, node) in [(0, NodeId(0)), (1, NodeId(3))] {
-        act(&mut run, Action::PlaceClient { client: ClientId(client), node });
+        act(
+            &mut run,
+            Action::PlaceClient {
+                client: ClientId(client),
+                node,
+            },
+        );
         write(&mut run, client, node, 7);
     }
     let [first, second] = [0, 1].map(|side| chart_of(&run, side));

@@ -160,11 +160,7 @@ fn a_branch_continues_the_attempts_that_were_open_at_its_fork() {
     run.seek_to_step(fork);
     run.act(Action::Kill(NodeId(4))).expect("the node is up");
     advance_ms(&mut run, 200);
-    let tallies: Vec<_> = run
-        .tallies_of(NodeId(0))
-        .iter()
-        .map(|shown| describe(shown))
-        .collect();
+    let tallies: Vec<_> = run.tallies_of(NodeId(0)).iter().map(describe).collect();
     assert_eq!(tallies, ["Votes for x = 7: 3 of 5"]);
 }
 

@@ -204,7 +204,7 @@ impl ChartPainter<'_> {
         };
         match request.reply {
             Passage::Unused | Passage::InFlight | Passage::Moot => {
-                edges.arrow(&route, Stroke::Faint)
+                edges.arrow(&route, Stroke::Faint);
             }
             Passage::Delivered => edges.arrow(&route, Stroke::Used(color(tone))),
             Passage::Lost => edges.lost(&route, route.length() / 2.0, Stroke::Used(color(tone))),
