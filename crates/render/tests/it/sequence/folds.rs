@@ -1,9 +1,10 @@
 //! What folded rows say, and the rows after a heal.
 
-use quorate_core::ids::{EndpointSet, NodeId, NodeSet};
+use quorate_core::ids::{EndpointSet, Micros, NodeId, NodeSet};
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::Run;
 use quorate_sim::action::Action;
+use quorate_sim::observer::SimEvent;
 use quorate_test_support::open_scenario;
 use quorate_view::sequence::{Detail, NoteKind, ShownRow};
 
@@ -113,27 +114,44 @@ fn retry_after_a_heal_is_told_without_slots_or_late_messages() {
 
 #[test]
 fn deposed_leader_is_not_shown_sending_a_write_that_it_has_discarded() {
-    let mut marked = 0;
-    for delay_ms in (0..200).step_by(10) {
-        let mut run = settled_run("raft", 5);
-        let leader = run.newest_leader().expect("a leader has been elected");
-        write_on_both_sides(&mut run, NodeSet::EMPTY.with(leader));
-        advance_ms(&mut run, 5_000 + delay_ms);
-        act(&mut run, Action::HealAll);
-        advance_ms(&mut run, 1_000);
-        let rows = super::rows_of(&run, Detail::Summary);
-        let discard = rows.iter().rposition(|row| is_note(row, NoteKind::Discard));
-        let later = texts(&rows[discard.expect("the write is discarded")..]);
-        for text in later
-            .iter()
-            .filter(|text| text.starts_with("AppendEntries x = 3"))
-        {
-            assert!(text.contains("sent earlier"), "{later:#?}");
-            marked += 1;
-        }
+    let mut run = settled_run("raft", 5);
+    let leader = run.newest_leader().expect("a leader has been elected");
+    write_on_both_sides(&mut run, NodeSet::EMPTY.with(leader));
+    advance_ms(&mut run, 5_000);
+    // Heal just before the deposed leader resends its entry, and hold those messages back.
+    let resent = |run: &Run| {
+        let keys = run.cursor().world.in_flight().map(|message| message.key);
+        keys.filter(|key| key.from == leader.into())
+            .collect::<Vec<_>>()
+    };
+    let steps = run.position().step;
+    let is_leaders_timer = |run: &Run| {
+        let event = run.trace().event(run.position().step - 1);
+        event.is_some_and(
+            |event| matches!(event.kind, SimEvent::TimerFired(node, _) if node == leader),
+        )
+    };
+    while run.position().step == steps || !is_leaders_timer(&run) {
+        run.step_forward();
     }
+    let resend_at = run.position().at;
+    run.seek_to_time(resend_at.saturating_sub(Micros(1)));
+    act(&mut run, Action::HealAll);
+    run.advance_to(resend_at);
+    for message in resent(&run) {
+        let by = Micros::from_millis(600);
+        act(&mut run, Action::Delay { message, by });
+    }
+    advance_ms(&mut run, 2_000);
+
+    let rows = super::rows_of(&run, Detail::Summary);
+    let discard = rows.iter().rposition(|row| is_note(row, NoteKind::Discard));
+    let later = texts(&rows[discard.expect("the write is discarded")..]);
+    let resend = later
+        .iter()
+        .find(|text| text.starts_with("AppendEntries x = 3"));
     assert!(
-        marked > 0,
-        "no retry was in flight when the write was discarded"
+        resend.is_some_and(|text| text.contains("sent earlier")),
+        "{later:#?}"
     );
 }
