@@ -36,7 +36,7 @@ function countActivations() {
 }
 
 async function expectBothVerdicts(page) {
-  for (const verdict of [/got 4 of 7 .* is committed/, /3 of 7 .*No majority/]) await expectText(page.getByTestId("tally"), verdict);
+  for (const verdict of [/4 of 7 votes, needed 4.* is committed/, /3 of 7 .*No majority/]) await expectText(page.getByTestId("tally"), verdict);
   await expectText(page.getByTestId("status-body"), "4 of 7");
   await expectText(page.getByTestId("second-body"), "3 of 7");
   for (const testId of ["status-body", "second-body"]) await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
