@@ -1,7 +1,8 @@
 //! Picks the requests that the status reports.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Response};
+use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::MessageBody;
 use quorate_sim::action::Action;
 
 use crate::{Fate, RequestState, Run};
@@ -86,6 +87,12 @@ impl Run {
             components.position(|component| component.contains(node))
         });
         side.unwrap_or_default()
+    }
+
+    /// Returns whether a copy of a request is on its way from its client to a node.
+    pub fn is_request_in_flight(&self, id: RequestId) -> bool {
+        let mut bodies = self.cursor.world.in_flight().map(|message| &message.body);
+        bodies.any(|body| matches!(body, MessageBody::Request { id: sent, .. } if *sent == id))
     }
 
     /// Returns the node at which a request is or was handled.

@@ -1,9 +1,7 @@
 //! Pairs the tallies and requests of the spotlight into the attempts of one side.
 
 use quorate_core::ids::{Endpoint, NodeId};
-use quorate_core::op::RequestId;
-use quorate_core::op::Response;
-use quorate_protocol_api::MessageBody;
+use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::tally::{Subject, Tally};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::prospect::{Obstacle, Prospect};
@@ -166,11 +164,8 @@ impl Request {
 /// Returns whether the first message of a request is in flight. Until it arrives, the chart must not
 /// anticipate what becomes of it.
 fn is_on_first_trip(run: &Run, id: RequestId) -> bool {
-    let world = &run.cursor().world;
-    let pending = world.clients[id.client.index()].client.pending;
-    let mut bodies = world.in_flight().map(|message| &message.body);
-    pending.is_some_and(|pending| pending.attempts == 1)
-        && bodies.any(|body| matches!(body, MessageBody::Request { id: sent, .. } if *sent == id))
+    let pending = run.cursor().world.clients[id.client.index()].client.pending;
+    pending.is_some_and(|pending| pending.attempts == 1) && run.is_request_in_flight(id)
 }
 
 /// Returns the requests for which no honest node has counted anything, each with the place where it

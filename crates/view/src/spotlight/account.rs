@@ -2,11 +2,11 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Response};
+use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
-use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_run::probe::Diagnosis;
 use quorate_run::prospect::{Obstacle, Prospect, prospect};
 use quorate_run::{Fate, RequestState, Run, WriteFate};
@@ -147,8 +147,7 @@ impl Facts<'_> {
         if let Some((_, payment)) = payment {
             return Progress::Confirming(payment.confirmation);
         }
-        let mut bodies = world.in_flight().map(|message| &message.body);
-        if bodies.any(|body| matches!(body, MessageBody::Request { id: sent, .. } if *sent == id)) {
+        if run.is_request_in_flight(id) {
             return Progress::Sent;
         }
         let is_processing = |node: &NodeId| {
