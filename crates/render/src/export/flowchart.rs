@@ -227,6 +227,7 @@ impl Graph<'_> {
             None => return,
             Some(Vote::Yes) => (ARROW, None, Some(yes_color(chart))),
             Some(Vote::No) => (ARROW, Some(msg!("flow.no")), Some(ColorToken::Danger)),
+            Some(Vote::Refused) => (ARROW, Some(msg!("flow.refused")), Some(ColorToken::Danger)),
             Some(vote) if is_vote_cut || vote == Vote::Lost => {
                 (LOST, None, Some(ColorToken::Danger))
             }

@@ -91,6 +91,8 @@ pub enum Vote {
     Lost,
     Yes,
     No,
+    /// The node has rejected the collector's message, and the count has no seat for that.
+    Refused,
     /// It arrived after the count had reached its quorum.
     Late,
 }

@@ -19,6 +19,7 @@ use crate::{DeliveryStatus, LossReason};
 /// Limits on the messages and tally records that are searched, so that the cost of a chart does not
 /// grow with its age.
 const MAX_MESSAGES_SEARCHED: usize = 2_048;
+const MAX_LATEST_MESSAGES_SEARCHED: u32 = 512;
 const MAX_RECORDS_SEARCHED: usize = 512;
 
 /// The messages between a collector and its voters.
@@ -42,8 +43,8 @@ pub(super) struct VoteTraffic {
 pub(super) struct Exchange {
     pub ask: Passage,
     pub answer: Passage,
-    /// The answer is an acknowledgment.
-    pub is_yes: bool,
+    /// What the answer says, if there is one.
+    pub answer_kind: Option<MessageKind>,
     /// Why the last of the collector's lost messages was lost.
     pub loss: Option<LossReason>,
 }
@@ -119,7 +120,8 @@ impl VoteTraffic {
         let closed_at = (!tally.outcome.is_open()).then_some(view.step);
         // A collector that needs no vote but its own sends the copies afterward.
         let is_asynchronous = closed_at == Some(self.first_step);
-        let messages = messages_since(run, self.first_step);
+        let last_step = closed_at.filter(|_| !is_asynchronous);
+        let messages = first_and_last_messages(run, self.first_step, last_step);
         for message in messages.filter(|message| message.key.from == tally.collector.into()) {
             let Endpoint::Node(node) = message.key.to else {
                 continue;
@@ -177,13 +179,17 @@ impl VoteTraffic {
                 _ => report.phase == Some(tally.phase),
             };
             if is_vote {
-                self.exchanges[voter.index()].add_answer(run, message, true);
+                self.exchanges[voter.index()].add_answer(run, message, MessageKind::Ack);
             }
         }
     }
 }
 
 impl Exchange {
+    pub(super) fn is_yes(self) -> bool {
+        self.answer_kind == Some(MessageKind::Ack)
+    }
+
     /// Adds one of the collector's messages. A retry changes nothing until it has come further than
     /// the messages before it, so that the edges do not flicker.
     fn add_question(&mut self, run: &Run, ask: &RecordedMessage) {
@@ -194,20 +200,22 @@ impl Exchange {
         }
     }
 
-    /// Adds what the node sent back in the step in which it received `ask`.
+    /// Adds what the node sent back in the step in which it received `ask`. A refusal holds only until
+    /// the node answers again.
     fn add_answer_to(&mut self, run: &Run, ask: &RecordedMessage) {
-        if passage(run, ask) != Passage::Delivered || self.answer == Passage::Delivered {
+        let is_final = self.answer == Passage::Delivered && self.is_yes();
+        if is_final || passage(run, ask) != Passage::Delivered {
             return;
         }
         let sent = messages_since(run, ask.status_step);
         let mut sent = sent.take_while(|message| message.send_step == ask.status_step);
         if let Some(answer) = sent.find(|message| message.key.to == ask.key.from) {
-            self.add_answer(run, answer, message_kind(run, answer).0 == MessageKind::Ack);
+            self.add_answer(run, answer, message_kind(run, answer).0);
         }
     }
 
     /// A cut link and a crashed collector have marks of their own, which go when they are repaired.
-    fn add_answer(&mut self, run: &Run, answer: &RecordedMessage, is_yes: bool) {
+    fn add_answer(&mut self, run: &Run, answer: &RecordedMessage, kind: MessageKind) {
         let passage = match (passage(run, answer), answer.status) {
             (
                 Passage::Lost,
@@ -215,7 +223,9 @@ impl Exchange {
             ) => Passage::Moot,
             (passage, _) => passage,
         };
-        (self.answer, self.is_yes) = (furthest(self.answer, passage), is_yes);
+        if furthest(self.answer, passage) == passage {
+            (self.answer, self.answer_kind) = (passage, Some(kind));
+        }
     }
 }
 
@@ -270,12 +280,33 @@ fn leads_to(earlier: &Tally, later: &Tally) -> bool {
     is_same_series && earlier.outcome.is_success() && earlier.phase < later.phase
 }
 
+/// Returns the number of the first message that was sent from `step` on, or of the next one to be
+/// sent if the cursor comes first.
+fn first_message_of(run: &Run, step: u64) -> u32 {
+    let end = run.cursor().world.messages_sent();
+    let event = run.trace().event(step);
+    event.map_or(end, |event| event.first_message.min(end))
+}
+
 /// Returns the first messages that were sent from `step` on and before the cursor, in order.
 fn messages_since(run: &Run, step: u64) -> impl Iterator<Item = &RecordedMessage> {
-    let (trace, end) = (run.trace(), run.cursor().world.messages_sent());
-    let first = trace.event(step).map_or(end, |event| event.first_message);
-    let numbers = (first..end).take(MAX_MESSAGES_SEARCHED);
-    numbers.filter_map(|number| trace.message(number))
+    let numbers = first_message_of(run, step)..run.cursor().world.messages_sent();
+    let numbers = numbers.take(MAX_MESSAGES_SEARCHED);
+    numbers.filter_map(|number| run.trace().message(number))
+}
+
+/// Returns [`messages_since`] `first_step`, followed by those that were sent just before `last_step`
+/// or the cursor. They say how an attempt has ended that was stuck for a long time.
+fn first_and_last_messages(
+    run: &Run,
+    first_step: u64,
+    last_step: Option<u64>,
+) -> impl Iterator<Item = &RecordedMessage> {
+    let end = first_message_of(run, last_step.unwrap_or(run.position().step));
+    let unread = first_message_of(run, first_step) + MAX_MESSAGES_SEARCHED as u32;
+    let latest = unread.max(end.saturating_sub(MAX_LATEST_MESSAGES_SEARCHED))..end;
+    let latest = latest.filter_map(|number| run.trace().message(number));
+    messages_since(run, first_step).chain(latest)
 }
 
 /// The trace may already know what becomes of a message after the cursor.

@@ -5,7 +5,7 @@ use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
-use quorate_protocol_api::view_model::{Counting, RoleKind};
+use quorate_protocol_api::view_model::{Counting, MessageKind, RoleKind};
 
 use super::builder::ChartBuilder;
 use super::result::is_decided_alone;
@@ -60,11 +60,14 @@ impl ChartBuilder<'_> {
         let vote = match exchange.answer {
             _ if tally.yes.contains(id) => Vote::Yes,
             _ if tally.no.contains(id) => Vote::No,
-            Passage::Delivered if is_late && exchange.is_yes => Vote::Late,
+            Passage::Delivered if is_late && exchange.is_yes() => Vote::Late,
+            Passage::Delivered if exchange.answer_kind == Some(MessageKind::Rejection) => {
+                Vote::Refused
+            }
             Passage::Lost => Vote::Lost,
             _ => Vote::Missing,
         };
-        let is_on_its_way = exchange.is_yes && exchange.answer != Passage::Delivered;
+        let is_on_its_way = exchange.is_yes() && exchange.answer != Passage::Delivered;
         let tone = match vote {
             Vote::Yes => yes_tone(shown, node),
             Vote::No => Tone::Failed,

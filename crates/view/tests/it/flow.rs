@@ -3,12 +3,15 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::catalog::BUILT_IN_SCENARIOS;
 use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, open_scenario, scenario_with};
-use quorate_view::cluster_view;
 use quorate_view::flow::{Chart, ChartFocus, Passage, StepState, Tone, Vote, Wordings};
+use quorate_view::{Side, cluster_view};
+
+use crate::write_status;
 
 fn wait(run: &mut Run, ms: u64) {
     run.advance_to(run.position().at.saturating_add(millis(ms)));
@@ -267,4 +270,32 @@ fn both_sides_look_alike_until_their_requests_arrive() {
     let [first, second] = [0, 1].map(|side| chart_of(&run, side));
     assert_eq!(first.count.text, second.count.text);
     assert_eq!(first.result.tone, second.result.tone);
+}
+
+/// Only the link to a follower is healed, since the new leader's heartbeat could come first.
+#[test]
+fn refusal_of_a_stale_leader_is_drawn_however_long_the_partition_lasted() {
+    for partition_ms in [5_000, 120_000] {
+        let mut run = write_status::cluster(("raft", &[]), 5);
+        let stale = cluster_view(&run).coordinator.expect("there is a leader");
+        write_status::cut_off_leader(&mut run, 2);
+        write(&mut run, 1, stale, 3);
+        wait(&mut run, partition_ms);
+        let cluster = cluster_view(&run);
+        let mut others = cluster.nodes.iter().filter(|node| {
+            let is_across =
+                |side: &Side| side.nodes.contains(node.id) && !side.nodes.contains(stale);
+            cluster.sides.iter().any(is_across) && node.view.kind != RoleKind::Leader
+        });
+        let follower = others.next().expect("the majority has a follower").id;
+        let (from, to, both) = (stale.into(), follower.into(), true);
+        act(&mut run, Action::Heal { from, to, both });
+        let chart = play_until(&mut run, |chart| count_votes(chart, Vote::Refused) > 0);
+        assert_eq!(chart.collector.node, Some(stale));
+        let voter = &chart.voters[follower.index()];
+        assert_eq!(
+            (voter.ask, voter.vote),
+            (Some(Passage::Delivered), Some(Vote::Refused))
+        );
+    }
 }

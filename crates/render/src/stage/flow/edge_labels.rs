@@ -89,6 +89,7 @@ impl ChartPainter<'_> {
         let (word, color) = match voter.vote? {
             Vote::Late => (msg!("flow.late"), ColorToken::Muted),
             Vote::No => (msg!("flow.no"), ColorToken::Danger),
+            Vote::Refused => (msg!("flow.refused"), ColorToken::Danger),
             Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => return None,
         };
         let x = self.layout.nodes[voter.node.index()].center.x;

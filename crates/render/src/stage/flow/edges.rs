@@ -237,7 +237,7 @@ impl ChartPainter<'_> {
         let mark = self.vote_mark(voter.node);
         match (self.fault(Some(voter.node.into()), self.collector()), vote) {
             (_, Vote::Yes) => edges.arrow(&route, Stroke::Used(yes_color(&self.chart))),
-            (_, Vote::No) => edges.arrow(&route, Stroke::Used(ColorToken::Danger)),
+            (_, Vote::No | Vote::Refused) => edges.arrow(&route, Stroke::Used(ColorToken::Danger)),
             (Some(fault), _) if fault.cut => edges.cut(&route, mark),
             (_, Vote::Lost) => {
                 let shortfall = route.length() - route.prefix(0.0).end().distance(mark);
