@@ -122,7 +122,10 @@ pub(crate) fn describe_body<P: Inspect>(
     }
 }
 
-fn describe_response(response: Response, request_command: Option<Command>) -> MessageReport {
+pub(crate) fn describe_response(
+    response: Response,
+    request_command: Option<Command>,
+) -> MessageReport {
     let is_read = matches!(request_command, Some(Command::Read { .. }));
     match response {
         Response::Done { value: None } if is_read => {

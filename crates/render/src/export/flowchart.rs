@@ -184,19 +184,14 @@ impl Graph<'_> {
                 continue;
             };
             let label = request.label.first();
-            self.add_passage([&id, collector], request.request, label, ColorToken::Client);
+            let recipient = request.other_recipient.map(node_id);
+            let recipient = recipient.as_deref().unwrap_or(collector);
+            self.add_passage([&id, recipient], request.request, label, ColorToken::Client);
             if request.reply != Passage::Unused {
-                let tone = if request.is_refused {
-                    Tone::Failed
-                } else {
-                    Tone::Decided
-                };
-                self.add_passage(
-                    [result, &id],
-                    request.reply,
-                    Some(&msg!("phase.answer")),
-                    color(tone),
-                );
+                let plain = msg!("phase.answer");
+                let label = request.reply_label.first().unwrap_or(&plain);
+                let color = color(request.reply_tone);
+                self.add_passage([result, &id], request.reply, Some(label), color);
             }
         }
     }

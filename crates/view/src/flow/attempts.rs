@@ -76,7 +76,9 @@ impl SideAttempts {
                 Some(id) => run.request(id),
                 None => uncounted.take_if(|request| waits_for(run, request, shown, &traffic)),
             };
-            let request = state.map(|state| Request::new(run, spotlight, state, Some(shown.step)));
+            // What happens to a request is independent of the election that it waits for.
+            let counted_at = (!shown.tally.subject.is_election()).then_some(shown.step);
+            let request = state.map(|state| Request::new(run, spotlight, state, counted_at));
             all.push(Attempt::new(run, Some((shown.clone(), traffic)), request));
         }
         let request = uncounted.map(|state| Request::new(run, spotlight, state, None));

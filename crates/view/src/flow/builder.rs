@@ -13,7 +13,9 @@ use quorate_protocol_api::view_model::{Counting, RoleKind};
 use super::attempts::{Attempt, Request};
 use super::traffic::VoteTraffic;
 use super::voters::may_vote;
-use super::{Chart, ChartFocus, Chip, Collector, FlowView, Passage, RequestEdges, Wordings, text};
+use super::{
+    Chart, ChartFocus, Chip, Collector, FlowView, Passage, RequestEdges, Tone, Wordings, text,
+};
 use crate::spotlight::ShownTally;
 use crate::{ClusterView, NodeDetail};
 
@@ -115,37 +117,38 @@ impl<'a> ChartBuilder<'a> {
         let traffic = request.traffic;
         let command = request.state.command.to_spelled_out_arg();
         let plain = msg!("message.request", operation = command);
-        let via = traffic
-            .contacted
-            .filter(|node| Some(*node) != self.collector_node());
-        let (label, passage) = match self.tally().map(|shown| &shown.tally) {
-            // The request only waits for an election, and may not have gone to the candidate.
-            Some(tally) if tally.subject.is_election() => (
-                text::waiting_request(plain, via, self.cluster.leader_name),
-                Passage::Moot,
-            ),
-            tally => {
-                let detailed =
-                    via.map(|node| msg!("flow.request.via", request = plain.clone(), node = node));
-                let is_counted = tally.is_some_and(|tally| tally.request.is_some());
-                let passage = if is_counted {
-                    Passage::Delivered
-                } else {
-                    traffic.request
-                };
-                (detailed.into_iter().chain([plain]).collect(), passage)
+        let other_than_collector =
+            |node: NodeId| Some(node).filter(|_| Some(node) != self.collector_node());
+        let via = traffic.contacted.and_then(other_than_collector);
+        let tally = self.tally().map(|shown| &shown.tally);
+        let waits_for_election = tally.is_some_and(|tally| tally.subject.is_election());
+        let is_counted = tally.is_some_and(|tally| tally.request.is_some());
+        let (reply, reply_label, reply_tone) = match (traffic.response, traffic.deferral) {
+            (None, Some((node, deferral))) => {
+                let label = text::deferral(deferral, other_than_collector(node));
+                (Passage::Delivered, label, Tone::Pending)
+            }
+            (response, _) => {
+                let label = text::replies_needed(self.flow.replies_needed);
+                (traffic.reply, label, reply_tone(response))
             }
         };
         RequestEdges {
             client: request.state.id.client,
-            label,
-            request: passage,
-            reply: traffic.reply,
-            reply_label: text::replies_needed(self.flow.replies_needed),
-            is_refused: !matches!(
-                traffic.response,
-                None | Some(Response::Done { .. } | Response::Swapped { succeeded: true })
-            ),
+            label: if waits_for_election {
+                text::waiting_request(plain, via, self.cluster.leader_name)
+            } else {
+                text::forwarded_request(plain, via)
+            },
+            request: if is_counted {
+                Passage::Delivered
+            } else {
+                traffic.request
+            },
+            other_recipient: via.filter(|_| waits_for_election),
+            reply,
+            reply_label,
+            reply_tone,
         }
     }
 
@@ -174,6 +177,9 @@ impl<'a> ChartBuilder<'a> {
             _ if !node.twins.is_empty() => vec![msg!("stage.equivocates")],
             (_, Some((shown, traffic))) => self.rounds_or_term(shown, traffic),
             (_, None) if has_leader && !self.leads(id) => vec![msg!("flow.role.not", role = role)],
+            (_, None) if has_leader && self.has_turned_away(id) => {
+                vec![msg!("flow.role.not_then", role = role)]
+            }
             (_, None) => Vec::new(),
         };
         Collector {
@@ -185,6 +191,13 @@ impl<'a> ChartBuilder<'a> {
             detail,
             is_vacant: false,
         }
+    }
+
+    /// Returns whether a node's last word to a client that has given up was to try again.
+    fn has_turned_away(&self, node: NodeId) -> bool {
+        let request = self.request().filter(|request| request.has_timed_out());
+        let deferral = request.and_then(|request| request.traffic.deferral);
+        deferral.is_some_and(|(sender, _)| sender == node)
     }
 
     /// Returns the role in which a node has counted, which it may have lost since.
@@ -248,5 +261,13 @@ impl<'a> ChartBuilder<'a> {
             }
         };
         others.map(chip).collect()
+    }
+}
+
+fn reply_tone(response: Option<Response>) -> Tone {
+    match response {
+        None => Tone::Open,
+        Some(Response::Done { .. } | Response::Swapped { succeeded: true }) => Tone::Decided,
+        Some(_) => Tone::Failed,
     }
 }

@@ -37,11 +37,13 @@ pub struct RequestEdges {
     pub client: ClientId,
     pub label: Wordings,
     pub request: Passage,
+    /// The node that got the request, if the collector has never heard of it. No edge then joins the
+    /// client to the collector.
+    pub other_recipient: Option<NodeId>,
     pub reply: Passage,
-    /// Says how many replies the client waits for, if one is not enough.
+    /// Quotes a reply that only defers the request, or else says how many replies the client waits for.
     pub reply_label: Wordings,
-    /// The reply says that the request has failed, or may have.
-    pub is_refused: bool,
+    pub reply_tone: Tone,
 }
 
 /// What has passed over an edge.

@@ -3,6 +3,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::Response;
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
@@ -10,6 +11,7 @@ use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 use super::Wordings;
 use super::result::is_decided_alone;
 use super::traffic::VoteTraffic;
+use crate::node::describe_response;
 use crate::spotlight::{ShownTally, Succession, Verdict};
 
 /// Says what the collector has received, and what it needs. A finished count is in the past tense.
@@ -162,25 +164,42 @@ pub(super) fn broadcast(tally: &Tally, traffic: &VoteTraffic) -> Wordings {
     both.into_iter().chain(traffic.question.clone()).collect()
 }
 
-/// Says that a request, which was sent to `via` if that is not the candidate, needs a leader.
+/// Names a request, which was sent to `via` if that is not the collector.
+pub(super) fn forwarded_request(request: LocalizedMsg, via: Option<NodeId>) -> Wordings {
+    let detailed = via.map(|node| msg!("flow.request.via", request = request.clone(), node = node));
+    detailed.into_iter().chain([request]).collect()
+}
+
+/// Says that a request needs a leader. If it was not sent to the candidate, every wording names
+/// its `recipient`.
 pub(super) fn waiting_request(
     request: LocalizedMsg,
-    via: Option<NodeId>,
+    recipient: Option<NodeId>,
     role: TextKey,
 ) -> Wordings {
-    let detailed = via.map(|node| {
-        msg!(
-            "flow.request.needs_leader.via",
-            request = request.clone(),
-            node = node,
-            role = role
-        )
-    });
-    let shorter = [
-        msg!("flow.request.needs_leader", request = request, role = role),
-        msg!("flow.request.needs_leader.short", role = role),
-    ];
-    detailed.into_iter().chain(shorter).collect()
+    match recipient {
+        Some(node) => vec![
+            msg!(
+                "flow.request.needs_leader.via",
+                request = request.clone(),
+                node = node,
+                role = role
+            ),
+            msg!("flow.request.sent_to", request = request, node = node),
+            msg!("flow.request.sent_to.short", node = node),
+        ],
+        None => vec![
+            msg!("flow.request.needs_leader", request = request, role = role),
+            msg!("flow.request.needs_leader.short", role = role),
+        ],
+    }
+}
+
+/// Quotes a reply that defers a request. It names its `sender` if that is not the collector.
+pub(super) fn deferral(response: Response, sender: Option<NodeId>) -> Wordings {
+    let reply = describe_response(response, None).label;
+    let signed = sender.map(|node| msg!("flow.reply.from", node = node, reply = reply.clone()));
+    signed.into_iter().chain([reply]).collect()
 }
 
 pub(super) fn replies_needed(count: u8) -> Wordings {

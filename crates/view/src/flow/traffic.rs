@@ -57,6 +57,8 @@ pub(super) struct ClientTraffic {
     pub request: Passage,
     pub reply: Passage,
     pub response: Option<Response>,
+    /// The last answer that has told the client to try again later or elsewhere, and its sender.
+    pub deferral: Option<(NodeId, Response)>,
 }
 
 impl VoteTraffic {
@@ -244,12 +246,16 @@ impl ClientTraffic {
             }
         }
         for message in messages_since(run, counted_at.unwrap_or(request.invoke_step)) {
-            if let MessageBody::Response { id, response } = message.body
-                && id == request.id
-                && !matches!(response, Response::Redirect(_) | Response::Busy)
-            {
-                traffic.reply = furthest(traffic.reply, passage(run, message));
+            let response = match message.body {
+                MessageBody::Response { id, response } if id == request.id => response,
+                _ => continue,
+            };
+            let passage = passage(run, message);
+            if !matches!(response, Response::Redirect(_) | Response::Busy) {
+                traffic.reply = furthest(traffic.reply, passage);
                 traffic.response = Some(response);
+            } else if passage == Passage::Delivered {
+                traffic.deferral = message.key.from.node().map(|node| (node, response));
             }
         }
         match request.answered.map(|(_, response)| response) {

@@ -1,5 +1,7 @@
 //! Tests of what the flowchart says about an attempt.
 
+use std::collections::BTreeSet;
+
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
@@ -298,4 +300,37 @@ fn refusal_of_a_stale_leader_is_drawn_however_long_the_partition_lasted() {
             (Some(Passage::Delivered), Some(Vote::Refused))
         );
     }
+}
+
+#[test]
+fn request_that_waits_for_an_election_shows_who_got_it_and_what_that_node_said() {
+    let mut run = write_status::cluster(("paxos", &[("mode", "multi")]), 5);
+    write_status::cut_off_leader(&mut run, 3);
+    wait(&mut run, 3_000);
+    let cluster = cluster_view(&run);
+    let side = cluster.sides.iter().position(|side| side.nodes.len() == 2);
+    let side = side.expect("there is a minority");
+    let asked = cluster.sides[side]
+        .nodes
+        .iter()
+        .next()
+        .expect("it has nodes");
+    write(&mut run, 0, asked, 3);
+    wait(&mut run, 4_000);
+
+    // The two nodes take turns as the candidate.
+    let mut recipients = BTreeSet::new();
+    for _ in 0..100 {
+        wait(&mut run, 200);
+        let chart = chart_of(&run, side);
+        let edges = chart.request.expect("the request waits for the election");
+        assert_eq!(edges.other_recipient.or(chart.collector.node), Some(asked));
+        assert_eq!(
+            (edges.reply, edges.reply_tone),
+            (Passage::Delivered, Tone::Pending)
+        );
+        assert!(english(&edges.reply_label).ends_with("unavailable"));
+        recipients.insert(edges.other_recipient);
+    }
+    assert_eq!(recipients, [None, Some(asked)].into());
 }

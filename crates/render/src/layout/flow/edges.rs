@@ -148,21 +148,26 @@ impl ChartLayout {
         Route::new([bottom(self.count), top(self.result)])
     }
 
-    pub(crate) fn result_label(&self) -> LabelSlot {
-        let y = (self.count.bottom() + self.result.y) / 2.0;
-        LabelSlot::beside(self.center_x(), self.limit(1.0), y)
+    fn above_result(&self) -> f64 {
+        (self.count.bottom() + self.result.y) / 2.0
     }
 }
 
 impl FlowLayout {
-    /// Returns the place above the first stretch of a reply's edge.
+    /// Returns the place beside a reply's lane, between the count and the result.
     pub(crate) fn reply_label(&self, chart: &ChartLayout, port: &Port) -> LabelSlot {
         let direction = chart.outward(port, self.charts.len() == 1);
-        let start = chart.result.center() + point(direction * chart.result.w / 2.0, 0.0);
+        let limit = chart.center_x() + direction * LABEL_GAP;
+        LabelSlot::beside(chart.lane(direction), limit, chart.above_result())
+    }
+
+    /// Returns the place beside the edge to the result, away from the reply to `port`.
+    pub(crate) fn result_label(&self, chart: &ChartLayout, port: Option<&Port>) -> LabelSlot {
+        let outward = port.map_or(1.0, |port| chart.outward(port, self.charts.len() == 1));
         LabelSlot::beside(
-            start.x,
-            chart.lane(direction) - direction * 2.0,
-            start.y - 10.0,
+            chart.center_x(),
+            chart.limit(-outward),
+            chart.above_result(),
         )
     }
 

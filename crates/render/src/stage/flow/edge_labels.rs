@@ -6,7 +6,7 @@ use quorate_core::msg;
 use quorate_view::flow::{RequestEdges, Vote, Voter};
 
 use super::{ChartPainter, text};
-use crate::layout::flow::LabelSlot;
+use crate::layout::flow::{LabelSlot, Port};
 use crate::picture::{ColorToken, Shape};
 use crate::text_metrics::{MIN_FONT_SIZE, shortenings};
 
@@ -42,7 +42,7 @@ impl ChartPainter<'_> {
             ];
             labels.extend(self.label(
                 &wordings,
-                places.result_label(),
+                self.flow.result_label(places, self.request_port()),
                 MIN_FONT_SIZE,
                 ColorToken::Muted,
             ));
@@ -58,9 +58,15 @@ impl ChartPainter<'_> {
         labels
     }
 
-    fn client_labels(&self, request: &RequestEdges) -> Vec<Shape> {
+    /// Returns the port of the client whose request the chart shows.
+    fn request_port(&self) -> Option<&Port> {
+        let client = self.chart.request.as_ref()?.client;
         let mut ports = self.flow.ports_of(self.places);
-        let Some(port) = ports.find(|port| port.clients.contains(&request.client)) else {
+        ports.find(|port| port.clients.contains(&client))
+    }
+
+    fn client_labels(&self, request: &RequestEdges) -> Vec<Shape> {
+        let Some(port) = self.request_port() else {
             return Vec::new();
         };
         let slot = self.places.request_label(port);

@@ -183,12 +183,12 @@ impl ChartPainter<'_> {
         let fault = self.fault(client.map(|client| (*client).into()), self.collector());
         let used = Stroke::Used(ColorToken::Client);
         match request.map(|request| request.request) {
+            _ if request.is_some_and(|request| request.other_recipient.is_some()) => {}
             Some(Passage::Delivered) => edges.arrow(&route, used),
             Some(Passage::Lost) => edges.lost(&route, MARK_DISTANCE, used),
             _ if fault.is_some_and(|fault| fault.cut) => {
                 edges.cut(&route, route.prefix(route.length() - MARK_DISTANCE).end());
             }
-            Some(Passage::Moot) => edges.add(&route, Stroke::Faint, ""),
             // The collector may never have served another client.
             None if !self.chart.is_at_rest => {}
             _ => edges.arrow(&route, Stroke::Rest),
@@ -197,17 +197,13 @@ impl ChartPainter<'_> {
             return;
         };
         let route = self.flow.reply_edge(self.places, port);
-        let tone = if request.is_refused {
-            Tone::Failed
-        } else {
-            Tone::Decided
-        };
+        let used = Stroke::Used(color(request.reply_tone));
         match request.reply {
             Passage::Unused | Passage::InFlight | Passage::Moot => {
                 edges.arrow(&route, Stroke::Faint);
             }
-            Passage::Delivered => edges.arrow(&route, Stroke::Used(color(tone))),
-            Passage::Lost => edges.lost(&route, route.length() / 2.0, Stroke::Used(color(tone))),
+            Passage::Delivered => edges.arrow(&route, used),
+            Passage::Lost => edges.lost(&route, route.length() / 2.0, used),
         }
     }
 

@@ -128,9 +128,7 @@ impl Router<'_> {
                 self.between_nodes(from, to, message.color)?
             }
             (Endpoint::Client(client), Endpoint::Node(node)) => self.request(client, node)?,
-            (Endpoint::Node(node), Endpoint::Client(client)) => {
-                self.response(node, client, message.color)?
-            }
+            (Endpoint::Node(node), Endpoint::Client(client)) => self.response(node, client)?,
             (Endpoint::Client(_), Endpoint::Client(_)) => return None,
         };
         let (length, progress) = (route.length(), f64::from(message.progress));
@@ -197,11 +195,7 @@ impl Router<'_> {
         Some(chart.request_edge(ports.find(|port| port.clients.contains(&client))?))
     }
 
-    /// A response that only sends the client elsewhere goes back the way that the request came.
-    fn response(&self, node: NodeId, client: ClientId, color: SemanticColor) -> Option<Route> {
-        if color == SemanticColor::Pending {
-            return self.request(client, node).map(Route::reversed);
-        }
+    fn response(&self, node: NodeId, client: ClientId) -> Option<Route> {
         let chart = self.flow.chart_of(node)?;
         let mut ports = self.flow.ports_of(chart);
         Some(
