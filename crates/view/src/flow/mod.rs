@@ -16,12 +16,14 @@ mod voters;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
-use quorate_core::key;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
+use quorate_core::{key, msg};
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
+use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_protocol_api::{MessageBody, Protocol as _};
 use quorate_run::{MessageId, Run};
 
@@ -46,6 +48,8 @@ pub struct FlowView {
     threshold: Option<(u8, u8)>,
     /// The number of matching replies that a client waits for.
     replies_needed: u8,
+    /// What the result box says at rest.
+    goal: LocalizedMsg,
     vote_name: TextKey,
     term_name: TextKey,
 }
@@ -89,6 +93,7 @@ impl FlowView {
             sides: SideAttempts::of_all(run, spotlight, sides, counting),
             threshold: threshold(run, info, spotlight),
             replies_needed: run.protocol().capabilities().replies_needed,
+            goal: goal(run, info),
             vote_name: info.vote_name,
             term_name: info.term_name,
         })
@@ -132,6 +137,18 @@ impl ClusterView {
     pub fn chart_past_phase(&self, side: usize, focus: ChartFocus) -> Option<usize> {
         let (_, traffic) = self.flow.as_ref()?.shown(side, focus)?.vote.as_ref()?;
         traffic.earlier_rounds.last().map(|round| round.phase)
+    }
+}
+
+/// Names the step that follows a quorum, in the protocol's terms. It must not read like a fact.
+fn goal(run: &Run, info: &ProtocolInfo) -> LocalizedMsg {
+    match run.protocol().write_storage() {
+        WriteStorage::Opaque => msg!("flow.result.program"),
+        WriteStorage::Versions { .. } => msg!("flow.result.at_rest.register"),
+        _ if info.decision_verb == key!("decided_name.chosen") => {
+            msg!("flow.result.at_rest.chosen")
+        }
+        _ => msg!("flow.result.at_rest"),
     }
 }
 

@@ -79,10 +79,7 @@ impl ChartBuilder<'_> {
         let (text, tone) = match (attempt.and_then(Attempt::tally), request) {
             (Some(shown), _) => (self.verdict(shown, request), tone(shown)),
             (None, Some(request)) => self.uncounted_result(request),
-            (None, None) if self.flow.counting == Counting::Replies => {
-                (vec![msg!("flow.result.program")], Tone::Neutral)
-            }
-            (None, None) => (vec![msg!("flow.result.at_rest")], Tone::Neutral),
+            (None, None) => (vec![self.flow.goal.clone()], Tone::Neutral),
         };
         ResultBox { text, tone }
     }

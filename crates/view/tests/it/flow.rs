@@ -334,3 +334,16 @@ fn request_that_waits_for_an_election_shows_who_got_it_and_what_that_node_said()
     }
     assert_eq!(recipients, [None, Some(asked)].into());
 }
+
+#[test]
+fn chart_at_rest_ends_in_the_protocols_own_words() {
+    for (protocol, result) in [
+        ("primary_backup", "Commit"),
+        ("paxos", "Choose a value"),
+        ("register", "Acknowledge the write"),
+        ("python", "up to the program"),
+    ] {
+        let chart = chart_of(&settled_run(protocol, &[]), 0);
+        assert_eq!(english(&chart.result.text), result);
+    }
+}
