@@ -1,6 +1,6 @@
 //! Pairs the tallies and requests of the spotlight into the attempts of one side.
 
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::tally::{Subject, Tally};
 use quorate_protocol_api::view_model::Counting;
@@ -8,7 +8,7 @@ use quorate_run::prospect::{Obstacle, Prospect};
 use quorate_run::{RequestState, Run};
 
 use super::AttemptId;
-use super::traffic::{ClientTraffic, VoteTraffic};
+use super::traffic::{ClientTraffic, VoteTraffic, first_proposer};
 use crate::Side;
 use crate::spotlight::{ShownTally, Spotlight, Verdict};
 
@@ -55,7 +55,7 @@ impl SideAttempts {
             let latest = here
                 .map(|(request, _)| *request)
                 .max_by_key(|request| request.invoke_step);
-            SideAttempts::new(run, spotlight, index, latest, counting)
+            SideAttempts::new(run, spotlight, index, side.nodes, latest, counting)
         };
         sides.iter().enumerate().map(of_side).collect()
     }
@@ -65,12 +65,17 @@ impl SideAttempts {
         run: &Run,
         spotlight: &Spotlight,
         index: usize,
+        nodes: NodeSet,
         mut uncounted: Option<RequestState>,
         counting: Counting,
     ) -> SideAttempts {
         let tallies = spotlight.tallies.iter().filter(|shown| shown.side == index);
         let mut all: Vec<Attempt> = Vec::new();
         for shown in tallies {
+            let at_primary =
+                (counting == Counting::EveryNode).then(|| count_at_primary(run, shown, nodes));
+            let at_primary = at_primary.flatten();
+            let shown = at_primary.as_ref().unwrap_or(shown);
             let traffic = VoteTraffic::new(run, shown, counting);
             let state = match shown.tally.request {
                 Some(id) => run.request(id),
@@ -161,6 +166,17 @@ impl Request {
             lacks_leader: prospect.and_then(Prospect::obstacle) == Some(&Obstacle::NoLeader),
         }
     }
+}
+
+/// Returns a request's count at the leader, or else at the node that first proposed it. Returns
+/// `None` if neither is an honest node on this side that has counted.
+fn count_at_primary(run: &Run, shown: &ShownTally, side: NodeSet) -> Option<ShownTally> {
+    let request = run.request(shown.tally.request?)?;
+    let primaries = [run.newest_leader(), first_proposer(run, &request)];
+    let primaries = primaries.into_iter().flatten();
+    primaries
+        .filter(|node| side.contains(*node))
+        .find_map(|node| shown.handed_to(run, node))
 }
 
 /// Returns whether the first message of a request is in flight. Until it arrives, the chart must not

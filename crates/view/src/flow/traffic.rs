@@ -270,6 +270,18 @@ impl ClientTraffic {
     }
 }
 
+/// Returns the node that first proposed a request's command to the others.
+pub(super) fn first_proposer(run: &Run, request: &RequestState) -> Option<NodeId> {
+    let proposal = messages_since(run, request.invoke_step).find(|message| match &message.body {
+        MessageBody::Protocol(body) => {
+            run.protocol().command_in(body) == Some(request.command)
+                && message_kind(run, message).0 == MessageKind::Proposal
+        }
+        MessageBody::Request { .. } | MessageBody::Response { .. } => false,
+    });
+    proposal?.key.from.node()
+}
+
 /// Returns whether `earlier` is the round whose quorum allowed `later` to begin.
 fn leads_to(earlier: &Tally, later: &Tally) -> bool {
     let is_same_series = match (earlier.subject, later.subject) {

@@ -15,6 +15,7 @@ use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 use quorate_sim::action::Action;
 
+use super::tally::arrivals;
 use super::{ShownTally, Verdict, is_under_way};
 use crate::Side;
 
@@ -309,7 +310,7 @@ impl<'a> TallyChooser<'a> {
             priority: 0,
             verdict,
             succession: None,
-            arrivals: self.arrivals(record),
+            arrivals: arrivals(self.run, tally, record.step),
             promises: self
                 .promises(tally)
                 .map(|promises| Box::new(self.show(promises, &[]))),
@@ -334,24 +335,6 @@ impl<'a> TallyChooser<'a> {
             .newest_leader()
             .filter(|leader| others.contains(*leader));
         leader.filter(|_| !others.iter().any(is_changing))
-    }
-
-    fn arrivals(&self, record: &TallyRecord) -> Vec<NodeId> {
-        let tally = &record.tally;
-        let history = &self.run.trace().tallies;
-        let (mut unseen, mut newest_first) = (tally.yes, Vec::new());
-        for change in history.of_collector(tally.collector, record.step + 1) {
-            if unseen.is_empty() {
-                break;
-            }
-            if change.tally.is_same_attempt(tally) {
-                newest_first.push(change.new_votes.intersection(unseen));
-                unseen = unseen.difference(change.new_votes);
-            }
-        }
-        // The oldest records may have been discarded.
-        let batches = [unseen].into_iter().chain(newest_first.into_iter().rev());
-        batches.flat_map(NodeSet::iter).collect()
     }
 
     /// Returns the second phase of a Paxos round, whose card includes the first. It is for another

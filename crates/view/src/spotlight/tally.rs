@@ -3,13 +3,13 @@
 use std::ops::Deref;
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocol_api::tally::{Outcome, Requirement};
+use quorate_protocol_api::tally::{Outcome, Requirement, Tally};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
-use quorate_run::Fate;
 use quorate_run::prospect::Obstacle;
+use quorate_run::{Fate, Run};
 
 use super::{RequestAccount, Succession};
 
@@ -124,6 +124,27 @@ impl ShownTally {
         })
     }
 
+    /// Returns another node's count for the same request, slot and term, in the last round that the
+    /// node has reached. This tally becomes one of its peers.
+    pub(crate) fn handed_to(&self, run: &Run, node: NodeId) -> Option<ShownTally> {
+        if node == self.tally.collector {
+            return Some(self.clone());
+        }
+        let vote = |tally: &Tally| (tally.request, tally.subject.slot(), tally.subject.term());
+        let views = run.tallies_of(node).into_iter();
+        let views = views.filter(|view| vote(&view.tally) == vote(&self.tally));
+        let view = views.max_by_key(|view| (view.tally.phase, view.step))?;
+        let peers = self.peers.iter().chain([&self.view]);
+        let peers = peers.filter(|peer| peer.tally.collector != node);
+        Some(ShownTally {
+            verdict: Verdict::of(&view, self.fate),
+            arrivals: arrivals(run, &view.tally, view.step),
+            peers: peers.cloned().collect(),
+            view,
+            ..self.clone()
+        })
+    }
+
     /// Returns whether the count is over, so that it says nothing about the present.
     pub fn is_finished(&self) -> bool {
         !self.tally.outcome.is_open() || self.verdict.is_destroyed()
@@ -190,4 +211,22 @@ impl ShownTally {
             _ => msg!("stage.verdict", count = count, result = result),
         }
     }
+}
+
+/// Returns the yes voters of a tally as of `step`, in the order in which they were counted.
+pub(super) fn arrivals(run: &Run, tally: &Tally, step: u64) -> Vec<NodeId> {
+    let history = &run.trace().tallies;
+    let (mut unseen, mut newest_first) = (tally.yes, Vec::new());
+    for change in history.of_collector(tally.collector, step + 1) {
+        if unseen.is_empty() {
+            break;
+        }
+        if change.tally.is_same_attempt(tally) {
+            newest_first.push(change.new_votes.intersection(unseen));
+            unseen = unseen.difference(change.new_votes);
+        }
+    }
+    // The oldest records may have been discarded.
+    let batches = [unseen].into_iter().chain(newest_first.into_iter().rev());
+    batches.flat_map(NodeSet::iter).collect()
 }

@@ -229,6 +229,35 @@ fn selected_node_is_the_collector_where_every_node_counts() {
 }
 
 #[test]
+fn primary_is_the_collector_throughout_unless_a_node_is_selected() {
+    for (protocol, params, primary) in [
+        ("pbft", &[("f", "2")][..], NodeId(0)),
+        ("broadcast", &[("f", "2")][..], NodeId(2)),
+        ("vote", &[("mode", "peer"), ("nodes", "7")][..], NodeId(2)),
+    ] {
+        let mut run = settled_run(protocol, params);
+        for value in 1..=3 {
+            write(&mut run, 0, primary, value);
+            for _ in 0..200 {
+                wait(&mut run, 3);
+                assert_eq!(
+                    chart_of(&run, 0).collector.node,
+                    Some(primary),
+                    "{protocol}"
+                );
+            }
+            assert_eq!(chart_of(&run, 0).result.tone, Tone::Decided, "{protocol}");
+        }
+        act(&mut run, Action::Kill(primary));
+        assert_eq!(
+            chart_of(&run, 0).collector.node,
+            Some(primary),
+            "{protocol}"
+        );
+    }
+}
+
+#[test]
 fn python_program_shows_replies_but_no_verdict() {
     let mut entries = BUILT_IN_SCENARIOS.iter();
     let entry = entries.find(|entry| entry.id == "python-majority-write");
