@@ -104,11 +104,15 @@ impl Facts<'_> {
         match write.fate {
             Fate::Pending => self.progress_at_client(),
             Fate::Committed => Progress::Committed(self.commit(write)),
-            Fate::Discarded => Progress::Discarded {
-                cause: self.discard_cause(write),
-                lacks_quorum: self.run.shortage_around(self.state).is_some(),
-                is_client_unaware: self.response() == Some(Response::Indeterminate),
-            },
+            Fate::Discarded => {
+                let (cause, obstacle) = self.explain_discard(write);
+                Progress::Discarded {
+                    cause,
+                    obstacle: obstacle.cloned(),
+                    lacks_quorum: self.run.shortage_around(self.state).is_some(),
+                    is_client_unaware: self.response() == Some(Response::Indeterminate),
+                }
+            }
             Fate::Lost => Progress::Lost {
                 replaced_by: write.replaced_by,
             },
@@ -159,25 +163,35 @@ impl Facts<'_> {
         }
     }
 
-    fn discard_cause(&self, write: WriteFate) -> DiscardCause {
-        if let (Command::Write { .. }, Some(Response::Failed), Some(reason)) = (
+    /// Returns why a write is discarded, and the obstacle if that is part of the explanation.
+    fn explain_discard(&self, write: WriteFate) -> (DiscardCause, Option<&Obstacle>) {
+        let has_failed = self.response() == Some(Response::Failed);
+        if let (Command::Write { .. }, true, Some(reason)) = (
             self.state.command,
-            self.response(),
+            has_failed,
             self.run.protocol().info().refusal_reason,
         ) {
-            return DiscardCause::Refused(reason);
+            return (DiscardCause::Refused(reason), None);
         }
-        let replacement = write.replaced_by.filter(|command| command.is_write());
-        let was_outvoted = |view: &TallyView| view.tally.outcome == Outcome::Rejected;
-        match (self.prospect.obstacle(), replacement) {
-            (_, Some(command)) if self.tally.as_ref().is_some_and(was_outvoted) => {
-                DiscardCause::Replaced(command)
+        let tally = self.tally.as_ref().map(|view| &view.tally);
+        let was_outvoted = tally.is_some_and(|tally| tally.outcome == Outcome::Rejected);
+        let obstacle = self.prospect.obstacle();
+        // A collector that answers "failed" has ended the write itself, because of the obstacle.
+        let was_aborted = has_failed && obstacle.is_some();
+        let cause = match write.replaced_by {
+            Some(other) if other.is_write() && was_outvoted => {
+                return (DiscardCause::Replaced(other), None);
             }
-            (Some(obstacle), _) => DiscardCause::Obstacle(obstacle.clone()),
-            (None, Some(command)) => DiscardCause::Replaced(command),
-            (None, None) if write.peak_holders.is_empty() => DiscardCause::NeverStored,
-            (None, None) => DiscardCause::Other,
-        }
+            Some(other) if other.is_write() && !was_aborted => DiscardCause::Replaced(other),
+            _ if write.peak_holders.is_empty() => DiscardCause::NeverStored,
+            _ if was_aborted => DiscardCause::Other,
+            Some(_) => DiscardCause::Displaced,
+            None if tally.is_some_and(|tally| caveat::is_deposed(self.run, tally)) => {
+                DiscardCause::PassedOver
+            }
+            None => DiscardCause::Other,
+        };
+        (cause, obstacle)
     }
 
     fn commit(&self, write: WriteFate) -> Commit {

@@ -56,7 +56,7 @@ fn uncertainty(run: &Run, request: &RequestState) -> Caveat {
 }
 
 /// Returns whether the collector of a tally led its term, and another node has been elected since.
-fn is_deposed(run: &Run, tally: &Tally) -> bool {
+pub(super) fn is_deposed(run: &Run, tally: &Tally) -> bool {
     let last_elected = run.cursor().monitor.last_leader();
     let needs_leader = matches!(
         tally.subject,

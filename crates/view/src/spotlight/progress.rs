@@ -38,6 +38,8 @@ pub enum Progress {
     Committed(Commit),
     Discarded {
         cause: DiscardCause,
+        /// What kept it from committing while it still could have.
+        obstacle: Option<Obstacle>,
         /// The nodes on its side still lack a quorum.
         lacks_quorum: bool,
         /// Its client has stopped waiting without learning the outcome.
@@ -66,17 +68,21 @@ pub enum Commit {
     MissingFromLeader(NodeId),
 }
 
-/// Why a write can no longer take effect.
-#[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::large_enum_variant, reason = "only two requests are in focus")]
+/// Why a write can no longer take effect. Too few votes alone do not say that, because an entry that
+/// a minority stores can be committed later.
+#[derive(Clone, Copy, PartialEq, Debug)]
 pub enum DiscardCause {
-    Obstacle(Obstacle),
     /// Its client was told that it failed, for the reason that the protocol gives.
     Refused(TextKey),
     /// No node ever stored it.
     NeverStored,
-    /// This command took its place.
+    /// This write took its place.
     Replaced(Command),
+    /// An entry other than a write, such as a new leader's no-op, took its place.
+    Displaced,
+    /// The leader that proposed it has been succeeded by one that does not have it.
+    PassedOver,
+    /// Its collector has given up, or nothing more is known.
     Other,
 }
 

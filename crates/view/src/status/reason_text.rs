@@ -19,29 +19,66 @@ pub(super) enum Tense {
 }
 
 pub(super) fn describe_discard(
-    cause: &DiscardCause,
+    cause: DiscardCause,
+    obstacle: Option<&Obstacle>,
     request: LocalizedMsg,
     vocabulary: &Vocabulary,
 ) -> LocalizedMsg {
-    match cause {
-        DiscardCause::Obstacle(obstacle) => {
-            describe_obstacle(obstacle, request, Tense::Past, vocabulary)
+    let role = vocabulary.leader;
+    let with_ending = |reason: LocalizedMsg| match ending(cause, role) {
+        Some(ending) => msg!("status.reason.and", reason = reason, ending = ending),
+        None => reason,
+    };
+    let describe_tally = |tally: &Tally| {
+        describe_short_tally(tally, request.clone(), with_ending(shortfall_reason(tally)))
+    };
+    match (obstacle, cause) {
+        (Some(Obstacle::TooFewVotes(view)), _) => describe_tally(&view.tally),
+        (Some(Obstacle::StaleLeader { view, .. }), _) => sentences(
+            describe_tally(&view.tally),
+            msg!(
+                "status.stale_leader.short",
+                node = view.tally.collector,
+                role = role
+            ),
+        ),
+        (Some(Obstacle::TooFewNodes(shortage)), _) => {
+            let reason = with_ending(shortage_reason(*shortage));
+            describe_shortage(*shortage, request, reason, Tense::Past)
         }
-        DiscardCause::Refused(reason) => {
+        (Some(obstacle), _) => describe_obstacle(obstacle, request, Tense::Past, vocabulary),
+        (None, DiscardCause::Refused(reason)) => {
             msg!(
                 "status.discarded.refused",
                 request = request,
-                reason = *reason
+                reason = reason
             )
         }
-        DiscardCause::NeverStored => msg!("status.discarded.never_stored", request = request),
-        DiscardCause::Replaced(other) => msg!(
-            "status.discarded.replaced",
-            request = request,
-            other = request_name(*other)
-        ),
-        DiscardCause::Other => msg!("status.discarded.body", request = request),
+        (None, DiscardCause::NeverStored) => {
+            msg!("status.discarded.never_stored", request = request)
+        }
+        (None, _) => match ending(cause, role) {
+            Some(ending) => msg!(
+                "status.discarded.because",
+                request = request,
+                ending = ending
+            ),
+            None => msg!("status.discarded.body", request = request),
+        },
     }
+}
+
+/// Returns the clause that says why a write is gone for good.
+fn ending(cause: DiscardCause, role: TextKey) -> Option<LocalizedMsg> {
+    Some(match cause {
+        DiscardCause::NeverStored => msg!("status.ending.never_stored"),
+        DiscardCause::Replaced(other) => {
+            msg!("status.ending.replaced", other = request_name(other))
+        }
+        DiscardCause::Displaced => msg!("status.ending.displaced"),
+        DiscardCause::PassedOver => msg!("status.ending.passed_over", role = role),
+        DiscardCause::Refused(_) | DiscardCause::Other => return None,
+    })
 }
 
 pub(super) fn describe_obstacle(
@@ -51,9 +88,11 @@ pub(super) fn describe_obstacle(
     vocabulary: &Vocabulary,
 ) -> LocalizedMsg {
     match obstacle {
-        Obstacle::TooFewVotes(view) => describe_short_tally(&view.tally, request),
+        Obstacle::TooFewVotes(view) => {
+            describe_short_tally(&view.tally, request, shortfall_reason(&view.tally))
+        }
         Obstacle::StaleLeader { view, successor } => sentences(
-            describe_short_tally(&view.tally, request),
+            describe_short_tally(&view.tally, request, shortfall_reason(&view.tally)),
             msg!(
                 "status.stale_leader",
                 node = view.tally.collector,
@@ -61,7 +100,9 @@ pub(super) fn describe_obstacle(
                 successor = *successor
             ),
         ),
-        Obstacle::TooFewNodes(shortage) => describe_shortage(*shortage, request, tense),
+        Obstacle::TooFewNodes(shortage) => {
+            describe_shortage(*shortage, request, shortage_reason(*shortage), tense)
+        }
         Obstacle::NoLeader => {
             msg!(
                 "status.blocked.no_leader",
@@ -112,19 +153,24 @@ fn shortage_reason(shortage: QuorumShortage) -> LocalizedMsg {
     }
 }
 
-fn describe_short_tally(tally: &Tally, request: LocalizedMsg) -> LocalizedMsg {
+fn describe_short_tally(
+    tally: &Tally,
+    request: LocalizedMsg,
+    reason: LocalizedMsg,
+) -> LocalizedMsg {
     msg!(
         "status.too_few_votes",
         request = request,
         count = tally.count_label(),
         unit = vote_unit(tally),
-        reason = shortfall_reason(tally)
+        reason = reason
     )
 }
 
 fn describe_shortage(
     shortage: QuorumShortage,
     request: LocalizedMsg,
+    reason: LocalizedMsg,
     tense: Tense,
 ) -> LocalizedMsg {
     // A tally beside this sentence may have fewer votes, so this count must not look like one.
@@ -134,7 +180,6 @@ fn describe_shortage(
     } else {
         msg!("status.reachable.nodes", count = count)
     };
-    let reason = shortage_reason(shortage);
     match tense {
         Tense::Present => {
             msg!(

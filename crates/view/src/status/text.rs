@@ -13,7 +13,7 @@ use quorate_run::prospect::Obstacle;
 
 use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
 use super::{Dissent, Remark, Status, StatusKind, StatusLine, Vocabulary};
-use crate::spotlight::{Caveat, Commit, DiscardCause, Progress, Succession};
+use crate::spotlight::{Caveat, Commit, Progress, Succession};
 
 /// A status in one language.
 #[derive(Clone, PartialEq, Debug)]
@@ -214,12 +214,13 @@ fn describe_progress(
         Progress::Committed(commit) => describe_commit(commit, client, request, vocabulary),
         Progress::Discarded {
             cause,
+            obstacle,
             is_client_unaware,
             ..
         } => {
-            let mut body = describe_discard(cause, request, vocabulary);
+            let mut body = describe_discard(*cause, obstacle.as_ref(), request, vocabulary);
             // The sentence about a stale leader fills the line.
-            let is_full = matches!(cause, DiscardCause::Obstacle(Obstacle::StaleLeader { .. }));
+            let is_full = matches!(obstacle, Some(Obstacle::StaleLeader { .. }));
             if *is_client_unaware && !is_full {
                 let unaware = msg!("status.client_unaware", client = client);
                 body = sentences(body, explain_silence(caveat, client).unwrap_or(unaware));

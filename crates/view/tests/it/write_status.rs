@@ -109,7 +109,7 @@ fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
             "{setup:?}: {during:?}"
         );
         assert!(
-            during[1].contains("x = 3 got only 3 of 7") && during[1].contains(": no majority."),
+            during[1].contains("x = 3 got only 3 of 7") && during[1].contains(": no majority"),
             "{setup:?}: {during:?}"
         );
         let cluster = cluster_view(&run);
@@ -174,7 +174,7 @@ fn blocked_write_keeps_its_reason_after_its_client_gives_up() {
             wait(&mut run, millis);
             let lines = lines(&run);
             assert!(
-                lines[0].contains("only 2 of 5") && lines[0].contains(": no majority."),
+                lines[0].contains("only 2 of 5") && lines[0].contains(": no majority"),
                 "{setup:?}: {lines:?}"
             );
         }
@@ -228,10 +228,31 @@ fn write_that_found_no_leader_keeps_its_reason_after_healing() {
         assert_eq!(
             lines(&run),
             [
-                "Will never commit. x = 3 could reach only 3 nodes: no majority (4 needed). \
-                 Client A doesn't know this."
+                "Will never commit. x = 3 could reach only 3 nodes: no majority (4 needed), \
+                 and no node stored it. Client A doesn't know this."
             ]
         );
+    }
+}
+
+/// A value that a minority stores can still take effect, so the missing majority is not the reason.
+#[test]
+fn write_on_the_minority_side_says_why_it_will_never_commit() {
+    let register = ("register", &[("read", "3"), ("write", "3")][..]);
+    for (setup, reason) in [
+        (
+            ("raft", &[][..]),
+            "copies: no majority, and another entry took its place.",
+        ),
+        (register, "replies: no majority, and no node stored it."),
+    ] {
+        let mut run = cluster(setup, 5);
+        cut_off_leader(&mut run, 2);
+        write(&mut run, B, 3);
+        wait(&mut run, 30_000);
+        let expected = format!("Will never commit. x = 3 got only 2 of 5 {reason}");
+        let lines = lines(&run);
+        assert!(lines[0].starts_with(&expected), "{lines:?}");
     }
 }
 

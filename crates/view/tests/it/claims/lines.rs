@@ -146,6 +146,7 @@ impl Evidence<'_> {
             }
             Progress::Discarded {
                 cause,
+                obstacle,
                 is_client_unaware,
                 ..
             } => {
@@ -154,8 +155,10 @@ impl Evidence<'_> {
                     *is_client_unaware == (response == Some(Response::Indeterminate)),
                     "the client was told {response:?}"
                 );
+                if let Some(obstacle) = obstacle {
+                    check_obstacle(self, id, obstacle)?;
+                }
                 match cause {
-                    DiscardCause::Obstacle(obstacle) => check_obstacle(self, id, obstacle)?,
                     DiscardCause::Refused(_) => {
                         ensure!(response == Some(Response::Failed), "it has not failed");
                     }
@@ -164,6 +167,10 @@ impl Evidence<'_> {
                         ensure!(past_holders.is_empty(), "{past_holders:?} stored it");
                     }
                     DiscardCause::Replaced(other) => self.check_replacement(write, *other)?,
+                    DiscardCause::Displaced | DiscardCause::PassedOver => {
+                        let holders = self.disks.holders(self.run, write);
+                        ensure!(holders != all_nodes(self.run), "every node stores it");
+                    }
                     DiscardCause::Other => {}
                 }
             }

@@ -15,7 +15,7 @@ use quorate_run::{Fate, Run};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::cluster_sizes::ClusterSizes;
-use quorate_view::spotlight::{Commit, DiscardCause, Progress, QuorumSize, Verdict};
+use quorate_view::spotlight::{Commit, Progress, QuorumSize, Verdict};
 use quorate_view::status::{Status, StatusLine, status};
 use quorate_view::{ClusterView, ShownTally, UnappliedWrite, cluster_view};
 use serde_json::json;
@@ -354,7 +354,7 @@ fn check_counts(cluster: &ClusterView, status: &Status) -> Result<(), String> {
                 ..
             }
             | Progress::Discarded {
-                cause: DiscardCause::Obstacle(obstacle),
+                obstacle: Some(obstacle),
                 ..
             } => obstacle.tally(),
             _ => None,
