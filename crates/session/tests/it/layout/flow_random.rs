@@ -1,13 +1,18 @@
 //! Draws the flowchart of random runs, with 1 to 101 nodes on up to three sides.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use quorate_core::ids::NodeId;
+use quorate_protocol_api::definition::parse_params;
+use quorate_protocol_api::view_model::Counting;
 use quorate_render::geometry::Rect;
 use quorate_render::layout::{Disc, StageLayout};
+use quorate_run::catalog::BUILT_IN_SCENARIOS;
 use quorate_run::{catalog, protocol_info, registry};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
+use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{par_map, tier};
 use quorate_view::{ClusterView, cluster_view};
@@ -18,23 +23,53 @@ use super::{LAPTOP, PHONE, PROJECTOR, Problems, area};
 
 const ACTIONS_PER_RUN: usize = 12;
 const MAX_NODES: u64 = 101;
-/// Where every node sends to all others, larger clusters are left to the soak tests.
+/// Where every node may send to all others, larger clusters are left to the soak tests.
 const MAX_QUICK_BROADCAST_NODES: u64 = 22;
 
 /// The places that only the sides and the membership may change.
 type Places = (Vec<Disc>, Vec<Rect>, Vec<[Rect; 3]>);
 
 #[test]
-fn flowcharts_of_random_runs_keep_their_places() {
-    let has_flowchart = |id: &&str| {
-        let info = protocol_info(&catalog::default_for_protocol(id));
-        info.expect("the defaults are valid").counting.is_some()
-    };
-    let protocols = registry::PROTOCOLS.iter().map(|protocol| protocol.id);
-    let cases = protocols
-        .filter(has_flowchart)
-        .flat_map(|protocol| tier::seed_range(5, 60).map(move |seed| (protocol, seed)));
-    let side_counts = par_map(cases, |(protocol, seed)| check_run(protocol, seed));
+fn flowcharts_of_protocols_keep_their_places() {
+    let mut setups = Vec::new();
+    for protocol in registry::PROTOCOLS {
+        let sandbox = Demo::sandbox(protocol.id);
+        let info = protocol_info(&sandbox).expect("the defaults are valid");
+        if info.counting.is_none() {
+            continue;
+        }
+        let defaults = catalog::default_for_protocol(protocol.id);
+        for preset in protocol.presets {
+            let mut scenario = defaults.clone();
+            scenario.params.extend(parse_params(preset.params));
+            setups.push((format!("{} ({})", protocol.id, preset.id), scenario));
+        }
+        if protocol.presets.is_empty() && defaults.params != sandbox.params {
+            setups.push((format!("{} (defaults)", protocol.id), defaults));
+        }
+        setups.push((protocol.id.to_owned(), sandbox));
+    }
+    check_setups(&setups, tier::seed_range(5, 60));
+}
+
+#[test]
+fn flowcharts_of_python_programs_keep_their_places() {
+    let entries = BUILT_IN_SCENARIOS.iter();
+    let programs = entries.filter(|entry| entry.id.starts_with("python-"));
+    let setups: Vec<_> = programs
+        .map(|entry| (entry.id.to_owned(), entry.scenario()))
+        .collect();
+    check_setups(&setups, tier::seed_range(5, 15));
+}
+
+/// Checks a run of each named scenario for each seed.
+fn check_setups(setups: &[(String, Scenario)], seeds: Range<u64>) {
+    let cases = setups
+        .iter()
+        .flat_map(|setup| seeds.clone().map(move |seed| (setup, seed)));
+    let side_counts = par_map(cases, |((name, scenario), seed)| {
+        check_run(name, scenario, seed)
+    });
     let side_counts: BTreeSet<usize> = side_counts.into_iter().flatten().collect();
     assert!(
         side_counts.is_superset(&[1, 2, 3].into()),
@@ -43,9 +78,9 @@ fn flowcharts_of_random_runs_keep_their_places() {
 }
 
 /// Checks the stage after each random action, and returns the numbers of charts that it had.
-fn check_run(protocol: &str, seed: u64) -> Vec<usize> {
-    let mut rng = KeyedRng::new(seed, RngPurpose::Command, protocol.len() as u64, 0);
-    let mut demo = open_random_size(protocol, seed, &mut rng);
+fn check_run(setup: &str, scenario: &Scenario, seed: u64) -> Vec<usize> {
+    let mut rng = KeyedRng::new(seed, RngPurpose::Command, setup.len() as u64, 0);
+    let mut demo = open_random_size(scenario, seed, &mut rng);
     let size = (
         rng.between(360, 1_900) as f64,
         rng.between(540, 1_000) as f64,
@@ -59,7 +94,7 @@ fn check_run(protocol: &str, seed: u64) -> Vec<usize> {
         demo.wait(rng.between(0, longest));
         let cluster = cluster_view(&demo.run);
         let name = format!(
-            "{protocol}, seed {seed}, {} nodes, action {step}",
+            "{setup}, seed {seed}, {} nodes, action {step}",
             cluster.nodes.len()
         );
         problems.check(&name, &demo.run, &cluster, LayoutName::Chart, &areas);
@@ -81,11 +116,13 @@ fn check_run(protocol: &str, seed: u64) -> Vec<usize> {
     chart_counts
 }
 
-/// Consecutive seeds cover the smallest cluster, small ones, any size, and the largest.
-fn open_random_size(protocol: &str, seed: u64, rng: &mut KeyedRng) -> Demo {
-    let largest = match protocol {
-        "pbft" | "broadcast" => tier::quick_or_soak(MAX_QUICK_BROADCAST_NODES, MAX_NODES),
-        _ => MAX_NODES,
+/// Consecutive seeds cover the smallest cluster, small ones, any size, and the largest. A
+/// protocol that does not allow a size gets the nearest one that it does.
+fn open_random_size(scenario: &Scenario, seed: u64, rng: &mut KeyedRng) -> Demo {
+    let info = protocol_info(scenario).expect("the scenario is valid");
+    let largest = match info.counting {
+        Some(Counting::Collector) => MAX_NODES,
+        _ => tier::quick_or_soak(MAX_QUICK_BROADCAST_NODES, MAX_NODES),
     };
     let wanted = match seed % 5 {
         0 => 1,
@@ -98,7 +135,7 @@ fn open_random_size(protocol: &str, seed: u64, rng: &mut KeyedRng) -> Demo {
     sizes.sort_by_key(|size| size.abs_diff(wanted));
     let demo = sizes
         .into_iter()
-        .find_map(|size| Demo::open(protocol, size));
+        .find_map(|size| Demo::open_like(scenario, size));
     demo.expect("the protocol allows some size")
 }
 

@@ -6,6 +6,7 @@ use quorate_protocol_api::definition::parse_params;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::action::Action;
+use quorate_sim::scenario::Scenario;
 use quorate_view::cluster_view;
 
 /// Long enough for an election and a write.
@@ -22,20 +23,35 @@ impl Demo {
     /// Opens a sandbox that has committed one write, or returns `None` if the protocol does not
     /// allow this many nodes.
     pub fn open(protocol: &str, nodes: u8) -> Option<Demo> {
+        Demo::open_like(&Demo::sandbox(protocol), nodes)
+    }
+
+    pub fn sandbox(protocol: &str) -> Scenario {
         let definition = registry::definition(protocol).expect("the protocol exists");
         let mut scenario = catalog::default_for_protocol(protocol);
-        scenario.schedule.clear();
-        let params = &mut scenario.params;
-        params.extend(parse_params(definition.sandbox_params));
-        // Byzantine protocols have 3f + 1 nodes.
-        let (name, value) = match protocol {
-            "pbft" | "broadcast" if nodes % 3 == 1 => ("f", nodes / 3),
-            _ => ("nodes", nodes),
-        };
-        params.insert(name.to_owned(), ParamValue::Number(value.into()));
+        scenario
+            .params
+            .extend(parse_params(definition.sandbox_params));
         if let Some(timeout) = definition.sandbox_client_timeout {
             scenario.clients.timeout = timeout;
         }
+        scenario
+    }
+
+    /// Like [`Demo::open`], with the protocol, parameters and network of a scenario.
+    pub fn open_like(scenario: &Scenario, nodes: u8) -> Option<Demo> {
+        let mut scenario = Scenario {
+            schedule: Vec::new(),
+            ..scenario.clone()
+        };
+        // Byzantine protocols have 3f + 1 nodes.
+        let (name, value) = match scenario.protocol.as_str() {
+            "pbft" | "broadcast" if nodes % 3 == 1 => ("f", nodes / 3),
+            _ => ("nodes", nodes),
+        };
+        scenario
+            .params
+            .insert(name.to_owned(), ParamValue::Number(value.into()));
         let run = quorate_run::open(&scenario).ok()?;
         let members = cluster_view(&run).nodes.into_iter();
         let members = members.filter(|node| !node.is_service);
