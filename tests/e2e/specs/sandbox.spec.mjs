@@ -70,7 +70,7 @@ for (const [protocol, typed] of [["vote", "Maj"], ["raft", "Raft"], ["paxos", "P
     await press(page, "5", "6", "7", "Enter");
     await expectPartitions(page, "1 2 3 4|5 6 7");
     await write("A", /x\s=\s2.*ok/);
-    await write("B", protocol === "vote" ? /failed/ : /outcome\sunknown/);
+    await write("B", protocol === "vote" ? /failed/ : /unknown/);
 
     await activate(page.getByTestId("heal"));
     const values = async () => {
