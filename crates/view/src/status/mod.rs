@@ -14,7 +14,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::TallyView;
+use quorate_protocol_api::view_model::{Counting, TallyView};
 use quorate_run::probe::{Blocker, Remedy, diagnose};
 use quorate_run::{PropertyState, Run};
 pub use quorate_sim::scenario::assertions::StatusKind;
@@ -43,6 +43,8 @@ struct Vocabulary {
     /// The headline of a decision, such as "Committed." or "Chosen."
     decided: LocalizedMsg,
     phases: Vec<TextKey>,
+    /// Every node keeps its own count, so a count must say whose it is.
+    names_collector: bool,
 }
 
 /// A statement about the cluster or about one request.
@@ -152,6 +154,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
         kind,
         vocabulary: Vocabulary {
             leader: info.leader_name,
+            names_collector: info.counting == Some(Counting::EveryNode),
             decided: run.protocol().labels().decision_headline(),
             phases: info.phases.iter().map(|phase| phase.name).collect(),
         },

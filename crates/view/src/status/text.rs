@@ -96,9 +96,10 @@ fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
             msg!("status.no_leader", role = role),
             msg!("status.no_leader.body", role = role),
         ),
-        StatusLine::Vote(view) if view.tally.subject.is_election() => {
-            (msg!("status.electing", role = role), describe_count(view))
-        }
+        StatusLine::Vote(view) if view.tally.subject.is_election() => (
+            msg!("status.electing", role = role),
+            describe_count(view, vocabulary),
+        ),
         StatusLine::Vote(view) => describe_vote(view, vocabulary),
         StatusLine::Dissent(dissent) => (msg!("status.waiting"), describe_dissent(*dissent)),
         StatusLine::Request {
@@ -107,7 +108,7 @@ fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
             succession: Some(succession),
             id,
             ..
-        } => describe_successive(commit, *succession, id.client, *command),
+        } => describe_successive(commit, *succession, id.client, *command, vocabulary),
         StatusLine::Request {
             id,
             command,
@@ -249,7 +250,7 @@ fn describe_commit(
 ) -> Wording {
     let decided = vocabulary.decided.clone();
     match *commit {
-        Commit::Quorum(ref view) => (decided, describe_quorum(&view.tally, request)),
+        Commit::Quorum(ref view) => (decided, describe_quorum(&view.tally, request, vocabulary)),
         Commit::Stored(holders) if holders.is_empty() => {
             (decided, msg!("status.took_effect", request = request))
         }
@@ -300,6 +301,7 @@ fn describe_successive(
     succession: Succession,
     client: ClientId,
     command: Command,
+    vocabulary: &Vocabulary,
 ) -> Wording {
     let request = request_name(command);
     let was_retried = matches!(
@@ -316,7 +318,7 @@ fn describe_successive(
             count = view.tally.count_label(),
             unit = vote_unit(&view.tally)
         ),
-        Commit::Quorum(view) => describe_quorum(&view.tally, request),
+        Commit::Quorum(view) => describe_quorum(&view.tally, request, vocabulary),
         Commit::AfterTimeout => msg!("status.after_timeout", client = client, request = request),
         _ => msg!("status.took_effect", request = request),
     };
@@ -333,14 +335,30 @@ fn describe_successive(
     }
 }
 
-fn describe_quorum(tally: &Tally, request: LocalizedMsg) -> LocalizedMsg {
-    msg!(
-        "status.quorum",
-        request = request,
-        count = tally.count_label(),
-        unit = vote_unit(tally),
-        nodes = tally.counted_voters()
-    )
+fn describe_quorum(tally: &Tally, request: LocalizedMsg, vocabulary: &Vocabulary) -> LocalizedMsg {
+    let (count, unit, nodes) = (
+        tally.count_label(),
+        vote_unit(tally),
+        tally.counted_voters(),
+    );
+    if vocabulary.names_collector {
+        msg!(
+            "status.quorum.first",
+            node = tally.collector,
+            request = request,
+            count = count,
+            unit = unit,
+            nodes = nodes
+        )
+    } else {
+        msg!(
+            "status.quorum",
+            request = request,
+            count = count,
+            unit = unit,
+            nodes = nodes
+        )
+    }
 }
 
 /// Says why a client has not learned the outcome, if there is more to it than a timeout.
@@ -360,12 +378,22 @@ fn describe_dissent(Dissent { node, view, leader }: Dissent) -> LocalizedMsg {
 
 fn describe_vote(view: &TallyView, vocabulary: &Vocabulary) -> Wording {
     let phase = vocabulary.phases[view.tally.phase];
-    (msg!("status.phase", name = phase), describe_count(view))
+    (
+        msg!("status.phase", name = phase),
+        describe_count(view, vocabulary),
+    )
 }
 
 /// Describes a vote in progress, such as "Votes for x = 7: 2 of 5, 3 needed."
-fn describe_count(view: &TallyView) -> LocalizedMsg {
-    let (title, count) = (view.title.clone(), view.tally.count_label());
+fn describe_count(view: &TallyView, vocabulary: &Vocabulary) -> LocalizedMsg {
+    let (mut title, count) = (view.title.clone(), view.tally.count_label());
+    if vocabulary.names_collector {
+        title = msg!(
+            "stage.tally.at_node",
+            title = title,
+            node = view.tally.collector
+        );
+    }
     match view.tally.counts()[..] {
         [
             Count {

@@ -256,6 +256,17 @@ fn write_on_the_minority_side_says_why_it_will_never_commit() {
     }
 }
 
+/// The flowchart may show another node's count, with other voters.
+#[test]
+fn quorum_names_its_collector_where_every_node_counts() {
+    let run = cluster(("vote", &[("mode", "peer")]), 5);
+    let line = &lines(&run)[0];
+    assert!(
+        line.contains("was the first to count 3 of 5 votes for x = 1"),
+        "{line}"
+    );
+}
+
 #[test]
 fn read_at_an_isolated_raft_leader_counts_its_heartbeat_replies() {
     let mut run = cluster(("raft", &[("reads", "index")]), 5);
