@@ -218,19 +218,18 @@ impl Graph<'_> {
                 label.filter(|_| !matches!(ask, Passage::Unused | Passage::Moot) && hub != node);
             self.add_passage([collector, &id], passage, label, ColorToken::Accent);
         }
-        let (line, label, color) = match voter.vote {
-            None => return,
-            Some(Vote::Yes) => (ARROW, None, Some(yes_color(chart))),
-            Some(Vote::No) => (ARROW, Some(msg!("flow.no")), Some(ColorToken::Danger)),
-            Some(Vote::Refused) => (ARROW, Some(msg!("flow.refused")), Some(ColorToken::Danger)),
-            Some(vote) if is_vote_cut || vote == Vote::Lost => {
-                (LOST, None, Some(ColorToken::Danger))
-            }
-            Some(Vote::NotCalled) => (ARROW, None, None),
-            Some(Vote::Late) => (DOTTED, Some(msg!("flow.late")), None),
-            Some(Vote::Missing | Vote::Lost) => (DOTTED, None, None),
+        let Some(vote) = voter.vote else {
+            return;
         };
-        self.add_edge([&id, count], line, label.as_ref(), color);
+        let (line, color) = match vote {
+            Vote::Yes => (ARROW, Some(yes_color(chart))),
+            Vote::No | Vote::Refused => (ARROW, Some(ColorToken::Danger)),
+            _ if is_vote_cut => (LOST, Some(ColorToken::Danger)),
+            Vote::Lost => (LOST, Some(ColorToken::Danger)),
+            Vote::NotCalled => (ARROW, None),
+            Vote::Late | Vote::Missing => (DOTTED, None),
+        };
+        self.add_edge([&id, count], line, chart.vote_label(vote).first(), color);
     }
 
     fn add_passage(

@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 
 use super::AttemptId;
 use crate::ShownTally;
@@ -155,6 +156,21 @@ pub struct Chip {
     pub attempt: AttemptId,
     pub text: Wordings,
     pub tone: Tone,
+}
+
+impl Chart {
+    /// Returns the words beside a vote's edge.
+    pub fn vote_label(&self, vote: Vote) -> Wordings {
+        match vote {
+            Vote::No if self.count.is_one_of_many => {
+                vec![msg!("flow.other_value"), msg!("flow.no")]
+            }
+            Vote::No => vec![msg!("flow.no")],
+            Vote::Refused => vec![msg!("flow.refused"), msg!("flow.no")],
+            Vote::Late => vec![msg!("flow.late")],
+            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => Vec::new(),
+        }
+    }
 }
 
 impl Voter {

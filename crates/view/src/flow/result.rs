@@ -147,6 +147,8 @@ impl ChartBuilder<'_> {
                 msg!("flow.result.few_replies.short"),
             ),
             Verdict::NoQuorum => self.no_quorum(tally),
+            // Where every node counts, the others have voted for other values and refused nothing.
+            Verdict::Rejected if self.flow.counting == Counting::EveryNode => self.no_quorum(tally),
             Verdict::Rejected => vec![
                 msg!("flow.result.rejected", node = node),
                 msg!("stage.verdict.rejected"),

@@ -28,6 +28,11 @@ fn settled_run(protocol: &str, params: &[(&str, &str)]) -> Run {
     run
 }
 
+fn built_in_run(id: &str) -> Run {
+    let entry = BUILT_IN_SCENARIOS.iter().find(|entry| entry.id == id);
+    open_scenario(&entry.expect("the scenario exists").scenario())
+}
+
 fn leaderless_vote() -> Run {
     settled_run("vote", &[("mode", "leaderless"), ("nodes", "5")])
 }
@@ -258,10 +263,16 @@ fn primary_is_the_collector_throughout_unless_a_node_is_selected() {
 }
 
 #[test]
+fn vote_for_another_value_is_no_refusal_where_every_node_counts() {
+    let mut run = built_in_run("pbft-equivocation");
+    let chart = play_until(&mut run, |chart| count_votes(chart, Vote::No) == 2);
+    assert_eq!(english(&chart.vote_label(Vote::No)), "other value");
+    assert!(english(&chart.result.text).starts_with("no quorum for x = "));
+}
+
+#[test]
 fn python_program_shows_replies_but_no_verdict() {
-    let mut entries = BUILT_IN_SCENARIOS.iter();
-    let entry = entries.find(|entry| entry.id == "python-majority-write");
-    let mut run = open_scenario(&entry.expect("the scenario exists").scenario());
+    let mut run = built_in_run("python-majority-write");
     let chart = play_until(&mut run, |chart| {
         let counted = chart.count.tally();
         counted.is_some_and(|shown| shown.tally.outcome.is_success())

@@ -92,15 +92,14 @@ impl ChartPainter<'_> {
     }
 
     fn vote_label(&self, voter: &Voter) -> Option<Shape> {
-        let (word, color) = match voter.vote? {
-            Vote::Late => (msg!("flow.late"), ColorToken::Muted),
-            Vote::No => (msg!("flow.no"), ColorToken::Danger),
-            Vote::Refused => (msg!("flow.refused"), ColorToken::Danger),
-            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => return None,
+        let vote = voter.vote?;
+        let color = match vote {
+            Vote::No | Vote::Refused => ColorToken::Danger,
+            _ => ColorToken::Muted,
         };
         let x = self.layout.nodes[voter.node.index()].center.x;
         let slot = self.places.vote_label(x, 0.75 * self.flow.diamond.width);
-        self.label(&[word], slot, MIN_FONT_SIZE, color)
+        self.label(&self.chart.vote_label(vote), slot, MIN_FONT_SIZE, color)
     }
 
     fn label(
