@@ -5,10 +5,10 @@
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Response;
-use quorate_protocol_api::MessageBody;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{Counting, MessageKind, TallyView};
+use quorate_protocol_api::{MessageBody, Protocol as _};
 use quorate_run::record::{RecordedMessage, TallyRecord};
 use quorate_run::{RequestState, Run};
 
@@ -125,7 +125,8 @@ impl VoteTraffic {
         let last_step = closed_at.filter(|_| !is_asynchronous);
         let messages = first_and_last_messages(run, self.first_step, last_step);
         for message in messages.filter(|message| message.key.from == tally.collector.into()) {
-            let Endpoint::Node(node) = message.key.to else {
+            let is_voter = |node: &NodeId| !run.protocol().is_external_service(*node);
+            let Some(node) = message.key.to.node().filter(is_voter) else {
                 continue;
             };
             let (kind, is_background) = message_kind(run, message);

@@ -36,7 +36,7 @@ impl ChartBuilder<'_> {
             };
         };
         let tally = &shown.tally;
-        let is_asked = traffic.exchange(node.id).ask != Passage::Unused && !node.is_service
+        let is_asked = traffic.exchange(node.id).ask != Passage::Unused
             || tally.yes.union(tally.no).contains(node.id);
         // A register or a program chooses whom to ask, whereas a vote on a slot goes to all voters.
         let is_selective = !self.cluster.has_leader && tally.subject.slot().is_none();

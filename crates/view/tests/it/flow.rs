@@ -387,3 +387,16 @@ fn chart_at_rest_ends_in_the_protocols_own_words() {
         assert_eq!(english(&chart.result.text), result);
     }
 }
+
+#[test]
+fn message_to_a_service_does_not_label_the_edges_to_the_voters() {
+    let mut run = write_status::cluster(("kafka_isr", &[]), 3);
+    write_status::cut_off_leader(&mut run, 1);
+    wait(&mut run, 1_000);
+    write(&mut run, 1, NodeId(0), 3);
+    wait(&mut run, 10_000);
+    let chart = chart_of(&run, 0);
+    assert_eq!(chart.collector.node, Some(NodeId(0)));
+    assert!(chart.count.tally().is_some());
+    assert_eq!(chart.broadcast, []);
+}
