@@ -89,7 +89,11 @@ impl ChartBuilder<'_> {
                 .iter()
                 .map(|node| traffic.exchange(node).ask);
             if !asks.any(|ask| ask == Passage::Delivered) {
-                phases[phase] = StepState::Active;
+                phases[phase] = if shown.verdict.is_destroyed() {
+                    StepState::Halted
+                } else {
+                    StepState::Active
+                };
             }
         }
     }

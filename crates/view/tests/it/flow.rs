@@ -400,3 +400,21 @@ fn message_to_a_service_does_not_label_the_edges_to_the_voters() {
     assert!(chart.count.tally().is_some());
     assert_eq!(chart.broadcast, []);
 }
+
+#[test]
+fn replication_of_a_lost_write_is_halted() {
+    let mut run = write_status::cluster(("primary_backup", &[]), 3);
+    write_status::cut_off_leader(&mut run, 1);
+    wait(&mut run, 5_000);
+    write(&mut run, 1, NodeId(0), 3);
+    wait(&mut run, 500);
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 5_000);
+    let chart = chart_of(&run, 0);
+    assert_eq!(
+        english(&chart.result.text),
+        "x = 3 was acknowledged, then lost"
+    );
+    assert!(chart.steps.contains(&StepState::Halted));
+    assert!(!chart.steps.contains(&StepState::Active));
+}
