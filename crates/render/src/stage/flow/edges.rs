@@ -231,6 +231,7 @@ impl ChartPainter<'_> {
         };
         let route = self.layout.vote_edge(self.places, voter.node);
         let mark = self.vote_mark(voter.node);
+        let is_down = self.nodes.cluster.nodes[voter.node.index()].status == NodeStatus::Down;
         match (self.fault(Some(voter.node.into()), self.collector()), vote) {
             (_, Vote::Yes) => edges.arrow(&route, Stroke::Used(yes_color(&self.chart))),
             (_, Vote::No | Vote::Refused) => edges.arrow(&route, Stroke::Used(ColorToken::Danger)),
@@ -239,7 +240,7 @@ impl ChartPainter<'_> {
                 let shortfall = route.length() - route.prefix(0.0).end().distance(mark);
                 edges.lost(&route, shortfall, Stroke::Broken);
             }
-            _ if self.nodes.cluster.nodes[voter.node.index()].status == NodeStatus::Down => {}
+            (_, Vote::NotCalled | Vote::Missing) if is_down => {}
             (Some(_), _) => edges.arrow(&route, Stroke::Degraded),
             (None, Vote::NotCalled) => edges.arrow(&route, Stroke::Rest),
             (None, Vote::Missing | Vote::Late) => edges.arrow(&route, Stroke::Faint),
