@@ -82,8 +82,9 @@ impl SideAttempts {
                 None => uncounted.take_if(|request| waits_for(run, request, shown, &traffic)),
             };
             // What happens to a request is independent of the election that it waits for.
-            let counted_at = (!shown.tally.subject.is_election()).then_some(shown.step);
-            let request = state.map(|state| Request::new(run, spotlight, state, counted_at));
+            let counted =
+                (!shown.tally.subject.is_election()).then_some((traffic.first_step, shown.step));
+            let request = state.map(|state| Request::new(run, spotlight, state, counted));
             all.push(Attempt::new(run, Some((shown.clone(), traffic)), request));
         }
         let request = uncounted.map(|state| Request::new(run, spotlight, state, None));
@@ -149,19 +150,19 @@ impl Request {
         self.traffic.response.is_some() || self.state.answered.is_some()
     }
 
-    /// `counted_at` is the step of the last change to the request's tally.
+    /// `counted` are the steps of the first and the last change to the request's tally.
     fn new(
         run: &Run,
         spotlight: &Spotlight,
         state: RequestState,
-        counted_at: Option<u64>,
+        counted: Option<(u64, u64)>,
     ) -> Request {
         let mut accounts = spotlight.requests.iter();
         let account = accounts.find(|account| account.state.id == state.id);
         let prospect = account.map(|account| &account.prospect);
         Request {
             state,
-            traffic: ClientTraffic::new(run, &state, counted_at),
+            traffic: ClientTraffic::new(run, &state, counted),
             is_stuck: prospect.is_some_and(Prospect::is_stuck) && !is_on_first_trip(run, state.id),
             lacks_leader: prospect.and_then(Prospect::obstacle) == Some(&Obstacle::NoLeader),
         }
@@ -214,7 +215,8 @@ fn uncounted_requests(run: &Run, spotlight: &Spotlight) -> Vec<(RequestState, En
 fn waits_for(run: &Run, request: &RequestState, shown: &ShownTally, traffic: &VoteTraffic) -> bool {
     let tally = &shown.tally;
     if let Subject::Replies { .. } = tally.subject {
-        let contacted = ClientTraffic::new(run, request, Some(shown.step)).contacted;
+        let counted = Some((traffic.first_step, shown.step));
+        let contacted = ClientTraffic::new(run, request, counted).contacted;
         let was_open = request
             .answered
             .is_none_or(|(at, _)| at >= traffic.started_at);

@@ -11,6 +11,7 @@ use quorate_protocol_api::view_model::{Counting, MessageKind, TallyView};
 use quorate_protocol_api::{MessageBody, Protocol as _};
 use quorate_run::record::{RecordedMessage, TallyRecord};
 use quorate_run::{RequestState, Run};
+use quorate_sim::observer::SimEvent;
 
 use super::Passage;
 use crate::cluster::{message_kind, recorded_message_view};
@@ -233,20 +234,27 @@ impl Exchange {
 }
 
 impl ClientTraffic {
-    /// `counted_at` is the step of the last change to the request's tally, after which a reply is
-    /// to be expected.
-    pub(super) fn new(run: &Run, request: &RequestState, counted_at: Option<u64>) -> ClientTraffic {
+    /// `counted` are the steps of the first and the last change to the request's tally. After the
+    /// last, a reply is to be expected.
+    pub(super) fn new(
+        run: &Run,
+        request: &RequestState,
+        counted: Option<(u64, u64)>,
+    ) -> ClientTraffic {
         let mut traffic = ClientTraffic::default();
-        for message in messages_since(run, request.invoke_step) {
+        // In a large cluster, the retry that got through may come long after the first messages.
+        let trigger = counted.and_then(|(first_step, _)| arrival_in(run, first_step));
+        for message in messages_since(run, request.invoke_step).chain(trigger) {
             if matches!(message.body, MessageBody::Request { id, .. } if id == request.id) {
                 let passage = passage(run, message);
                 // Once a node counts for the request, what matters is how it got there.
-                if counted_at.is_none() || furthest(traffic.request, passage) == passage {
+                if counted.is_none() || furthest(traffic.request, passage) == passage {
                     (traffic.contacted, traffic.request) = (message.key.to.node(), passage);
                 }
             }
         }
-        for message in messages_since(run, counted_at.unwrap_or(request.invoke_step)) {
+        let replies_from = counted.map_or(request.invoke_step, |(_, last_step)| last_step);
+        for message in messages_since(run, replies_from) {
             let response = match message.body {
                 MessageBody::Response { id, response } if id == request.id => response,
                 _ => continue,
@@ -297,6 +305,14 @@ fn leads_to(earlier: &Tally, later: &Tally) -> bool {
         _ => later.request.is_some() && earlier.request == later.request,
     };
     is_same_series && earlier.outcome.is_success() && earlier.phase < later.phase
+}
+
+/// Returns the message whose arrival is the event of a step.
+fn arrival_in(run: &Run, step: u64) -> Option<&RecordedMessage> {
+    match run.trace().event(step)?.kind {
+        SimEvent::Arrived(number) => run.trace().message(number),
+        _ => None,
+    }
 }
 
 /// Returns the number of the first message that was sent from `step` on, or of the next one to be

@@ -418,3 +418,22 @@ fn replication_of_a_lost_write_is_halted() {
     assert!(chart.steps.contains(&StepState::Halted));
     assert!(!chart.steps.contains(&StepState::Active));
 }
+
+/// A follower in Raft forwards nothing, so the request cannot have come via another node.
+#[test]
+fn request_that_outlasts_the_elections_of_a_large_cluster_goes_straight_to_the_leader() {
+    let mut scenario = scenario_with("raft", &[("nodes", "101")]);
+    scenario.schedule.clear();
+    scenario.clients.timeout = millis(60_000);
+    let mut run = open_scenario(&scenario);
+    write(&mut run, 0, NodeId(0), 7);
+    let committed = (0..120).find_map(|_| {
+        wait(&mut run, 500);
+        Some(chart_of(&run, 0)).filter(|chart| chart.result.tone == Tone::Decided)
+    });
+    let request = committed.and_then(|chart| chart.request);
+    assert_eq!(
+        english(&request.expect("the write commits").label),
+        "write x = 7"
+    );
+}
