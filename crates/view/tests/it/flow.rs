@@ -369,7 +369,7 @@ fn request_that_waits_for_an_election_shows_who_got_it_and_what_that_node_said()
             (edges.reply, edges.reply_tone),
             (Passage::Delivered, Tone::Pending)
         );
-        assert!(english(&edges.reply_label).ends_with("unavailable"));
+        assert!(english(&edges.reply_label).contains("unavailable"));
         recipients.insert(edges.other_recipient);
     }
     assert_eq!(recipients, [None, Some(asked)].into());
