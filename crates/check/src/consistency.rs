@@ -18,9 +18,9 @@ use crate::monitor::MonitorEvent;
 /// The search budget for checking one response.
 const MAX_STEPS_PER_RESPONSE: u64 = 20_000;
 
-/// When the history exceeds this length, it is pruned to the operations that the checker still
+/// When the history has grown by this many operations, it is pruned to those that the checker still
 /// needs and the [`RETAINED_OPERATIONS`] most recent ones.
-const MAX_OPERATIONS: usize = 6_000;
+const MAX_GROWTH: usize = 5_000;
 const RETAINED_OPERATIONS: usize = 1_000;
 
 /// The longest history that is checked for sequential consistency.
@@ -111,6 +111,8 @@ pub struct ConsistencyMonitor {
     pending: Vec<OperationId>,
     /// The history was pruned, so a value may stem from a write that is no longer known.
     pruned: bool,
+    /// The length of the history when it was last pruned.
+    retained_count: usize,
     /// The search budget was exceeded, or the history is incomplete.
     inconclusive: bool,
     pub violation: Option<ConsistencyViolation>,
@@ -129,6 +131,7 @@ impl Default for ConsistencyMonitor {
             invocations: Vec::new(),
             pending: Vec::new(),
             pruned: false,
+            retained_count: RETAINED_OPERATIONS,
             inconclusive: false,
             violation: None,
             sequential: Ok(()),
@@ -258,8 +261,9 @@ impl ConsistencyMonitor {
         if self.violation.is_some() && self.sequential.is_ok() {
             self.check_sequential(step, at);
         }
-        if self.invocations.len() > MAX_OPERATIONS {
+        if self.invocations.len() > self.retained_count + MAX_GROWTH {
             self.prune();
+            self.retained_count = self.invocations.len();
         }
     }
 

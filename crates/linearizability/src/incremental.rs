@@ -5,14 +5,20 @@
 //! summarized as the set of possible final states, each with the abandoned operations that took
 //! effect. The cost of a response therefore depends on the current busy period, not on the length
 //! of the run.
+//!
+//! A key that many clients use may never be quiescent. The checker then guesses that its last
+//! linearization was right about all but the latest operations, and tries those alone. Only if that
+//! fails does it go back to the cut. A key without a cut in thousands of operations has its guess
+//! made permanent. After that, a failure counts as a violation only if a simple conflict proves it.
 
 use std::collections::BTreeMap;
 
-use crate::attempt::{Attempt, AttemptResult, MAX_SEARCH_BYTES, spans};
+use crate::attempt::{AttemptResult, MAX_SEARCH_BYTES, spans};
 use crate::conflict::{Conflict, find_conflict};
 use crate::history::{Action, History, INITIAL_VALUE, Model, Operation, Value};
 use crate::problem::{Continuation, InitialState, SearchProblem};
 use crate::search::{LinearizationSearch, SearchGoal, SearchOutcome};
+use crate::window::Window;
 
 /// An operation's index in the checker's history, assigned when it is called.
 pub type OperationId = usize;
@@ -32,10 +38,12 @@ pub enum KeyStatus {
 
 #[derive(Clone, Debug)]
 struct TrackedKey {
-    /// The possible states at the last cut.
-    initial_states: Vec<InitialState>,
-    /// Operations called after the last cut, and abandoned ones that may still take effect.
-    operations: Vec<OperationId>,
+    /// The history since the last cut.
+    window: Window,
+    /// The end of a long `window`, on the assumption that a linearization found earlier was right.
+    recent: Option<Window>,
+    /// `window` rests on such an assumption too.
+    is_window_assumed: bool,
     /// The number of operations that have neither returned nor been abandoned.
     open_count: usize,
     status: KeyStatus,
@@ -43,6 +51,12 @@ struct TrackedKey {
 
 /// A key with more possible states than this at a cut becomes undecided.
 const MAX_CUT_STATES: usize = 4_096;
+
+/// The number of operations that a guess leaves open. A new guess is made after twice as many.
+const RECENT_OPERATIONS: usize = 48;
+
+/// A window is shortened to a quarter of this length when it exceeds it.
+const MAX_WINDOW_OPERATIONS: usize = 4_000;
 
 /// An online checker for any number of keys. It is plain data, so it can be part of a snapshot.
 #[derive(Clone, Debug)]
@@ -89,15 +103,22 @@ impl IncrementalChecker {
             returned: None,
         });
         let tracked = self.keys.entry(key).or_insert_with(|| TrackedKey {
-            initial_states: vec![InitialState {
-                state: INITIAL_VALUE,
-                applied: Vec::new(),
-            }],
-            operations: Vec::new(),
+            window: Window {
+                initial_states: vec![InitialState {
+                    state: INITIAL_VALUE,
+                    applied: Vec::new(),
+                }],
+                operations: Vec::new(),
+            },
+            recent: None,
+            is_window_assumed: false,
             open_count: 0,
             status: KeyStatus::Linearizable,
         });
-        tracked.operations.push(op_id);
+        tracked.window.operations.push(op_id);
+        if let Some(recent) = &mut tracked.recent {
+            recent.operations.push(op_id);
+        }
         tracked.open_count += 1;
         op_id
     }
@@ -134,12 +155,13 @@ impl IncrementalChecker {
     /// Returns the operations that future checks can depend on.
     pub fn needed_operations(&self) -> impl Iterator<Item = OperationId> {
         let keys = self.keys.values();
-        keys.flat_map(|tracked| {
-            let applied = tracked
+        let checked = keys.filter(|tracked| tracked.status == KeyStatus::Linearizable);
+        checked.flat_map(|TrackedKey { window, .. }| {
+            let applied = window
                 .initial_states
                 .iter()
                 .flat_map(|start| &start.applied);
-            tracked.operations.iter().chain(applied).copied()
+            window.operations.iter().chain(applied).copied()
         })
     }
 
@@ -176,15 +198,17 @@ impl IncrementalChecker {
             *op_id = found.expect("needed operations are retained");
         };
         for tracked in self.keys.values_mut() {
-            tracked.operations.iter_mut().for_each(renumber);
-            for start in &mut tracked.initial_states {
+            tracked.recent = None;
+            let window = &mut tracked.window;
+            if tracked.status != KeyStatus::Linearizable {
+                // The result has already been reported, and the key is not checked again.
+                window.operations.clear();
+                window.initial_states.clear();
+            }
+            window.operations.iter_mut().for_each(renumber);
+            for start in &mut window.initial_states {
                 start.state = reintern(start.state);
                 start.applied.iter_mut().for_each(renumber);
-            }
-            if let KeyStatus::NotLinearizable { .. } = tracked.status {
-                // The violation has already been reported, and the operation ids that it refers to
-                // are now stale.
-                tracked.operations.clear();
             }
         }
     }
@@ -195,11 +219,12 @@ impl IncrementalChecker {
             .map_or(&KeyStatus::Linearizable, |tracked| &tracked.status)
     }
 
-    /// Returns the number of operations that a check of `key` has to consider.
+    /// Returns the number of operations that the next check of `key` considers first.
     pub fn window_len(&self, key: u32) -> usize {
-        self.keys
-            .get(&key)
-            .map_or(0, |tracked| tracked.operations.len())
+        self.keys.get(&key).map_or(0, |tracked| {
+            let window = tracked.recent.as_ref().unwrap_or(&tracked.window);
+            window.operations.len()
+        })
     }
 
     /// Accounts for an operation that returned (`completed`) or was abandoned (`None`).
@@ -226,7 +251,8 @@ impl TrackedKey {
     /// Makes a cut without a search, if the only operation since the last one has completed and
     /// obviously follows from the only possible state. Returns whether it did.
     fn try_apply_alone(&mut self, history: &History) -> bool {
-        let (&[op_id], [start]) = (&self.operations[..], &mut self.initial_states[..]) else {
+        let window = &mut self.window;
+        let (&[op_id], [start]) = (&window.operations[..], &mut window.initial_states[..]) else {
             return false;
         };
         let operation = &history.operations[op_id];
@@ -236,22 +262,75 @@ impl TrackedKey {
             Action::Write(value) => start.state = value,
             _ => return false,
         }
-        self.operations.clear();
+        window.operations.clear();
         true
     }
 
     /// Updates the status after a response. Operations that are still open are treated as optional.
-    fn check(&mut self, history: &History, completed: OperationId, mut steps: u64) {
-        let spans = spans(history, &self.operations);
-        match Attempt::with_initial_states(history, &spans, &self.initial_states).run(&mut steps) {
-            Some(AttemptResult::Linearizable(_)) => {}
-            Some(AttemptResult::NotLinearizable) => {
-                self.status = KeyStatus::NotLinearizable {
-                    failed_op: completed,
-                    conflict: self.find_conflict(history, completed),
-                };
+    fn check(&mut self, history: &History, completed: OperationId, steps: u64) {
+        let is_too_long = self.window.operations.len() > MAX_WINDOW_OPERATIONS;
+        if !is_too_long && self.check_recent(history, completed, steps) {
+            return;
+        }
+        if !self.window.contains(completed) {
+            // It was assumed to have taken effect, which only a successful write confirms.
+            if !matches!(history.operations[completed].action, Action::Write(_)) {
+                self.status = KeyStatus::Undecided;
             }
-            Some(AttemptResult::LimitExceeded) | None => self.status = KeyStatus::Undecided,
+            return;
+        }
+        match self.window.linearize(history, steps) {
+            AttemptResult::Linearizable(order) => self.assume(history, &order),
+            AttemptResult::NotLinearizable => self.status = self.violation(history, completed),
+            AttemptResult::LimitExceeded => self.status = KeyStatus::Undecided,
+        }
+    }
+
+    /// Returns whether the recent operations alone show that the key is still linearizable.
+    fn check_recent(&mut self, history: &History, completed: OperationId, steps: u64) -> bool {
+        let Some(recent) = self
+            .recent
+            .take()
+            .filter(|recent| recent.contains(completed))
+        else {
+            return false;
+        };
+        let AttemptResult::Linearizable(order) = recent.linearize(history, steps) else {
+            return false;
+        };
+        self.recent = Some(shortened(&recent, history, &order).unwrap_or(recent));
+        true
+    }
+
+    /// Shortens the windows on the assumption that `order`, a linearization of `window`, is right.
+    fn assume(&mut self, history: &History, order: &[OperationId]) {
+        self.recent = shortened(&self.window, history, order);
+        if self.window.operations.len() <= MAX_WINDOW_OPERATIONS {
+            return;
+        }
+        self.is_window_assumed = true;
+        match self
+            .window
+            .assuming(history, order, MAX_WINDOW_OPERATIONS / 4)
+        {
+            Some(window) => self.window = window,
+            None => self.status = KeyStatus::Undecided,
+        }
+    }
+
+    /// Returns the status of a key whose window has no linearization.
+    fn violation(&self, history: &History, failed_op: OperationId) -> KeyStatus {
+        let conflict = self.find_conflict(history, failed_op);
+        let is_proof = matches!(
+            conflict,
+            Conflict::StaleRead { .. } | Conflict::SwappedTwice { .. }
+        );
+        if self.is_window_assumed && !is_proof {
+            return KeyStatus::Undecided;
+        }
+        KeyStatus::NotLinearizable {
+            failed_op,
+            conflict,
         }
     }
 
@@ -267,11 +346,12 @@ impl TrackedKey {
     /// Replaces the completed operations with the set of states they can lead to. No operation may
     /// be open.
     fn cut(&mut self, history: &mut History, mut steps: u64) {
-        let spans = spans(history, &self.operations);
+        self.recent = None;
+        let spans = spans(history, &self.window.operations);
         let string_valued = history.model == Model::Kv;
         let problem = SearchProblem::new(
             &spans,
-            &self.initial_states,
+            &self.window.initial_states,
             &history.values,
             string_valued,
             Continuation::Ongoing,
@@ -295,16 +375,22 @@ impl TrackedKey {
             state: search.problem.states.to_value(state, &mut history.values),
             applied,
         };
-        self.initial_states = final_states.into_iter().map(to_initial_state).collect();
-        self.initial_states.sort();
-        self.initial_states.dedup();
+        self.window.initial_states = final_states.into_iter().map(to_initial_state).collect();
+        self.window.initial_states.sort();
+        self.window.initial_states.dedup();
         // Abandoned updates may still take effect.
-        self.operations.retain(|&op_id| {
+        self.window.operations.retain(|&op_id| {
             let operation = &history.operations[op_id];
             operation.returned.is_none() && !matches!(operation.action, Action::Read(_))
         });
-        if self.initial_states.len() > MAX_CUT_STATES {
+        if self.window.initial_states.len() > MAX_CUT_STATES {
             self.status = KeyStatus::Undecided;
         }
     }
+}
+
+/// Returns the recent part of a window with the linearization `order`, unless that is short anyway.
+fn shortened(window: &Window, history: &History, order: &[OperationId]) -> Option<Window> {
+    let is_long = order.len() > 2 * RECENT_OPERATIONS;
+    is_long.then(|| window.assuming(history, order, RECENT_OPERATIONS))?
 }

@@ -86,6 +86,7 @@ mod search_state;
 pub mod sequential;
 mod states;
 mod visited;
+mod window;
 mod witness;
 mod zones;
 

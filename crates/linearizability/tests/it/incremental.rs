@@ -6,6 +6,7 @@ use quorate_test_support::tier;
 
 use crate::brute_force;
 use crate::differential::{events, small_history};
+use crate::random::{HistoryParams, simulated_history};
 
 const MAX_STEPS: u64 = 1_000_000;
 
@@ -143,4 +144,80 @@ fn completed_operations_are_dropped_at_each_cut() {
     let (read, first) = (checker.record_call(1, 0, Read(None)), checker.intern("0"));
     let status = checker.record_response(read, Read(Some(first)));
     assert!(matches!(status, KeyStatus::NotLinearizable { .. }));
+}
+
+/// Sixteen clients use one key, each calling again as soon as it is answered. Every fourth
+/// operation writes, and each takes effect when it returns. The read with the number `stale`
+/// instead returns what was written 200 operations earlier. Returns the last status.
+fn check_busy_key(operations: usize, stale: Option<usize>) -> KeyStatus {
+    const CLIENTS: usize = 16;
+    let mut checker = IncrementalChecker::new(Model::Register, MAX_STEPS);
+    let write = |checker: &mut IncrementalChecker, number: usize| {
+        checker.intern(&(number - number % 4 + 1).to_string())
+    };
+    let action = |checker: &mut IncrementalChecker, number: usize| match number % 4 {
+        0 => Action::Write(write(checker, number)),
+        _ if stale == Some(number) => Action::Read(Some(write(checker, number - 200))),
+        _ => Action::Read(Some(write(checker, number))),
+    };
+    for number in 0..operations {
+        let called = action(&mut checker, number);
+        checker.record_call((number % CLIENTS) as u32, 0, called);
+        if let Some(oldest) = number.checked_sub(CLIENTS - 1) {
+            let answered = action(&mut checker, oldest);
+            if *checker.record_response(oldest, answered) != KeyStatus::Linearizable {
+                break;
+            }
+            assert!(checker.window_len(0) < 150, "after {number} operations");
+        }
+    }
+    assert!(checker.needed_operations().count() < 4_100);
+    checker.status(0).clone()
+}
+
+#[test]
+fn key_that_is_never_quiescent_is_checked_in_bounded_time_and_memory() {
+    assert_eq!(check_busy_key(9_000, None), KeyStatus::Linearizable);
+    for stale in [301, 4_301] {
+        let status = check_busy_key(stale + 100, Some(stale));
+        let is_found =
+            matches!(status, KeyStatus::NotLinearizable { failed_op, .. } if failed_op == stale);
+        assert!(is_found, "{status:?}");
+    }
+}
+
+/// A read that stays open may return a value that the checker has guessed to be overwritten.
+#[test]
+fn wrong_guess_is_not_a_violation() {
+    let mut checker = IncrementalChecker::new(Model::Register, MAX_STEPS);
+    let slow_read = checker.record_call(0, 0, Action::Read(None));
+    let values: Vec<_> = (1..300).map(|n| checker.intern(&n.to_string())).collect();
+    for &value in &values {
+        let op_id = checker.record_call(1, 0, Action::Write(value));
+        checker.record_response(op_id, Action::Write(value));
+    }
+    assert!(checker.window_len(0) < 150);
+    let status = checker.record_response(slow_read, Action::Read(Some(values[3])));
+    assert_eq!(*status, KeyStatus::Linearizable);
+}
+
+#[test]
+fn incremental_and_batch_checkers_agree_on_long_busy_histories() {
+    for seed in tier::seeds(12, 300) {
+        let model = [Model::Register, Model::Cas, Model::Kv][seed as usize % 3];
+        let params = HistoryParams {
+            model,
+            clients: 6,
+            operations: 200,
+            keys: 1,
+            values: [0, 20][seed as usize / 3 % 2],
+            indeterminate_percent: 2,
+            unknown_result_percent: 0,
+            mutations: seed as u32 / 6 % 2,
+            read_percent: 60,
+            string_cas: false,
+            max_delay: 6,
+        };
+        check_incrementally(&simulated_history(params, seed), seed);
+    }
 }
