@@ -115,6 +115,7 @@ fn delivery_status(
                 LossReason::Random => msg!("delivery.lost_randomly", time = at),
                 LossReason::Cut => msg!("delivery.lost_by_cut", time = at),
                 LossReason::ReceiverDown => msg!("delivery.lost_receiver_down", time = at),
+                LossReason::Overflow => msg!("delivery.lost_by_overflow", time = at),
                 LossReason::Dropped => msg!("delivery.lost_dropped", time = at),
             };
             ("danger", render(&reason, lang))

@@ -20,7 +20,7 @@ pub(crate) fn vote_tally(view: &TallyView, cluster: &ClusterView, lang: Lang) ->
     // A joint configuration has a row for each of its two sets of voters.
     let tally = &view.tally;
     let voters = match tally.requirement {
-        Requirement::Joint { old, new } => vec![old, new],
+        Requirement::Joint { groups, .. } => groups.to_vec(),
         _ => vec![tally.voters],
     };
     let rows = voters.into_iter().zip(tally.count_labels());

@@ -75,7 +75,7 @@ pub(crate) fn divergent_replicas<'a, P: Protocol>(
     (0..Key::COUNT).map(Key).find_map(|key| {
         let mut values = nodes
             .clone()
-            .filter(|(node, ..)| protocol.is_replica(*node, key))
+            .filter(|(node, durable, _)| protocol.is_replica(*node, durable, key))
             .map(|(node, durable, volatile)| (node, protocol.local_value(durable, volatile, key)));
         let (first, expected) = values.next()?;
         let (other, _) = values.find(|(_, value)| *value != expected)?;

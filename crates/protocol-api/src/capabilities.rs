@@ -24,6 +24,10 @@ pub struct Capabilities {
     pub max_response_time: Micros,
     /// The number of blocks that confirm a request, if the protocol counts blocks instead of votes.
     pub confirmation_depth: Option<u8>,
+    /// Whether some messages have a [service time](crate::Protocol::service_time).
+    pub has_service_times: bool,
+    /// Whether the keys are spread over the cluster, so that each has a quorum of its own.
+    pub is_sharded: bool,
 }
 
 impl Default for Capabilities {
@@ -36,6 +40,8 @@ impl Default for Capabilities {
             time_unit: None,
             max_response_time: Micros::ZERO,
             confirmation_depth: None,
+            has_service_times: false,
+            is_sharded: false,
         }
     }
 }

@@ -10,9 +10,10 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{AdminCommand, Command, LogCommand, RequestId};
+use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 
 use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
+use crate::placement::KeyPlacement;
 use crate::tally::Tally;
 use crate::view_model::{MessageKind, ProtocolInfo, RoleKind};
 use crate::{PropertyId, Protocol, Slot};
@@ -80,6 +81,16 @@ pub trait Inspect: Protocol {
     /// Returns whether the node is processing `request` without collecting votes for it.
     fn is_processing(&self, _volatile: &Self::Volatile, _request: RequestId) -> bool {
         false
+    }
+
+    /// Returns where a node believes that `key` is stored, if the protocol has a choice.
+    fn key_placement(&self, _durable: &Self::Durable, _key: Key) -> Option<KeyPlacement> {
+        None
+    }
+
+    /// Returns the keys that `message` hands over to their new owner.
+    fn handed_over_keys(&self, _message: &Self::Message) -> Vec<Key> {
+        Vec::new()
     }
 
     /// Describes a message between nodes.
@@ -203,6 +214,8 @@ macro_rules! protocol_info {
             supports_swap: false,
             supports_append: false,
             intersections: Vec::new(),
+            datacenters: Vec::new(),
+            handovers: Vec::new(),
             response_deadline: quorate_core::ids::Micros::from_millis(30_000),
             has_leader: true,
             counting: Some($crate::view_model::Counting::Collector),

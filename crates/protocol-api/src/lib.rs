@@ -11,6 +11,7 @@
 //! - `definition` has what the registry lists about a protocol, such as its search terms.
 //! - `rules` names the conditions that handlers check, so that a run can show and override them.
 //! - `tally` has the votes that handlers count, so that a run can record them.
+//! - `placement` says which nodes store a key, if not all do.
 //! - `writes` tells a run where a client's write is.
 //! - `inspect`, `fields` and `view_model` describe protocol state for the UI.
 //!
@@ -31,6 +32,7 @@ pub mod inspect;
 pub mod intersection;
 pub mod param_reader;
 pub mod params;
+pub mod placement;
 mod property;
 pub mod quorum;
 pub mod rules;
@@ -128,6 +130,18 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         true
     }
 
+    /// Returns how long `node` works on `message` before it handles it. Messages that take time wait
+    /// in a bounded queue and are served one by one. The model checker ignores this.
+    fn service_time(&self, _node: NodeId, _message: &Self::Message) -> Micros {
+        Micros::ZERO
+    }
+
+    /// Returns the delay that distance adds to every message from one node to another. The model
+    /// checker ignores this.
+    fn extra_delay(&self, _from: NodeId, _to: NodeId) -> Micros {
+        Micros::ZERO
+    }
+
     /// Returns the value of `key` in this node's local state. The convergence check compares these
     /// values across replicas.
     fn local_value(
@@ -139,8 +153,8 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         None
     }
 
-    /// Returns whether `node` stores `key`. Only replicas of a key are compared for convergence.
-    fn is_replica(&self, _node: NodeId, _key: Key) -> bool {
+    /// Returns whether `node` serves `key`. Only replicas of a key are compared for convergence.
+    fn is_replica(&self, _node: NodeId, _durable: &Self::Durable, _key: Key) -> bool {
         true
     }
 

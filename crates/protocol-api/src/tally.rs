@@ -83,13 +83,37 @@ pub enum VoteKind {
 #[derive(Clone, PartialEq, Debug)]
 pub enum Requirement {
     Quorum(Quorum),
-    /// A majority of each of two configurations.
+    /// A majority of each of two groups.
     Joint {
-        old: NodeSet,
-        new: NodeSet,
+        groups: [NodeSet; 2],
+        kind: JointKind,
     },
     /// A user-written program does not declare how many replies it waits for.
     Unknown,
+}
+
+/// What the two groups of a joint requirement are.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum JointKind {
+    /// The old and the new configuration, in this order.
+    Configurations,
+    Datacenters,
+}
+
+impl JointKind {
+    /// Adds the name of each group to its count.
+    pub fn label(self, [first, second]: [LocalizedMsg; 2]) -> [LocalizedMsg; 2] {
+        match self {
+            JointKind::Configurations => [
+                msg!("tally.old_voters", count = first),
+                msg!("tally.new_voters", count = second),
+            ],
+            JointKind::Datacenters => [
+                msg!("tally.in_datacenter", count = first, number = 1u8),
+                msg!("tally.in_datacenter", count = second, number = 2u8),
+            ],
+        }
+    }
 }
 
 /// The state of a vote, as the collector judges it.
@@ -146,7 +170,7 @@ impl Tally {
         let has_majority = |set: NodeSet| nodes.intersection(set).len() >= majority(set.len());
         match &self.requirement {
             Requirement::Quorum(quorum) => quorum.is_met(nodes.intersection(self.voters)),
-            Requirement::Joint { old, new } => has_majority(*old) && has_majority(*new),
+            Requirement::Joint { groups, .. } => groups.iter().copied().all(has_majority),
             Requirement::Unknown => false,
         }
     }
@@ -182,7 +206,7 @@ impl Tally {
         }
     }
 
-    /// Returns one count per threshold: two in a joint configuration, the old one first, and
+    /// Returns one count per threshold: one for each group of a joint requirement, and
     /// otherwise one. If the quorums are explicit sets, it is for the set closest to completion.
     pub fn counts(&self) -> Vec<Count> {
         let count = |voters: NodeSet, required| Count {
@@ -204,7 +228,7 @@ impl Tally {
                 let closest = *closest.expect("there is at least one quorum");
                 vec![count(closest, Some(closest.len()))]
             }
-            Requirement::Joint { old, new } => [*old, *new]
+            Requirement::Joint { groups, .. } => groups
                 .map(|voters| count(voters, Some(majority(voters.len()))))
                 .to_vec(),
             Requirement::Unknown => vec![count(self.voters, None)],
@@ -228,12 +252,11 @@ impl Tally {
     /// Formats each of the counts, such as "3 of 5".
     pub fn count_labels(&self) -> Vec<LocalizedMsg> {
         let label = |count: &Count| msg!("area.count", count = count.votes, total = count.total);
-        match &self.counts()[..] {
-            [old, new] => vec![
-                msg!("tally.old_voters", count = label(old)),
-                msg!("tally.new_voters", count = label(new)),
-            ],
-            counts => counts.iter().map(label).collect(),
+        match (&self.requirement, &self.counts()[..]) {
+            (Requirement::Joint { kind, .. }, [first, second]) => {
+                kind.label([first, second].map(label)).to_vec()
+            }
+            (_, counts) => counts.iter().map(label).collect(),
         }
     }
 

@@ -53,6 +53,24 @@ pub trait LocateWrites: Protocol {
     fn stored_version(&self, _durable: &Self::Durable, _key: Key) -> Option<WriteVersion> {
         None
     }
+
+    /// With [`WriteStorage::Versions`], returns whether a read can consult no other replicas than
+    /// `nodes`.
+    fn is_read_quorum(&self, _nodes: NodeSet) -> bool {
+        false
+    }
+
+    /// With [`WriteStorage::Versions`], returns whether a write of `coordinator` is committed once
+    /// `holders` store it.
+    fn is_write_quorum(&self, _coordinator: NodeId, _holders: NodeSet) -> bool {
+        false
+    }
+
+    /// With [`WriteStorage::Versions`], returns the node whose copy of `key` this node has received
+    /// in a handover.
+    fn inherited_from(&self, _durable: &Self::Durable, _key: Key) -> Option<NodeId> {
+        None
+    }
 }
 
 /// How a protocol's nodes store writes.
@@ -63,12 +81,7 @@ pub enum WriteStorage {
     /// In slots that are decided one by one.
     Slots,
     /// As one value per key, of which the highest version wins.
-    Versions {
-        /// The number of a key's replicas that every read consults.
-        read_quorum: u8,
-        /// The number of nodes that must store a write.
-        write_quorum: u8,
-    },
+    Versions,
     /// In the variables of a user-written program.
     Opaque,
 }

@@ -8,6 +8,7 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::extensions::{ChainView, DecisionLabels, SourceView};
 use quorate_protocol_api::fields::{InspectorField, ListFields};
 use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::placement::KeyPlacement;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::ProtocolInfo;
@@ -198,8 +199,26 @@ macro_rules! any_protocol {
                 match self { $(Self::$name(protocol) => protocol.can_serve(group)),* }
             }
 
-            fn is_replica(&self, node: NodeId, key: Key) -> bool {
-                match self { $(Self::$name(protocol) => protocol.is_replica(node, key)),* }
+            fn is_replica(&self, node: NodeId, durable: &AnyDurable, key: Key) -> bool {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => {
+                        protocol.is_replica(node, durable, key)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn service_time(&self, node: NodeId, message: &AnyMessage) -> Micros {
+                match (self, message) {
+                    $((Self::$name(protocol), AnyMessage::$name(message)) => {
+                        protocol.service_time(node, message)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn extra_delay(&self, from: NodeId, to: NodeId) -> Micros {
+                match self { $(Self::$name(protocol) => protocol.extra_delay(from, to)),* }
             }
         }
 
@@ -246,6 +265,25 @@ macro_rules! any_protocol {
 
             fn can_recover(&self, slot: Slot, holders: NodeSet) -> bool {
                 match self { $(Self::$name(protocol) => protocol.can_recover(slot, holders)),* }
+            }
+
+            fn is_read_quorum(&self, nodes: NodeSet) -> bool {
+                match self { $(Self::$name(protocol) => protocol.is_read_quorum(nodes)),* }
+            }
+
+            fn is_write_quorum(&self, coordinator: NodeId, holders: NodeSet) -> bool {
+                match self {
+                    $(Self::$name(protocol) => protocol.is_write_quorum(coordinator, holders)),*
+                }
+            }
+
+            fn inherited_from(&self, durable: &AnyDurable, key: Key) -> Option<NodeId> {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => {
+                        protocol.inherited_from(durable, key)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
             }
 
             fn stored_version(&self, durable: &AnyDurable, key: Key) -> Option<WriteVersion> {
@@ -345,6 +383,24 @@ macro_rules! any_protocol {
                 match (self, volatile) {
                     $((Self::$name(protocol), AnyVolatile::$name(volatile)) => {
                         protocol.is_processing(volatile, request)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn key_placement(&self, durable: &AnyDurable, key: Key) -> Option<KeyPlacement> {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => {
+                        protocol.key_placement(durable, key)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn handed_over_keys(&self, message: &AnyMessage) -> Vec<Key> {
+                match (self, message) {
+                    $((Self::$name(protocol), AnyMessage::$name(message)) => {
+                        protocol.handed_over_keys(message)
                     })*
                     _ => unreachable!("{SAME_PROTOCOL}"),
                 }

@@ -7,6 +7,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::view_model::blocktree::{BlockView, PendingPayment};
+use quorate_sim::load::Load;
 
 use crate::Run;
 
@@ -38,6 +39,19 @@ impl Run {
         let sim_node = self.cursor.world.nodes.get(node.index())?;
         self.protocol
             .local_value(&sim_node.durable, &sim_node.volatile, key)
+    }
+
+    /// Returns whether work takes time and the clients keep sending requests. Such a run is about
+    /// throughput, and not about any one request.
+    pub fn is_load_test(&self) -> bool {
+        self.protocol.capabilities().has_service_times
+            && self.initial_scenario().clients.request_interval.is_some()
+    }
+
+    /// Returns the work done up to the cursor, if work takes time.
+    pub fn load(&self) -> Option<Load> {
+        let is_measured = self.protocol.capabilities().has_service_times;
+        is_measured.then(|| self.cursor.world.load_at(self.cursor.at))
     }
 
     /// Returns the groups of nodes that can reach each other, largest first.

@@ -149,7 +149,7 @@ impl Cursor {
             if let MonitorEvent::Completed(id, Response::Failed | Response::Indeterminate) = *event
                 && let Some(operation) = trace.operation_mut(id)
             {
-                operation.shortage = self.shortage_for(id.client);
+                operation.shortage = self.shortage_for(id.client, operation.command);
             }
         }
     }

@@ -96,7 +96,7 @@ pub enum Action {
         #[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))]
         by: Micros,
     },
-    /// Delivers an in-flight message immediately.
+    /// Delivers an in-flight message immediately. It bypasses the queue of a busy node.
     DeliverNow(MessageKey),
     /// Makes a client send a request. Without `node`, the client chooses the node.
     Request {

@@ -139,7 +139,7 @@ impl<P: Protocol> World<P> {
         match action {
             Action::Kill(node) => self.kill(node, observer),
             Action::Restart(node) => self.restart(node, observer),
-            Action::Pause(node) => self.nodes[node.index()].status = NodeStatus::Paused,
+            Action::Pause(node) => self.pause(node),
             Action::Resume(node) => self.resume(node),
             Action::Skew { node, permille } => {
                 let now = self.now;
@@ -174,10 +174,7 @@ impl<P: Protocol> World<P> {
                     observer,
                 );
             }
-            Action::DeliverNow(key) => {
-                let now = self.now;
-                self.reschedule(key, |_| now, observer);
-            }
+            Action::DeliverNow(key) => self.deliver_now(key, observer),
             Action::Request {
                 client,
                 node,
@@ -225,6 +222,7 @@ impl<P: Protocol> World<P> {
                 self.drop_message(index, LossReason::ReceiverDown, observer);
             }
         }
+        self.clear_queue(node, observer);
     }
 
     fn lose_disk(&mut self, node: NodeId, observer: &mut impl Observer<P>) {
@@ -289,11 +287,16 @@ impl<P: Protocol> World<P> {
         );
     }
 
+    fn pause(&mut self, node: NodeId) {
+        self.nodes[node.index()].status = NodeStatus::Paused;
+        self.sync_service_with_status(node);
+    }
+
     /// Resumes a node and requeues its deferred events for the current time, in order.
     fn resume(&mut self, node: NodeId) {
-        let sim_node = &mut self.nodes[node.index()];
-        sim_node.status = NodeStatus::Up;
-        for entry in std::mem::take(&mut sim_node.deferred) {
+        self.nodes[node.index()].status = NodeStatus::Up;
+        self.sync_service_with_status(node);
+        for entry in std::mem::take(&mut self.nodes[node.index()].deferred) {
             let seq = self.queue.push(self.now, entry.event);
             match entry.event {
                 PendingEvent::Arrival { index } => {
@@ -312,8 +315,10 @@ impl<P: Protocol> World<P> {
                         active_timer.due = self.now;
                     }
                 }
-                PendingEvent::ClientTimeout { .. } | PendingEvent::NextRequest { .. } => {
-                    unreachable!("client events are never deferred")
+                PendingEvent::ClientTimeout { .. }
+                | PendingEvent::NextRequest { .. }
+                | PendingEvent::ServiceEnd { .. } => {
+                    unreachable!("only arrivals and timers are deferred")
                 }
             }
         }
@@ -376,6 +381,7 @@ impl<P: Protocol> World<P> {
             self.nodes[node.index()]
                 .deferred
                 .retain(|entry| entry.event != PendingEvent::Arrival { index });
+            self.dequeue(node, index);
         }
         observer.on_delivery_status(message.id, DeliveryStatus::Lost(self.now, reason));
     }
@@ -411,6 +417,16 @@ impl<P: Protocol> World<P> {
         );
     }
 
+    /// Makes a message arrive at the current time, and lets it bypass its receiver's queue.
+    fn deliver_now(&mut self, key: MessageKey, observer: &mut impl Observer<P>) {
+        let (now, (index, _)) = (self.now, self.validated_message(key));
+        let was_queued = key.to.node().is_some_and(|node| self.dequeue(node, index));
+        let (_, message) = self.validated_message(key);
+        message.deferred &= !was_queued;
+        message.bypasses_queue = true;
+        self.reschedule(key, |_| now, observer);
+    }
+
     /// Changes the arrival time of a message. `new_due` is given the old one.
     fn reschedule(
         &mut self,
@@ -420,7 +436,7 @@ impl<P: Protocol> World<P> {
     ) {
         let (index, message) = self.validated_message(key);
         if message.deferred {
-            return; // already arrived at a paused node
+            return; // it has already arrived
         }
         message.due = new_due(message.due);
         let (message_id, due) = (message.id, message.due);

@@ -4,6 +4,7 @@
 //! honest node has only twin 0, the node itself.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
+use quorate_core::op::Response;
 use quorate_protocol_api::host::{Host, NodeStatus};
 use quorate_protocol_api::{
     Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
@@ -21,15 +22,18 @@ use crate::world::{ActiveTimer, InFlight, World};
 const MAX_BACKOFF_DOUBLINGS: u32 = 2;
 
 impl<P: Protocol> World<P> {
-    /// Delivers a message, or defers it if the receiver is paused.
+    /// Delivers a message, or defers it if it takes time to serve or the receiver is paused.
     pub(crate) fn on_arrival(
         &mut self,
         entry: QueuedEvent,
         index: u32,
         observer: &mut impl Observer<P>,
     ) {
-        let slab_entry = &mut self.in_flight[index as usize];
-        let message = slab_entry
+        let message = self.in_flight[index as usize].as_ref();
+        if let Some(node) = message.and_then(|message| self.server_of(message)) {
+            return self.enqueue(node, index, observer);
+        }
+        let message = self.in_flight[index as usize]
             .as_mut()
             .expect("stale queue entries were discarded");
         if let Endpoint::Node(node) = message.key.to
@@ -40,7 +44,13 @@ impl<P: Protocol> World<P> {
             self.nodes[node.index()].deferred.push(entry);
             return;
         }
-        let message = slab_entry.take().expect("the message is in flight");
+        self.deliver(index, observer);
+    }
+
+    /// Hands a message to its receiver, as one event.
+    pub(crate) fn deliver(&mut self, index: u32, observer: &mut impl Observer<P>) {
+        let message = self.in_flight[index as usize].take();
+        let message = message.expect("the message is in flight");
         self.free_indices.push(index);
         self.begin_event(SimEvent::Arrived(message.id), observer);
         match (message.key.to, message.key.from) {
@@ -214,7 +224,13 @@ impl<P: Protocol> World<P> {
         body: MessageBody<P>,
         observer: &mut impl Observer<P>,
     ) {
-        let transmission = self.network.transmit(from, to, self.now);
+        let extra_delay = match (from, to) {
+            (Endpoint::Node(from), Endpoint::Node(to)) => self.protocol.extra_delay(from, to),
+            _ => Micros::ZERO,
+        };
+        let transmission = self
+            .network
+            .transmit(from, to, self.now.saturating_add(extra_delay));
         let key = MessageKey {
             from,
             to,
@@ -281,6 +297,7 @@ impl<P: Protocol> World<P> {
             sent_at: self.now,
             due,
             deferred: false,
+            bypasses_queue: false,
             overrides: Vec::new(),
         };
         let index = match self.free_indices.pop() {
@@ -302,6 +319,7 @@ impl<P: Protocol> World<P> {
         if let (ClientAction::Send, Some(pending)) =
             (client_action, self.clients[client.index()].client.pending)
         {
+            self.clients[client.index()].invoked_at = self.now;
             observer.on_request(pending.id, pending.command);
         }
         self.apply_client_action(client, client_action, observer);
@@ -355,6 +373,9 @@ impl<P: Protocol> World<P> {
             }
             ClientAction::Complete(id, response) => {
                 sim_client.timeout_seq = 0;
+                if let Response::Done { .. } = response {
+                    self.done.record(sim_client.invoked_at, self.now);
+                }
                 observer.on_response(id, response);
                 // Clients that were added during the run generate no requests.
                 if let Some(interval) = self.client_settings.request_interval

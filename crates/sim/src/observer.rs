@@ -19,6 +19,8 @@ pub enum LossReason {
     ReceiverDown,
     /// An action dropped the message.
     Dropped,
+    /// The receiver's queue was full.
+    Overflow,
 }
 
 /// The delivery status of a message.
@@ -26,7 +28,7 @@ pub enum LossReason {
 pub enum DeliveryStatus {
     /// The message has been sent and has not yet arrived.
     InFlight,
-    /// The message has reached a paused node and waits for it to resume.
+    /// The message has arrived, and waits for a node that is paused or busy.
     Deferred,
     /// The message was delivered to its receiver at this time.
     Delivered(Micros),

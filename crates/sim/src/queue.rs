@@ -25,6 +25,10 @@ pub(crate) enum PendingEvent {
     NextRequest {
         client: ClientId,
     },
+    /// A node finishes its work on the first message in its queue.
+    ServiceEnd {
+        node: NodeId,
+    },
 }
 
 /// Ordered by `at` and then by `seq`, which is unique.

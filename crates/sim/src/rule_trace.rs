@@ -69,10 +69,17 @@ impl<P: Protocol> World<P> {
     /// Traces the next event without executing it, if it delivers a message to a running node.
     pub fn preview_next_delivery(&self) -> Option<StepTrace<P>> {
         let next = self.queue.peek()?;
-        let PendingEvent::Arrival { index } = next.event else {
-            return None;
+        let message = match next.event {
+            PendingEvent::Arrival { index } => {
+                let message = self.in_flight[index as usize].as_ref();
+                message.filter(|message| self.server_of(message).is_none())?
+            }
+            PendingEvent::ServiceEnd { node } => {
+                let index = *self.nodes[node.index()].service.messages.front()?;
+                self.in_flight[index as usize].as_ref()?
+            }
+            _ => return None,
         };
-        let message = self.in_flight[index as usize].as_ref()?;
         let node = message.key.to.node()?;
         let is_running = self.nodes[node.index()].status == NodeStatus::Up;
         is_running.then(|| self.trace_delivery(node, message, next.at))

@@ -16,11 +16,13 @@ use crate::action::MessageKey;
 use crate::byzantine::Twin;
 use crate::client::Client;
 use crate::digest::{Digest, tag};
+use crate::load::DoneRequests;
 use crate::network::Network;
 use crate::observer::{Observer, SimEvent};
 use crate::queue::{EventQueue, PendingEvent, QueuedEvent};
 use crate::rng::{KeyedRng, RngPurpose};
 use crate::scenario::{ClientSettings, Scenario};
+use crate::service::ServiceQueue;
 
 /// A node's protocol state together with its status, clock and timers.
 #[derive(Clone, Debug)]
@@ -37,6 +39,7 @@ pub struct SimNode<P: Protocol> {
     pub timers: SmallVec<[ActiveTimer<P::Timer>; 4]>,
     /// The events that came due while the node was paused, in order.
     pub(crate) deferred: Vec<QueuedEvent>,
+    pub(crate) service: ServiceQueue,
     /// The number of random timer durations sampled so far. The count seeds the next duration.
     pub(crate) rng_counter: u32,
     /// The additional copies of a Byzantine node.
@@ -81,8 +84,10 @@ pub struct InFlight<P: Protocol> {
     pub sent_at: Micros,
     /// The time at which the message arrives.
     pub due: Micros,
-    /// The message has reached a paused node and waits for it to resume.
+    /// The message has arrived, and waits for a node that is paused or busy.
     pub deferred: bool,
+    /// An action delivers the message, so it takes no service time.
+    pub(crate) bypasses_queue: bool,
     /// The rules to force in the step that handles the message.
     pub overrides: Vec<RuleOverride>,
 }
@@ -99,6 +104,8 @@ pub struct SimClient {
     pub(crate) rng_counter: u32,
     /// The number of workload requests generated.
     pub(crate) requests: u32,
+    /// When the latest request was first sent.
+    pub(crate) invoked_at: Micros,
 }
 
 impl SimClient {
@@ -110,6 +117,7 @@ impl SimClient {
             timeout_seq: 0,
             rng_counter: 0,
             requests: 0,
+            invoked_at: Micros::ZERO,
         }
     }
 }
@@ -133,6 +141,7 @@ pub struct World<P: Protocol> {
     pub(crate) steps: u64,
     /// The number of messages sent so far.
     pub(crate) message_count: u32,
+    pub(crate) done: DoneRequests,
     pub(crate) digest: Digest,
     pub(crate) seed: u64,
     pub(crate) client_settings: ClientSettings,
@@ -157,6 +166,7 @@ impl<P: Protocol> World<P> {
             now: Micros::ZERO,
             steps: 0,
             message_count: 0,
+            done: DoneRequests::default(),
             digest: Digest::default(),
             seed,
             client_settings,
@@ -184,6 +194,7 @@ impl<P: Protocol> World<P> {
                 clock_base: (Micros::ZERO, Micros::ZERO),
                 timers: SmallVec::new(),
                 deferred: Vec::new(),
+                service: ServiceQueue::default(),
                 rng_counter: 0,
                 twins: Vec::new(),
             });
@@ -234,6 +245,16 @@ impl<P: Protocol> World<P> {
         self.in_flight.iter().flatten()
     }
 
+    /// Returns the nodes that serve `key`, whether or not they are running.
+    pub fn replicas_of(&self, key: Key) -> NodeSet {
+        let is_replica = |node: &NodeId| {
+            let durable = &self.nodes[node.index()].durable;
+            self.protocol.is_replica(*node, durable, key)
+        };
+        let nodes = NodeSet::all(self.protocol.size()).iter();
+        nodes.filter(is_replica).collect()
+    }
+
     /// Processes the next event. Returns `false` if there is none.
     pub fn step(&mut self, observer: &mut impl Observer<P>) -> bool {
         let Some(entry) = self.queue.pop() else {
@@ -267,6 +288,7 @@ impl<P: Protocol> World<P> {
                     );
                 }
             }
+            PendingEvent::ServiceEnd { node } => self.on_service_end(node, observer),
             PendingEvent::ClientTimeout { client } => {
                 let client_action = self.on_client_timeout(client);
                 self.begin_event(SimEvent::ClientTimerFired(client), observer);
@@ -358,6 +380,9 @@ impl<P: Protocol> World<P> {
                 }
                 PendingEvent::ClientTimeout { client } => {
                     self.clients[client.index()].timeout_seq == entry.seq
+                }
+                PendingEvent::ServiceEnd { node } => {
+                    self.nodes[node.index()].service.is_ended_by(entry.seq)
                 }
                 PendingEvent::NextRequest { .. } => self.client_settings.request_interval.is_some(),
             };

@@ -1,9 +1,11 @@
 //! Scenarios with random protocol parameters.
 
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue};
-use quorate_run::{build_protocol, catalog, protocol_info};
+use quorate_run::{build_protocol, protocol_info};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
+
+use crate::scenario_with;
 
 /// Caps a parameter's maximum. Small clusters concentrate the faults, and short timeouts keep runs
 /// short.
@@ -12,6 +14,8 @@ fn capped_max(param: &ParamSpec, max: u32) -> u32 {
         "nodes" => max.min(7),
         "f" => max.min(2),
         "timeout_ms" => max.min(400),
+        "service_ms" | "wan_ms" => max.min(12),
+        "slow_factor" => max.min(3),
         id if id.ends_with("_ms") => max.min(2_500),
         _ => max,
     }
@@ -36,11 +40,21 @@ fn random_value(param: &ParamSpec, rng: &mut KeyedRng) -> Option<ParamValue> {
 /// Returns a valid scenario with an empty schedule, in which about half of the parameters are
 /// randomized. Those in `excluded` keep their defaults.
 pub fn random_scenario(protocol: &str, seed: u64, excluded: &[&str]) -> Scenario {
+    random_scenario_with(protocol, &[], seed, excluded)
+}
+
+/// Like [`random_scenario`], but the `fixed` parameters have the given values.
+pub fn random_scenario_with(
+    protocol: &str,
+    fixed: &[(&str, &str)],
+    seed: u64,
+    excluded: &[&str],
+) -> Scenario {
     let mut rng = KeyedRng::new(seed, RngPurpose::Command, 5, 0);
     let mut scenario = Scenario {
         schedule: Vec::new(),
         seed,
-        ..catalog::default_for_protocol(protocol)
+        ..scenario_with(protocol, fixed)
     };
     let current_info =
         |scenario: &Scenario| protocol_info(scenario).expect("the scenario is valid");
@@ -48,7 +62,8 @@ pub fn random_scenario(protocol: &str, seed: u64, excluded: &[&str]) -> Scenario
     // parameters.
     for index in 0..current_info(&scenario).params.len() {
         let param = &current_info(&scenario).params[index];
-        let is_eligible = !param.hidden && !excluded.contains(&param.id);
+        let is_fixed = fixed.iter().any(|(id, _)| *id == param.id);
+        let is_eligible = !param.hidden && !is_fixed && !excluded.contains(&param.id);
         let Some(value) =
             random_value(param, &mut rng).filter(|_| is_eligible && rng.bernoulli_permille(600))
         else {

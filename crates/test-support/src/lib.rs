@@ -20,7 +20,8 @@ use std::path::{Path, PathBuf};
 
 #[cfg(feature = "engine")]
 pub use scenarios::{
-    busy_cluster, fixture_scenario, millis, open_link, open_scenario, run_events, scenario_with,
+    busy_cluster, fixture_scenario, load_test, millis, open_link, open_scenario, run_events,
+    scenario_with,
 };
 
 /// Resolves a path relative to the repository root.

@@ -1,9 +1,11 @@
 //! Shorthands for building scenarios and runs.
 
-use quorate_core::ids::Micros;
+use quorate_core::ids::{MAX_CLIENTS, Micros};
+use quorate_core::op::Key;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::{MAX_BLOCKING_EVENTS, Run, catalog, open, restore_run};
-use quorate_sim::scenario::{Scenario, permalink};
+use quorate_sim::delay::Delay;
+use quorate_sim::scenario::{ClientSettings, Scenario, permalink};
 
 pub const fn millis(ms: u64) -> Micros {
     Micros::from_millis(ms)
@@ -16,6 +18,24 @@ pub fn scenario_with(protocol: &str, params: &[(&str, &str)]) -> Scenario {
         let value = ParamValue::from_input(value);
         scenario.params.insert(name.to_owned(), value);
     }
+    scenario
+}
+
+/// Returns a register whose replicas take 10 ms per message, with 16 clients that read six keys
+/// without a pause. Links are fast and timeouts long, so only the queues limit the throughput.
+pub fn load_test(params: &[(&str, &str)]) -> Scenario {
+    let defaults = [("service_ms", "10"), ("timeout_ms", "10000")];
+    let mut scenario = scenario_with("register", &[&defaults, params].concat());
+    scenario.schedule.clear();
+    scenario.network.delay = Delay::Fixed(millis(1));
+    scenario.clients = ClientSettings {
+        count: MAX_CLIENTS,
+        timeout: millis(60_000),
+        request_interval: Some(millis(1)),
+        read_percent: 100,
+        keys: Key::COUNT,
+        ..scenario.clients
+    };
     scenario
 }
 

@@ -1,14 +1,5 @@
 //! Builds the view of the cluster at the cursor: nodes, clients, faults and messages in flight.
 
-use crate::blocktree::blocktree;
-use crate::flow::FlowView;
-use crate::focus::focus;
-use crate::node_labels::node_labels;
-use crate::received_values::received_values;
-use crate::sides::sides;
-use crate::snapshot::ClusterSnapshot;
-use crate::snapshot::cluster_snapshot;
-use crate::spotlight::Spotlight;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::inspect::Inspect;
@@ -24,6 +15,16 @@ use quorate_run::{MessageId, RequestState, Run, describe_command};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
+use crate::blocktree::blocktree;
+use crate::flow::FlowView;
+use crate::focus::focus;
+use crate::load::LoadView;
+use crate::node_labels::node_labels;
+use crate::received_values::received_values;
+use crate::shards::ShardView;
+use crate::sides::sides;
+use crate::snapshot::{ClusterSnapshot, cluster_snapshot};
+use crate::spotlight::Spotlight;
 use crate::{ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, NodeDetail, node};
 
 /// How long the cross that marks a lost message stays visible.
@@ -56,6 +57,8 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
     ClusterView {
         flow: FlowView::new(run, &info, &spotlight, &sides),
         spotlight,
+        load: LoadView::new(run),
+        shards: ShardView::new(run, &sides),
         received_values: received_values(run, &nodes),
         blocktree: blocktree(run, &components),
         nodes,
@@ -85,6 +88,7 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
         progress,
         has_leader: info.has_leader,
         leader_name: info.leader_name,
+        datacenters: info.datacenters,
     }
 }
 

@@ -11,12 +11,15 @@ use crate::spotlight::QuorumSize;
 
 /// The id of the parameter for the number of nodes.
 pub const NODES_PARAM: &str = "nodes";
+/// The id of the parameter for the replication factor.
+const REPLICAS_PARAM: &str = "replicas";
 
 /// The parameters that get − and + buttons in the top bar: the parameter's id, its conventional
 /// symbol, and which of the protocol's two intersecting quorums it sizes.
-const SYMBOLS: [(&str, &str, Option<SizedQuorum>); 7] = [
+const SYMBOLS: [(&str, &str, Option<SizedQuorum>); 8] = [
     (NODES_PARAM, "N", None),
     ("f", "f", None),
+    (REPLICAS_PARAM, "RF", None),
     ("read", "R", Some(SizedQuorum::Second)),
     ("write", "W", Some(SizedQuorum::First)),
     ("q1", "Q1", Some(SizedQuorum::First)),
@@ -50,7 +53,8 @@ pub struct ClusterSizes {
     pub steppers: Vec<SizeStepper>,
     /// The number of nodes, if it follows from another parameter, as in N = 3f + 1.
     pub derived_nodes: Option<usize>,
-    /// The present quorum sizes, if the protocol has quorums but no stepper for them.
+    /// The present quorum sizes, if the protocol has quorums but no stepper for them. Data
+    /// centers have none, since their sizes differ between reads and writes.
     pub derived_quorums: Vec<QuorumSize>,
 }
 
@@ -68,6 +72,12 @@ impl ClusterSizes {
             let mut params = protocol.params.iter();
             let param = params.find(|param| param.id == id && !param.hidden)?;
             match (&param.kind, &param.value) {
+                // With full replication, N already says what R and W are out of.
+                (ParamKind::Number { max, .. }, ParamValue::Number(value))
+                    if id == REPLICAS_PARAM && value == max =>
+                {
+                    None
+                }
                 (&ParamKind::Number { min, max }, &ParamValue::Number(value)) => {
                     Some(SizeStepper {
                         param: id,
@@ -90,7 +100,7 @@ impl ClusterSizes {
             .spotlight
             .quorum_sizes
             .iter()
-            .filter(|_| !sets_quorum);
+            .filter(|_| !sets_quorum && protocol.datacenters.is_empty());
         ClusterSizes {
             steppers,
             derived_nodes: (!sets_nodes).then_some(cluster.nodes.len()),
@@ -100,13 +110,13 @@ impl ClusterSizes {
 
     /// Returns a text such as "quorum: 3", if there are derived quorums.
     pub fn quorum_label(&self) -> Option<LocalizedMsg> {
+        let number = |votes: u8| msg!("value.text", text = votes.to_string());
         let sizes = self.derived_quorums.iter().map(|size| match *size {
-            QuorumSize::Votes(votes) => msg!("value.text", text = votes.to_string()),
-            QuorumSize::Joint { old, new } => msg!(
-                "tally.both",
-                first = msg!("tally.old_voters", count = old),
-                second = msg!("tally.new_voters", count = new)
-            ),
+            QuorumSize::Votes(votes) => number(votes),
+            QuorumSize::Joint(votes, kind) => {
+                let [first, second] = kind.label(votes.map(number));
+                msg!("tally.both", first = first, second = second)
+            }
         });
         let size = sizes
             .reduce(|first, second| msg!("bar.quorum.either", first = first, second = second))?;

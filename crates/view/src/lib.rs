@@ -16,6 +16,7 @@ mod fault_intervals;
 pub mod flow;
 mod focus;
 mod history;
+pub mod load;
 mod narration;
 mod node;
 mod node_labels;
@@ -23,6 +24,7 @@ pub mod phases;
 mod received_values;
 pub mod rules;
 pub mod sequence;
+pub mod shards;
 mod sides;
 mod snapshot;
 pub mod spacetime;
@@ -50,8 +52,10 @@ use flow::FlowView;
 pub use history::{
     arrows, last_event, message_detail, retained_event, timeline, typical_message_delay,
 };
+use load::LoadView;
 pub use narration::{NarrationStop, narrate};
 pub use node_labels::{NodeLabels, UnappliedWrite};
+use shards::ShardView;
 pub use sides::Side;
 pub use spotlight::ShownTally;
 use spotlight::Spotlight;
@@ -70,7 +74,7 @@ pub struct InFlightMessage {
     /// For a recently lost message, the opacity of the cross that marks the loss. It fades from 1
     /// to 0.
     pub lost: Option<f32>,
-    /// The message is queued at a paused node.
+    /// The message waits for a paused or busy node.
     pub queued: bool,
     /// The message is routine traffic, such as a heartbeat.
     pub background: bool,
@@ -186,6 +190,12 @@ pub struct ClusterView {
     pub blocktree: Option<Blocktree>,
     /// Present if the protocol has a flowchart.
     pub flow: Option<FlowView>,
+    /// Present in a load test.
+    pub load: Option<LoadView>,
+    /// Present if the keys are sharded.
+    pub shards: Option<ShardView>,
+    /// The nodes of each data center. Empty unless there are several.
+    pub datacenters: Vec<NodeSet>,
     /// The node that collects the votes in progress, or else the leader.
     pub coordinator: Option<NodeId>,
     /// The current position in the protocol's phase chart.
@@ -200,6 +210,11 @@ impl ClusterView {
     /// Returns `true` if the protocol keeps a replicated log.
     pub fn has_logs(&self) -> bool {
         self.nodes.iter().any(|node| node.view.log.is_some())
+    }
+
+    /// Returns `true` if the cluster has queues, shards or data centers, which only the ring shows.
+    pub fn needs_ring(&self) -> bool {
+        self.load.is_some() || self.shards.is_some() || !self.datacenters.is_empty()
     }
 
     /// Returns the layouts that apply to the protocol. The first is the ring.

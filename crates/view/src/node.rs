@@ -27,7 +27,11 @@ pub(crate) fn node_view<P: Inspect>(
     let state = &cluster.nodes[node.index()];
     let stored_values = || {
         let keys = (0..Key::COUNT).map(Key);
-        keys.filter_map(|key| {
+        // A node keeps its copy of a key that it has handed over, but no read returns it.
+        let is_sharded = protocol.capabilities().is_sharded;
+        let served =
+            keys.filter(move |key| !is_sharded || protocol.is_replica(node, state.durable, *key));
+        served.filter_map(|key| {
             let value = protocol.local_value(state.durable, state.volatile, key)?;
             Some(msg!(
                 "value.command",

@@ -4,6 +4,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
+use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
 use quorate_run::{Fate, RequestState, Run};
@@ -36,8 +37,13 @@ pub(crate) fn node_labels(
     info: &ProtocolInfo,
 ) -> NodeLabels {
     let latest_key = requests.first().and_then(|request| request.command.key());
-    let mut keys = latest_key.into_iter().chain((0..Key::COUNT).map(Key));
-    let applied = keys.find_map(|key| {
+    let keys = latest_key.into_iter().chain((0..Key::COUNT).map(Key));
+    // A node keeps its copy of a key that it has handed over, but no read returns it.
+    let is_handed_over = |key: &Key| {
+        let durable = &run.cursor().world.nodes[node.index()].durable;
+        !info.handovers.is_empty() && !run.protocol().is_replica(node, durable, *key)
+    };
+    let applied = keys.filter(|key| !is_handed_over(key)).find_map(|key| {
         let value = run.local_value(node, key)?;
         Some(Command::Write { key, value })
     });

@@ -12,7 +12,7 @@ mod versions;
 mod write_list;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage, WriteVersion};
 use quorate_protocol_api::{PropertyId, Protocol, Slot};
 use quorate_sim::scenario::Scenario;
@@ -156,6 +156,8 @@ pub struct FateTracker {
     leader: Option<LatestLeader>,
     /// The indices of the writes whose versions a read may still return.
     contenders: Vec<usize>,
+    /// The replicas of each key before any handover.
+    initial_replicas: [NodeSet; Key::COUNT as usize],
 }
 
 impl FateTracker {
@@ -163,12 +165,19 @@ impl FateTracker {
         let guarantees_agreement = protocol
             .properties()
             .contains(&PropertyId::Agreement.guaranteed());
+        let durable = protocol.initial_durable();
+        let initial_replicas = |key: usize| {
+            let nodes = NodeSet::all(protocol.size()).iter();
+            let is_replica = |node: &NodeId| protocol.is_replica(*node, &durable, Key(key as u8));
+            nodes.filter(is_replica).collect()
+        };
         FateTracker {
             storage: protocol.write_storage(),
             writes: WriteList::default(),
             are_decisions_final: guarantees_agreement && scenario.disabled_rules.is_empty(),
             leader: None,
             contenders: Vec::new(),
+            initial_replicas: std::array::from_fn(initial_replicas),
         }
     }
 
@@ -188,7 +197,7 @@ impl FateTracker {
     ) {
         match self.storage {
             WriteStorage::Log | WriteStorage::Slots => self.observe_slots(world, monitor, events),
-            WriteStorage::Versions { .. } => self.observe_versions(world, events),
+            WriteStorage::Versions => self.observe_versions(world, events),
             WriteStorage::Opaque => return,
         }
         let now = Moment::now(world);

@@ -7,7 +7,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::ProtocolEvent;
-use quorate_protocol_api::writes::{LocateWrites, WriteStorage, WriteVersion};
+use quorate_protocol_api::writes::{LocateWrites, WriteVersion};
 use quorate_sim::world::World;
 
 use super::verdict::is_underway;
@@ -35,6 +35,15 @@ pub(super) enum Standing {
     Overwritten,
     /// It has lost to an earlier write, or its copies were erased.
     Destroyed,
+}
+
+/// The nodes that have a copy of a key. A copy that is handed over belongs to its previous owner
+/// until it has arrived, so that it always counts once.
+#[derive(Clone, Copy)]
+struct Copies {
+    owners: NodeSet,
+    /// The previous owners, whose values no read returns anymore.
+    retired: NodeSet,
 }
 
 impl FateTracker {
@@ -102,39 +111,51 @@ impl FateTracker {
 
     /// Reviews the contenders for `key`, and drops those that no read can ever return.
     fn review_key<P: LocateWrites>(&mut self, world: &World<P>, key: Key) {
+        let copies = self.copies(world, key);
         let mut contenders = std::mem::take(&mut self.contenders);
         contenders.retain(|&index| {
-            self.writes[index].command.key() != Some(key) || self.review(world, key, index)
+            self.writes[index].command.key() != Some(key) || self.review(world, key, copies, index)
         });
         self.contenders = contenders;
     }
 
+    fn copies<P: LocateWrites>(&self, world: &World<P>, key: Key) -> Copies {
+        let serving = world.replicas_of(key);
+        let durables = world.nodes.iter().map(|node| &node.durable);
+        let inherited: NodeSet = durables
+            .filter_map(|durable| world.protocol.inherited_from(durable, key))
+            .collect();
+        let retired = inherited.difference(serving);
+        let initial = self.initial_replicas[usize::from(key.0 % Key::COUNT)];
+        Copies {
+            owners: initial.union(serving).difference(retired),
+            retired,
+        }
+    }
+
     /// Updates a write's holders and standing. Returns whether a read may yet return it.
-    fn review<P: LocateWrites>(&mut self, world: &World<P>, key: Key, index: usize) -> bool {
-        let (
-            Some(mut state),
-            WriteStorage::Versions {
-                read_quorum,
-                write_quorum,
-            },
-        ) = (self.writes[index].version, self.storage)
-        else {
-            unreachable!("only writes with versions contend")
-        };
-        let (mut holders, mut not_newer, mut highest) = (NodeSet::EMPTY, 0, None);
-        for node in all_nodes(world) {
+    fn review<P: LocateWrites>(
+        &mut self,
+        world: &World<P>,
+        key: Key,
+        copies: Copies,
+        index: usize,
+    ) -> bool {
+        let state = self.writes[index].version;
+        let mut state = state.expect("only writes with versions contend");
+        let (mut holders, mut older, mut highest) = (NodeSet::EMPTY, NodeSet::EMPTY, None);
+        for node in all_nodes(world).filter(|node| !copies.retired.contains(*node)) {
             let durable = &world.nodes[node.index()].durable;
             let stored = world.protocol.stored_version(durable, key);
-            let is_holder = stored == Some(state.version);
-            if is_holder {
+            if stored == Some(state.version) {
                 holders.insert(node);
-            }
-            if is_holder || stored < Some(state.version) && world.protocol.is_replica(node, key) {
-                not_newer += 1;
+            } else if stored < Some(state.version) {
+                older.insert(node);
             }
             highest = highest.max(stored);
         }
-        let is_hidden = not_newer < read_quorum;
+        let not_newer = holders.union(older.intersection(copies.owners));
+        let is_hidden = !world.protocol.is_read_quorum(not_newer);
         let standing = match state.standing {
             _ if !holders.is_empty() && !is_hidden => Standing::Readable,
             Standing::Unstored if highest < Some(state.version) => Standing::Unstored,
@@ -147,7 +168,7 @@ impl FateTracker {
             if standing != state.standing {
                 write.changed = now;
             }
-            if holders.len() >= write_quorum {
+            if world.protocol.is_write_quorum(state.version.node, holders) {
                 write.committed.get_or_insert(now);
             }
             write.record_holders(holders);

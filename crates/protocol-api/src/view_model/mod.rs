@@ -8,7 +8,7 @@ mod property;
 mod tally;
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeSet};
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
@@ -16,6 +16,7 @@ use quorate_core::op::Command;
 use crate::budget::BudgetKind;
 use crate::intersection::QuorumIntersection;
 use crate::params::{ParamSpec, Params};
+use crate::placement::Handover;
 use crate::{PropertyId, Slot};
 pub use counting::Counting;
 pub use kinds::{MessageKind, RoleKind};
@@ -162,6 +163,10 @@ pub struct ProtocolInfo {
     pub supports_append: bool,
     /// The quorum intersections that the protocol relies on.
     pub intersections: Vec<QuorumIntersection>,
+    /// The nodes of each data center. Empty unless there are several.
+    pub datacenters: Vec<NodeSet>,
+    /// The copies that move when the spare node joins. Empty unless there is one.
+    pub handovers: Vec<Handover>,
     /// The time after the last fault within which every request should be answered.
     pub response_deadline: Micros,
     /// Whether decisions require a leader.

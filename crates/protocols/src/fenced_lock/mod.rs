@@ -166,7 +166,7 @@ impl Protocol for FencedLock {
         durable.store.value(key)
     }
 
-    fn is_replica(&self, node: NodeId, _: Key) -> bool {
+    fn is_replica(&self, node: NodeId, _: &Durable, _: Key) -> bool {
         node == self.store()
     }
 

@@ -311,7 +311,7 @@ impl Protocol for KafkaIsr {
         volatile.state_machine.value(key)
     }
 
-    fn is_replica(&self, node: NodeId, _: Key) -> bool {
+    fn is_replica(&self, node: NodeId, _: &Durable, _: Key) -> bool {
         node != self.controller()
     }
 

@@ -376,7 +376,7 @@ impl Protocol for PrimaryBackup {
         volatile.state_machine.value(key)
     }
 
-    fn is_replica(&self, node: NodeId, _: Key) -> bool {
+    fn is_replica(&self, node: NodeId, _: &Durable, _: Key) -> bool {
         self.is_data_node(node)
     }
 

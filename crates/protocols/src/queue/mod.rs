@@ -176,7 +176,7 @@ impl Protocol for WorkQueue {
         durable.store.value(key)
     }
 
-    fn is_replica(&self, node: NodeId, _: Key) -> bool {
+    fn is_replica(&self, node: NodeId, _: &Durable, _: Key) -> bool {
         self.is_external_service(node)
     }
 

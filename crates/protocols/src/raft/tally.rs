@@ -4,7 +4,7 @@
 use quorate_core::ids::NodeSet;
 use quorate_core::op::Command;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{JointKind, Outcome, Requirement, Subject, Tally};
 
 use super::inspect::{ELECT, REPLICATE};
 use super::membership::Membership;
@@ -91,8 +91,8 @@ impl StepContext<'_, Raft> {
 fn requirement(members: &Membership) -> Requirement {
     if members.is_joint() {
         Requirement::Joint {
-            old: members.voters,
-            new: members.new_voters,
+            groups: [members.voters, members.new_voters],
+            kind: JointKind::Configurations,
         }
     } else {
         Requirement::majority_of(members.voters)

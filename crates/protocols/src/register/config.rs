@@ -1,11 +1,11 @@
-//! The register's parameters and the placement of keys on replicas.
+//! The register's parameters.
 
 use std::ops::Range;
 
-use quorate_core::ids::{MAX_NODES, Micros, NodeId, NodeSet};
-use quorate_core::key;
+use quorate_core::ids::{MAX_NODES, Micros};
 use quorate_core::op::Key;
-use quorate_protocol_api::definition::ProtocolDefinition;
+use quorate_core::{key, msg};
+use quorate_protocol_api::definition::{ProtocolDefinition, ProtocolPreset};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::quorum::{majority, must_intersect};
@@ -13,7 +13,7 @@ use quorate_protocol_api::view_model::UnsafeSetting;
 use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule, unsafe_setting};
 
 use super::replica_selection::mix;
-use super::rules;
+use super::{Placement, QuorumScope, Ring, rules};
 
 /// The configuration of a quorum register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -21,7 +21,7 @@ pub struct Register {
     pub nodes: u8,
     /// N, the number of replicas of each key.
     pub replicas: u8,
-    /// R, the read quorum.
+    /// R, the read quorum. Unless the scope is global, R and W count within a data center.
     pub read_quorum: u8,
     /// W, the write quorum.
     pub write_quorum: u8,
@@ -48,6 +48,16 @@ pub struct Register {
     pub speculate: bool,
     /// How long a coordinator waits for replies before it retries.
     pub timeout: Micros,
+    /// How long a replica works on a query or a store.
+    pub service_time: Micros,
+    /// Multiplies the service time of the last node.
+    pub slow_factor: u32,
+    pub placement: Placement,
+    /// The last node stores nothing until it is told to join.
+    pub has_spare: bool,
+    /// The delay between the two data centers, or `None` if there is only one.
+    pub wan_delay: Option<Micros>,
+    pub scope: QuorumScope,
     pub defects: Defects,
 }
 
@@ -84,14 +94,46 @@ pub struct Defects {
     pub report_partial_as_failed: bool,
     /// A replica accepts every write, even one older than its current value.
     pub skip_version_check: bool,
+    /// The spare serves its keys before it has received their values.
+    pub serve_before_handover: bool,
+    /// A node goes on serving the keys that it has handed over.
+    pub serve_after_handover: bool,
 }
+
+const DEFAULT_WAN_MS: u32 = 50;
 
 const CONSISTENCY: &[PropertyId] = &[PropertyId::Linearizable, PropertyId::SequentiallyConsistent];
 
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     keywords: "Dynamo, ABD, read quorum, write quorum, R + W > N, read repair, anti-entropy, \
         sloppy quorum, hinted handoff, last write wins, eventual consistency, \
-        leaderless replication 读修复 反熵 提示移交 最终一致性",
+        leaderless replication, sharding, load balancing, join, data centers, LOCAL_QUORUM, \
+        EACH_QUORUM 读修复 反熵 提示移交 最终一致性 分片 负载均衡 节点加入 数据中心",
+    presets: &[
+        ProtocolPreset {
+            id: "register",
+            name: key!("register.name"),
+            description: key!("suggestion.plain"),
+            params: &[],
+        },
+        ProtocolPreset {
+            id: "sharded",
+            name: key!("register.preset.sharded"),
+            description: key!("register.preset.sharded.description"),
+            params: &[
+                ("nodes", "9"),
+                ("replicas", "3"),
+                ("placement", "ring"),
+                ("spare", "true"),
+            ],
+        },
+        ProtocolPreset {
+            id: "datacenters",
+            name: key!("register.preset.datacenters"),
+            description: key!("register.preset.datacenters.description"),
+            params: &[("nodes", "6"), ("datacenters", "2")],
+        },
+    ],
     decision_points: &[rules::DECISION_POINTS],
     // Without anti-entropy, a replica that missed a write would stay stale.
     sandbox_params: &[("anti_entropy", "true")],
@@ -105,10 +147,23 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
     let nodes = reader.node_count(param!(register, nodes), 1..=MAX_NODES, 3)?;
     let replicas = reader.node_count(param!(register, replicas), 1..=nodes, nodes)?;
     reader.hide_last_if(nodes == 1);
-    let read_quorum =
-        reader.node_count(param!(register, read), 1..=replicas, majority(replicas))?;
-    let write_quorum =
-        reader.node_count(param!(register, write), 1..=replicas, majority(replicas))?;
+    let placement =
+        choices!(register, placement: adjacent = Placement::Adjacent, ring = Placement::Ring);
+    let placement = reader.choice(param!(register, placement), placement)?;
+    reader.hide_last_if(replicas == nodes);
+    let has_spare = reader.switch(param!(register, spare), false)?;
+    reader.hide_last_if(replicas == nodes || placement != Placement::Ring);
+    let (wan_delay, scope) = read_datacenters(reader)?;
+    let mut read_quorum_size = |param| {
+        let size = reader.node_count(param, 1..=replicas, majority(replicas))?;
+        reader.hide_last_if(scope != QuorumScope::Global);
+        Ok(match scope {
+            QuorumScope::Global => size,
+            QuorumScope::Local | QuorumScope::Each => majority(nodes / 2),
+        })
+    };
+    let read_quorum = read_quorum_size(param!(register, read))?;
+    let write_quorum = read_quorum_size(param!(register, write))?;
     let versioning =
         choices!(register, versions: counter = Versioning::Counter, clock = Versioning::Clock);
     let versioning = reader.choice(param!(register, versions), versioning)?;
@@ -129,36 +184,10 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
     let speculate = reader.switch(param!(register, speculative_retry), false)?;
     reader.hide_last_if(selection == ReplicaSelection::All);
     let timeout = reader.duration(param!(register, timeout_ms), 20..=10_000, 250)?;
-
-    // Disabling a rule shrinks a quorum. That puts no property at risk if the smaller quorums still
-    // intersect.
-    let affected_if =
-        |is_unsafe: bool| -> &[PropertyId] { if is_unsafe { CONSISTENCY } else { &[] } };
-    let affected_by_single_reply =
-        affected_if(read_quorum > 1 && !must_intersect(replicas, 1, write_quorum));
-    let affected_by_short_write =
-        affected_if(write_quorum > 1 && !must_intersect(replicas, read_quorum, write_quorum - 1));
-    let defects = Defects {
-        write_quorum_too_small: reader.rule_disabled(
-            rule!(register, write_quorum_minus_one),
-            affected_by_short_write,
-        ),
-        trust_first_reply: reader
-            .rule_disabled(rule!(register, first_reply), affected_by_single_reply),
-        ignore_versions: reader.rule_disabled(
-            rule!(register, no_version_comparison),
-            affected_by_single_reply,
-        ),
-        report_partial_as_failed: reader.rule_disabled(
-            rule!(register, partial_write_fails, Timeout = 1),
-            affected_if(write_quorum > 1),
-        ),
-        skip_version_check: reader.rule_disabled(
-            rule!(register, no_version_check, Duplicate = 1),
-            affected_if(true),
-        ),
-    };
-    Ok(Register {
+    let service_time = reader.duration(param!(register, service_ms), 0..=1_000, 0)?;
+    let slow_factor = reader.number(param!(register, slow_factor), 1..=10, 1)?;
+    reader.hide_last_if(service_time == Micros::ZERO);
+    let mut register = Register {
         nodes,
         replicas,
         read_quorum,
@@ -175,8 +204,93 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
         seed: mix(reader.seed),
         speculate,
         timeout,
-        defects,
-    })
+        service_time,
+        slow_factor,
+        placement,
+        has_spare,
+        wan_delay,
+        scope,
+        defects: Defects::default(),
+    };
+    register.defects = read_defects(reader, &register);
+    register.validate()?;
+    Ok(register)
+}
+
+/// Reads the delay between the data centers, if there are two, and the scope of quorums.
+fn read_datacenters(
+    reader: &mut ParamReader<'_>,
+) -> Result<(Option<Micros>, QuorumScope), ParamError> {
+    let has_two = reader.number(param!(register, datacenters), 1..=2, 1)? == 2;
+    let wan_delay = reader.duration(param!(register, wan_ms), 0..=1_000, DEFAULT_WAN_MS)?;
+    reader.hide_last_if(!has_two);
+    let scope = choices!(register, quorum_scope: global = QuorumScope::Global,
+        local = QuorumScope::Local, each = QuorumScope::Each);
+    let scope = reader.choice(param!(register, quorum_scope), scope)?;
+    reader.hide_last_if(!has_two);
+    let needs_two = |id| {
+        Err(ParamError::new(
+            id,
+            msg!("register.error.needs_datacenters"),
+        ))
+    };
+    if !has_two && wan_delay != Micros::from_millis(DEFAULT_WAN_MS.into()) {
+        return needs_two("wan_ms");
+    }
+    if !has_two && scope != QuorumScope::Global {
+        return needs_two("quorum_scope");
+    }
+    Ok((has_two.then_some(wan_delay), scope))
+}
+
+fn read_defects(reader: &mut ParamReader<'_>, register: &Register) -> Defects {
+    let (read_quorum, write_quorum) = (register.read_quorum, register.write_quorum);
+    let replicas = match register.scope {
+        QuorumScope::Global => register.replicas,
+        QuorumScope::Local | QuorumScope::Each => register.nodes / 2,
+    };
+    // Disabling a rule shrinks a quorum. That puts no property at risk if the smaller quorums still
+    // intersect.
+    let affected_if =
+        |is_unsafe: bool| -> &[PropertyId] { if is_unsafe { CONSISTENCY } else { &[] } };
+    let affected_by_single_reply =
+        affected_if(read_quorum > 1 && !must_intersect(replicas, 1, write_quorum));
+    let affected_by_short_write =
+        affected_if(write_quorum > 1 && !must_intersect(replicas, read_quorum, write_quorum - 1));
+    // A faulty handover hides a write from one replica, which larger quorums can make up for.
+    let affected_by_handover =
+        affected_if(!must_intersect(replicas + 1, read_quorum, write_quorum));
+    Defects {
+        write_quorum_too_small: reader.conditional_rule_disabled(
+            rule!(register, write_quorum_minus_one),
+            affected_by_short_write,
+            register.scope != QuorumScope::Each,
+        ),
+        trust_first_reply: reader
+            .rule_disabled(rule!(register, first_reply), affected_by_single_reply),
+        ignore_versions: reader.rule_disabled(
+            rule!(register, no_version_comparison),
+            affected_by_single_reply,
+        ),
+        report_partial_as_failed: reader.rule_disabled(
+            rule!(register, partial_write_fails, Timeout = 1),
+            affected_if(write_quorum > 1),
+        ),
+        skip_version_check: reader.rule_disabled(
+            rule!(register, no_version_check, Duplicate = 1),
+            affected_if(true),
+        ),
+        serve_before_handover: reader.conditional_rule_disabled(
+            rule!(register, serve_before_handover, Admin = 1),
+            affected_by_handover,
+            register.has_spare,
+        ),
+        serve_after_handover: reader.conditional_rule_disabled(
+            rule!(register, serve_after_handover, Admin = 1),
+            affected_by_handover,
+            register.has_spare,
+        ),
+    }
 }
 
 impl Register {
@@ -200,7 +314,59 @@ impl Register {
             seed: 0,
             speculate: false,
             timeout: Micros::from_millis(250),
+            service_time: Micros::ZERO,
+            slow_factor: 1,
+            placement: Placement::Adjacent,
+            has_spare: false,
+            wan_delay: None,
+            scope: QuorumScope::Global,
             defects: Defects::default(),
+        }
+    }
+
+    /// Rejects the combinations of parameters that make no sense.
+    fn validate(&self) -> Result<(), ParamError> {
+        let (has_spare, has_datacenters) = (self.has_spare, self.wan_delay.is_some());
+        let conflicts = [
+            (
+                has_spare && self.placement != Placement::Ring,
+                "spare",
+                key!("register.error.spare_needs_ring"),
+            ),
+            (
+                has_spare && self.replicas == self.nodes,
+                "spare",
+                key!("register.error.spare_needs_sharding"),
+            ),
+            (
+                has_spare && self.sloppy,
+                "spare",
+                key!("register.error.spare_needs_strict_quorums"),
+            ),
+            (
+                has_datacenters && self.nodes % 2 == 1,
+                "datacenters",
+                key!("register.error.datacenters_need_even_nodes"),
+            ),
+            (
+                has_datacenters && self.replicas < self.nodes,
+                "datacenters",
+                key!("register.error.datacenters_need_full_replication"),
+            ),
+            (
+                has_datacenters && self.selection != ReplicaSelection::All,
+                "datacenters",
+                key!("register.error.datacenters_need_all_replicas"),
+            ),
+            (
+                self.scope == QuorumScope::Each && self.defects.write_quorum_too_small,
+                "quorum_scope",
+                key!("register.error.each_needs_majorities"),
+            ),
+        ];
+        match conflicts.into_iter().find(|(applies, ..)| *applies) {
+            Some((_, id, reason)) => Err(ParamError::new(id, reason.into())),
+            None => Ok(()),
         }
     }
 
@@ -208,7 +374,8 @@ impl Register {
     pub(super) fn unsafe_settings(&self) -> Vec<UnsafeSetting> {
         let candidates = [
             (
-                !must_intersect(self.replicas, self.read_quorum, self.write_quorum),
+                self.scope == QuorumScope::Global
+                    && !must_intersect(self.replicas, self.read_quorum, self.write_quorum),
                 unsafe_setting!(register, quorums, ["read", "write"], CONSISTENCY),
             ),
             (
@@ -224,31 +391,22 @@ impl Register {
                 self.sloppy && self.replicas < self.nodes,
                 unsafe_setting!(register, sloppy, ["sloppy"], CONSISTENCY),
             ),
+            (
+                self.scope == QuorumScope::Local,
+                unsafe_setting!(register, local_quorums, ["quorum_scope"], CONSISTENCY),
+            ),
         ];
         let applicable = candidates.into_iter().filter(|(applies, _)| *applies);
         applicable.map(|(_, setting)| setting).collect()
     }
 
-    /// Returns a key's preference list: all nodes in ring order, of which the first N are its
-    /// replicas.
-    pub(super) fn preference_list(&self, key: Key) -> impl Iterator<Item = NodeId> {
-        let nodes = u32::from(self.nodes);
-        (0..nodes).map(move |i| NodeId(((u32::from(key.0) + i) % nodes) as u8))
-    }
-
-    pub fn replicas_of(&self, key: Key) -> NodeSet {
-        self.preference_list(key)
-            .take(self.replicas.into())
-            .collect()
-    }
-
-    /// Returns the nodes that count towards a key's quorums: its replicas or, with sloppy quorums,
-    /// all nodes.
-    pub(crate) fn eligible_nodes(&self, key: Key) -> NodeSet {
-        if self.sloppy {
-            NodeSet::all(self.nodes)
-        } else {
-            self.replicas_of(key)
+    /// Returns the number of nodes among which a read quorum and a write quorum must meet.
+    pub(super) fn quorum_population(&self) -> u8 {
+        match self.scope {
+            QuorumScope::Each => self.nodes / 2,
+            QuorumScope::Global | QuorumScope::Local => {
+                self.eligible_nodes(Ring::Initial, Key(0)).len()
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 //! The coordinator's side of reads and writes: the query and store phases, retries and read repair.
 
-use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
@@ -78,14 +78,16 @@ impl StepContext<'_, Register> {
     }
 
     /// Sends the current phase's request to one node. A request to this node itself is handled
-    /// directly.
+    /// directly, unless it takes time and must wait for its turn.
     fn send_request(&mut self, op: &mut Operation, to: NodeId, intended_for: Option<NodeId>) {
         let (id, key) = (op.id, op.key);
         op.contacted.insert(to);
+        let is_direct = to == self.me && self.config.service_time == Micros::ZERO;
         match op.phase {
-            OpPhase::Query if to == self.me => op.record_reply(to, self.durable.newest(key)),
+            _ if is_direct && self.ignores(key) => {}
+            OpPhase::Query if is_direct => op.record_reply(to, self.durable.newest(key)),
             OpPhase::Query => self.out.send(to, Message::Query { id, key }),
-            OpPhase::Store(versioned) if to == self.me => {
+            OpPhase::Store(versioned) if is_direct => {
                 self.store_or_hint(key, versioned, intended_for);
                 op.replied.insert(to);
             }
@@ -111,7 +113,10 @@ impl StepContext<'_, Register> {
         let Some(op) = self.volatile.operations.get(&id.client) else {
             return;
         };
-        if matches!(op.phase, OpPhase::Store(_)) || !self.is_reply_current(id, op.id) {
+        if matches!(op.phase, OpPhase::Store(_))
+            || self.is_previous_owner(from, op.key)
+            || !self.is_reply_current(id, op.id)
+        {
             return;
         }
         let mut op = self.take_operation(id.client, from);
@@ -142,6 +147,9 @@ impl StepContext<'_, Register> {
         let OpPhase::Store(storing) = op.phase else {
             return;
         };
+        if self.is_previous_owner(from, op.key) {
+            return;
+        }
         let own = StoreId {
             request: op.id,
             version: storing.version,
@@ -337,7 +345,7 @@ impl StepContext<'_, Register> {
             return self.give_up(&op);
         }
         let config = self.config;
-        let unresponsive = config.replicas_of(op.key).difference(op.replied);
+        let unresponsive = self.replicas_to_ask(&op).difference(op.replied);
         for to in unresponsive.iter() {
             self.send_request(&mut op, to, None);
         }
@@ -348,7 +356,8 @@ impl StepContext<'_, Register> {
             _ => config.nodes,
         };
         let absent: Vec<NodeId> = unresponsive.iter().collect();
-        let others = config.preference_list(op.key).skip(config.replicas.into());
+        let others = config.preference_list(self.durable.ring, op.key);
+        let others = others.skip(config.replicas.into());
         let substitutes = others.take(count.into());
         for (to, absent) in substitutes.zip(absent.into_iter().cycle()) {
             if config.sloppy && !op.replied.contains(to) {

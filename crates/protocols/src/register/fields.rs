@@ -1,12 +1,12 @@
 //! The variables and message fields of the quorum register.
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::Key;
 use quorate_protocol_api::fields;
 use quorate_protocol_api::fields::{InspectorField, ListFields};
 
-use super::{Durable, Message, OpPhase, Register, Volatile};
+use super::{Durable, Message, OpPhase, Register, Ring, Volatile};
 
 impl ListFields for Register {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {
@@ -27,6 +27,13 @@ impl ListFields for Register {
                 )
             });
             fields.extend(fields! { "hints": "register.field.hints" => hints.collect::<Vec<_>>() });
+        }
+        if self.has_spare {
+            let members = match (durable.ring, self.spare()) {
+                (Ring::Initial, Some(spare)) => NodeSet::all(self.nodes).without(spare),
+                _ => NodeSet::all(self.nodes),
+            };
+            fields.extend(fields! { "ring": "register.field.ring" => members });
         }
         fields
     }
@@ -62,6 +69,13 @@ impl ListFields for Register {
                 let values = values
                     .iter()
                     .map(|(key, versioned)| self.value_label(*key, *versioned));
+                fields! { "values": "register.field.values" => values.collect::<Vec<_>>() }
+            }
+            Message::Join => Vec::new(),
+            Message::JoinAck(values) => {
+                let values = values
+                    .iter()
+                    .filter_map(|(key, siblings)| Some(self.value_label(*key, siblings.newest()?)));
                 fields! { "values": "register.field.values" => values.collect::<Vec<_>>() }
             }
             Message::AntiEntropy { versions, .. } => {

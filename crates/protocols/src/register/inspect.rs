@@ -1,19 +1,20 @@
 //! Metadata and view model of the quorum register.
 
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{Command, Key};
+use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_core::{key, msg};
 use quorate_protocol_api::inspect::{
     BACKGROUND, Inspect, MessageReport, NodeReport, response_deadline,
 };
 use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
+use quorate_protocol_api::placement::{Handover, KeyPlacement, keys_label};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{message_report, phase, protocol_info};
 
 use super::version::{Version, VersionedValue};
-use super::{Durable, Message, OpPhase, Register, Timer, Versioning, Volatile, key_index};
+use super::{Durable, Message, OpPhase, Register, Ring, Timer, Versioning, Volatile, key_index};
 
 const PHASES: [Phase; 4] = [
     Phase::REQUEST,
@@ -31,12 +32,13 @@ impl Inspect for Register {
         let overlap = |(first, first_size), (second, second_size)| QuorumIntersection {
             first: NamedQuorum::new(first, Quorum::of_size(first_size)),
             second: NamedQuorum::new(second, Quorum::of_size(second_size)),
-            nodes: self.eligible_nodes(Key(0)).len(),
+            nodes: self.quorum_population(),
             max_byzantine: 0,
         };
         ProtocolInfo {
             simplifications: &[
                 key!("register.simplified.members"),
+                key!("register.simplified.load"),
                 key!("settings.crash_faults_only"),
                 key!("register.simplified.siblings"),
                 key!("register.simplified.values"),
@@ -46,6 +48,10 @@ impl Inspect for Register {
             unsafe_settings: self.unsafe_settings(),
             phases: PHASES.to_vec(),
             intersections: vec![overlap(write, read), overlap(write, write)],
+            datacenters: self
+                .wan_delay
+                .map_or(Vec::new(), |_| self.halves().to_vec()),
+            handovers: self.handovers().collect(),
             response_deadline: response_deadline(self.timeout),
             has_leader: false,
             vote_name: key!("flow.unit.acks"),
@@ -54,10 +60,18 @@ impl Inspect for Register {
         }
     }
 
-    fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
+    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
         let mut operations = volatile.operations.values();
         let coordinated = operations.find(|op| op.phase != OpPhase::Answered);
+        let is_spare = self.spare() == Some(me);
+        let is_awaited = |handover: Handover| !durable.join_acks.contains(handover.from);
         let (role, kind) = match (coordinated, durable.hints.is_empty()) {
+            _ if is_spare && durable.ring == Ring::Initial => {
+                (msg!("register.role.spare"), RoleKind::NonVoter)
+            }
+            _ if is_spare && self.handovers().any(is_awaited) => {
+                (msg!("register.role.joining"), RoleKind::Waiting)
+            }
             (Some(op), _) => (
                 msg!("role.coordinator_for", command = op.command()),
                 RoleKind::Coordinator,
@@ -68,7 +82,29 @@ impl Inspect for Register {
         NodeReport {
             role,
             kind,
-            caption: self.caption(durable),
+            caption: self.caption(me, durable),
+        }
+    }
+
+    fn key_placement(&self, durable: &Durable, key: Key) -> Option<KeyPlacement> {
+        let replicas = self.replicas_of(durable.ring, key);
+        let write_quorum = if self.query_before_write {
+            self.acks_needed().max(self.read_quorum)
+        } else {
+            self.acks_needed()
+        };
+        Some(KeyPlacement {
+            replicas,
+            substitutes: self.eligible_nodes(durable.ring, key).difference(replicas),
+            read_quorum: self.replies_needed(),
+            write_quorum,
+        })
+    }
+
+    fn handed_over_keys(&self, message: &Message) -> Vec<Key> {
+        match message {
+            Message::JoinAck(values) => values.iter().map(|(key, _)| *key).collect(),
+            _ => Vec::new(),
         }
     }
 
@@ -145,6 +181,16 @@ impl Inspect for Register {
             Message::AntiEntropy { .. } => {
                 message_report!(Notice, BACKGROUND, "register.message.anti_entropy")
             }
+            Message::Join => message_report!(Notice, STORE_PHASE, "register.message.join"),
+            Message::JoinAck(values) if values.is_empty() => {
+                message_report!(Ack, STORE_PHASE, "register.message.join_ack")
+            }
+            Message::JoinAck(_) => message_report!(
+                Ack,
+                STORE_PHASE,
+                "register.message.handover",
+                keys = keys_label(self.handed_over_keys(message))
+            ),
         }
     }
 
@@ -154,22 +200,39 @@ impl Inspect for Register {
             Timer::Speculate(client) => msg!("register.timer.speculative_retry", client = client),
             Timer::Handoff => msg!("register.timer.handoff"),
             Timer::AntiEntropy => msg!("register.timer.anti_entropy"),
+            Timer::Join => msg!("register.timer.join"),
         }
+    }
+
+    fn admin_commands(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        _: &Volatile,
+        _: NodeSet,
+    ) -> Vec<AdminCommand> {
+        let can_join = self.spare() == Some(me) && durable.ring == Ring::Initial;
+        Vec::from_iter(can_join.then_some(AdminCommand::AddVoter(me)))
     }
 }
 
 impl Register {
     /// Returns the text shown below a node: its first stored value and any concurrent sibling
     /// value. A node that stores no value shows the first hint that it holds for another replica.
-    fn caption(&self, durable: &Durable) -> Option<LocalizedMsg> {
-        let stored = (0..Key::COUNT).map(Key).find_map(|key| {
-            let siblings = &durable.values[key_index(key)];
-            let label = self.value_label(key, siblings.newest()?);
-            Some(match siblings.siblings().first() {
-                Some(sibling) => msg!("register.siblings", label = label, value = sibling.value),
-                None => label,
-            })
-        });
+    fn caption(&self, me: NodeId, durable: &Durable) -> Option<LocalizedMsg> {
+        let keys = (0..Key::COUNT).map(Key);
+        let stored = keys
+            .filter(|key| self.serves(me, durable, *key))
+            .find_map(|key| {
+                let siblings = &durable.values[key_index(key)];
+                let label = self.value_label(key, siblings.newest()?);
+                Some(match siblings.siblings().first() {
+                    Some(sibling) => {
+                        msg!("register.siblings", label = label, value = sibling.value)
+                    }
+                    None => label,
+                })
+            });
         stored.or_else(|| {
             let hint = durable.hints.first()?;
             let label = self.value_label(hint.key, hint.versioned);

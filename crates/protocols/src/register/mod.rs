@@ -17,18 +17,24 @@
 //! - **Partial writes** are not rolled back. A write that times out with fewer than W
 //!   acknowledgments has an unknown outcome, and may become visible later.
 //!
+//! The keys can be sharded, or replicated in two data centers (`placement`), and a spare node can
+//! take over its share of them (`join`). With a service time, queries and stores are work that
+//! queues up at the replicas. Coordination and handovers are always free.
+//!
 //! Nodes may crash but are not Byzantine, and keep their durable state. Compare-and-swap is not
 //! supported: two writers could both see the old value and both succeed, and preventing that
 //! requires consensus, as in Paxos or Raft.
 //!
-//! Simplifications: there are no membership changes, deletes or version vectors, so some concurrent
-//! writes go undetected.
+//! Simplifications: one node can join, and none leaves. There are no deletes or version vectors, so
+//! some concurrent writes go undetected.
 
 mod config;
 mod coordinator;
 mod fields;
 mod inspect;
+mod join;
 mod operation;
+mod placement;
 mod replica;
 mod replica_selection;
 pub mod rules;
@@ -39,16 +45,17 @@ mod writes;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
-    Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
+    Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
 };
 
 use crate::StepContext;
 pub use config::{DEFINITION, Defects, Register, ReplicaSelection, Versioning, build};
 pub use operation::{OpPhase, Operation};
+pub use placement::{Placement, QuorumScope, Ring};
 use version::{SiblingSet, Version, VersionedValue};
 
 // The delays of the background tasks, as percentages of the timeout.
@@ -69,6 +76,9 @@ pub struct Durable {
     /// The number of each client's latest write started here, so that a duplicated request is not
     /// executed twice.
     started_writes: BTreeMap<ClientId, u32>,
+    pub ring: Ring,
+    /// At the spare, the nodes that have acknowledged its join and so handed over their keys.
+    pub join_acks: NodeSet,
 }
 
 impl Durable {
@@ -143,6 +153,10 @@ pub enum Message {
         /// Set on the reply to an exchange, which must not trigger another one.
         is_reply: bool,
     },
+    /// Announces that the spare, which sends it, is now a member of the ring.
+    Join,
+    /// The sender has adopted the new ring. Carries the values of the keys that it has lost.
+    JoinAck(Vec<(Key, SiblingSet)>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -155,6 +169,8 @@ pub enum Timer {
     Handoff,
     /// Starts an anti-entropy exchange.
     AntiEntropy,
+    /// Repeats the announcement of a join.
+    Join,
 }
 
 impl Protocol for Register {
@@ -165,6 +181,14 @@ impl Protocol for Register {
 
     fn size(&self) -> u8 {
         self.nodes
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            has_service_times: self.service_time > Micros::ZERO,
+            is_sharded: self.placement == Placement::Ring && self.replicas < self.nodes,
+            ..Capabilities::default()
+        }
     }
 
     fn properties(&self) -> Vec<Property> {
@@ -204,11 +228,20 @@ impl Protocol for Register {
         let proximity_order = others
             .filter(|_| self.selection == ReplicaSelection::Nearest)
             .collect();
-        Volatile {
+        let mut volatile = Volatile {
             proximity_order,
             last_sync_peer: me.0,
             ..Volatile::default()
+        };
+        if self.spare() == Some(me) && durable.ring == Ring::Joined {
+            let state = State {
+                durable,
+                volatile: &mut volatile,
+                clock: Micros::ZERO,
+            };
+            StepContext::new(self, me, state, out).announce_join();
         }
+        volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
@@ -220,7 +253,8 @@ impl Protocol for Register {
             Input::Timeout(Timer::Speculate(client)) => cx.on_speculate(client),
             Input::Timeout(Timer::Handoff) => cx.send_hints(),
             Input::Timeout(Timer::AntiEntropy) => cx.start_anti_entropy(),
-            Input::Admin(_) => {} // Membership is fixed and there is no leader.
+            Input::Timeout(Timer::Join) => cx.announce_join(),
+            Input::Admin(command) => cx.on_admin(command),
         }
     }
 
@@ -245,21 +279,49 @@ impl Protocol for Register {
             .map(|versioned| versioned.value)
     }
 
-    fn is_replica(&self, node: NodeId, key: Key) -> bool {
-        self.replicas_of(key).contains(node)
+    fn service_time(&self, node: NodeId, message: &Message) -> Micros {
+        let is_slow = node.0 == self.nodes - 1;
+        match message {
+            Message::Query { .. } | Message::Store { .. } if is_slow => {
+                Micros(self.service_time.0 * u64::from(self.slow_factor))
+            }
+            Message::Query { .. } | Message::Store { .. } => self.service_time,
+            _ => Micros::ZERO,
+        }
     }
 
-    /// Returns whether `group` contains a read quorum and a write quorum for every key.
+    fn extra_delay(&self, from: NodeId, to: NodeId) -> Micros {
+        match self.wan_delay {
+            Some(delay) if !self.datacenter_of(from).contains(to) => delay,
+            _ => Micros::ZERO,
+        }
+    }
+
+    fn is_replica(&self, node: NodeId, durable: &Durable, key: Key) -> bool {
+        self.serves(node, durable, key)
+    }
+
+    /// Returns whether `group` contains a read quorum and a write quorum for every key, both before
+    /// and after a join.
     fn can_serve(&self, group: NodeSet) -> bool {
         let quorum = self.replies_needed().max(self.acks_needed());
-        let available = |key| self.eligible_nodes(key).intersection(group);
-        (0..Key::COUNT).all(|key| available(Key(key)).len() >= quorum)
+        let has_quorum = |nodes: NodeSet| nodes.intersection(group).len() >= quorum;
+        let serves_ring = |ring| {
+            let mut keys = (0..Key::COUNT).map(Key);
+            keys.all(|key| has_quorum(self.eligible_nodes(ring, key)))
+        };
+        match self.scope {
+            QuorumScope::Global => serves_ring(Ring::Initial) && serves_ring(Ring::Joined),
+            QuorumScope::Local => self.halves().into_iter().any(has_quorum),
+            QuorumScope::Each => self.halves().into_iter().all(has_quorum),
+        }
     }
 }
 
 impl StepContext<'_, Register> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
+            Message::Query { key, .. } | Message::Store { key, .. } if self.ignores(key) => {}
             Message::Query { id, key } => self.on_query(from, id, key),
             Message::QueryReply { id, versioned } => self.on_query_reply(from, id, versioned),
             Message::Store {
@@ -275,6 +337,8 @@ impl StepContext<'_, Register> {
             Message::AntiEntropy { versions, is_reply } => {
                 self.on_anti_entropy(from, &versions[..], is_reply);
             }
+            Message::Join => self.on_join(from),
+            Message::JoinAck(values) => self.on_join_ack(from, &values),
         }
     }
 }

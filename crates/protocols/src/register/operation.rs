@@ -78,6 +78,13 @@ impl Operation {
         }
     }
 
+    /// Continues as if `node` had never been contacted.
+    pub(crate) fn forget(&mut self, node: NodeId) {
+        self.contacted.remove(node);
+        self.replied.remove(node);
+        self.replies.retain(|(other, _)| *other != node);
+    }
+
     pub(crate) fn newest(&self) -> Option<VersionedValue> {
         self.replies.iter().filter_map(|(_, reply)| *reply).max()
     }

@@ -76,7 +76,7 @@ impl StepContext<'_, Register> {
     }
 
     /// Persists a change to the values or hints for `key`.
-    fn persist_key(&mut self, key: Key) {
+    pub(super) fn persist_key(&mut self, key: Key) {
         self.out.persist();
         self.out.emit(ProtocolEvent::VersionStored { key });
     }
@@ -148,8 +148,8 @@ impl StepContext<'_, Register> {
         let both = NodeSet::EMPTY.with(self.me).with(from);
         let keys = (0..Key::COUNT).map(Key);
         let shared = keys.filter(|key| {
-            let replicas = self.config.replicas_of(*key);
-            both.difference(replicas).is_empty()
+            let replicas = self.config.replicas_of(self.durable.ring, *key);
+            both.difference(replicas).is_empty() && !self.ignores(*key)
         });
         let (mut newer, mut is_behind) = (Vec::new(), false);
         for key in shared {
@@ -176,7 +176,9 @@ impl StepContext<'_, Register> {
 
     pub(super) fn on_repair(&mut self, values: &[(Key, VersionedValue)]) {
         for &(key, versioned) in values {
-            self.store_local(key, versioned);
+            if !self.ignores(key) {
+                self.store_local(key, versioned);
+            }
         }
     }
 }

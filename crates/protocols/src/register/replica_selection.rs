@@ -8,9 +8,20 @@ use quorate_core::ids::{NodeId, NodeSet};
 use super::{OpPhase, Operation, Register, ReplicaSelection, StepContext};
 
 impl StepContext<'_, Register> {
+    /// Returns all replicas that the current phase may contact.
+    pub(super) fn replicas_to_ask(&self, op: &Operation) -> NodeSet {
+        let replicas = self.config.replicas_of(self.durable.ring, op.key);
+        match op.phase {
+            OpPhase::Store(_) => replicas,
+            OpPhase::Query | OpPhase::Answered => {
+                replicas.intersection(self.config.query_scope(self.me))
+            }
+        }
+    }
+
     /// Returns the replicas to contact at the start of a phase.
     pub(super) fn initial_targets(&self, op: &Operation) -> NodeSet {
-        let candidates = self.config.replicas_of(op.key).difference(op.replied);
+        let candidates = self.replicas_to_ask(op).difference(op.replied);
         if self.config.selection == ReplicaSelection::All {
             return candidates;
         }
@@ -22,7 +33,7 @@ impl StepContext<'_, Register> {
 
     /// Returns the best replica that has not been contacted yet.
     pub(super) fn next_target(&self, op: &Operation) -> Option<NodeId> {
-        let candidates = self.config.replicas_of(op.key).difference(op.contacted);
+        let candidates = self.replicas_to_ask(op).difference(op.contacted);
         self.ranked(op, candidates).first().copied()
     }
 

@@ -86,7 +86,7 @@ impl StepContext<'_, Register> {
 
     pub(super) fn has_write_quorum(&mut self, op: &Operation) -> bool {
         let quorum = op.quorum(self.config);
-        check!(self.out, WRITE_QUORUM, op.replied.len() >= quorum,
+        check!(self.out, WRITE_QUORUM, self.config.completes_store(self.me, op.replied),
             state { "request" => op.command(), "acks" => nodes_label(op.replied), "W" => u32::from(quorum) },
         )
     }
@@ -112,7 +112,7 @@ impl StepContext<'_, Register> {
         holders: NodeSet,
     ) -> bool {
         let (config, quorum) = (self.config, self.config.acks_needed());
-        check!(self.out, VALUE_ON_WRITE_QUORUM, holders.len() >= quorum,
+        check!(self.out, VALUE_ON_WRITE_QUORUM, config.completes_store(self.me, holders),
             state {
                 "result" => config.value_label(op.key, result),
                 "replies" => reply_items(config, op),

@@ -2,10 +2,10 @@
 
 use quorate_core::ids::NodeSet;
 use quorate_core::op::Command;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{JointKind, Outcome, Requirement, Subject, Tally};
 
 use super::inspect::{QUERY_PHASE, STORE_PHASE};
-use super::{OpPhase, Operation, Register, StepContext};
+use super::{OpPhase, Operation, QuorumScope, Register, StepContext};
 
 impl StepContext<'_, Register> {
     /// Reports the replies to the current phase of an operation.
@@ -22,15 +22,27 @@ impl StepContext<'_, Register> {
                 }
                 (OpPhase::Answered, _) => return None,
             };
+            let config = self.config;
+            let replicas = config.eligible_nodes(self.durable.ring, op.key);
+            let (voters, requirement) = match (config.scope, op.phase) {
+                (QuorumScope::Each, OpPhase::Store(_)) => {
+                    let (groups, kind) = (config.halves(), JointKind::Datacenters);
+                    (replicas, Requirement::Joint { groups, kind })
+                }
+                _ => (
+                    replicas.intersection(config.query_scope(self.me)),
+                    Requirement::at_least(op.quorum(config)),
+                ),
+            };
             Some(Tally {
                 subject,
                 request: Some(op.id),
                 collector: self.me,
                 phase,
-                voters: self.config.eligible_nodes(op.key),
+                voters,
                 yes: op.replied,
                 no: NodeSet::EMPTY,
-                requirement: Requirement::at_least(op.quorum(self.config)),
+                requirement,
                 outcome,
             })
         });

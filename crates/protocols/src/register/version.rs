@@ -50,6 +50,11 @@ impl SiblingSet {
         self.0.get(1..).unwrap_or_default()
     }
 
+    /// Returns the newest value, followed by its siblings.
+    pub fn values(&self) -> &[VersionedValue] {
+        &self.0
+    }
+
     /// Merges a value: ignores an older timestamp, replaces on a newer one, and adds a sibling on a
     /// tie.
     pub(crate) fn merge(&mut self, versioned: VersionedValue) {

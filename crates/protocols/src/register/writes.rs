@@ -1,11 +1,11 @@
 //! Where a write can be in the register, and which version each node stores.
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand};
 use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage, WriteVersion};
 
 use super::version::VersionedValue;
-use super::{Durable, Message, Register, Volatile};
+use super::{Durable, Message, QuorumScope, Register, Volatile};
 
 impl From<VersionedValue> for WriteVersion {
     fn from(VersionedValue { version, value }: VersionedValue) -> WriteVersion {
@@ -19,15 +19,7 @@ impl From<VersionedValue> for WriteVersion {
 
 impl LocateWrites for Register {
     fn write_storage(&self) -> WriteStorage {
-        WriteStorage::Versions {
-            // Substitutes can make up the rest of a sloppy quorum.
-            read_quorum: if self.sloppy {
-                1
-            } else {
-                self.replies_needed()
-            },
-            write_quorum: self.acks_needed(),
-        }
+        WriteStorage::Versions
     }
 
     fn find_in_node(
@@ -54,6 +46,10 @@ impl LocateWrites for Register {
             Message::Repair(values) => values
                 .iter()
                 .any(|&(key, versioned)| is_write(key, versioned)),
+            Message::JoinAck(values) => values.iter().any(|(key, siblings)| {
+                let newest = siblings.newest();
+                newest.is_some_and(|versioned| is_write(*key, versioned))
+            }),
             _ => false,
         };
         is_carried.then_some(WriteForm::Entry)
@@ -61,5 +57,24 @@ impl LocateWrites for Register {
 
     fn stored_version(&self, durable: &Durable, key: Key) -> Option<WriteVersion> {
         durable.newest(key).map(WriteVersion::from)
+    }
+
+    fn is_read_quorum(&self, nodes: NodeSet) -> bool {
+        let has_quorum = |group: NodeSet| group.intersection(nodes).len() >= self.replies_needed();
+        match self.scope {
+            QuorumScope::Local | QuorumScope::Each => self.halves().into_iter().any(has_quorum),
+            // Substitutes can make up the rest of a sloppy quorum.
+            QuorumScope::Global if self.sloppy => !nodes.is_empty(),
+            QuorumScope::Global => has_quorum(nodes),
+        }
+    }
+
+    fn is_write_quorum(&self, coordinator: NodeId, holders: NodeSet) -> bool {
+        self.completes_store(coordinator, holders)
+    }
+
+    fn inherited_from(&self, durable: &Durable, key: Key) -> Option<NodeId> {
+        let from = self.handover_of(key)?.from;
+        durable.join_acks.contains(from).then_some(from)
     }
 }

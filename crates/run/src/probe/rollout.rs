@@ -323,12 +323,6 @@ fn write(key: Key) -> Command {
 /// are least likely to use.
 fn keys(world: &World<AnyProtocol>) -> Vec<Key> {
     let protocol = &world.protocol;
-    let nodes = || (0..protocol.size()).map(NodeId);
-    let replicas = |key| -> NodeSet {
-        nodes()
-            .filter(|node| protocol.is_replica(*node, key))
-            .collect()
-    };
     let is_unwritten = |key: &Key| {
         let mut nodes = world.nodes.iter();
         nodes.all(|node| {
@@ -341,8 +335,9 @@ fn keys(world: &World<AnyProtocol>) -> Vec<Key> {
     let mut replica_sets = Vec::new();
     let mut chosen = Vec::new();
     for key in unwritten.into_iter().chain(written) {
-        if !replica_sets.contains(&replicas(key)) {
-            replica_sets.push(replicas(key));
+        let replicas = world.replicas_of(key);
+        if !replica_sets.contains(&replicas) {
+            replica_sets.push(replicas);
             chosen.push(key);
         }
     }

@@ -3,6 +3,7 @@
 use std::cell::OnceCell;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::op::Command;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
@@ -70,9 +71,18 @@ pub(super) fn hears_quorum(view: &TallyView) -> bool {
 pub struct QuorumShortage {
     pub reachable: NodeSet,
     pub voters: NodeSet,
-    /// Some nodes, such as observers, have no vote.
-    pub has_non_voters: bool,
+    pub electorate: Electorate,
     pub needs_majority: bool,
+}
+
+/// Which of the nodes have a vote.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Electorate {
+    AllNodes,
+    /// Some nodes, such as observers, have no vote.
+    Voters,
+    /// Only the replicas of the request's key.
+    Replicas,
 }
 
 impl Run {
@@ -80,27 +90,46 @@ impl Run {
     pub fn shortage_around(&self, request: &RequestState) -> Option<QuorumShortage> {
         let components = self.components();
         let side = components[self.side_of(request, &components)];
-        let shortage = self.cursor.shortage_in(side);
-        shortage.or_else(|| self.cursor.shortage_for(request.id.client))
+        let shortage = self.cursor.shortage_of(request.command, side);
+        shortage.or_else(|| self.cursor.shortage_for(request.id.client, request.command))
     }
 }
 
 impl Cursor {
     /// Returns the shortage on the largest side that `client` reaches, if every such side has one.
-    pub(crate) fn shortage_for(&self, client: ClientId) -> Option<QuorumShortage> {
+    pub(crate) fn shortage_for(
+        &self,
+        client: ClientId,
+        command: Command,
+    ) -> Option<QuorumShortage> {
         let network = &self.world.network;
         let is_linked = |node: NodeId| network.is_connected(client.into(), node.into());
         let sides = network.components().into_iter();
         let sides = sides.filter(|side| self.running(*side).iter().any(is_linked));
-        let shortages: Option<Vec<_>> = sides.map(|side| self.shortage_in(side)).collect();
+        let shortages: Option<Vec<_>> = sides.map(|side| self.shortage_of(command, side)).collect();
         shortages?
             .into_iter()
             .max_by_key(|shortage| shortage.reachable.len())
     }
 
+    /// Returns the shortage that `command` meets in a network component. If keys are sharded, only
+    /// the replicas of its key count.
+    fn shortage_of(&self, command: Command, side: NodeSet) -> Option<QuorumShortage> {
+        let Some(reach) = command.key().and_then(|key| self.key_reach(key, side)) else {
+            return self.shortage_in(side);
+        };
+        let (needed, voters) = (reach.quorum_for(command), reach.placement.replicas);
+        (reach.reachable.len() < needed).then_some(QuorumShortage {
+            reachable: reach.reachable,
+            voters,
+            electorate: Electorate::Replicas,
+            needs_majority: needed == majority(voters.len()),
+        })
+    }
+
     /// Returns the shortage in a network component, if counting its nodes explains why it cannot
     /// serve. It does not if the protocol relies on an external service.
-    pub fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
+    fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
         let (protocol, monitor) = (&*self.world.protocol, &self.monitor);
         let (nodes, voters) = (self.running(side), monitor.voters(protocol));
         let has_service = voters.iter().any(|node| protocol.is_external_service(node));
@@ -120,7 +149,11 @@ impl Cursor {
         Some(QuorumShortage {
             reachable,
             voters,
-            has_non_voters: voters.len() < protocol.size(),
+            electorate: if voters.len() < protocol.size() {
+                Electorate::Voters
+            } else {
+                Electorate::AllNodes
+            },
             needs_majority: !is_byzantine
                 && reachable.len() < majority
                 && serves(majority)

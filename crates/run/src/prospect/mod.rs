@@ -5,17 +5,20 @@
 //! tallies, the captions and the liveness property all use it.
 
 mod count;
+mod keys;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Response;
+use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::TallyView;
 
 use crate::probe::Diagnosis;
 use crate::{Fate, RequestState, Run};
-pub use count::QuorumShortage;
 pub(crate) use count::Reach;
+pub use count::{Electorate, QuorumShortage};
+pub use keys::KeyReach;
 
 /// What lies ahead of a request if the user does nothing.
 #[derive(Clone, PartialEq, Debug)]
@@ -131,12 +134,15 @@ impl<'a> Situation<'a> {
     /// if it says nothing about this request.
     fn prediction(&self, is_stuck_by_count: bool) -> Option<bool> {
         let (diagnosis, request) = (self.probe?, self.request);
+        // A probe needs every shard, whereas a request needs only its own.
+        let is_spared = self.run.protocol.capabilities().is_sharded && self.shortage.is_none();
+        let is_blocked = diagnosis.blocked && !is_spared;
         match diagnosis.outlook(request.id).map(|outlook| outlook.unaided) {
             Some(Fate::Pending) => Some(true),
             // The write may be about to lose to a competing one, which is no fault of the cluster.
-            Some(Fate::Discarded) => Some(is_stuck_by_count || diagnosis.blocked),
+            Some(Fate::Discarded) => Some(is_stuck_by_count || is_blocked),
             Some(Fate::Committed | Fate::Lost) => Some(false),
-            None if diagnosis.blocked => Some(true),
+            None if is_blocked => Some(true),
             None if diagnosis.request == Some(request.command) => Some(diagnosis.stranded),
             None => None,
         }

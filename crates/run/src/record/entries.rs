@@ -43,7 +43,7 @@ pub struct RecordedMessage {
     pub status_step: u64,
     /// Lost when sent, either at random or because the link was cut.
     pub lost_on_send: bool,
-    /// When the message was queued at a paused node.
+    /// When the message began to wait for a paused or busy node.
     pub deferred_at: Option<Micros>,
     /// The step number of the event that sent the message.
     pub send_step: u64,
@@ -55,8 +55,8 @@ pub struct RecordedMessage {
 }
 
 impl RecordedMessage {
-    /// Returns when the message is delivered or lost, or the maximum time while it is queued at a
-    /// paused node.
+    /// Returns when the message is delivered or lost, or the maximum time while it waits at its
+    /// receiver.
     pub fn end(&self) -> Micros {
         match self.status {
             DeliveryStatus::InFlight => self.due,

@@ -206,6 +206,8 @@ impl Trace {
             } else {
                 DeliveryStatus::InFlight
             };
+            let end = message.end();
+            trace.update_chunk_end(in_flight.id, end);
         }
         let operations = &mut trace.operations;
         operations.retain(|operation| operation.invoke_step < steps);
@@ -264,6 +266,22 @@ impl Trace {
             self.chunk_end_times.push_back(Micros::ZERO);
         }
         self.chunk_end_times[chunk] = self.chunk_end_times[chunk].max(end);
+    }
+
+    /// Recomputes the end of a message's chunk, which is unbounded while one of its messages waits
+    /// at its receiver. Otherwise, a query would visit every chunk of a run with busy nodes.
+    fn recompute_chunk_end(&mut self, number: u32) {
+        let first = number / MESSAGES_PER_CHUNK * MESSAGES_PER_CHUNK;
+        let mut chunk_end = Micros::ZERO;
+        let newest_first = (first..first + MESSAGES_PER_CHUNK).rev();
+        for message in newest_first.filter_map(|number| self.message(number)) {
+            if message.status == DeliveryStatus::Deferred {
+                return;
+            }
+            chunk_end = chunk_end.max(message.end());
+        }
+        let chunk = number / MESSAGES_PER_CHUNK - self.first_message / MESSAGES_PER_CHUNK;
+        self.chunk_end_times[chunk as usize] = chunk_end;
     }
 
     pub(crate) fn operation_mut(&mut self, id: RequestId) -> Option<&mut Operation> {

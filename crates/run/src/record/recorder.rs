@@ -94,6 +94,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         let Some(message) = trace.message_mut(number) else {
             return;
         };
+        let was_deferred = message.status == DeliveryStatus::Deferred;
         message.status = status;
         message.status_step = step;
         if status == DeliveryStatus::Deferred {
@@ -101,6 +102,9 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         }
         let end = message.end();
         trace.update_chunk_end(number, end);
+        if was_deferred {
+            trace.recompute_chunk_end(number);
+        }
     }
 
     fn on_reschedule(&mut self, number: u32, now: Micros, due: Micros) {

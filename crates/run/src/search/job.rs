@@ -14,7 +14,7 @@ use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
 use serde::{Deserialize, Serialize};
 
 use super::library_start::LibraryStart;
-use super::workload::{Workload, default_workload_budgets};
+use super::workload::{Workload, default_workload_budgets, has_spare};
 use crate::any::AnyProtocol;
 use crate::{build_protocol, protocol_info};
 
@@ -112,10 +112,11 @@ impl SearchJob {
     }
 
     fn into_default_workload(self, scenario: &Scenario) -> Result<SearchJob, LocalizedMsg> {
+        let protocol = build_protocol(scenario)?;
         Ok(SearchJob {
             workload: Workload::Default,
-            budgets: self.budgets.raised_to(default_workload_budgets()),
-            max_states: default_workload_max_states(&build_protocol(scenario)?),
+            budgets: self.budgets.raised_to(default_workload_budgets(&protocol)),
+            max_states: default_workload_max_states(&protocol),
             ..self
         })
     }
@@ -128,6 +129,7 @@ impl SearchJob {
         protocol: &AnyProtocol,
     ) -> bool {
         match kind {
+            BudgetKind::Admin if self.workload == Workload::Default => has_spare(protocol),
             BudgetKind::Admin => actions_after(scenario, self.start_time)
                 .any(|entry| matches!(entry.action, Action::Admin { .. })),
             BudgetKind::Tick | BudgetKind::Skew => protocol.capabilities().time_unit.is_some(),

@@ -111,6 +111,9 @@ impl Pass {
 pub(super) fn passes(job: &SearchJob, info: &ProtocolInfo, cases: &[Case]) -> Vec<Pass> {
     let (library, own): (Vec<_>, Vec<_>) =
         (0..cases.len()).partition(|&index| matches!(cases[index].goal, Goal::Library(_)));
+    let (handovers, own): (Vec<_>, Vec<_>) = own
+        .into_iter()
+        .partition(|&index| cases[index].goal == Goal::Handover);
     let mut rounds = match own.len() {
         1 => vec![(&own, job.max_states)],
         _ => ROUND_DIVISORS
@@ -118,6 +121,7 @@ pub(super) fn passes(job: &SearchJob, info: &ProtocolInfo, cases: &[Case]) -> Ve
             .to_vec(),
     };
     rounds.insert(1, (&library, LIBRARY_MAX_STATES));
+    rounds.insert(0, (&handovers, job.max_states));
     let mut passes = Vec::new();
     for (indices, max_states) in rounds {
         for &index in indices {
@@ -155,7 +159,7 @@ fn case_passes(
         }
     };
     let mut passes = match goal {
-        Goal::Any | Goal::Safety => {
+        Goal::Any | Goal::Safety | Goal::Handover => {
             let mut passes = vec![
                 pass(Safety, BreadthFirst),
                 pass(Linearizability, BreadthFirst),

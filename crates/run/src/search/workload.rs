@@ -5,13 +5,14 @@
 //! workload begin without faults, and each later one allows more or other faults.
 
 use quorate_check::cluster::budgets::Budgets;
-use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{Command, Key};
+use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::placement::Handover;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
@@ -75,6 +76,9 @@ pub(super) enum Goal {
     /// A safety violation that takes too many steps for breadth-first search.
     DeepSafety,
     Liveness,
+    /// A safety violation during a join. It takes more states than a first round has, but there are
+    /// few in all.
+    Handover,
     /// The violation in the job's library start with this index.
     Library(usize),
 }
@@ -129,8 +133,14 @@ pub(super) fn library_cases(job: &SearchJob) -> Result<Vec<Case>, LocalizedMsg> 
 }
 
 /// Returns budgets that allow all faults of the default workload.
-pub(super) fn default_workload_budgets() -> Budgets {
-    one_restart().with(BudgetKind::Timeout, MANY_TIMEOUTS)
+pub(super) fn default_workload_budgets(protocol: &AnyProtocol) -> Budgets {
+    let budgets = one_restart().with(BudgetKind::Timeout, MANY_TIMEOUTS);
+    budgets.with(BudgetKind::Admin, has_spare(protocol).into())
+}
+
+/// Returns whether the default workload has a node to add.
+pub(super) fn has_spare(protocol: &AnyProtocol) -> bool {
+    !protocol.info().handovers.is_empty()
 }
 
 fn one_crash() -> Budgets {
@@ -199,9 +209,45 @@ struct DefaultCase {
     goal: Goal,
     budgets: Budgets,
     requests: Vec<Request>,
+    /// The spare node, if it is told to join.
+    joining: Option<NodeId>,
 }
 
-/// Returns the cases that apply to the protocol, with the fewest faults first. The last one allows
+/// Returns the cases in which the spare joins while clients use a key that moves to it.
+fn join_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase> {
+    let Some(&Handover { key, from, to }) = protocol.info().handovers.first() else {
+        return Vec::new();
+    };
+    // A replica that keeps the key may go on using the old ring after the handover.
+    let durable = protocol.initial_durable();
+    let others = NodeSet::all(protocol.size()).without(from).without(to);
+    let is_replica = |node: &NodeId| protocol.is_replica(*node, &durable, key);
+    let other = others.iter().min_by_key(|node| !is_replica(node));
+    let other = other.unwrap_or(from);
+    let writes = |client, node: NodeId, value| (client, node.0, Command::Write { key, value });
+    let reads = |client, node: NodeId| (client, node.0, Command::Read { key });
+    let case = |goal, faults: Budgets, requests: &[Request]| DefaultCase {
+        goal,
+        budgets: faults.with(BudgetKind::Admin, 1),
+        requests: requests.to_vec(),
+        joining: Some(to),
+    };
+    let write_then_read = [writes(CLIENT_A, other, 4), reads(CLIENT_A, to)];
+    let two_writers = [
+        writes(CLIENT_A, from, 4),
+        writes(CLIENT_B, to, 7),
+        reads(CLIENT_A, to),
+        reads(CLIENT_B, other),
+    ];
+    vec![
+        case(Goal::Handover, Budgets::NONE, &write_then_read),
+        case(Goal::Liveness, one_crash(), &write_then_read),
+        case(Goal::DeepSafety, all_faults, &two_writers),
+    ]
+}
+
+/// Returns the cases that apply to the protocol: those of a join, and then the others with the
+/// fewest faults first. The last one allows
 /// `all_faults`.
 fn default_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase> {
     let info = protocol.info();
@@ -210,7 +256,7 @@ fn default_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase
     let second = last.min(1);
     let timeouts = |count| Budgets::NONE.with(BudgetKind::Timeout, count);
     let restart_and_timeouts = |count| one_restart().with(BudgetKind::Timeout, count);
-    let mut cases = Vec::new();
+    let mut cases = join_cases(protocol, all_faults);
     let mut add = |goal, budgets, requests: &[Request]| {
         let mut requests = requests.to_vec();
         requests.retain(|(.., command)| info.supports_read || *command != READ);
@@ -218,6 +264,7 @@ fn default_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase
             goal,
             budgets,
             requests,
+            joining: None,
         });
     };
 
@@ -310,12 +357,24 @@ impl DefaultCase {
             },
         });
         scenario.schedule.extend(added_client);
+        scenario
+            .schedule
+            .extend(self.joining.map(|node| TimedAction {
+                at: job.start_time.saturating_add(Micros(1)),
+                action: Action::Admin {
+                    node,
+                    command: AdminCommand::AddVoter(node),
+                },
+            }));
         // Writing a value again would hide a stale read.
         let written = scenario.schedule.iter().filter_map(written_value);
         let offset = written.max().unwrap_or(0);
         for ((client, node, command), millis) in self.requests.into_iter().zip(1..) {
             let command = match command {
-                Command::Write { value, .. } => write(value.wrapping_add(offset)),
+                Command::Write { key, value } => Command::Write {
+                    key,
+                    value: value.wrapping_add(offset),
+                },
                 command => command,
             };
             scenario.schedule.push(TimedAction {

@@ -5,6 +5,7 @@ mod catalog;
 mod fuzz;
 mod golden_links;
 mod golden_traces;
+mod load;
 mod manual_actions;
 mod model_checker;
 mod monitor;

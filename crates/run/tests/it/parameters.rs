@@ -31,10 +31,8 @@ the cluster size. **Requires** lists the settings under which a parameter has an
 
 fn render_document() -> String {
     let mut out = INTRODUCTION.to_owned();
-    for ProtocolDefinition {
-        id: protocol, name, ..
-    } in PROTOCOLS
-    {
+    for definition in PROTOCOLS {
+        let (protocol, name) = (definition.id, &definition.name);
         let _ = write!(out, "\n## `{protocol}`: {}\n\n", en(*name));
         out.push_str("| Parameter | Values | Default | Description |\n|---|---|---|---|\n");
         let infos = variants(protocol);
@@ -42,7 +40,7 @@ fn render_document() -> String {
             let _ = writeln!(out, "| `{}` | {}", param.id, render_row(param, &infos));
         }
         out.push_str("\n| Rule | Effect of disabling it | Can violate |\n|---|---|---|\n");
-        for rule in rules(&infos) {
+        for rule in rules(&infos, definition) {
             let violates = rule.violates.iter().map(|id| format!("`{id}`"));
             let violates = violates.collect::<Vec<_>>().join(", ");
             let _ = writeln!(
@@ -239,12 +237,15 @@ fn render_row(param: &ParamSpec, infos: &[(String, ProtocolInfo)]) -> String {
     format!("{values} | {default} | {description} |")
 }
 
-/// Returns the rules that can be disabled in at least one variant.
-fn rules(infos: &[(String, ProtocolInfo)]) -> Vec<SafetyRule> {
+/// Returns the rules that can be disabled in at least one variant or preset.
+fn rules(infos: &[(String, ProtocolInfo)], definition: &ProtocolDefinition) -> Vec<SafetyRule> {
+    let variants = infos.iter().map(|(_, info)| info.clone());
+    let presets = catalog::default_presets(definition).into_iter();
+    let presets = presets.map(|(_, scenario)| protocol_info(&scenario).expect("it is valid"));
     let mut rules: Vec<SafetyRule> = Vec::new();
-    for rule in infos.iter().flat_map(|(_, info)| &info.rules) {
+    for rule in variants.chain(presets).flat_map(|info| info.rules) {
         if !rules.iter().any(|known| known.id == rule.id) {
-            rules.push(*rule);
+            rules.push(rule);
         }
     }
     rules

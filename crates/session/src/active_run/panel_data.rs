@@ -106,7 +106,7 @@ impl PanelData {
         cluster.sides = vec![Side::whole(cluster.nodes.len(), cluster.clients.len())];
         cluster.faults.clear();
         cluster.spotlight = Spotlight::default();
-        cluster.flow = None;
+        (cluster.flow, cluster.load, cluster.shards) = (None, None, None);
         cluster.received_values.clear();
         cluster.coordinator = cluster.coordinator.filter(|node| *node == viewpoint);
     }

@@ -144,7 +144,7 @@ impl ClusterView {
 fn goal(run: &Run, info: &ProtocolInfo) -> LocalizedMsg {
     match run.protocol().write_storage() {
         WriteStorage::Opaque => msg!("flow.result.program"),
-        WriteStorage::Versions { .. } => msg!("flow.result.at_rest.register"),
+        WriteStorage::Versions => msg!("flow.result.at_rest.register"),
         _ if info.decision_verb == key!("decided_name.chosen") => {
             msg!("flow.result.at_rest.chosen")
         }

@@ -117,6 +117,7 @@ impl ChartBuilder<'_> {
             }
             LossReason::ReceiverDown => Some(msg!("flow.was_down")),
             LossReason::Cut | LossReason::Random | LossReason::Dropped => None,
+            LossReason::Overflow => Some(msg!("flow.queue_was_full")),
         }
     }
 

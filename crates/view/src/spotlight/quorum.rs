@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeSet;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::quorum::{Quorum, majority};
-use quorate_protocol_api::tally::{Requirement, Subject, VoteKind};
+use quorate_protocol_api::tally::{JointKind, Requirement, Subject, VoteKind};
 use quorate_run::Run;
 
 use super::ShownTally;
@@ -11,11 +11,8 @@ use super::ShownTally;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum QuorumSize {
     Votes(u8),
-    /// The majorities of both configurations, during joint consensus.
-    Joint {
-        old: u8,
-        new: u8,
-    },
+    /// The majorities of two groups, such as both configurations during joint consensus.
+    Joint([u8; 2], JointKind),
 }
 
 impl QuorumSize {
@@ -30,20 +27,21 @@ impl QuorumSize {
     fn of(requirement: &Requirement) -> Option<QuorumSize> {
         match requirement {
             Requirement::Quorum(quorum) => Some(QuorumSize::Votes(QuorumSize::votes_of(quorum))),
-            Requirement::Joint { old, new } => Some(QuorumSize::of_majorities(*old, *new)),
+            Requirement::Joint { groups, kind } => Some(QuorumSize::of_groups(*groups, *kind)),
             Requirement::Unknown => None,
         }
     }
 
+    fn of_groups(groups: [NodeSet; 2], kind: JointKind) -> QuorumSize {
+        QuorumSize::Joint(groups.map(|group| majority(group.len())), kind)
+    }
+
     /// `new` is empty unless the configuration is joint.
     fn of_majorities(old: NodeSet, new: NodeSet) -> QuorumSize {
-        let old = majority(old.len());
-        match new.len() {
-            0 => QuorumSize::Votes(old),
-            voters => QuorumSize::Joint {
-                old,
-                new: majority(voters),
-            },
+        if new.is_empty() {
+            QuorumSize::Votes(majority(old.len()))
+        } else {
+            QuorumSize::of_groups([old, new], JointKind::Configurations)
         }
     }
 }

@@ -1,21 +1,21 @@
 //! Words the advice of a status.
 
-use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
 use quorate_run::probe::{Blocker, CombinedRepair, Remedy, Repair};
 
 use super::text::{request_name, sentences};
-use super::{Advice, Tolerance};
+use super::{Advice, Tolerance, Vocabulary};
 
 /// If healing the links of more nodes than this would help, the advice is to heal all links
 /// instead.
 const MAX_NAMED_NODES: u8 = 3;
 
 impl Advice {
-    /// Returns the advice in one or two sentences. `role` is the protocol's word for its leader.
-    pub(super) fn to_message(&self, role: TextKey) -> LocalizedMsg {
+    /// Returns the advice in one or two sentences.
+    pub(super) fn to_message(&self, vocabulary: &Vocabulary) -> LocalizedMsg {
+        let (role, is_sharded) = (vocabulary.leader, vocabulary.is_sharded);
         match *self {
             Advice::Rescue {
                 command,
@@ -37,6 +37,8 @@ impl Advice {
                 let repairs = describe_remedy(remedy);
                 let advice = if write_again {
                     msg!("diagnosis.write_again", repairs = repairs)
+                } else if is_sharded {
+                    msg!("diagnosis.restore_keys", repairs = repairs)
                 } else {
                     msg!("diagnosis.restore", repairs = repairs)
                 };
@@ -57,7 +59,8 @@ impl Advice {
                         msg!("diagnosis.accepting_nodes", nodes = serving)
                     }
                 });
-                let parts = serving.into_iter().chain(tolerance.map(describe_tolerance));
+                let tolerance = tolerance.map(|it| describe_tolerance(it, is_sharded));
+                let parts = serving.into_iter().chain(tolerance);
                 parts
                     .reduce(sentences)
                     .expect("the advice names serving nodes or a tolerance")
@@ -66,8 +69,14 @@ impl Advice {
     }
 }
 
-fn describe_tolerance(tolerance: Tolerance) -> LocalizedMsg {
+fn describe_tolerance(tolerance: Tolerance, is_sharded: bool) -> LocalizedMsg {
     match tolerance {
+        Tolerance::Failures { count, .. } if is_sharded => {
+            msg!("diagnosis.keys_tolerate", count = count)
+        }
+        Tolerance::Critical(nodes) if is_sharded => {
+            msg!("diagnosis.keys_critical", nodes = MsgArg::AnyNode(nodes))
+        }
         Tolerance::Failures { count, all_up } => match (count, all_up) {
             (1, true) => msg!("diagnosis.tolerates_one"),
             (_, true) => msg!("diagnosis.tolerates", count = count),

@@ -9,9 +9,10 @@ use quorate_run::probe::{Diagnosis, Outlook};
 use quorate_run::prospect::Obstacle;
 use quorate_run::{Fate, PropertyState, PropertyStatus, Run};
 
-use super::{Advice, Dissent, Remark, StatusKind, StatusLine, Tolerance};
-use crate::ClusterView;
-use crate::spotlight::{Commit, Progress, RequestAccount, ShownTally, Spotlight, Verdict};
+use super::{Advice, Dissent, LostKeys, Remark, StatusKind, StatusLine, Tolerance};
+use crate::shards::KeyReach;
+use crate::spotlight::{Commit, Progress, RequestAccount, ShownTally, Verdict};
+use crate::{ClientDetail, ClusterView};
 
 /// Returns the lines and the kind of the status. A lost write is always reported. A violated
 /// guarantee displaces the other requests, and so may the condition of the cluster.
@@ -79,9 +80,18 @@ fn overriding_condition(
 ) -> Option<StatusLine> {
     let leader = run.newest_leader();
     let condition = cluster_condition(cluster, leader);
+    if let Some(load) = cluster.load.clone() {
+        let running = cluster.running_nodes();
+        return condition.or(Some(StatusLine::UnderLoad { load, running }));
+    }
     let [request] = requests else {
-        let ready = StatusLine::Ready { leader };
-        return requests.is_empty().then(|| condition.unwrap_or(ready));
+        let idle = || {
+            let partial = lost_keys(cluster).map(StatusLine::PartlyAvailable);
+            condition
+                .or(partial)
+                .unwrap_or(StatusLine::Ready { leader })
+        };
+        return requests.is_empty().then(idle);
     };
     match (&request.progress, &condition) {
         // A failover is what destroys such a write, so the warning stays.
@@ -101,7 +111,7 @@ fn cluster_condition(cluster: &ClusterView, leader: Option<NodeId>) -> Option<St
     let diagnosis = spotlight.diagnosis.as_ref();
     if cluster.running_nodes().is_empty() {
         Some(StatusLine::AllDown)
-    } else if diagnosis.is_some_and(|diagnosis| diagnosis.blocked) {
+    } else if diagnosis.is_some_and(|diagnosis| diagnosis.blocked) && !has_writable_shard(cluster) {
         Some(StatusLine::Unavailable)
     } else if let Some(vote) = spotlight.internal_vote() {
         let dissent = dissent(vote).map(StatusLine::Dissent);
@@ -109,6 +119,26 @@ fn cluster_condition(cluster: &ClusterView, leader: Option<NodeId>) -> Option<St
     } else {
         (cluster.has_leader && leader.is_none()).then_some(StatusLine::NoLeader)
     }
+}
+
+/// A probe calls a cluster blocked if any of its shards is.
+fn has_writable_shard(cluster: &ClusterView) -> bool {
+    let shards = cluster.shards.as_ref();
+    shards.is_some_and(|shards| shards.best_reaches().any(|reach| reach.can_write()))
+}
+
+/// Returns the keys without a quorum, unless no key can be written.
+fn lost_keys(cluster: &ClusterView) -> Option<LostKeys> {
+    let reaches = cluster.shards.as_ref()?.best_reaches();
+    let reaches: Vec<KeyReach> = reaches.filter(|reach| !reach.is_available()).collect();
+    let is_lost = |command: Command| reaches.iter().any(|reach| command.key() == Some(reach.key));
+    let is_held_up =
+        |client: &ClientDetail| client.pending.is_some_and(|(command, ..)| is_lost(command));
+    let holds_up_all_clients = cluster.load.is_some() && cluster.clients.iter().all(is_held_up);
+    (!reaches.is_empty() && has_writable_shard(cluster)).then_some(LostKeys {
+        reaches,
+        holds_up_all_clients,
+    })
 }
 
 fn dissent(vote: &ShownTally) -> Option<Dissent> {
@@ -122,14 +152,25 @@ fn dissent(vote: &ShownTally) -> Option<Dissent> {
     })
 }
 
-pub(super) fn remarks(run: &Run, spotlight: &Spotlight, lines: &[StatusLine]) -> Vec<Remark> {
+pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) -> Vec<Remark> {
+    let spotlight = &cluster.spotlight;
     let dissent = spotlight.internal_vote().and_then(dissent);
     let dissent = dissent.filter(|dissent| !lines.contains(&StatusLine::Dissent(*dissent)));
-    let convergence = convergence(run, &spotlight.requests);
-    convergence
+    let lost_keys =
+        lost_keys(cluster).filter(|_| !matches!(lines, [StatusLine::PartlyAvailable(_)]));
+    convergence(run, reported_requests(cluster))
         .into_iter()
         .chain(dissent.map(Remark::Dissent))
+        .chain(lost_keys.map(Remark::LostKeys))
         .collect()
+}
+
+/// Returns the requests that remarks and advice may refer to.
+fn reported_requests(cluster: &ClusterView) -> &[RequestAccount] {
+    match cluster.load {
+        Some(_) => &[],
+        None => &cluster.spotlight.requests,
+    }
 }
 
 /// Says which of two competing writes has prevailed, once every running node has its value.
@@ -160,9 +201,9 @@ fn convergence(run: &Run, requests: &[RequestAccount]) -> Option<Remark> {
 }
 
 /// Prefers advice about a reported write, as long as that write is still pending.
-pub(super) fn advice(spotlight: &Spotlight) -> Option<Advice> {
-    let diagnosis = spotlight.diagnosis.as_ref()?;
-    let requests = spotlight.requests.iter();
+pub(super) fn advice(cluster: &ClusterView) -> Option<Advice> {
+    let diagnosis = cluster.spotlight.diagnosis.as_ref()?;
+    let requests = reported_requests(cluster).iter();
     let pending = requests.filter(|request| request.state.write_fate() == Some(Fate::Pending));
     let mut outlooks = pending.filter_map(|request| diagnosis.outlook(request.state.id));
     let blocker = diagnosis.blocker;
@@ -179,7 +220,7 @@ pub(super) fn advice(spotlight: &Spotlight) -> Option<Advice> {
     }
     let doomed = outlooks.find(|outlook| outlook.is_doomed);
     if diagnosis.blocked {
-        let mut requests = spotlight.requests.iter();
+        let mut requests = reported_requests(cluster).iter();
         let is_discarded =
             requests.any(|request| request.state.write_fate() == Some(Fate::Discarded));
         return diagnosis.remedy().map(|remedy| Advice::Restore {

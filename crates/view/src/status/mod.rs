@@ -1,11 +1,12 @@
 //! The status: one or two lines that say what became of the latest requests, and a line of advice.
 //!
 //! [`status`] is its only source, for the app, the exports and the command line. `derive` turns the
-//! [spotlight](crate::spotlight) and the violations into a [`Status`], and `text`, `reason_text` and
-//! `advice_text` word it. Until then every claim is data, which tests can check against the nodes.
+//! [spotlight](crate::spotlight) and the violations into a [`Status`], and `text` and the other
+//! modules word it. Until then every claim is data, which tests can check against the nodes.
 
 mod advice_text;
 mod derive;
+mod load_text;
 mod reason_text;
 mod text;
 
@@ -21,6 +22,8 @@ pub use quorate_sim::scenario::assertions::StatusKind;
 pub(crate) use reason_text::shortfall_reason;
 pub use text::{LineText, StatusText};
 
+use crate::load::LoadView;
+use crate::shards::KeyReach;
 use crate::spotlight::{Caveat, Progress, Succession};
 use crate::{ClusterView, diagnosed_cluster_view};
 
@@ -45,6 +48,8 @@ struct Vocabulary {
     phases: Vec<TextKey>,
     /// Every node keeps its own count, so a count must say whose it is.
     names_collector: bool,
+    /// Availability is a matter of each key.
+    is_sharded: bool,
 }
 
 /// A statement about the cluster or about one request.
@@ -58,6 +63,13 @@ pub enum StatusLine {
     AllDown,
     /// The cluster would not answer a new request.
     Unavailable,
+    /// Some shards have lost their quorum, and others have not.
+    PartlyAvailable(LostKeys),
+    /// Stands in for the requests of a load test, which come and go too fast to be read.
+    UnderLoad {
+        load: LoadView,
+        running: NodeSet,
+    },
     NoLeader,
     /// A vote that belongs to no request, such as an election or a membership change.
     Vote(TallyView),
@@ -84,8 +96,17 @@ pub struct Dissent {
     pub leader: NodeId,
 }
 
+/// The keys that have a quorum on no side of the network.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LostKeys {
+    /// Not empty.
+    pub reaches: Vec<KeyReach>,
+    /// In a load test, no client is left to use the other keys.
+    pub holds_up_all_clients: bool,
+}
+
 /// A fact about the present that the lines do not give.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Remark {
     /// After competing writes, every running node has the value that this one wrote.
     Converged {
@@ -93,6 +114,7 @@ pub enum Remark {
         all_up: bool,
     },
     Dissent(Dissent),
+    LostKeys(LostKeys),
 }
 
 /// A prediction from the diagnosis.
@@ -142,8 +164,8 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
         (Vec::new(), None)
     } else {
         (
-            derive::remarks(run, &cluster.spotlight, &lines),
-            derive::advice(&cluster.spotlight),
+            derive::remarks(run, cluster, &lines),
+            derive::advice(cluster),
         )
     };
     let info = run.protocol().info();
@@ -157,6 +179,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
             names_collector: info.counting == Some(Counting::EveryNode),
             decided: run.protocol().labels().decision_headline(),
             phases: info.phases.iter().map(|phase| phase.name).collect(),
+            is_sharded: cluster.shards.is_some(),
         },
     }
 }
@@ -208,10 +231,13 @@ impl StatusLine {
             StatusLine::Ready { .. } | StatusLine::Quiz | StatusLine::YourMove(_) => {
                 StatusKind::Idle
             }
-            StatusLine::AllDown | StatusLine::Unavailable => StatusKind::Blocked,
-            StatusLine::NoLeader | StatusLine::Vote(_) | StatusLine::Dissent(_) => {
-                StatusKind::Working
+            StatusLine::AllDown | StatusLine::Unavailable | StatusLine::PartlyAvailable(_) => {
+                StatusKind::Blocked
             }
+            StatusLine::UnderLoad { .. }
+            | StatusLine::NoLeader
+            | StatusLine::Vote(_)
+            | StatusLine::Dissent(_) => StatusKind::Working,
             StatusLine::Request { progress, .. } => progress.kind(),
             StatusLine::Violated(_) => StatusKind::Violated,
         }

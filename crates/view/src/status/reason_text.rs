@@ -4,8 +4,8 @@ use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::majority;
-use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
-use quorate_run::prospect::{Obstacle, QuorumShortage};
+use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, VoteKind};
+use quorate_run::prospect::{Electorate, Obstacle, QuorumShortage};
 
 use super::Vocabulary;
 use super::text::{request_name, sentences};
@@ -117,7 +117,7 @@ pub(super) fn describe_obstacle(
 /// Returns the plural noun for what a tally counts.
 pub(super) fn vote_unit(tally: &Tally) -> TextKey {
     match tally.subject {
-        _ if matches!(tally.requirement, Requirement::Joint { .. }) => key!("status.unit.joint"),
+        _ if joint_kind(tally) == Some(JointKind::Configurations) => key!("status.unit.joint"),
         Subject::Value {
             kind: VoteKind::Copy,
             ..
@@ -134,10 +134,20 @@ pub(super) fn vote_unit(tally: &Tally) -> TextKey {
 pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
     let count = tally.count();
     match count.required {
+        _ if joint_kind(tally) == Some(JointKind::Datacenters) => {
+            msg!("status.reason.each_datacenter")
+        }
         _ if tally.needs_majority() => msg!("status.reason.no_majority"),
         Some(required) if required == count.total => msg!("status.reason.all_needed"),
         Some(required) => msg!("status.reason.needed", count = required),
         None => msg!("status.reason.no_quorum"),
+    }
+}
+
+fn joint_kind(tally: &Tally) -> Option<JointKind> {
+    match tally.requirement {
+        Requirement::Joint { kind, .. } => Some(kind),
+        Requirement::Quorum(_) | Requirement::Unknown => None,
     }
 }
 
@@ -175,10 +185,13 @@ fn describe_shortage(
 ) -> LocalizedMsg {
     // A tally beside this sentence may have fewer votes, so this count must not look like one.
     let count = shortage.reachable.len();
-    let nodes = if shortage.has_non_voters {
-        msg!("status.reachable.voters", count = count)
-    } else {
-        msg!("status.reachable.nodes", count = count)
+    let nodes = match shortage.electorate {
+        Electorate::AllNodes => msg!("status.reachable.nodes", count = count),
+        Electorate::Voters => msg!("status.reachable.voters", count = count),
+        Electorate::Replicas => {
+            let total = shortage.voters.len();
+            msg!("status.reachable.replicas", count = count, total = total)
+        }
     };
     match tense {
         Tense::Present => {

@@ -11,6 +11,7 @@ use quorate_protocol_api::view_model::blocktree::Confirmation;
 use quorate_run::properties::violations::describe_value;
 use quorate_run::prospect::Obstacle;
 
+use super::load_text::{describe_load, describe_outage};
 use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
 use super::{Dissent, Remark, Status, StatusKind, StatusLine, Vocabulary};
 use crate::spotlight::{Caveat, Commit, Progress, Succession};
@@ -47,14 +48,14 @@ impl Status {
         StatusText {
             lines: lines.collect(),
             remarks: self.remarks_message().map(|remarks| render(&remarks, lang)),
-            advice: advice.map(|advice| render(&advice.to_message(self.vocabulary.leader), lang)),
+            advice: advice.map(|advice| render(&advice.to_message(&self.vocabulary), lang)),
         }
     }
 
     /// Returns the line below the others as plain text: the remarks and the advice.
     pub fn detail(&self, lang: Lang) -> Option<String> {
         let advice = self.advice.as_ref();
-        let advice = advice.map(|advice| advice.to_message(self.vocabulary.leader));
+        let advice = advice.map(|advice| advice.to_message(&self.vocabulary));
         let parts = self.remarks_message().into_iter().chain(advice);
         Some(render(&parts.reduce(sentences)?, lang))
     }
@@ -67,6 +68,7 @@ impl Status {
             } => msg!("status.converged", value = write),
             Remark::Converged { write, .. } => msg!("status.converged.running", value = write),
             Remark::Dissent(dissent) => describe_dissent(dissent),
+            Remark::LostKeys(ref lost) => describe_outage(lost),
         });
         remarks.reduce(sentences)
     }
@@ -92,6 +94,13 @@ fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
         ),
         StatusLine::AllDown => (msg!("status.blocked"), msg!("status.all_down")),
         StatusLine::Unavailable => (msg!("status.blocked"), msg!("status.unavailable")),
+        StatusLine::PartlyAvailable(lost) => (
+            msg!("status.partly_available"),
+            sentences(describe_outage(lost), msg!("status.keys_lost.elsewhere")),
+        ),
+        StatusLine::UnderLoad { load, running } => {
+            (msg!("status.under_load"), describe_load(load, *running))
+        }
         StatusLine::NoLeader => (
             msg!("status.no_leader", role = role),
             msg!("status.no_leader.body", role = role),

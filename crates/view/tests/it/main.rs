@@ -6,6 +6,7 @@ mod availability_status;
 mod claims;
 mod flow;
 mod happens_before;
+mod load;
 mod rules;
 mod status_line;
 mod tallies;

@@ -1,19 +1,20 @@
 //! Protocol configurations, and the workload that each protocol is tested with.
 
-use quorate_core::ids::Micros;
-use quorate_core::op::Key;
-use quorate_protocol_api::quorum::Threshold;
+use quorate_core::ids::{Micros, NodeId};
+use quorate_core::op::{AdminCommand, Key};
+use quorate_protocol_api::quorum::{Threshold, majority};
 use quorate_protocols::paxos::multi::MultiPaxos;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
 use quorate_protocols::raft::{self, ElectionTimers, Raft, ReadMode, ReconfigMode};
-use quorate_protocols::register::{Register, ReplicaSelection, Versioning};
+use quorate_protocols::register::{Placement, QuorumScope, Register, ReplicaSelection, Versioning};
 use quorate_protocols::vote::ballotless::BallotlessVote;
 use quorate_protocols::vote::coordinator::CoordinatorVote;
 use quorate_protocols::{paxos, vote};
+use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 
-use super::driver::{FaultRun, Outcome};
+use super::driver::{FaultRun, FaultSequence, Outcome};
 
 const TIMEOUT: Micros = Micros::from_millis(250);
 const CLUSTER_SIZES: [u8; 7] = [1, 2, 3, 4, 5, 7, 8];
@@ -176,6 +177,42 @@ pub fn any_atomic_register(seed: u64) -> Register {
         speculate: random_below(2) == 1,
         timeout: Micros::from_millis([100, 250][usize::from(random_below(2))]),
         ..Register::atomic(nodes)
+    }
+}
+
+/// Returns a random atomic register with a spare. In every other one, work takes time.
+pub fn any_joining_register(seed: u64) -> Register {
+    let atomic = any_atomic_register(seed);
+    Register {
+        nodes: atomic.replicas + 1 + (seed / 6 % 2) as u8,
+        placement: Placement::Ring,
+        has_spare: true,
+        service_time: Micros::from_millis(seed / 12 % 2 * 8),
+        ..atomic
+    }
+}
+
+/// Runs a register whose spare is told to join at a random moment, with requests for every key.
+pub fn run_join(register: Register, seed: u64) -> Outcome {
+    let join: FaultSequence<Register> = |harness, _| {
+        let node = NodeId(harness.world.protocol.nodes - 1);
+        let command = AdminCommand::AddVoter(node);
+        harness.act(Action::Admin { node, command });
+    };
+    let run = FaultRun::new(register, register, seed).keys(Key::COUNT);
+    run.fault_sequence(join).run_with_faults(300)
+}
+
+/// Returns an atomic register whose writes wait for a majority of each of two data centers.
+pub fn any_register_in_two_datacenters(seed: u64) -> Register {
+    let per_datacenter = 1 + (seed % 3) as u8;
+    Register {
+        read_quorum: majority(per_datacenter),
+        write_quorum: majority(per_datacenter),
+        wan_delay: Some(Micros::from_millis(20)),
+        scope: QuorumScope::Each,
+        read_repair: seed.is_multiple_of(2),
+        ..Register::atomic(2 * per_datacenter)
     }
 }
 

@@ -7,8 +7,9 @@ use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{par_map, scenario_with, tier};
 
 use super::configs::{
-    VARIANTS, any_atomic_register, any_paxos, any_raft, any_vote, multi_paxos_run, raft_run,
-    run_register, run_vote, single_paxos_run,
+    VARIANTS, any_atomic_register, any_joining_register, any_paxos, any_raft,
+    any_register_in_two_datacenters, any_vote, multi_paxos_run, raft_run, run_join, run_register,
+    run_vote, single_paxos_run,
 };
 use super::driver::{FaultRun, Outcome};
 use super::raft_faults;
@@ -147,6 +148,24 @@ fn targets() -> Vec<Target> {
             },
         )
         .progress(|average| average.writes > 10.0 && average.responses > 25.0),
+        Target::new(
+            "register",
+            Runs {
+                quick: 96,
+                soak: 6_000,
+            },
+            |seed| run_join(any_joining_register(seed), seed),
+        )
+        .progress(|average| average.writes > 5.0),
+        Target::new(
+            "register",
+            Runs {
+                quick: 12,
+                soak: 1_000,
+            },
+            |seed| run_register(any_register_in_two_datacenters(seed), seed, 500),
+        )
+        .progress(|average| average.writes > 5.0),
         // Each key is decided once, so many short runs cover more than a few long ones.
         Target::new(
             "paxos",

@@ -250,6 +250,8 @@ fn register_defects(disabled: &str) -> register::Defects {
         ignore_versions: disabled == "no_version_comparison",
         report_partial_as_failed: disabled == "partial_write_fails",
         skip_version_check: disabled == "no_version_check",
+        serve_before_handover: disabled == "serve_before_handover",
+        serve_after_handover: disabled == "serve_after_handover",
     }
 }
 

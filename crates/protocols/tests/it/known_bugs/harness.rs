@@ -12,7 +12,7 @@ use quorate_check::model_checker::search::{
     Limits, ModelChecker, PropertyViolation, SearchCoverage, SearchStrategy,
 };
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::op::{Command, Key};
+use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::params::ParamValue;
@@ -111,7 +111,17 @@ impl CheckCase {
         self.request(client, node, Command::Read { key: Key(0) })
     }
 
-    fn request(mut self, client: ClientId, node: NodeId, command: Command) -> CheckCase {
+    /// Lets the search tell `node` to join, at any moment.
+    pub fn join(mut self, node: NodeId) -> CheckCase {
+        let command = AdminCommand::AddVoter(node);
+        self.scenario.schedule.push(TimedAction {
+            at: Micros::from_millis(100),
+            action: Action::Admin { node, command },
+        });
+        self.budget(BudgetKind::Admin, 1)
+    }
+
+    pub fn request(mut self, client: ClientId, node: NodeId, command: Command) -> CheckCase {
         let clients = &mut self.scenario.clients.count;
         *clients = (*clients).max(client.0 + 1);
         self.scenario.schedule.push(TimedAction {

@@ -1,6 +1,7 @@
 //! Known linearizability violations of the leaderless quorum register.
 
 use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::op::{Command, Key};
 use quorate_protocol_api::budget::BudgetKind;
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
@@ -102,4 +103,50 @@ fn missing_version_check_lets_old_write_win() {
     .properties(LINEARIZABLE);
     let buggy = correct.clone().inject_defect("no_version_check");
     buggy.assert_counterexample_length("linearizable", 17, &correct);
+}
+
+/// Node 4 joins and takes y over from node 1, while a client writes y and reads it back.
+fn join_during_write() -> CheckCase {
+    let params = [("replicas", "3"), ("placement", "ring"), ("spare", "yes")];
+    let (key, client, spare) = (Key(1), ClientId(0), NodeId(3));
+    small_cluster("register", 4, &params)
+        .request(client, NodeId(1), Command::Write { key, value: 4 })
+        .request(client, spare, Command::Read { key })
+        .join(spare)
+        .properties(LINEARIZABLE)
+}
+
+#[test]
+fn serving_before_the_handover_allows_stale_read() {
+    let correct = join_during_write();
+    let buggy = correct.clone().inject_defect("serve_before_handover");
+    buggy.assert_counterexample_length("linearizable", 13, &correct);
+}
+
+#[test]
+fn serving_after_the_handover_allows_stale_read() {
+    let correct = join_during_write();
+    let buggy = correct.clone().inject_defect("serve_after_handover");
+    buggy.assert_counterexample_length("linearizable", 15, &correct);
+}
+
+/// The spare has the acknowledgment of node 1 when it adopts the new ring. If it still counted it, the
+/// two owners of one copy would make a quorum.
+#[test]
+fn coordinator_that_changes_rings_counts_each_copy_once() {
+    let params = [
+        ("replicas", "3"),
+        ("placement", "ring"),
+        ("spare", "yes"),
+        ("read_before_write", "no"),
+    ];
+    let (key, client) = (Key(1), ClientId(0));
+    // The spare is no replica in the old ring, so it has no acknowledgment of its own.
+    small_cluster("register", 4, &params)
+        .request(client, NodeId(3), Command::Write { key, value: 4 })
+        .request(client, NodeId(1), Command::Read { key })
+        .join(NodeId(3))
+        .budget(BudgetKind::Timeout, 1)
+        .properties(LINEARIZABLE)
+        .assert_holds_to_depth(16);
 }

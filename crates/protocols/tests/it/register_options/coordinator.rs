@@ -1,5 +1,7 @@
 //! Tests of replica selection, retries and timeouts at the coordinator.
 
+use quorate_protocols::register::{Placement, Ring};
+
 use super::*;
 
 /// A write takes two round trips, as in multi-writer ABD. An uncontended read takes one, because its value is
@@ -246,7 +248,7 @@ fn replicas_are_consecutive_on_the_ring() {
     };
     let replicas = |key| {
         register
-            .replicas_of(Key(key))
+            .replicas_of(Ring::Initial, Key(key))
             .iter()
             .map(NodeId::display_number)
             .collect::<Vec<_>>()
@@ -266,4 +268,25 @@ fn replicas_are_consecutive_on_the_ring() {
         !majorities.can_serve(group(&[1, 2, 3])),
         "the replicas of w are 4, 5 and 1"
     );
+}
+
+#[test]
+fn ring_spreads_the_keys_and_a_join_moves_only_the_share_of_the_spare() {
+    let register = Register {
+        replicas: 3,
+        placement: Placement::Ring,
+        has_spare: true,
+        ..Register::atomic(9)
+    };
+    let placement = |ring| {
+        let numbers = |key| {
+            let replicas = register.replicas_of(ring, Key(key)).iter();
+            replicas
+                .map(|node| node.display_number().to_string())
+                .collect::<String>()
+        };
+        (0..Key::COUNT).map(numbers).collect::<Vec<_>>().join(" ")
+    };
+    assert_eq!(placement(Ring::Initial), "123 345 456 678 178 123");
+    assert_eq!(placement(Ring::Joined), "123 345 456 678 789 129");
 }

@@ -10,7 +10,7 @@ use quorate_session::jobs::{Job, JobOutput, SearchReport};
 use quorate_session::search::SearchIntent;
 use quorate_session::{Intent, View};
 use quorate_sim::scenario::Scenario;
-use quorate_test_support::{par_map, tier};
+use quorate_test_support::{par_map, scenario_with, tier};
 
 use crate::flows::user::{TestUser, open_with_query};
 
@@ -135,6 +135,31 @@ fn register_whose_quorums_need_not_intersect_has_a_stale_read() {
         let active = user.session.active_run();
         assert_eq!(active.panels.cluster.nodes.len(), n as usize, "{name}");
         assert_eq!(active.run().branch_summaries().len(), 2, "{name}");
+    });
+}
+
+/// The sandbox has no plan, and x never moves, so the search must issue the join and pick a key.
+#[test]
+fn both_handover_bugs_are_found_in_the_cluster_itself() {
+    let params = [
+        ("nodes", "4"),
+        ("replicas", "3"),
+        ("placement", "ring"),
+        ("spare", "true"),
+    ];
+    par_map(["serve_before_handover", "serve_after_handover"], |rule| {
+        let mut scenario = scenario_with("register", &params);
+        scenario.schedule.clear();
+        let mut user = open_sandbox("register");
+        user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
+        user.dispatch(Intent::DisableRule(rule, true));
+        assert_eq!(
+            find_and_play(&mut user, rule).property,
+            PropertyId::Linearizable
+        );
+        let run = user.session.active_run().run();
+        assert_eq!(run.cursor().world.nodes.len(), 4, "{rule}");
+        assert_eq!(run.branch_summaries().len(), 2, "{rule}");
     });
 }
 

@@ -55,6 +55,16 @@ fn check_line(run: &Run, line: &StatusLine) -> Result<(), String> {
             let is_blocked = in_some_future(run, |copy| !accepts_writes(copy, all_nodes(run)));
             ensure!(is_blocked, "the cluster is available");
         }
+        StatusLine::PartlyAvailable(ref lost) => {
+            let running = nodes_with_status(run, NodeStatus::Up);
+            for reach in lost.reaches.iter().filter(|reach| !reach.can_write()) {
+                let is_lost = in_some_future(run, |copy| {
+                    let mut nodes = running.iter();
+                    !nodes.any(|node| can_write(&mut copy.copy_to_cursor(), node, reach.key))
+                });
+                ensure!(is_lost, "{:?} can be written", reach.key);
+            }
+        }
         StatusLine::Request {
             id,
             progress: Progress::Blocked(_),
@@ -267,10 +277,7 @@ fn accepts_writes(run: &mut Run, nodes: NodeSet) -> bool {
     let running = nodes.intersection(nodes_with_status(run, NodeStatus::Up));
     // Keys that have the same replicas are equally available. The highest are unwritten.
     let mut keys: Vec<Key> = (0..Key::COUNT).rev().map(Key).collect();
-    keys.dedup_by_key(|key| -> Vec<bool> {
-        let nodes = all_nodes(run).iter();
-        nodes.map(|node| protocol.is_replica(node, *key)).collect()
-    });
+    keys.dedup_by_key(|key| run.cursor().world.replicas_of(*key));
     let first_contact = protocol.default_node(ClientId(0));
     let mut targets = running
         .iter()

@@ -77,6 +77,16 @@ impl Evidence<'_> {
                 ensure!(request.command == *command, "the command differs");
                 self.check_progress(*id, request, progress)?;
             }
+            StatusLine::PartlyAvailable(lost) => {
+                let mut reaches = lost.reaches.iter();
+                let are_running =
+                    reaches.all(|reach| reach.reachable.difference(running).is_empty());
+                ensure!(are_running, "a replica that is counted is not running");
+            }
+            StatusLine::UnderLoad { .. } => {
+                let clients = self.run.initial_scenario().clients;
+                ensure!(clients.request_interval.is_some(), "the clients are idle");
+            }
             StatusLine::Violated(state) => self.check_violation(state)?,
             StatusLine::Unavailable | StatusLine::Quiz | StatusLine::YourMove(_) => {
                 return Err("only a diagnosis or an activity can produce this line".to_owned());
@@ -330,10 +340,7 @@ impl Evidence<'_> {
     fn destroyed_at(&self, write: Command) -> Option<u64> {
         let world = &self.run.cursor().world;
         let (step, holders) = self.disks.changes_of(self.run, write).last()?;
-        let is_register = matches!(
-            world.protocol.write_storage(),
-            WriteStorage::Versions { .. }
-        );
+        let is_register = matches!(world.protocol.write_storage(), WriteStorage::Versions);
         let has_rival = || {
             let mut history = self.run.history(usize::MAX).into_iter();
             history.any(|other| {

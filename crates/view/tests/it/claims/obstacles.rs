@@ -6,6 +6,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::Run;
+use quorate_run::prospect::Electorate;
 use quorate_run::prospect::{Obstacle, QuorumShortage};
 
 use super::lines::Evidence;
@@ -60,17 +61,24 @@ fn check_shortage(run: &Run, shortage: QuorumShortage) -> Result<(), String> {
     let QuorumShortage {
         reachable,
         voters,
-        has_non_voters,
+        electorate,
         needs_majority,
     } = shortage;
     let running = nodes_with_status(run, NodeStatus::Up).intersection(voters);
     let mut sides = run.cursor().world.network.components().into_iter();
-    let is_a_side = sides.any(|side| side.intersection(running) == reachable);
+    let is_a_side = match electorate {
+        // A replica may be running, but cut off from the coordinator or in a handover.
+        Electorate::Replicas => sides.any(|side| {
+            let running = nodes_with_status(run, NodeStatus::Up);
+            reachable.difference(side.intersection(running)).is_empty()
+        }),
+        _ => sides.any(|side| side.intersection(running) == reachable),
+    };
     ensure!(is_a_side, "no side has these running voters");
     let has_majority = 2 * reachable.len() > voters.len();
     ensure!(!(needs_majority && has_majority), "they are a majority");
     ensure!(
-        has_non_voters == (voters != all_nodes(run)),
+        (electorate == Electorate::AllNodes) == (voters == all_nodes(run)),
         "the voters are {voters:?}"
     );
     Ok(())

@@ -6,6 +6,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::definition::ParamList;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
@@ -13,19 +14,38 @@ use quorate_run::{PROTOCOLS, Run, build_protocol, catalog, protocol_info};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
-use quorate_test_support::any_scenario::random_scenario;
+use quorate_test_support::any_scenario::random_scenario_with;
 use quorate_test_support::{millis, open_scenario, par_map};
 
 const CLIENT_COUNT: u8 = 3;
 
-/// Returns the ids of the protocols whose writes have a fate.
+/// Configurations of the register that random parameters seldom produce. Each is tested as if it
+/// were a protocol with this name.
+const REGISTER_VARIANTS: [(&str, ParamList); 2] = [
+    (
+        "register with a spare",
+        &[
+            ("nodes", "5"),
+            ("replicas", "3"),
+            ("placement", "ring"),
+            ("spare", "true"),
+        ],
+    ),
+    (
+        "register in two data centers",
+        &[("nodes", "6"), ("datacenters", "2")],
+    ),
+];
+
+/// Returns the ids of the protocols whose writes have a fate, and the names of their variants.
 fn built_in_protocols() -> Vec<&'static str> {
     let has_fates = |id: &&str| {
         let protocol = build_protocol(&catalog::default_for_protocol(id));
         protocol.expect("the defaults are valid").write_storage() != WriteStorage::Opaque
     };
     let ids = PROTOCOLS.iter().map(|protocol| protocol.id);
-    ids.filter(has_fates).collect()
+    let variants = REGISTER_VARIANTS.map(|(name, _)| name);
+    ids.filter(has_fates).chain(variants).collect()
 }
 
 /// Calls `check` for each protocol and seed, and returns the results. Panics with all the errors,
@@ -51,13 +71,17 @@ pub fn check_all<T: Send>(
 /// `excluded` keep their defaults.
 pub fn settling_scenario(protocol: &str, seed: u64, excluded: &[&str]) -> Scenario {
     let excluded = [excluded, &["timers", "back_off", "attack"]].concat();
-    let mut scenario = random_scenario(protocol, seed, &excluded);
+    let (protocol, fixed) = match REGISTER_VARIANTS.iter().find(|(name, _)| *name == protocol) {
+        Some((_, params)) => ("register", *params),
+        None => (protocol, &[][..]),
+    };
+    let mut scenario = random_scenario_with(protocol, fixed, seed, &excluded);
     // Without anti-entropy, a register settles only if its quorums intersect.
     let info = protocol_info(&scenario).expect("the scenario is valid");
     if info.params.iter().any(|param| param.id == "anti_entropy") {
         if seed % 3 == 1 {
-            let excluded = [&excluded[..], &["read", "write", "sloppy"]].concat();
-            scenario = random_scenario(protocol, seed, &excluded);
+            let excluded = [&excluded[..], &["read", "write", "sloppy", "quorum_scope"]].concat();
+            scenario = random_scenario_with(protocol, fixed, seed, &excluded);
         } else {
             scenario.set_param("anti_entropy", ParamValue::switch(true));
         }

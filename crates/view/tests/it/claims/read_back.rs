@@ -14,6 +14,7 @@ use serde_json::json;
 use super::random_run::{
     RandomRun, all_nodes, check_all, repair_everything, settling_scenario, wait,
 };
+use super::status::administer;
 
 /// The value of each checked write. No other write has it.
 const VALUE: u32 = 1_000_000;
@@ -35,7 +36,13 @@ fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Fate>, String> {
     random.loses_disks =
         !properties.contains(&PropertyId::Agreement.guaranteed()) && seed.is_multiple_of(3);
     let mut samples = Vec::new();
+    let has_spare = !random.run.protocol_info().handovers.is_empty();
+    // A node that forgets the new ring serves the keys that it has handed over.
+    random.loses_disks &= !has_spare;
     for key in (1..Key::COUNT).map(Key) {
+        if has_spare && u64::from(key.0) > seed % 5 {
+            administer(&mut random);
+        }
         for is_write in [false, true, false] {
             if is_write {
                 random.request(Command::Write { key, value: VALUE });

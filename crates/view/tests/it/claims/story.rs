@@ -331,12 +331,12 @@ fn check_top_bar(info: &ProtocolInfo, cluster: &ClusterView) -> Result<(), Strin
 
 /// Returns the thresholds that a tally's card marks. In a grid, that depends on the row.
 fn threshold(tally: &Tally) -> Option<QuorumSize> {
-    match tally.counts()[..] {
-        _ if matches!(tally.requirement, Requirement::Quorum(Quorum::Sets(_))) => None,
-        [old, new] => Some(QuorumSize::Joint {
-            old: old.required?,
-            new: new.required?,
-        }),
+    match (&tally.requirement, &tally.counts()[..]) {
+        (Requirement::Quorum(Quorum::Sets(_)), _) => None,
+        (Requirement::Joint { kind, .. }, [first, second]) => Some(QuorumSize::Joint(
+            [first.required?, second.required?],
+            *kind,
+        )),
         _ => tally.count().required.map(QuorumSize::Votes),
     }
 }

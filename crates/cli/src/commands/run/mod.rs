@@ -1,5 +1,7 @@
 //! `quorate run`: simulates one scenario.
 
+mod load;
+
 use std::io::{self, Write};
 
 use anyhow::{Context, Result};
@@ -18,6 +20,7 @@ use serde_json::{Value, json};
 use crate::Status;
 use crate::args::{LangOption, UntilOption};
 use crate::input::Input;
+use load::{LoadReport, Placement};
 
 /// The most client operations that a report lists.
 const MAX_OPERATIONS: usize = 1_000;
@@ -81,6 +84,12 @@ struct Report {
     diagnosis: Value,
     properties: Vec<Property>,
     history: Vec<Operation>,
+    /// The nodes that serve each key, if the protocol places keys.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    placement: Option<Placement>,
+    /// Present if work takes time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    load: Option<LoadReport>,
     hash: String,
     /// The captions up to the end of the run, if the file has any.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -187,6 +196,8 @@ impl Report {
             diagnosis: json!(diagnosis),
             properties: properties.collect(),
             history: history.collect(),
+            placement: Placement::of(run),
+            load: run.load().as_ref().map(LoadReport::new),
             hash: format!("{:016x}", run.hash()),
             captions: (!captions.is_empty()).then(|| reached_captions.collect()),
             unmet: None,
@@ -209,6 +220,9 @@ impl Report {
         writeln!(out)?;
         for operation in &self.history {
             operation.write_text(out)?;
+        }
+        if let Some(load) = &self.load {
+            load.write_text(out)?;
         }
         for expectation in self.unmet.iter().flatten() {
             writeln!(out, "\nunmet expectation: {expectation}")?;

@@ -1,0 +1,65 @@
+//! What a load test shows: the throughput, and how busy each node is.
+
+use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_run::Run;
+use quorate_sim::load::NodeLoad;
+pub use quorate_sim::service::MAX_QUEUE_LENGTH;
+
+/// A node that is at least this busy limits the throughput.
+const SATURATED_PERCENT: u8 = 90;
+/// How long a queue counts as overflowing after it has dropped a message.
+const OVERFLOW_DURATION: Micros = Micros::from_millis(200);
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct LoadView {
+    /// Requests per second during the last simulated second. `None` at the start of the run.
+    pub rate: Option<u32>,
+    /// The rate that would saturate the busiest node, judging by the whole run.
+    pub capacity: Option<u32>,
+    pub nodes: Vec<NodeLoadView>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct NodeLoadView {
+    /// During the last simulated second.
+    pub busy_percent: Option<u8>,
+    /// The mean time per message so far.
+    pub service_time: Option<Micros>,
+    pub queued: usize,
+    pub dropped: u64,
+    pub is_overflowing: bool,
+}
+
+impl LoadView {
+    /// Returns the load at the cursor, if the run is a load test.
+    pub(crate) fn new(run: &Run) -> Option<LoadView> {
+        let load = run.load().filter(|_| run.is_load_test())?;
+        let round = |rate: f64| rate.round() as u32;
+        let node = |node: &NodeLoad| NodeLoadView {
+            busy_percent: node.recent_utilization.map(|it| (100.0 * it).round() as u8),
+            service_time: node.busy_time.0.checked_div(node.served).map(Micros),
+            queued: node.queued,
+            dropped: node.dropped,
+            is_overflowing: node
+                .last_overflow
+                .is_some_and(|at| load.elapsed.saturating_sub(at) < OVERFLOW_DURATION),
+        };
+        Some(LoadView {
+            rate: load.recent_throughput.map(round),
+            capacity: load.capacity().map(round),
+            nodes: load.nodes.iter().map(node).collect(),
+        })
+    }
+
+    pub fn nodes_where(&self, predicate: impl Fn(&NodeLoadView) -> bool) -> NodeSet {
+        let nodes = (0..).map(NodeId).zip(&self.nodes);
+        let matching = nodes.filter(|(_, node)| predicate(node));
+        matching.map(|(id, _)| id).collect()
+    }
+}
+
+impl NodeLoadView {
+    pub fn is_saturated(&self) -> bool {
+        self.busy_percent >= Some(SATURATED_PERCENT)
+    }
+}

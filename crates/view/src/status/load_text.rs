@@ -1,0 +1,93 @@
+//! Words the throughput of a load test, and the keys that have lost their quorum.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+
+use super::LostKeys;
+use super::text::sentences;
+use crate::load::{LoadView, NodeLoadView};
+use crate::shards::describe_lost_keys;
+
+/// The percentage points by which the busiest nodes must lead the rest to be called the bottleneck.
+/// Random requests cause smaller differences by chance.
+const MIN_BOTTLENECK_GAP: u8 = 25;
+
+/// Gives the rate and what limits it.
+pub(super) fn describe_load(load: &LoadView, running: NodeSet) -> LocalizedMsg {
+    let Some(rate) = load.rate else {
+        return msg!("status.load.starting");
+    };
+    let overflowing = load.nodes_where(|node| node.is_overflowing);
+    let overflow =
+        (!overflowing.is_empty()).then(|| msg!("status.load.overflow", nodes = overflowing));
+    let details = [
+        describe_saturation(load, running),
+        describe_slow_node(load, running),
+        overflow,
+    ];
+    let details = details.into_iter().flatten();
+    details.fold(msg!("status.load.rate", rate = rate), sentences)
+}
+
+fn describe_saturation(load: &LoadView, running: NodeSet) -> Option<LocalizedMsg> {
+    let percent = |node: NodeId| load.nodes[node.index()].busy_percent.unwrap_or_default();
+    let mut percents: Vec<u8> = running.iter().map(percent).collect();
+    percents.sort_unstable();
+    let (&min, &max) = (percents.first()?, percents.last()?);
+    let saturated = load.nodes_where(NodeLoadView::is_saturated);
+    let gap = percents
+        .windows(2)
+        .rfind(|pair| pair[1] - pair[0] >= MIN_BOTTLENECK_GAP);
+    Some(match gap {
+        Some(pair) if !saturated.is_empty() => {
+            let busiest = running.iter().filter(|node| percent(*node) >= pair[1]);
+            msg!(
+                "status.load.bottleneck",
+                nodes = busiest.collect::<NodeSet>()
+            )
+        }
+        _ if running.difference(saturated).is_empty() => msg!("status.load.saturated"),
+        _ if max == 0 => return None,
+        _ => msg!("status.load.range", min = min, max = max),
+    })
+}
+
+fn describe_slow_node(load: &LoadView, running: NodeSet) -> Option<LocalizedMsg> {
+    let time = |node: NodeId| Some((load.nodes[node.index()].service_time?, node));
+    let (usual, _) = running.iter().filter_map(time).min()?;
+    let (time, node) = running.iter().filter_map(time).max()?;
+    (time > usual).then(|| {
+        msg!(
+            "status.load.slow_node",
+            node = node,
+            time = time,
+            usual = usual
+        )
+    })
+}
+
+/// Names the keys, and counts the replicas of the first.
+pub(super) fn describe_outage(lost: &LostKeys) -> LocalizedMsg {
+    let shortage = describe_lost_keys(&lost.reaches).expect("some key is lost");
+    let first = lost.reaches[0];
+    let placement = first.placement;
+    let needed = if first.can_write() {
+        placement.read_quorum
+    } else {
+        placement.write_quorum
+    };
+    let reason = msg!(
+        "status.keys_lost.reason",
+        key = first.key.letter().to_string(),
+        count = first.reachable.len(),
+        total = placement.replicas.len(),
+        needed = needed
+    );
+    let outage = msg!("status.keys_lost", shortage = shortage, reason = reason);
+    if lost.holds_up_all_clients {
+        sentences(outage, msg!("status.keys_lost.clients"))
+    } else {
+        outage
+    }
+}
