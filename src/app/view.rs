@@ -14,7 +14,7 @@ use crate::course::{closing_slide, slide_card};
 use crate::editor::ProgramPanel;
 use crate::figure::{FigureStage, origin_bar};
 use crate::practice::practice_card;
-use crate::shell::intro;
+use crate::shell::{intro, replica_bar};
 use crate::stage::compare::SideScope;
 use crate::stage::{ClientRequests, StageHandle, StageView};
 
@@ -96,6 +96,7 @@ impl App {
                 { self.header() }
                 <main class="workspace" id="stage-area" tabindex="-1">
                     if view == View::Explore { { self.toolbar() } }
+                    if view == View::Explore { { replica_bar(session.active_run(), &self.context()) } }
                     { self.caption_area(Html::default()) }
                     { self.stages() }
                     { if session.has_diagram() { self.deferred(|code| code.diagram) } else { Html::default() } }
@@ -218,6 +219,7 @@ impl App {
             && self.parent.is_none()
             && practice.and_then(Practice::round).is_none();
         let requests = has_buttons.then(|| ClientRequests {
+            key: session.active_run().request_key(),
             next_value: session.active_run().next_value(),
             supports_read: panels.protocol.supports_read,
         });
@@ -230,7 +232,7 @@ impl App {
         html! {
             <StageView has_action_bar={self.parent.is_some()} {editable_logs} slide={session.slide()} {requests} {incoming_message} played_node={practice.and_then(Practice::node)} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.activity().is_intro()}
                 selection={session.active_run().selection} partitioning={session.active_run().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
-                shown_attempt={session.active_run().shown_attempt} paused={!session.active_run().playing} is_under_load={session.active_run().is_under_load()} />
+                shown_attempt={session.active_run().shown_attempt} selected_key={session.active_run().selected_key} paused={!session.active_run().playing} is_under_load={session.active_run().is_under_load()} />
         }
     }
 

@@ -19,6 +19,7 @@ const FONT_SIZE_PX: f64 = 14.0;
 /// The requests that every client offers.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct ClientRequests {
+    pub key: Key,
     /// The value of the next write.
     pub next_value: u32,
     pub supports_read: bool,
@@ -63,7 +64,10 @@ pub(super) fn ClientButtons(props: &ClientButtonsProps) -> Html {
         },
     );
     let write = context.t(key!("client.write"));
-    let write_value = format!("{write} {}", format_assignment(Key(0), requests.next_value));
+    let write_value = format!(
+        "{write} {}",
+        format_assignment(requests.key, requests.next_value)
+    );
     let read = context.t(key!("client.read"));
     html! {
         <div class="client-buttons" role="group" ref={root}

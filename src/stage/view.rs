@@ -5,6 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::render;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
+use quorate_core::op::Key;
 use quorate_course::figure::Grid;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::stage::{
@@ -47,6 +48,9 @@ pub(crate) struct StageViewProps {
     /// The attempt that the user has chosen to see in the flowchart.
     #[prop_or_default]
     pub shown_attempt: Option<AttemptChoice>,
+    /// The key whose replicas are outlined.
+    #[prop_or_default]
+    pub selected_key: Option<Key>,
     /// Show only each node's value, as in the intro.
     #[prop_or_default]
     pub is_intro: bool,
@@ -98,6 +102,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         selected: selected_node,
         played: props.played_node,
         attempt: props.shown_attempt,
+        key: props.selected_key,
     };
     let stage_layout = use_layout(props, size, focus);
     let network = use_memo(NetworkView::new(cluster, selected_node), NetworkView::clone);
@@ -249,6 +254,7 @@ fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>, focus: Focus) ->
         cluster.nodes.len(),
         cluster.clients.len(),
         cluster.sides.clone(),
+        cluster.datacenters.clone(),
     );
     let tree = cluster.blocktree.clone().map(|tree| (tree, settled));
     let charts = cluster

@@ -83,6 +83,10 @@ pub struct StageLayout {
     pub shaded: Vec<Rect>,
     /// The ends of the lines that no message can cross.
     pub cracks: Vec<[Point; 2]>,
+    /// The index and the bounds of each data center, or of each of its parts in a partition.
+    pub datacenters: Vec<(usize, Rect)>,
+    /// The nodes of each data center, which have a ring of their own.
+    datacenter_nodes: Vec<NodeSet>,
     pub tally_areas: Vec<TallyArea>,
     /// Groups of nodes that are too small for labels, each with the place of its summary.
     pub summaries: Vec<(NodeSet, Rect)>,
@@ -104,7 +108,10 @@ impl StageLayout {
         skip_transitions: bool,
     ) -> StageLayout {
         let (nodes, clients) = (cluster.nodes.len(), cluster.clients.len());
-        let blank = StageLayout::blank(viewport, &cluster.sides, nodes, clients);
+        let blank = StageLayout {
+            datacenter_nodes: cluster.datacenters.clone(),
+            ..StageLayout::blank(viewport, &cluster.sides, nodes, clients)
+        };
         let mut layout = match (&cluster.blocktree, arrangement) {
             (Some(tree), _) => blank.with_block_tree(tree, skip_transitions),
             (None, Arrangement::Flow) if cluster.flow.is_none() => blank.arrange(Arrangement::Ring),
@@ -137,6 +144,8 @@ impl StageLayout {
             regions: Vec::new(),
             shaded: Vec::new(),
             cracks: Vec::new(),
+            datacenters: Vec::new(),
+            datacenter_nodes: Vec::new(),
             tally_areas: Vec::new(),
             summaries: Vec::new(),
             large_rings: Vec::new(),
@@ -187,6 +196,7 @@ impl StageLayout {
         let opening = self.cracks.iter().map(|crack| shortened(crack, t));
         layout.cracks = closing.chain(opening).collect();
         layout.shaded.clear();
+        layout.datacenters.clear();
         layout.tally_areas.clear();
         layout.summaries.clear();
         if let Some(flow) = &mut layout.flow {

@@ -26,6 +26,8 @@ const MAX_TWO_COLUMN_NODES: u8 = 31;
 const TRAY_HEIGHT: f64 = 62.0;
 /// The width of a client in the tray, relative to that of a node.
 const TRAY_CLIENT_CELLS: f64 = 2.0;
+const DATACENTER_PADDING: f64 = 4.0;
+const DATACENTER_LABEL_HEIGHT: f64 = 20.0;
 const SERVICE_RADIUS: f64 = 24.0;
 const SERVICE_WIDTH: f64 = 116.0;
 
@@ -80,7 +82,7 @@ impl StageLayout {
                 collectors: side.nodes,
                 bounds: parts.tallies,
             });
-            rings.push((side.nodes, Ring::fit(parts.ring, side.nodes.len().into())));
+            rings.extend(self.fit_rings(parts.ring, side.nodes));
         }
         // Larger nodes on the smaller side would make it look like the more important one.
         let radii = rings.iter().map(|(_, ring)| ring.r);
@@ -97,6 +99,53 @@ impl StageLayout {
             self.summaries
                 .extend(ring.summary().map(|place| (nodes, place)));
         }
+    }
+
+    /// Returns the ring of a side's nodes, or one ring for each data center that they belong to.
+    fn fit_rings(&mut self, area: Rect, nodes: NodeSet) -> Vec<(NodeSet, Ring)> {
+        let groups = self
+            .datacenter_nodes
+            .iter()
+            .map(|all| all.intersection(nodes));
+        let groups: Vec<(usize, NodeSet)> = groups
+            .enumerate()
+            .filter(|(_, group)| !group.is_empty())
+            .collect();
+        if groups.is_empty() {
+            return vec![(nodes, Ring::fit(area, nodes.len().into()))];
+        }
+        let ring = |group: NodeSet, bounds: Rect| {
+            let (_, below_label) = bounds
+                .inflate(-DATACENTER_PADDING)
+                .split_top(DATACENTER_LABEL_HEIGHT);
+            Ring::fit(below_label, group.len().into())
+        };
+        let smallest_radius = |cells: &[Rect]| {
+            let rings = groups.iter().zip(cells);
+            let radii = rings.map(|((_, group), bounds)| ring(*group, *bounds).r);
+            radii.fold(f64::INFINITY, f64::min)
+        };
+        let count = groups.len();
+        let share = |length: f64| (length + GAP) / count as f64 - GAP;
+        let row = |index: usize| Rect {
+            y: area.y + index as f64 * (share(area.h) + GAP),
+            h: share(area.h),
+            ..area
+        };
+        let column = |index| area.cell_in_row(index, count, share(area.w), GAP);
+        let rows: Vec<Rect> = (0..count).map(row).collect();
+        let columns: Vec<Rect> = (0..count).map(column).collect();
+        let cells = if smallest_radius(&rows) > smallest_radius(&columns) {
+            rows
+        } else {
+            columns
+        };
+        let mut rings = Vec::new();
+        for (&(index, group), bounds) in groups.iter().zip(cells) {
+            self.datacenters.push((index, bounds));
+            rings.push((group, ring(group, bounds)));
+        }
+        rings
     }
 
     /// Records the bounds of a side, with a crack at its left edge unless that is the stage's.

@@ -12,7 +12,7 @@ use quorate_view::{ClusterView, LinkFault};
 
 use super::{GroupKind, GroupOwner, ShapeGroup, partitions};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, QuadBezier, point};
+use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::StageLayout;
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::text_metrics::MIN_FONT_SIZE;
@@ -51,7 +51,7 @@ const MAX_BOLD_LINK_NODES: usize = 15;
 
 impl NetworkView {
     pub fn new(cluster: &ClusterView, selected: Option<NodeId>) -> NetworkView {
-        let pending_requests = cluster.clients.iter();
+        let pending_requests = cluster.clients.iter().filter(|_| cluster.load.is_none());
         let pending_requests = pending_requests.filter_map(|client| {
             let (_, node, _) = client.pending?;
             Some((client.id.into(), node.into()))
@@ -123,6 +123,8 @@ impl NetworkView {
         if layout.flow.is_some() {
             return groups;
         }
+        let datacenters = layout.datacenters.iter();
+        groups.extend(datacenters.map(|(index, bounds)| draw_datacenter(*index, *bounds, lang)));
         let mut add = |kind, links: Vec<LinkEnds>, paint| {
             let path = Outline::Path(layout.links_path(links));
             groups.push(ShapeGroup::new(GroupOwner::Stage, kind).with_shape(path, paint));
@@ -291,4 +293,15 @@ fn degradation_label(degradation: LinkOverride, lang: Lang) -> String {
     });
     let parts: Vec<String> = slow.into_iter().chain(lossy).collect();
     parts.join(" · ")
+}
+
+fn draw_datacenter(index: usize, bounds: Rect, lang: Lang) -> ShapeGroup {
+    let paint = Paint::fill(ColorToken::InactiveSoft).with_stroke(ColorToken::Border, 1.5);
+    let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Datacenter)
+        .with_shape(Outline::Rect(bounds, 14.0), paint);
+    let name = render(&msg!("stage.datacenter", number = index as u32 + 1), lang);
+    let style = TextStyle::new(15.0, Anchor::Start, ColorToken::Foreground);
+    let position = point(bounds.x + 10.0, bounds.y + 18.0);
+    group.text(position, name, style.bold().halo(0.0));
+    group
 }

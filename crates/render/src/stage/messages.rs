@@ -3,8 +3,8 @@
 //!
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 //!
-//! *Background* messages are periodic ones, such as heartbeats. *Queued* messages have reached a
-//! paused node and wait for it to resume. A *marker* is the small symbol that represents a message.
+//! *Background* messages are periodic ones, such as heartbeats. *Queued* messages wait for a
+//! paused or busy node. A *marker* is the small symbol that represents a message.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -13,12 +13,14 @@ use std::f64::consts::TAU;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::Key;
 use quorate_protocol_api::view_model::SemanticColor;
 use quorate_run::{MessageId, Run};
+use quorate_view::shards::keys_in_transit;
 use quorate_view::{InFlightMessage, in_flight_messages};
 
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
-use super::{Foreground, Ripple, flow};
+use super::{Foreground, Ripple, flow, keys};
 use crate::geometry::outline::{CircularArc, MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::{Arrangement, Disc, StageLayout};
@@ -112,6 +114,13 @@ impl MessageLayer {
         if !is_intro && self.only_message.is_none() {
             self.draw_timers(run, context);
         }
+        // In a load test, a bar stands for the queued messages. A flowchart has no place for those
+        // of other requests.
+        let is_load_test = run.is_load_test();
+        if is_load_test {
+            let is_ring = context.layout.flow.is_none();
+            self.messages.retain(|message| is_ring && !message.queued);
+        }
         if let Some(flow) = &context.layout.flow {
             self.positions =
                 flow::messages::draw(&mut self.picture, run, &self.messages, flow, context);
@@ -130,14 +139,18 @@ impl MessageLayer {
             not_lost
                 .map(|placed_message| (placed_message.message.message, placed_message.position)),
         );
+        let handovers = take_handovers(run, &mut placed);
         if self.messages.len() > MAX_LABELED_MESSAGES {
             self.draw_batched(&placed);
         } else {
             self.draw_detailed(&placed, context);
-            if !is_intro {
+            if !is_intro && !is_load_test {
                 self.refresh_labels(&run.labels(), context.lang);
                 self.draw_labels(&mut placed, context);
             }
+        }
+        for (keys, position) in handovers {
+            keys::draw_in_transit(&mut self.picture, &keys, position);
         }
     }
 
@@ -312,6 +325,22 @@ impl MessageLayer {
             );
         }
     }
+}
+
+/// Removes the messages that hand keys over, and returns their keys and positions.
+fn take_handovers(run: &Run, placed: &mut Vec<PlacedMessage>) -> Vec<(Vec<Key>, Point)> {
+    let mut handovers = Vec::new();
+    placed.retain(
+        |PlacedMessage {
+             message, position, ..
+         }| {
+            let keys = keys_in_transit(run, message.message);
+            let is_handover = !keys.is_empty() && message.lost.is_none();
+            handovers.extend(is_handover.then_some((keys, *position)));
+            !is_handover
+        },
+    );
+    handovers
 }
 
 /// Keeps markers smaller than nodes, especially in the tightly packed block tree layout.

@@ -6,12 +6,15 @@
 mod badge;
 mod block_labels;
 mod blocktree;
+mod cards;
 mod client;
 pub(crate) mod flow;
 mod foreground;
 mod frame;
 pub mod intro;
+mod keys;
 mod links;
+mod load;
 mod logs;
 mod markers;
 pub mod marks;
@@ -23,6 +26,7 @@ mod tally_text;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::op::Key;
 use quorate_view::ClusterView;
 use quorate_view::flow::{AttemptChoice, AttemptId, ChartFocus};
 
@@ -61,6 +65,8 @@ impl From<NodeId> for GroupOwner {
 pub enum GroupKind {
     /// The tint behind one side of a partition.
     Region,
+    /// The labeled background of a data center.
+    Datacenter,
     /// The crack between two sides.
     PartitionLine,
     /// All healthy links.
@@ -90,6 +96,16 @@ pub enum GroupKind {
     Tally,
     /// The card of a tally that has.
     Quorum,
+    /// The card with the requests per second.
+    Throughput,
+    /// The card that counts the replicas of each key.
+    KeyCard,
+    /// The keys that a node serves.
+    Keys,
+    /// The ring around a replica of the selected key.
+    KeyOutline,
+    /// The messages that wait for a busy node.
+    ServiceQueue,
     /// One line about a group of nodes.
     Summary,
     /// One node's log entries.
@@ -160,6 +176,12 @@ impl GroupKind {
             GroupKind::Spokes => "spokes",
             GroupKind::Tally => "tally",
             GroupKind::Quorum => "tally quorum",
+            GroupKind::Datacenter => "datacenter",
+            GroupKind::Throughput => "throughput",
+            GroupKind::KeyCard => "key-card",
+            GroupKind::Keys => "node-keys",
+            GroupKind::KeyOutline => "key-outline",
+            GroupKind::ServiceQueue => "service-queue",
             GroupKind::Summary => "node-summary",
             GroupKind::Log => "log",
             GroupKind::LogGrid => "log-grid",
@@ -230,6 +252,8 @@ pub struct Focus {
     pub played: Option<NodeId>,
     /// The attempt that the user has chosen to see in the flowchart.
     pub attempt: Option<AttemptChoice>,
+    /// The key whose replicas are outlined, if keys are sharded.
+    pub key: Option<Key>,
 }
 
 impl From<Focus> for ChartFocus {
@@ -270,6 +294,7 @@ pub fn draw_cluster(
             .iter()
             .flat_map(|tally| tallies::draw(tally, cluster, layout, lang)),
     );
+    groups.extend(cards::draw(cluster, layout, focus.key, lang));
     let summaries = layout.summaries.iter();
     groups.extend(summaries.filter_map(|(nodes, place)| painter.draw_summary(*nodes, *place)));
     let clients = cluster.clients.iter();

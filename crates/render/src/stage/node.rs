@@ -1,4 +1,7 @@
 //! Draws a node: its number and value inside, a tag with its role above, and a note below.
+//!
+//! A shard has its keys inside, and its value below. In a load test, the tag says how busy the node
+//! is, and its queue takes the place of the note.
 
 use std::cmp::Reverse;
 
@@ -7,10 +10,11 @@ use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
+use quorate_view::load::NodeLoadView;
 use quorate_view::{ClusterView, NodeDetail, UnappliedWrite};
 
 use super::marks::{Fill, NodeMark, centered_text, chip_paint};
-use super::{Badge, Focus, GroupKind, GroupOwner, ShapeGroup, blocktree};
+use super::{Badge, Focus, GroupKind, GroupOwner, ShapeGroup, blocktree, keys, load};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
 use crate::layout::StageLayout;
@@ -41,38 +45,84 @@ pub(super) struct NodePainter<'a> {
 impl NodePainter<'_> {
     /// Returns the node's groups, starting with its body.
     pub(super) fn draw(&self, node: &NodeDetail, fill: Fill) -> Vec<ShapeGroup> {
-        let disc = self.layout.nodes[node.id.index()];
-        let fill = if node.status == NodeStatus::Down {
-            Fill::Hatched
-        } else {
-            fill
+        let (disc, load) = (self.layout.nodes[node.id.index()], self.load(node));
+        let fill = match load {
+            _ if node.status == NodeStatus::Down => Fill::Hatched,
+            Some(load) if load.is_saturated() => Fill::Pale(ColorToken::Danger),
+            _ => fill,
         };
-        let value = node
-            .labels
-            .value
-            .as_ref()
-            .map(|value| render(value, self.lang));
+        let value = match load {
+            Some(load) => load
+                .service_time
+                .map(|time| msg!("load.service_time", time = time)),
+            None => node.labels.value.clone(),
+        };
+        let value = value.map(|value| render(&value, self.lang));
         let branch_color = blocktree::node_border_color(self.layout, self.cluster, node.id);
         let mark = NodeMark {
-            border: branch_color.unwrap_or_else(|| role_color(node)),
+            border: branch_color.unwrap_or_else(|| self.role_color(node)),
             is_service: node.is_service,
             ..NodeMark::new(disc, node.id.display_number().to_string(), value, fill)
         };
+        let mut groups = self.draw_body(node, &mark);
+        groups.extend(Badge::for_node(node).map(|badge| badge.draw(node, disc)));
+        let places = self.layout.labels[node.id.index()];
+        groups.extend(places.tag.and_then(|place| self.draw_tag(node, place)));
+        groups.extend(match (load, places.note, mark.value.as_deref()) {
+            (Some(_), ..) if node.status == NodeStatus::Down => None,
+            (Some(load), Some(place), _) => Some(load::draw_queue_bar(
+                node.id,
+                load,
+                disc.center.x,
+                place,
+                self.lang,
+            )),
+            (Some(load), None, _) => Some(load::draw_queue_arc(node.id, load, disc)),
+            (None, Some(place), Some(value)) if self.cluster.shards.is_some() => {
+                self.draw_plain_note(node, place, value, ColorToken::Foreground)
+            }
+            (None, Some(place), value) => self.draw_note(node, place, value),
+            (None, None, _) => None,
+        });
+        groups
+    }
+
+    /// Draws the node's outline and number, and its value or its keys.
+    fn draw_body(&self, node: &NodeDetail, mark: &NodeMark) -> Vec<ShapeGroup> {
         let group = |kind, shapes| ShapeGroup {
             shapes,
             ..ShapeGroup::new(node.id, kind)
         };
-        let mut groups = vec![group(GroupKind::Body, mark.body())];
-        groups.extend(
-            mark.value_text()
-                .map(|text| group(GroupKind::Value, vec![text])),
-        );
-        groups.extend(Badge::for_node(node).map(|badge| badge.draw(node, disc)));
-        let places = self.layout.labels[node.id.index()];
-        groups.extend(places.tag.and_then(|place| self.draw_tag(node, place)));
-        let note = |place| self.draw_note(node, place, mark.value.as_deref());
-        groups.extend(places.note.and_then(note));
-        groups
+        let Some(shards) = &self.cluster.shards else {
+            let value = mark.value_text();
+            let value = value.map(|text| group(GroupKind::Value, vec![text]));
+            return [group(GroupKind::Body, mark.body())]
+                .into_iter()
+                .chain(value)
+                .collect();
+        };
+        let held = &shards.nodes[node.id.index()];
+        let letters = keys::draw_on_node(node.id, held, mark.disc, mark.fill);
+        let body = group(GroupKind::Body, mark.body_with(letters.is_some()));
+        let has_selected_key = held.iter().any(|held| Some(held.key) == self.focus.key);
+        let outline = has_selected_key.then(|| keys::draw_selection(node.id, mark.disc));
+        [body].into_iter().chain(letters).chain(outline).collect()
+    }
+
+    fn load(&self, node: &NodeDetail) -> Option<NodeLoadView> {
+        Some(self.cluster.load.as_ref()?.nodes[node.id.index()])
+    }
+
+    fn role_color(&self, node: &NodeDetail) -> ColorToken {
+        match (node.status, node.view.kind, self.load(node)) {
+            (NodeStatus::Paused, ..) => ColorToken::Pending,
+            (NodeStatus::Up, ..) if !node.twins.is_empty() => ColorToken::Danger,
+            (NodeStatus::Up, _, Some(load)) if load.is_saturated() => ColorToken::Danger,
+            (NodeStatus::Up, _, Some(_)) | (_, RoleKind::Follower | RoleKind::Voted, _) => {
+                ColorToken::Inactive
+            }
+            (_, kind, _) => ColorToken::from_semantic(kind.color()),
+        }
     }
 
     /// Returns the node's role or status, if it is worth a tag.
@@ -82,6 +132,9 @@ impl NodePainter<'_> {
             (NodeStatus::Down, _) => down_label(node).into(),
             (NodeStatus::Paused, _) => msg!("stage.paused"),
             _ if !node.twins.is_empty() => msg!("stage.byzantine", role = role),
+            (_, RoleKind::Coordinator | RoleKind::Follower) if self.cluster.load.is_some() => {
+                msg!("load.busy", percent = self.load(node)?.busy_percent?)
+            }
             (_, RoleKind::Follower | RoleKind::Voted) => {
                 let is_in_focus = [self.focus.selected, self.focus.played].contains(&Some(node.id));
                 (is_in_focus || node.is_service).then_some(role)?
@@ -93,7 +146,7 @@ impl NodePainter<'_> {
 
     fn draw_tag(&self, node: &NodeDetail, place: Rect) -> Option<ShapeGroup> {
         let mut texts = shortenings(&self.role(node)?);
-        let (mut kind, mut color) = (GroupKind::Tag, role_color(node));
+        let (mut kind, mut color) = (GroupKind::Tag, self.role_color(node));
         if self.focus.played == Some(node.id) {
             let you = t(self.lang, key!("play.you"));
             texts = texts.iter().map(|role| format!("{you} · {role}")).collect();
@@ -163,15 +216,30 @@ impl NodePainter<'_> {
                 let rest = value.and_then(|value| caption.strip_prefix(value));
                 let rest = rest.filter(|rest| !rest.starts_with(|c: char| c.is_ascii_digit()));
                 let text = rest.unwrap_or(&caption).trim_start_matches([' ', '·']);
-                let label = Label::fit(shortenings(text), MIN_FONT_SIZE, place, x)?;
-                let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 1.2);
-                Some(label.draw(group, paint, ColorToken::Muted))
+                self.draw_plain_note(node, place, text, ColorToken::Muted)
             }
         }
     }
 
+    fn draw_plain_note(
+        &self,
+        node: &NodeDetail,
+        place: Rect,
+        text: &str,
+        ink: ColorToken,
+    ) -> Option<ShapeGroup> {
+        let x = self.layout.nodes[node.id.index()].center.x;
+        let label = Label::fit(shortenings(text), MIN_FONT_SIZE, place, x)?;
+        let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 1.2);
+        Some(label.draw(ShapeGroup::new(node.id, GroupKind::Note), paint, ink))
+    }
+
     /// Draws the line that gives the values and the leader of nodes that are too small for labels.
     pub(super) fn draw_summary(&self, nodes: NodeSet, place: Rect) -> Option<ShapeGroup> {
+        // Values say little in a load test, and differ anyway between shards.
+        if self.cluster.load.is_some() || self.cluster.shards.is_some() {
+            return None;
+        }
         let lang = self.lang;
         let running = nodes.intersection(self.cluster.running_nodes());
         let members = || running.iter().map(|node| &self.cluster.nodes[node.index()]);
@@ -218,15 +286,6 @@ impl NodePainter<'_> {
         let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 1.2);
         let group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Summary);
         Some(label.draw(group, paint, ColorToken::Foreground))
-    }
-}
-
-fn role_color(node: &NodeDetail) -> ColorToken {
-    match (node.status, node.view.kind) {
-        (NodeStatus::Paused, _) => ColorToken::Pending,
-        (NodeStatus::Up, _) if !node.twins.is_empty() => ColorToken::Danger,
-        (_, RoleKind::Follower | RoleKind::Voted) => ColorToken::Inactive,
-        (_, kind) => ColorToken::from_semantic(kind.color()),
     }
 }
 

@@ -7,6 +7,7 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_run::Fate;
 use quorate_view::{ClusterView, ShownTally};
 
+use super::cards::CardPlaces;
 use super::marks::Fill;
 use super::tally_text::{tally_mark, voter_fill};
 use super::{GroupKind, GroupOwner, ShapeGroup};
@@ -41,7 +42,7 @@ pub(super) fn place<'a>(
         let mut tallies: Vec<&ShownTally> = tallies
             .filter(|shown| area.collectors.contains(shown.tally.collector))
             .collect();
-        let cards = area.cards(tallies.len());
+        let cards = CardPlaces::new(cluster, *area, tallies.len()).tallies;
         while tallies.len() > cards.len() {
             tallies.remove(least_important(&tallies));
         }

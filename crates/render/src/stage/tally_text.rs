@@ -5,7 +5,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::Quorum;
-use quorate_protocol_api::tally::{Count, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{Count, JointKind, Requirement, Subject, Tally};
 use quorate_view::spotlight::Verdict;
 use quorate_view::{ClusterView, QuorumState, ShownTally, TallyView};
 
@@ -21,7 +21,9 @@ pub fn tally_text(view: &TallyView, lang: Lang) -> String {
 /// Returns the card of a tally.
 pub(super) fn tally_mark(shown: &ShownTally, cluster: &ClusterView, lang: Lang) -> TallyMark {
     let mut rows = rows(shown, lang);
-    if let Some(label) = register_threshold(shown).filter(|_| !cluster.has_leader) {
+    // A data center's majority is neither R nor W.
+    let has_own_sizes = !cluster.has_leader && rows.len() == 1;
+    if let Some(label) = register_threshold(shown).filter(|_| has_own_sizes) {
         rows[0].threshold_label = render(&label, lang);
     }
     TallyMark {
@@ -87,10 +89,24 @@ fn rows(shown: &ShownTally, lang: Lang) -> Vec<SeatRow> {
     let tally = &shown.tally;
     let only = row(shown, tally.count(), lang);
     match (&tally.counts()[..], &shown.promises, tally.subject) {
-        ([old, new], ..) => vec![
-            named(key!("stage.row.old"), row(shown, *old, lang)),
-            named(key!("stage.row.new"), row(shown, *new, lang)),
-        ],
+        ([first, second], ..) => {
+            let names = match tally.requirement {
+                Requirement::Joint {
+                    kind: JointKind::Datacenters,
+                    ..
+                } => [
+                    key!("stage.row.datacenter_1"),
+                    key!("stage.row.datacenter_2"),
+                ],
+                _ => [key!("stage.row.old"), key!("stage.row.new")],
+            };
+            let rows = [first, second].map(|count| row(shown, *count, lang));
+            names
+                .into_iter()
+                .zip(rows)
+                .map(|(name, row)| named(name, row))
+                .collect()
+        }
         _ if only.grid_columns.is_some() => vec![only],
         (_, Some(promises), _) => {
             let first = row(promises, promises.tally.count(), lang);

@@ -17,7 +17,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use quorate_core::ids::{Endpoint, Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::Command;
+use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::{ParamError, ParamKind, ParamValue};
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
@@ -103,6 +103,8 @@ pub struct ActiveRun {
     pub layout: LayoutName,
     /// The attempt that the user has chosen to see in the flowchart.
     pub shown_attempt: Option<AttemptChoice>,
+    /// The key that the user has chosen, if keys are sharded.
+    pub selected_key: Option<Key>,
     pub selection: Selection,
     pub pointer: PointerMode,
     /// Why the last change of settings was rejected.
@@ -146,6 +148,7 @@ impl ActiveRun {
             replay: None,
             layout: LayoutName::default(),
             shown_attempt: None,
+            selected_key: None,
             selection: Selection::Nothing,
             pointer: PointerMode::Select,
             param_error: None,
@@ -170,6 +173,7 @@ impl ActiveRun {
         let challenge = self.activity.challenge().map(ChallengeAttempt::ungraded);
         ActiveRun {
             layout: self.layout,
+            selected_key: self.selected_key,
             pointer: self.pointer,
             source_file: self.source_file.clone(),
             activity: challenge.map_or(Activity::Sandbox, Activity::Challenge),
@@ -195,8 +199,13 @@ impl ActiveRun {
 
     /// Copies the layout, selection and source file from `old`, the same run with earlier settings.
     pub(crate) fn inherit_view(&mut self, old: &ActiveRun) {
-        if old.layout != LayoutName::Logs || self.panels.cluster.has_logs() {
+        let (cluster, old_cluster) = (&self.panels.cluster, &old.panels.cluster);
+        let hides_something_new = cluster.needs_ring() && !old_cluster.needs_ring();
+        if (old.layout != LayoutName::Logs || cluster.has_logs()) && !hides_something_new {
             self.layout = old.layout;
+        }
+        if let Some(key) = old.selected_key {
+            self.select_key(key);
         }
         self.inherit_selection(old.selection);
         if self.initial_scenario == old.initial_scenario {
@@ -291,6 +300,17 @@ impl ActiveRun {
     /// Returns `true` if the user has added or removed actions.
     pub fn is_modified(&self) -> bool {
         self.run.schedule().len() != self.initial_scenario.schedule.len()
+    }
+
+    /// Returns the key that the Write and Read buttons use.
+    pub fn request_key(&self) -> Key {
+        self.selected_key.unwrap_or(Key(0))
+    }
+
+    /// Does nothing unless keys are sharded, since nothing else shows which one is selected.
+    pub(crate) fn select_key(&mut self, key: Key) {
+        let is_offered = self.panels.cluster.shards.is_some() && key.0 < Key::COUNT;
+        self.selected_key = is_offered.then_some(key);
     }
 
     /// Returns one more than the largest value any client has tried to write.

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::Key;
 use quorate_course::lesson::StepIndex;
 use quorate_course::real_systems::RealSystem;
 use quorate_render::interaction::hit::HitTarget;
@@ -222,6 +223,8 @@ pub enum Intent {
     DisarmTool,
     /// Partitions the selected nodes from the others.
     PartitionSelection,
+    /// Chooses the key that clients write and read, and outlines its replicas.
+    SelectKey(Key),
     /// Makes a client write a value that has not been written yet.
     Write(ClientId),
     /// Makes a client read the key that [`Intent::Write`] writes.

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::msg;
-use quorate_core::op::{Command, Key};
+use quorate_core::op::Command;
 use quorate_run::Deadline;
 use quorate_sim::action::Action;
 
@@ -79,11 +79,16 @@ impl Session {
 
     /// Makes a client write a value that has not been written yet.
     pub(super) fn write(&mut self, client: ClientId) {
-        let value = self.active_run.next_value();
-        self.request(client, Command::Write { key: Key(0), value });
+        let (key, value) = (self.active_run.request_key(), self.active_run.next_value());
+        self.request(client, Command::Write { key, value });
     }
 
-    pub(super) fn request(&mut self, client: ClientId, command: Command) {
+    pub(super) fn read(&mut self, client: ClientId) {
+        let key = self.active_run.request_key();
+        self.request(client, Command::Read { key });
+    }
+
+    fn request(&mut self, client: ClientId, command: Command) {
         let active = &self.active_run;
         let action = clients::request(&active.panels.cluster, active.selection, client, command);
         self.apply_actions(&[action]);
@@ -131,6 +136,7 @@ impl Session {
                     | Action::Partition(_)
                     | Action::Isolate(_)
                     | Action::HealAll
+                    | Action::Admin { .. }
             )
         };
         let starts_playback = actions.iter().any(is_request)

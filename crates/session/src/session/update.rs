@@ -3,7 +3,6 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
 use quorate_run::Run;
 use quorate_view::message_detail;
@@ -130,7 +129,8 @@ impl Session {
                 self.apply_actions(&[action]);
             }
             Intent::Write(client) => self.write(client),
-            Intent::Read(client) => self.request(client, Command::Read { key: Key(0) }),
+            Intent::Read(client) => self.read(client),
+            Intent::SelectKey(key) => active.select_key(key),
             Intent::WriteNextValue => {
                 let client = clients::client_for(&active.panels.cluster, active.selection);
                 self.write(client);

@@ -142,6 +142,8 @@ impl ChartPainter<'_> {
                 text::phrases(&voter.remark, self.lang).collect(),
                 ColorToken::Foreground,
             ),
+            // In a load test, every node coordinates some other request.
+            _ if self.nodes.cluster.load.is_some() => return None,
             _ if is_ordinary && self.flow.diamond.width < MIN_WIDTH_FOR_ROLE => return None,
             _ => (
                 shortenings(&render(&node.view.role, self.lang)),

@@ -93,6 +93,11 @@ impl NodeMark {
 
     /// Returns the outline, which comes first, and the name.
     pub(super) fn body(&self) -> Vec<Shape> {
+        self.body_with(self.value_text().is_some())
+    }
+
+    /// Like [`Self::body`], with or without room for a line below the name.
+    pub(super) fn body_with(&self, has_second_line: bool) -> Vec<Shape> {
         let Disc { center, r } = self.disc;
         let border_width = (r * 0.08).clamp(1.2, 3.5);
         let outline = if self.is_service {
@@ -108,9 +113,10 @@ impl NodeMark {
             let lines = hatch_circle(center, r - border_width / 2.0);
             shapes.push(Shape::Path(Outline::Lines(lines), HATCH_PAINT));
         }
-        let (offset, size) = match self.value_text() {
-            Some(_) => (-0.3 * r, 0.62 * r),
-            None => (0.0, (r * 0.95).min(8.0 + 0.5 * r)),
+        let (offset, size) = if has_second_line {
+            (-0.3 * r, 0.62 * r)
+        } else {
+            (0.0, (r * 0.95).min(8.0 + 0.5 * r))
         };
         shapes.push(centered_text(
             center + point(0.0, offset),

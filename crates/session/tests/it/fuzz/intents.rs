@@ -6,6 +6,7 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
+use quorate_core::op::Key;
 use quorate_course::experiments::EXPERIMENTS;
 use quorate_course::figure::{Cell, Evidence, GridKind, Guess};
 use quorate_course::practice::Topic;
@@ -79,6 +80,7 @@ impl Generator<'_> {
             3 => ArmTool(any_variant!(self, PendingTool { 1 => Kill, 1 => Cut, })),
             2 => DisarmTool,
             2 => PartitionSelection,
+            2 => SelectKey(Key(self.below(8) as u8)),
             3 => Write(self.client(session)),
             2 => Read(self.client(session)),
             3 => WriteNextValue,

@@ -87,12 +87,16 @@ impl<'a> RenderedStage<'a> {
 
     /// Returns the cards and labels, and checks the text inside each.
     fn marks(&self, problems: &mut Vec<String>) -> Vec<Mark> {
-        use GroupKind::{Body, Note, Quorum, Summary, Tag, Tally};
+        use GroupKind::{
+            Body, KeyCard, Note, Quorum, ServiceQueue, Summary, Tag, Tally, Throughput,
+        };
         let mut marks = Vec::new();
         for group in &self.groups {
             let is_node = matches!(group.owner, GroupOwner::Endpoint(Endpoint::Node(_)));
-            let is_box = matches!(group.kind, Note | Quorum | Summary | Tag | Tally)
-                || group.kind == Body && !is_node;
+            let is_box = matches!(
+                group.kind,
+                KeyCard | Note | Quorum | ServiceQueue | Summary | Tag | Tally | Throughput
+            ) || group.kind == Body && !is_node;
             let (true, Some(Shape::Path(Outline::Rect(bounds, _), _))) =
                 (is_box, group.shapes.first())
             else {
@@ -100,7 +104,7 @@ impl<'a> RenderedStage<'a> {
             };
             let texts: Vec<_> = texts(group).collect();
             for (index, (text, rect)) in texts.iter().enumerate() {
-                if text.ends_with('…') || !bounds.contains_rect(*rect) {
+                if text.ends_with('…') && *text != "…" || !bounds.contains_rect(*rect) {
                     problems.push(format!("“{text}” does not fit"));
                 }
                 let mut later = texts[index + 1..].iter();
@@ -192,7 +196,7 @@ impl<'a> RenderedStage<'a> {
         }
     }
 
-    /// A node may be filled only if it has voted on its own side, and solid only in a quorum.
+    /// A node may be filled only if it has voted on its own side or is saturated, and solid only in a quorum.
     fn check_voters(&self, problems: &mut Vec<String>) {
         for group in self
             .groups
@@ -217,7 +221,9 @@ impl<'a> RenderedStage<'a> {
                     && side(tally.collector) == side(node)
                     && tally.outcome.is_success() == is_solid
             });
-            if paint.fill != ColorToken::Panel && !is_justified {
+            let load = self.cluster.load.as_ref();
+            let is_saturated = load.is_some_and(|load| load.nodes[node.index()].is_saturated());
+            if paint.fill != ColorToken::Panel && !is_justified && !is_saturated {
                 problems.push(format!("{node:?} is marked as a voter"));
             }
         }

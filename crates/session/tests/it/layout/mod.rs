@@ -13,11 +13,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bounds::{DrawingArea, RenderedStage, texts};
 use quorate_core::i18n::Lang;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_render::picture::Shape;
 use quorate_render::stage::GroupKind;
 use quorate_run::{Run, registry};
+use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_test_support::tier;
+use quorate_test_support::{load_test, millis, open_scenario, scenario_with, tier};
 use quorate_view::{ClusterView, cluster_view};
 use screens::{Screen, visit_all, visit_lessons_and_slides};
 use states::Demo;
@@ -145,6 +147,49 @@ fn demo_marks_keep_their_places() {
         assert!(has_run, "{protocol} allows none of the sizes");
     }
     problems.assert_none(4_000);
+}
+
+#[test]
+fn queues_keys_and_data_centers_keep_their_places() {
+    let mut problems = Problems::default();
+    for nodes in ["4", "6", "12", "30"] {
+        let sharded = [
+            ("nodes", nodes),
+            ("replicas", "3"),
+            ("placement", "ring"),
+            ("spare", "true"),
+        ];
+        let datacenters = [
+            ("nodes", nodes),
+            ("datacenters", "2"),
+            ("quorum_scope", "each"),
+        ];
+        let slow = [("nodes", nodes), ("slow_factor", "9")];
+        let scenarios = [&sharded[..], &datacenters, &slow].map(|params| {
+            let name = format!("{params:?}");
+            [
+                (name.clone(), scenario_with("register", params)),
+                (name + " under load", load_test(params)),
+            ]
+        });
+        for (name, scenario) in scenarios.into_iter().flatten() {
+            let mut run = open_scenario(&scenario);
+            let actions = [
+                Action::Kill(NodeId(1)),
+                Action::Partition(NodeSet::all(3)),
+                Action::HealAll,
+            ];
+            for action in actions {
+                run.advance_to(run.position().at.saturating_add(millis(450)));
+                let cluster = cluster_view(&run);
+                for layout in [LayoutName::Ring, LayoutName::Chart] {
+                    problems.check(&name, &run, &cluster, layout, &[LAPTOP, PROJECTOR, PHONE]);
+                }
+                run.act(action).expect("the action applies");
+            }
+        }
+    }
+    problems.assert_none(800);
 }
 
 #[test]

@@ -152,9 +152,8 @@ fn selected_node_shows_its_own_count_when_every_node_counts() {
     let (cluster, layout) = (cluster_view(&demo.run), layout(&demo));
     for node in NodeSet::all(4).iter() {
         let focus = Focus {
-            attempt: None,
             selected: Some(node),
-            played: None,
+            ..Focus::default()
         };
         let groups = draw_cluster(&cluster, &layout, focus, Lang::En);
         let card = groups.iter().find(|group| group.kind == GroupKind::Quorum);

@@ -1,0 +1,100 @@
+//! Shares the area beside a ring between tallies and the cards about the whole cluster.
+
+use quorate_core::i18n::Lang;
+use quorate_core::op::Key;
+use quorate_view::ClusterView;
+
+use super::marks::centered_text;
+use super::{GroupKind, GroupOwner, ShapeGroup, keys, load};
+use crate::geometry::Rect;
+use crate::geometry::outline::Outline;
+use crate::layout::{StageLayout, TallyArea};
+use crate::picture::{ColorToken, Paint, Shape};
+use crate::text_metrics::{MIN_FONT_SIZE, ellipsize, first_fitting};
+
+const CORNER_RADIUS: f64 = 11.0;
+const LINE_HEIGHT: f64 = 27.0;
+const LINE_FONT_SIZE: f64 = 16.0;
+const PADDING: f64 = 6.0;
+/// The card of the keys and two tallies.
+const MAX_CARDS: usize = 3;
+
+/// The places of the cards in one area.
+#[derive(Default)]
+pub(super) struct CardPlaces {
+    throughput: Option<Rect>,
+    keys: Option<Rect>,
+    pub tallies: Vec<Rect>,
+}
+
+impl CardPlaces {
+    /// Divides an area in which `tallies` want a place. A load test shows none. If there is room
+    /// for only one card, the keys give way, since the status names those without a quorum.
+    pub(super) fn new(cluster: &ClusterView, area: TallyArea, tallies: usize) -> CardPlaces {
+        let mut places = CardPlaces::default();
+        let has_keys = cluster.shards.is_some();
+        if cluster.load.is_some() {
+            let is_first = area.collectors == cluster.sides[0].nodes;
+            let count = usize::from(is_first) + usize::from(has_keys);
+            let mut cards = area.cards(count).into_iter();
+            places.throughput = is_first.then(|| cards.next()).flatten();
+            places.keys = cards.next();
+        } else if has_keys {
+            let mut cards = area.cards(MAX_CARDS);
+            places.keys = (cards.len() > 1 || tallies == 0).then(|| cards.remove(0));
+            cards.truncate(tallies);
+            places.tallies = cards;
+        } else {
+            places.tallies = area.cards(tallies);
+        }
+        places
+    }
+}
+
+/// Draws the throughput, and the keys of each side.
+pub(super) fn draw(
+    cluster: &ClusterView,
+    layout: &StageLayout,
+    selected: Option<Key>,
+    lang: Lang,
+) -> Vec<ShapeGroup> {
+    let mut groups = Vec::new();
+    for area in &layout.tally_areas {
+        let tallies = cluster.spotlight.tallies.iter();
+        let tallies = tallies.filter(|shown| area.collectors.contains(shown.tally.collector));
+        let places = CardPlaces::new(cluster, *area, tallies.count());
+        if let (Some(load), Some(bounds)) = (&cluster.load, places.throughput) {
+            groups.push(load::draw_throughput(load, bounds, lang));
+        }
+        let mut sides = cluster.sides.iter();
+        let side = sides.position(|side| side.nodes == area.collectors);
+        if let (Some(shards), Some(side), Some(bounds)) = (&cluster.shards, side, places.keys) {
+            groups.push(keys::draw_card(&shards.sides[side], selected, bounds, lang));
+        }
+    }
+    groups
+}
+
+/// Returns a card with a title, and the areas of its middle and its last line.
+pub(super) fn card(
+    kind: GroupKind,
+    bounds: Rect,
+    title: &str,
+    border: ColorToken,
+) -> (ShapeGroup, Rect, Rect) {
+    let (header, rest) = bounds.split_top(LINE_HEIGHT);
+    let (middle, footer) = rest.split_top(rest.h - LINE_HEIGHT);
+    let paint = Paint::fill(ColorToken::Panel).with_stroke(border, 2.0);
+    let mut group = ShapeGroup::new(GroupOwner::Stage, kind)
+        .with_shape(Outline::Rect(bounds, CORNER_RADIUS), paint);
+    let title = card_line(header, title, ColorToken::Foreground);
+    group.shapes.push(title);
+    (group, middle, footer)
+}
+
+pub(super) fn card_line(area: Rect, text: &str, color: ColorToken) -> Shape {
+    let width = area.w - 2.0 * PADDING;
+    let (text, size) = first_fitting([text.to_owned()], LINE_FONT_SIZE, width)
+        .unwrap_or_else(|| (ellipsize(text, MIN_FONT_SIZE, width), MIN_FONT_SIZE));
+    centered_text(area.center(), &text, size, color)
+}

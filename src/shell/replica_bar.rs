@@ -1,0 +1,101 @@
+//! The row below the toolbar of a cluster that has shards, queues or data centers. It chooses the
+//! key and the replicas that requests use, and adds the spare node.
+
+use std::rc::Rc;
+
+use quorate_core::i18n::{Lang, render, t};
+use quorate_core::op::{AdminCommand, Key};
+use quorate_core::{key, msg};
+use quorate_protocol_api::params::{ParamKind, ParamValue};
+use quorate_protocol_api::placement::keys_label;
+use quorate_protocol_api::view_model::RoleKind;
+use quorate_session::{ActiveRun, Intent};
+use quorate_sim::action::Action;
+use quorate_view::shards::ShardView;
+use yew::prelude::*;
+
+use crate::context::{AppContext, Button};
+use crate::widgets::selected_index;
+
+/// Returns the row, or nothing for any other cluster.
+pub(crate) fn replica_bar(active: &ActiveRun, context: &AppContext) -> Html {
+    let (cluster, lang) = (&active.panels.cluster, context.lang);
+    let policy = if !cluster.datacenters.is_empty() {
+        "quorum_scope"
+    } else if cluster.shards.is_some() || cluster.load.is_some() {
+        "replica_selection"
+    } else {
+        return Html::default();
+    };
+    html! {
+        <div class="replica-bar" data-testid="replica-bar">
+            if let Some(shards) = &cluster.shards {
+                { key_picker(shards, active.request_key(), lang) }
+            }
+            <>{ policy_picker(active, policy, context) }</>
+            <>{ add_spare_button(active, lang) }</>
+        </div>
+    }
+}
+
+fn key_picker(shards: &ShardView, current: Key, lang: Lang) -> Html {
+    let button = |key: Key| {
+        let letter = key.letter().to_string();
+        let nodes = shards.replicas_of(key);
+        let hint = msg!("keys.choose.hint", key = letter.as_str(), nodes = nodes);
+        html! {
+            <Button key={key.0} id={format!("key-{letter}")} intent={Intent::SelectKey(key)}
+                pressed={key == current} hint={render(&hint, lang)}>{ letter }</Button>
+        }
+    };
+    let label = t(lang, key!("keys.choose"));
+    html! {
+        <div class="replica-control" role="group" aria-label={label}>
+            <span>{ label }</span>
+            <div class="segmented-control">{ for (0..Key::COUNT).map(Key).map(button) }</div>
+        </div>
+    }
+}
+
+/// Returns a picker that restarts the run with another choice for the parameter `id`.
+fn policy_picker(active: &ActiveRun, id: &'static str, context: &AppContext) -> Option<Html> {
+    let mut params = active.panels.protocol.params.iter();
+    let param = params.find(|param| param.id == id)?;
+    let ParamKind::Choice(choices) = &param.kind else {
+        return None;
+    };
+    let value_of = |choice: &str| ParamValue::Text(choice.to_owned());
+    let values: Vec<ParamValue> = choices.iter().map(|(choice, _)| value_of(choice)).collect();
+    let index = values.iter().position(|value| *value == param.value)?;
+    let scenario = Rc::clone(&active.initial_scenario);
+    let onchange = context.on_intent.reform(move |event: Event| {
+        let mut changed = (*scenario).clone();
+        changed.set_param(id, values[selected_index(&event)].clone());
+        Intent::OpenScenario(Rc::new(changed))
+    });
+    Some(html! {
+        <label class="replica-control" title={context.t(param.hint)}>
+            <span>{ context.t(param.name) }</span>
+            <select data-testid="replica-policy" data-selected-index={index.to_string()} {onchange}>
+                for (position, (choice, label)) in choices.iter().enumerate() {
+                    <option key={*choice} value={*choice} selected={position == index}>{ context.t(*label) }</option>
+                }
+            </select>
+        </label>
+    })
+}
+
+fn add_spare_button(active: &ActiveRun, lang: Lang) -> Option<Html> {
+    let handovers = &active.panels.protocol.handovers;
+    let node = handovers.first()?.to;
+    let is_spare = active.panels.cluster.nodes[node.index()].view.kind == RoleKind::NonVoter;
+    let keys = keys_label(handovers.iter().map(|handover| handover.key));
+    let hint = msg!("keys.add_spare.hint", node = node, keys = keys);
+    let command = AdminCommand::AddVoter(node);
+    Some(html! {
+        <Button id="add-spare" intent={Intent::ApplyAction(Action::Admin { node, command })}
+            disabled={!is_spare} hint={render(&hint, lang)}>
+            { render(&msg!("keys.add_spare", node = node), lang) }
+        </Button>
+    })
+}
