@@ -26,8 +26,8 @@ pub struct Preset {
     /// The time at which the scenario's captions end, or `None` if the scenario has no assertions.
     pub narration_end: Option<Micros>,
     pub scenario: Rc<Scenario>,
-    /// The scenario file, if it asks for a side-by-side comparison with another run.
-    pub comparison_file: Option<Rc<ScenarioFile>>,
+    /// The scenario file, if it has captions or asks for a side-by-side comparison with another run.
+    pub file: Option<Rc<ScenarioFile>>,
 }
 
 /// The presets of one protocol.
@@ -82,7 +82,7 @@ impl Presets {
                         is_known_failure: false,
                         narration_end: None,
                         scenario: Rc::new(sandbox::from_preset(scenario)),
-                        comparison_file: None,
+                        file: None,
                     })
                     .collect(),
                 scenarios: protocol_entries
@@ -93,7 +93,8 @@ impl Presets {
                         is_known_failure: file.known_failure,
                         narration_end: file.expect.as_ref().map(|expect| expect.until),
                         scenario: Rc::new(file.scenario()),
-                        comparison_file: file.compare_with.is_some().then(|| Rc::new(file.clone())),
+                        file: (file.compare_with.is_some() || !file.captions.is_empty())
+                            .then(|| Rc::new(file.clone())),
                     })
                     .collect(),
             }

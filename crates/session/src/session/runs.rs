@@ -122,7 +122,7 @@ impl Session {
                 self.active_run.comparison.side = side;
             }
         }
-        if let Some(file) = preset.and_then(|preset| preset.comparison_file) {
+        if let Some(file) = preset.and_then(|preset| preset.file) {
             self.compare_as_in(&file);
             self.active_run.source_file = Some(OpenedScenario::unchecked((*file).clone()));
         }

@@ -1,7 +1,10 @@
 //! Searching the library for textbook terms and for features of the app.
 
+use std::rc::Rc;
+
 use quorate_homework::task;
 use quorate_render::export::options::ExportKind;
+use quorate_run::catalog;
 use quorate_session::library::{self, LibraryResults, RunEntry};
 use quorate_session::share::ShareTab;
 use quorate_session::{Intent, Modal, Tool, View};
@@ -131,6 +134,16 @@ fn empty_query_lists_every_lesson_and_no_features() {
     let results = library::search(user.session.presets(), "");
     assert_eq!(results.lessons.len(), quorate_course::lesson::all().len());
     assert!(results.features.is_empty());
+}
+
+#[test]
+fn built_in_scenario_shows_its_captions() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::OpenTool(Tool::Library));
+    let scenario = catalog::by_id("register-lost-shards").expect("the scenario is built in");
+    user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
+    let caption = user.session.caption().expect("the file has captions");
+    assert!(caption.en.contains("its own quorum"), "{}", caption.en);
 }
 
 #[test]
