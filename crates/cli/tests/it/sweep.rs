@@ -51,7 +51,7 @@ fn statistics_match_reference_values() {
         "runs": 40, "requests": 820, "answered": 755, "fully_served_runs": 2, "reads": 398, "stale_reads": 0,
         "mean": 252_234, "median": 148_366, "p99": 1_671_483, "std_dev": 313_825,
         "violating_runs": 0, "reverting_runs": 0, "split_vote_runs": 5, "blocks": 0, "attacker_blocks": 0, "messages": 304.675,
-        "slowest_seed": 10, "violating_seed": null, "anomalous_seed": 1, "most_leaders_seed": null,
+        "slowest_seed": 10, "violating_seed": null, "anomalous_seed": 1, "most_leaders_seed": null, "capacity": null,
     });
     assert_eq!(report, expected);
 }

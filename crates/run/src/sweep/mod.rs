@@ -6,6 +6,7 @@
 
 pub mod experiment;
 mod totals;
+mod work;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
@@ -15,6 +16,7 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
+use self::work::Work;
 use crate::record::leader_terms;
 use crate::{PropertyState, PropertyStatus, build_protocol, open};
 
@@ -60,6 +62,7 @@ pub struct SeedResult {
     blocks: u32,
     /// How many of `blocks` were mined by the last node, which is the attacker if there is one.
     attacker_blocks: u32,
+    work: Work,
 }
 
 impl SeedResult {
@@ -131,6 +134,7 @@ impl Sweep {
             messages: run.messages_sent() - before,
             attacker_blocks: mined.count() as u32,
             blocks: blocks.len() as u32,
+            work: Work::from(&run.cursor().world.load()),
         })
     }
 }

@@ -7,6 +7,7 @@ use quorate_core::ids::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::SeedResult;
+use super::work::Work;
 
 /// Running totals over a set of seeds.
 ///
@@ -28,6 +29,9 @@ pub struct Totals {
     blocks: u64,
     attacker_blocks: u64,
     messages: u64,
+    /// Missing from the shards of version 1.0.
+    #[serde(default)]
+    work: Work,
     highest_latency: Option<Maximum>,
     most_leaders: Option<Maximum>,
     first_violating_seed: Option<u64>,
@@ -72,6 +76,7 @@ impl Totals {
             blocks: result.blocks.into(),
             attacker_blocks: result.attacker_blocks.into(),
             messages: result.messages.into(),
+            work: result.work.clone(),
             most_leaders: Some(maximum(result.leaders)),
             first_violating_seed: result.safety_violated.then_some(result.seed),
             first_anomalous_seed: result.is_anomalous().then_some(result.seed),
@@ -94,6 +99,7 @@ impl Totals {
             blocks,
             attacker_blocks,
             messages,
+            work,
             highest_latency,
             most_leaders,
             first_violating_seed,
@@ -113,6 +119,7 @@ impl Totals {
         self.blocks += blocks;
         self.attacker_blocks += attacker_blocks;
         self.messages += messages;
+        self.work.add(&work);
         self.highest_latency = self.highest_latency.max(highest_latency);
         self.most_leaders = self.most_leaders.max(most_leaders);
         self.first_violating_seed = lowest(self.first_violating_seed, first_violating_seed);
@@ -155,6 +162,7 @@ impl Totals {
             blocks: self.blocks,
             attacker_blocks: self.attacker_blocks,
             messages: self.messages as f64 / self.runs.max(1) as f64,
+            capacity: self.work.capacity(),
             slowest_seed: self.highest_latency.map(|maximum| maximum.seed.0),
             violating_seed: self.first_violating_seed,
             anomalous_seed: self.first_anomalous_seed,
@@ -211,6 +219,8 @@ pub struct SweepSummary {
     pub attacker_blocks: u64,
     /// Mean number of messages per run.
     pub messages: f64,
+    /// The requests per second that would saturate the busiest node, if work takes time.
+    pub capacity: Option<f64>,
     /// The seed with the highest latency.
     pub slowest_seed: Option<u64>,
     /// The lowest seed that violates a safety property.

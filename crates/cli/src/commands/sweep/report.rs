@@ -85,6 +85,9 @@ impl Shard {
             writeln!(out, "stale reads: {stale:.2}% of {}", summary.reads)?;
         }
         writeln!(out, "messages:    {:.1} per run", summary.messages)?;
+        if let Some(capacity) = summary.capacity {
+            writeln!(out, "capacity:    {capacity:.1} requests/s")?;
+        }
         writeln!(out, "violations:  {} runs", summary.violating_runs)?;
         for (seed, description) in [
             (summary.slowest_seed, "highest latency"),
