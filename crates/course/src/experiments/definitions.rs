@@ -15,7 +15,9 @@ use quorate_run::sweep::experiment::{
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 
-use super::scenarios::{read_at_ms, register_scenario, scenario_with_params, write_at_ms};
+use super::scenarios::{
+    SERVICE_MS, random_reads, read_at_ms, register_scenario, scenario_with_params, write_at_ms,
+};
 use crate::formulas::{chains, quorums};
 
 /// Defines a slider with its range and initial value.
@@ -40,7 +42,7 @@ const NODES: Slider = slider("nodes", key!("experiment.slider.nodes"), 1..=15, 5
 const MEAN_DELAY: Micros = Micros::from_millis(40);
 
 /// The experiments, in the order in which the app lists them.
-pub const EXPERIMENTS: [Experiment; 7] = [
+pub const EXPERIMENTS: [Experiment; 8] = [
     Experiment {
         id: "availability",
         question: key!("experiment.availability"),
@@ -211,6 +213,48 @@ pub const EXPERIMENTS: [Experiment; 7] = [
             estimate: |summary| Estimate {
                 value: summary.messages,
                 standard_error: 0.0,
+            },
+        },
+    },
+    Experiment {
+        id: "capacity",
+        question: key!("experiment.capacity"),
+        x_label: key!("experiment.nodes"),
+        y_label: key!("experiment.capacity.y_axis"),
+        unit: AxisUnit::Plain,
+        sliders: &[slider(
+            "replicas",
+            key!("experiment.slider.replicas"),
+            3..=12,
+            3,
+        )],
+        x_values: |_| (3..=12).collect(),
+        curves: &[
+            Curve {
+                accuracy: Accuracy::Exact,
+                name: key!("experiment.capacity.sharded"),
+                evaluate: |sliders, nodes| {
+                    quorums::capacity(nodes, sliders[0].min(nodes), SERVICE_MS)
+                },
+            },
+            Curve {
+                accuracy: Accuracy::Approximate,
+                name: key!("experiment.capacity.replicated"),
+                evaluate: |_, nodes| quorums::capacity(nodes, nodes, SERVICE_MS),
+            },
+        ],
+        simulation: MonteCarlo {
+            sweep: |sliders, nodes| random_reads(nodes, sliders[0].min(nodes)),
+            estimate: |summary| {
+                // The capacity is inversely proportional to the busiest node's share of the reads,
+                // so both have the same relative error.
+                let capacity = summary.capacity.unwrap_or_default();
+                let load = 1_000.0 / f64::from(SERVICE_MS) / capacity;
+                let variance = (1.0 - load).max(0.0) / (load * summary.answered.max(1) as f64);
+                Estimate {
+                    value: capacity,
+                    standard_error: capacity * libm::sqrt(variance),
+                }
             },
         },
     },

@@ -5,12 +5,16 @@ use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::quorum::majority;
 use quorate_run::catalog;
+use quorate_run::sweep::Sweep;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 
-/// The only key that the experiments access.
+/// The key of all scheduled requests.
 const KEY: Key = Key(0);
+
+/// The time that a replica needs for one read in [`random_reads`].
+pub(super) const SERVICE_MS: u32 = 10;
 
 /// Schedules a write of an arbitrary value.
 pub(super) fn write_at_ms(at_ms: u64) -> TimedAction {
@@ -63,4 +67,34 @@ pub(super) fn register_scenario(
     scenario.clients.timeout = Micros::from_millis(500);
     scenario.schedule = requests.to_vec();
     scenario
+}
+
+/// Builds a sweep in which a client reads random keys of a ring, each from a random majority of its
+/// replicas.
+///
+/// Capacity does not depend on the number of clients. With only one, a run can end between two
+/// reads, so that no work is counted for a read that has not finished.
+pub(super) fn random_reads(nodes: u32, replicas: u32) -> Sweep {
+    const READS: u64 = 30;
+    const DELAY_MS: u64 = 1;
+    const PAUSE_MS: u64 = 1;
+    let params = [
+        ("nodes", nodes),
+        ("replicas", replicas),
+        ("service_ms", SERVICE_MS),
+    ];
+    let mut scenario = scenario_with_params("register", &params);
+    for (id, choice) in [("placement", "ring"), ("replica_selection", "random")] {
+        let choice = ParamValue::Text(choice.to_owned());
+        scenario.params.insert(id.to_owned(), choice);
+    }
+    scenario.schedule.clear();
+    scenario.network.delay = Delay::Fixed(Micros::from_millis(DELAY_MS));
+    scenario.clients.count = 1;
+    scenario.clients.request_interval = Some(Micros::from_millis(PAUSE_MS));
+    scenario.clients.read_percent = 100;
+    scenario.clients.keys = Key::COUNT;
+    // A read makes one round trip to the coordinator, and one from there to the replicas.
+    let period_ms = 4 * DELAY_MS + u64::from(SERVICE_MS) + PAUSE_MS;
+    Sweep::new(scenario, Micros::from_millis(READS * period_ms))
 }

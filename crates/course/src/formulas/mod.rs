@@ -86,7 +86,7 @@ const NODES: FormulaParam = integer("nodes", 1, MAX_NODES, 5);
 /// The quorum size, where 0 means a majority.
 const QUORUM: FormulaParam = integer("need", 0, MAX_NODES, 0);
 
-pub const FORMULAS: [Formula; 9] = [
+pub const FORMULAS: [Formula; 10] = [
     Formula {
         id: "availability",
         description: key!("formula.availability"),
@@ -222,6 +222,21 @@ pub const FORMULAS: [Formula; 9] = [
             .into()
         },
     },
+    Formula {
+        id: "capacity",
+        description: key!("formula.capacity"),
+        assumptions: key!("formula.capacity.assumes"),
+        source: "Naor and Wool, The load, capacity, and availability of quorum systems, 1998",
+        params: &[
+            integer("nodes", 1, MAX_NODES, 9),
+            integer("replicas", 1, MAX_NODES, 3),
+            integer("service_ms", 1, 1_000, 10),
+        ],
+        compute: |args| {
+            let [nodes, replicas, service_ms] = unpack(args).map(as_u32);
+            quorums::capacity(nodes, replicas, service_ms)
+        },
+    },
 ];
 
 /// Returns the arguments as an array, so that a formula can bind them to names.
@@ -263,7 +278,7 @@ impl Formula {
         }
         // Quorum sizes and failure counts cannot exceed the cluster size.
         let nodes = self.params.iter().position(|param| param.id == "nodes");
-        let bounded_by_nodes = ["need", "read", "write", "down"];
+        let bounded_by_nodes = ["need", "read", "write", "down", "replicas"];
         for (param, value) in self.params.iter().zip(&values) {
             if bounded_by_nodes.contains(&param.id)
                 && nodes.is_some_and(|nodes| *value > values[nodes])

@@ -1,6 +1,8 @@
-//! Availability, latency, staleness and message cost of quorum systems.
+//! Availability, latency, staleness, message cost and capacity of quorum systems.
 //!
 //! Throughout, each node is up with probability `uptime`, independently of the others.
+
+use quorate_core::op::Key;
 
 /// Returns the binomial coefficient: the number of ways to choose `k` items out of `n`.
 pub(crate) fn binomial(n: u32, k: u32) -> f64 {
@@ -110,4 +112,25 @@ pub(crate) fn messages_with_leader(nodes: u32) -> u32 {
 /// message from every node to every other. The forwarded request doubles as the first node's vote.
 pub(crate) fn messages_among_peers(nodes: u32) -> u32 {
     2 + nodes * (nodes - 1)
+}
+
+/// Returns the *load*: the share of all reads in which the busiest node takes part.
+///
+/// The keys are equally popular and evenly spaced around a ring. Each is stored on `replicas`
+/// consecutive nodes, and a read asks a random majority of those.
+pub(crate) fn load(nodes: u32, replicas: u32) -> f64 {
+    let keys = u32::from(Key::COUNT);
+    let keys_on = |node: u32| {
+        let first_replicas = (0..keys).map(|key| (key * nodes).div_ceil(keys) % nodes);
+        first_replicas
+            .filter(|first| (node + nodes - first) % nodes < replicas)
+            .count()
+    };
+    let most_keys = (0..nodes).map(keys_on).max().unwrap_or(0);
+    most_keys as f64 / f64::from(keys) * f64::from(replicas / 2 + 1) / f64::from(replicas)
+}
+
+/// Returns the reads per second that saturate the busiest node, under the assumptions of [`load`].
+pub(crate) fn capacity(nodes: u32, replicas: u32, service_ms: u32) -> f64 {
+    1_000.0 / f64::from(service_ms) / load(nodes, replicas)
 }

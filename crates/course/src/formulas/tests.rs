@@ -120,6 +120,23 @@ fn weighted_and_grid_availability_match_brute_force() {
 }
 
 #[test]
+fn capacity_grows_with_sharding_but_not_with_replication() {
+    for (nodes, replicas, expected) in [
+        (1.0, 1.0, "100"),
+        (3.0, 3.0, "150"),
+        (9.0, 9.0, "180"),
+        (101.0, 101.0, "198"),
+        (6.0, 3.0, "300"),
+        (9.0, 3.0, "450"),
+        // Six keys cannot keep more nodes equally busy.
+        (12.0, 3.0, "450"),
+    ] {
+        let sizes = [("nodes", nodes), ("replicas", replicas)];
+        assert_value("capacity", &sizes, expected);
+    }
+}
+
+#[test]
 fn invalid_arguments_are_rejected() {
     let wait = Formula::find("wait").expect("the formula exists");
     let value = |id: &str, value| wait.evaluate(&[(id.to_owned(), value)]);
