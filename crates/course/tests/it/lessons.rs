@@ -320,3 +320,24 @@ fn minority_is_blocked_in_paxos_and_register() {
         );
     }
 }
+
+/// Assertions cannot refer to rates, so this checks those that the lesson on load quotes against
+/// the figure that the stage shows with each answer.
+#[test]
+fn request_rates_match_lesson() {
+    let lesson = find_lesson("load-and-sharding");
+    let quoted = [
+        (170.0, "About 170"),
+        (380.0, "About 380"),
+        (145.0, "Just under 150"),
+        (112.0, "about 112"),
+    ];
+    for (step, (expected, text)) in lesson.steps.iter().zip(quoted) {
+        assert!(step.question.outcome.en.contains(text), "{text}");
+        let mut run = open(&step.scenario).expect("the scenario is valid");
+        run.advance_to(step.question.until);
+        let load = run.cursor().world.load_at(step.question.until);
+        let rate = load.recent_throughput.expect("time has passed");
+        assert!((rate / expected - 1.0).abs() < 0.03, "{text}: {rate}");
+    }
+}
