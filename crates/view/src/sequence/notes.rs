@@ -158,7 +158,8 @@ impl StoryBuilder {
         }
     }
 
-    /// Adds a note outside of any story that can fold. Nodes that discard the same write share it.
+    /// Adds a note outside of any story that can fold. Nodes that discard the same write share it,
+    /// unless they have acted since.
     fn add_discard_note(&mut self, context: EventContext<'_>, node: NodeId, entry: LogCommand) {
         let text = msg!("sequence.discard", command = entry.command);
         let note = Note {
@@ -169,10 +170,15 @@ impl StoryBuilder {
             .stories_since_fault()
             .filter_map(|(index, story)| Some((index, story.rows.last()?.note()?)))
             .find(|(_, last)| self.detail == Detail::Summary && last.text == note.text);
-        match shared {
+        let actor = EndpointSet::from(Endpoint::Node(node));
+        let shared =
+            shared.filter(|(story, _)| self.stories_overtaking(*story, actor).next().is_none());
+        let place = match shared {
             Some((story, _)) => self.add_note_to(context, story, None, note),
             None => self.add_note(context, Topic::Other, None, note),
         };
+        // The node's reply must not move up past the note.
+        self.add_actors(place.story, actor);
     }
 
     /// Adds a note if a timeout causes `group` to be sent: a client's retry or the start of an

@@ -155,3 +155,22 @@ fn deposed_leader_is_not_shown_sending_a_write_that_it_has_discarded() {
         "{later:#?}"
     );
 }
+
+#[test]
+fn follower_discards_a_conflicting_entry_before_it_acknowledges_the_new_one() {
+    let mut run = settled_run("raft", 5);
+    let leader = run.newest_leader().expect("a leader has been elected");
+    let follower = NodeId((leader.0 + 1) % 5);
+    write_on_both_sides(&mut run, NodeSet::EMPTY.with(leader).with(follower));
+    advance_ms(&mut run, 5_000);
+    act(&mut run, Action::HealAll);
+    advance_ms(&mut run, 2_000);
+
+    let rows = super::rows_of(&run, Detail::Summary);
+    let texts = texts(&rows);
+    let healed = texts.iter().rposition(|text| text == "All links healed");
+    let discard = rows.iter().position(|row| is_note(row, NoteKind::Discard));
+    let between = &texts[healed.expect("the heal has a row")..discard.expect("it is discarded")];
+    let is_acknowledged = between.iter().any(|text| text.contains("success = true"));
+    assert!(!is_acknowledged, "{texts:#?}");
+}
