@@ -158,3 +158,22 @@ fn missing_scenario_exits_with_2() {
     let run = quorate(&["run", "missing.json"]).assert();
     run.code(2).stderr(contains("missing.json"));
 }
+
+#[test]
+fn placement_and_load_are_reported_only_where_they_apply() {
+    let report = |name: &str| {
+        let args = ["run", &scenario(name), "--json", "--until", "1000"];
+        quorate(&args).assert().json()
+    };
+    let sharded = report("register-sharded");
+    assert_eq!(sharded["placement"]["w"], json!([1, 2, 9]));
+    let load = &sharded["load"];
+    assert_eq!(load["throughput"].as_f64(), load["done"].as_f64());
+    assert!(load["capacity"].as_f64() > load["throughput"].as_f64());
+    assert!(load["mean_latency_us"].is_f64());
+    for field in ["served", "dropped", "queued", "utilization"] {
+        assert!(load["nodes"][8][field].is_number(), "{field}");
+    }
+    assert_eq!(report("register-stale-read").get("load"), None);
+    assert_eq!(report("raft-basic").get("placement"), None);
+}
