@@ -94,6 +94,8 @@ pub const PAGE: &[Metric] = &[
     metric("frame_ms_101", "Main-thread time per frame, 101 nodes, ms", None),
     metric("frame_ms_31", "Main-thread time per frame, 31 nodes, ms", None),
     metric("frame_ms_5", "Main-thread time per frame, 5 nodes, ms", None),
+    metric("sharded_fps", "Frame rate, nine shards and 16 clients, frames/s", Some(AtLeast(55.0))),
+    metric("sharded_frame_ms", "Main-thread time per frame, nine shards and 16 clients, ms", None),
     metric("flow_fps_31", "Frame rate in Flow, 31 nodes, frames/s", Some(AtLeast(55.0))),
     metric("flow_fps_101", "Frame rate in Flow, 101 nodes, frames/s", Some(AtLeast(55.0))),
     metric("flow_frame_ms_101", "Main-thread time per frame in Flow, 101 nodes, ms", None),

@@ -21,6 +21,15 @@ const busyCluster = (nodes, layout) => ({
   clients: { count: 1, request_interval: 100_000 },
 });
 
+/** Nine sharded nodes with queues, and 16 clients that read and write without a pause. */
+const SHARDED_CLUSTER = {
+  version: 2,
+  protocol: "register",
+  params: { nodes: 9, replicas: 3, placement: "ring", replica_selection: "random", service_ms: 10, timeout_ms: 10_000 },
+  network: { delay: { fixed: "1ms" } },
+  clients: { count: 16, timeout: "60s", request_interval: "1ms", read_percent: 50, keys: 6 },
+};
+
 /** Runs in the page. Drops a file with the given text on it. */
 function dropFile(text) {
   const dataTransfer = new DataTransfer();
@@ -55,12 +64,12 @@ async function samplePlayback(page) {
 }
 
 /** Plays a busy cluster in a new page, with the sequence diagram open. */
-const sampleCluster = (browser, baseURL, nodes, layout) =>
+const sampleCluster = (browser, baseURL, scenario) =>
   withNewPage(browser, { baseURL }, async (page) => {
     await openApp(page, EXPLORE);
-    await page.evaluate(dropFile, JSON.stringify(busyCluster(nodes, layout)));
+    await page.evaluate(dropFile, JSON.stringify(scenario));
     await waitForRun(page, (run) => run.inFlight > 0);
-    await expect(page.getByTestId(`node-${nodes}`)).toBeAttached();
+    await expect(page.getByTestId(`node-${scenario.params.nodes}`)).toBeAttached();
     await openTab(page, "sequence");
     await expect(page.getByTestId("sequence")).toBeVisible();
     const sample = await samplePlayback(page);
@@ -70,15 +79,18 @@ const sampleCluster = (browser, baseURL, nodes, layout) =>
 
 export async function measureFrames(browser, baseURL, baselineURL) {
   const cases = Object.keys(LAYOUTS).flatMap((layout) => CLUSTER_SIZES.map((nodes) => ({ layout, nodes, samples: [] })));
-  const baseline = [];
+  const [baseline, sharded] = [[], []];
   // Alternate between the builds under comparison, so that changes in machine load affect them
   // equally.
   for (let round = 0; round < SAMPLE_COUNT; round++) {
-    if (baselineURL) baseline.push(await sampleCluster(browser, baselineURL, 5, "ring"));
-    for (const { layout, nodes, samples } of cases) samples.push(await sampleCluster(browser, baseURL, nodes, layout));
+    if (baselineURL) baseline.push(await sampleCluster(browser, baselineURL, busyCluster(5, "ring")));
+    for (const { layout, nodes, samples } of cases) samples.push(await sampleCluster(browser, baseURL, busyCluster(nodes, layout)));
+    sharded.push(await sampleCluster(browser, baseURL, SHARDED_CLUSTER));
   }
   const frameMs = (samples) => median(samples.map((sample) => sample.frameMs));
   if (baselineURL) report("baseline_frame_ms_5", frameMs(baseline));
+  report("sharded_frame_ms", frameMs(sharded));
+  report("sharded_fps", median(sharded.map(({ fps }) => fps)));
   for (const { layout, nodes, samples } of cases) {
     const prefix = LAYOUTS[layout];
     report(`${prefix}frame_ms_${nodes}`, frameMs(samples));
