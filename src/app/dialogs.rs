@@ -12,7 +12,6 @@ use super::App;
 use super::files::lint_warnings;
 use crate::context::Button;
 use crate::course::{LectureEditor, LessonCard, SlideList, challenge_banner};
-use crate::diagram::DiagramView;
 use crate::dialogs::branches::{BranchTree, BranchesDialog};
 use crate::dialogs::help::HelpDialog;
 use crate::dialogs::progress::ProgressDialog;
@@ -24,16 +23,6 @@ use crate::library::Library;
 use crate::search::dialog::SearchDialog;
 
 impl App {
-    /// Renders the full-size space-time diagram.
-    pub(super) fn diagram(&self) -> Html {
-        let session = &self.session;
-        let cluster = &session.active_run().panels.cluster;
-        html! {
-            <DiagramView handle={self.diagram.clone()} stage={self.stage.clone()}
-                nodes={cluster.nodes.len()} clients={cluster.clients.len()} />
-        }
-    }
-
     /// Renders the quorum intersection view, which replaces the stage while open.
     pub(super) fn intersection(&self) -> Html {
         let session = &self.session;

@@ -66,7 +66,6 @@ impl App {
             }
             BrowserEffect::RunReplaced => {
                 self.timeline.reset();
-                self.diagram.reset();
                 if let Some(parent) = &mut self.parent {
                     parent.last_posted = LastPosted::default();
                 }

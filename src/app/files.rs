@@ -32,11 +32,7 @@ impl App {
             lang: session.lang(),
             theme: self.picture_theme(),
             layout: session.active_run().layout,
-            window: if session.has_diagram() {
-                self.diagram.window()
-            } else {
-                self.timeline.window()
-            },
+            window: self.timeline.window(),
             pending_quiz_at: session.active_run().hidden().question_time(),
         };
         self.exporter.refresh(session, export_context);

@@ -116,9 +116,6 @@ impl App {
         self.post_state_changes();
         self.update_speaker();
         let active = self.session.active_run();
-        if self.session.has_diagram() {
-            self.diagram.paint(active.run());
-        }
         self.sequence.paint(active.focused().run());
     }
 }

@@ -35,12 +35,12 @@ use yew::prelude::*;
 
 use crate::browser::file_io::{self, FilePicker};
 use crate::browser::{clipboard, crash, download, prefs, url};
-use crate::diagram::DiagramHandle;
 use crate::files::export::Exporter;
 use crate::sequence::SequenceHandle;
 use crate::shell;
 use crate::speaker::SpeakerMessage;
 use crate::stage::StageHandle;
+use crate::timeline::TimelineHandle;
 use crate::worker::pool::{JobHandle, WorkerPool};
 use deferred::DEFERRED;
 use embedded::ParentWindow;
@@ -94,8 +94,7 @@ pub struct App {
     stage: StageHandle,
     /// The second stage, when two runs are compared.
     second_stage: StageHandle,
-    timeline: DiagramHandle,
-    diagram: DiagramHandle,
+    timeline: TimelineHandle,
     sequence: SequenceHandle,
     on_copy_sequence: Callback<Callback<bool>>,
     /// The element that shows the simulated time.
@@ -172,8 +171,7 @@ impl Component for App {
             session,
             stage: StageHandle::default(),
             second_stage: StageHandle::default(),
-            timeline: DiagramHandle::default(),
-            diagram: DiagramHandle::default(),
+            timeline: TimelineHandle::default(),
             sequence: SequenceHandle::default(),
             on_copy_sequence: scope.callback(Msg::CopySequence),
             clock: NodeRef::default(),
@@ -316,20 +314,14 @@ impl App {
         self.dispatch(Intent::Download(DownloadIntent::Finished))
     }
 
-    /// Registers the repaint callbacks, and makes the diagram highlight the object that is hovered
-    /// on the stage.
+    /// Registers the repaint callbacks.
     fn connect_handles(&self) {
         let repaint = self.scope.callback(|()| Msg::Repaint);
         for stage in [&self.stage, &self.second_stage] {
             stage.on_repaint(repaint.clone());
         }
-        for diagram in [&self.timeline, &self.diagram] {
-            diagram.on_repaint(repaint.clone());
-        }
+        self.timeline.on_repaint(repaint.clone());
         self.sequence.on_repaint(repaint);
-        let diagram = self.diagram.clone();
-        let highlight = Callback::from(move |target| diagram.highlight(target));
-        self.stage.on_hover(highlight);
     }
 
     /// Applies `intent` to the session. Always returns `true`, to request a render.
@@ -379,6 +371,5 @@ impl App {
         self.stage.theme_changed();
         self.second_stage.theme_changed();
         self.timeline.theme_changed();
-        self.diagram.theme_changed();
     }
 }

@@ -58,7 +58,7 @@ impl App {
         let id = tab_id(tab);
         html! {
             <aside class="side-panel" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.label"))}>
-                <div key="head" class="side-panel-head" hidden={!has_tabs && tab == Panel::Sequence}>
+                <div key="head" class="side-panel-head" hidden={self.session.view() == View::Present && tab == Panel::Sequence}>
                     if has_tabs { <TabList selected={tab} /> }
                     <Button id="panel-close" class="quiet square" intent={Intent::Panel(None)} label={t(lang, key!("dialog.close"))}>
                         { outline_icon(Icon::Close) }

@@ -8,9 +8,9 @@ use yew::prelude::*;
 use super::App;
 use crate::context::Button;
 use crate::course::{slide_text, step_counter};
-use crate::diagram::TimelineView;
 use crate::figure::figure_status;
 use crate::shell::{PlaybackControls, StatusLineView};
+use crate::timeline::TimelineView;
 use crate::widgets::icons::{Icon, outline_icon};
 
 impl App {

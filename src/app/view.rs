@@ -66,7 +66,6 @@ impl App {
         let class = classes!(
             "app",
             self.is_panel_docked().then_some("with-panel"),
-            session.has_diagram().then_some("with-diagram"),
             (self.presentation.controls_visible || session.is_menu_open())
                 .then_some("pointer-active"),
             session.presentation().blacked_out.then_some("blacked-out"),
@@ -99,7 +98,6 @@ impl App {
                     if view == View::Explore { { replica_bar(session.active_run(), &self.context()) } }
                     { self.caption_area(Html::default()) }
                     { self.stages() }
-                    { if session.has_diagram() { self.deferred(|code| code.diagram) } else { Html::default() } }
                     if intro_prompt.is_none() { { self.deferred(|code| code.panels) } }
                 </main>
                 if let Some(prompt) = intro_prompt {

@@ -1,12 +1,11 @@
 //! The buttons below the sequence diagram.
 
 use quorate_core::key;
-use quorate_session::{Intent, Tool};
 use quorate_view::sequence::Detail;
 use yew::prelude::*;
 
 use super::SequenceHandle;
-use crate::context::{Button, use_app_context};
+use crate::context::use_app_context;
 use crate::widgets::CopyMermaid;
 
 #[derive(PartialEq, Properties)]
@@ -36,9 +35,6 @@ pub(super) fn Footer(props: &FooterProps) -> Html {
                 { context.t(key!("sequence.every_message")) }
             </button>
             <CopyMermaid id="sequence-copy" on_copy={props.on_copy.clone()} />
-            <Button id="sequence-spacetime" class="small" intent={Intent::OpenTool(Tool::SpacetimeDiagram)}>
-                { context.t(key!("sequence.spacetime")) }
-            </Button>
         </div>
     }
 }

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use quorate_core::ids::NodeSet;
 use quorate_render::geometry::Point;
-use quorate_render::interaction::hit::HitTarget;
 use quorate_run::{MessageId, Run};
 use yew::Callback;
 
@@ -21,7 +20,6 @@ pub(crate) struct StageHandle(Rc<Inner>);
 struct Inner {
     painter: RefCell<StagePainter>,
     on_repaint: RefCell<Option<Callback<()>>>,
-    on_hover: RefCell<Option<Callback<Option<HitTarget>>>>,
 }
 
 impl PartialEq for StageHandle {
@@ -46,28 +44,10 @@ impl StageHandle {
         self.update_painter(|painter| painter.palette = Palette::read("--stage"));
     }
 
-    /// Sets the callback that receives the element under the pointer.
-    pub(crate) fn on_hover(&self, callback: Callback<Option<HitTarget>>) {
-        *self.0.on_hover.borrow_mut() = Some(callback);
-    }
-
-    pub(super) fn emit_hover(&self, target: Option<HitTarget>) {
-        if let Some(callback) = &*self.0.on_hover.borrow() {
-            callback.emit(target);
-        }
-    }
-
     /// Marks the nodes whose state differs in the other run of a side-by-side comparison.
     pub(crate) fn mark_differing(&self, nodes: NodeSet) {
         if self.0.painter.borrow().differing != nodes {
             self.update_painter(|painter| painter.differing = nodes);
-        }
-    }
-
-    /// Highlights the element that is hovered in the diagram.
-    pub(crate) fn highlight(&self, target: Option<HitTarget>) {
-        if self.0.painter.borrow().diagram_hover != target {
-            self.update_painter(|painter| painter.diagram_hover = target);
         }
     }
 

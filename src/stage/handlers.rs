@@ -208,11 +208,9 @@ impl StageHandlers {
         );
     }
 
-    /// Reports the hovered element, and sets the cursor style if it is selectable.
+    /// Sets the cursor style if the hovered element is selectable.
     fn update_hover(&self, p: Point) {
-        let target = self.hit_test(p, HitTolerance::MOUSE);
-        self.handle.emit_hover(target);
-        let is_hovering = target.is_some();
+        let is_hovering = self.hit_test(p, HitTolerance::MOUSE).is_some();
         if let Some(wrapper) = self.wrapper.cast::<Element>()
             && wrapper.has_attribute("data-hovering") != is_hovering
         {

@@ -3,10 +3,9 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_render::geometry::Point;
 use quorate_render::geometry::outline::Outline;
-use quorate_render::interaction::hit::HitTarget;
 use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Paint};
 use quorate_render::stage::{DrawContext, Foreground, MESSAGE_RADIUS, MessageLayer, Ripple};
@@ -23,8 +22,6 @@ pub(crate) struct StagePainter {
     pub palette: Palette,
     pub selected: Option<MessageId>,
     pub selected_node: Option<NodeId>,
-    /// The element hovered in the diagram.
-    pub diagram_hover: Option<HitTarget>,
     /// The nodes whose state differs in the other run of a side-by-side comparison.
     pub differing: NodeSet,
     pub reduced_motion: bool,
@@ -66,27 +63,19 @@ impl StagePainter {
             return;
         }
         self.is_blank = is_blank;
-        let endpoint_ring = |endpoint: Endpoint| layout.ring_around(endpoint);
         let message_ring = |message_id: MessageId| {
             let mut positions = self.layer.positions.iter();
             let (_, center) = positions.find(|(id, _)| *id == message_id)?;
             Some(Outline::Circle(*center, MESSAGE_RADIUS + 5.5))
         };
-        let diagram_hover = self.diagram_hover.and_then(|target| match target {
-            HitTarget::Message(message_id) => message_ring(message_id),
-            HitTarget::Node(node) => endpoint_ring(node.into()),
-            HitTarget::Client(client) => endpoint_ring(client.into()),
-            HitTarget::Link(..) => None,
-        });
         let selected = self.selected.and_then(message_ring);
         let differing = self.differing.iter();
-        let differing = differing.filter_map(|node| endpoint_ring(node.into()));
+        let differing = differing.filter_map(|node| layout.ring_around(node.into()));
         let dashed = Paint::line(ColorToken::Pending, 3.0).dashed(&[3.0, 5.0]);
         let rings = selected
             .map(|ring| (ring, Paint::line(ColorToken::Foreground, 2.0)))
             .into_iter()
-            .chain(differing.map(|ring| (ring, dashed)))
-            .chain(diagram_hover.map(|ring| (ring, Paint::line(ColorToken::Accent, 3.0))));
+            .chain(differing.map(|ring| (ring, dashed)));
         for (ring, paint) in rings {
             picture.draw(ring, paint);
         }

@@ -69,7 +69,7 @@ const VIEW_SCENES = {
     await press(page, "Escape", "y", "y");
   }),
   compare: runScene((page) => press(page, "c")),
-  diagram: runScene((page) => press(page, "d", "0")),
+  sequence: runScene((page) => press(page, "d")),
   library: async (page, capture) => {
     await openApp(page);
     await press(page, "/");

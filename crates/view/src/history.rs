@@ -140,17 +140,6 @@ pub(crate) fn every_nth_arrow(run: &Run, from: Micros, to: Micros, stride: u32) 
         .collect()
 }
 
-/// Returns the median network delay of the messages sent shortly before the cursor, if any.
-pub fn typical_message_delay(run: &Run) -> Option<Micros> {
-    const SAMPLE_SIZE: usize = 64;
-    let recent = run.trace().latest_messages(run.cursor().at, SAMPLE_SIZE);
-    let mut delays: Vec<Micros> = recent
-        .map(|message| message.due.saturating_sub(message.sent_at))
-        .collect();
-    delays.sort();
-    delays.get(delays.len() / 2).copied()
-}
-
 /// Returns the notable events, fault intervals and leader terms that overlap `from..=to`.
 pub fn timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
     let markers = run

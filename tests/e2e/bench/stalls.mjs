@@ -24,7 +24,7 @@ async function openLink(page, link) {
   await press(page, "Escape");
 }
 
-/** Plays at full speed, steps back, seeks to the start and the end, and opens the space-time diagram. */
+/** Plays at full speed, steps back, seeks to the start and the end, and opens the sequence diagram. */
 async function playAndSeek(page) {
   await pause(page);
   await setMaxSpeed(page);

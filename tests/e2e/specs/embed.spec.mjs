@@ -192,7 +192,7 @@ test("a frame handles playback keys and ignores other shortcuts and dropped file
 
   await press(page, ..."bcdefsvwlt/?", "ArrowRight");
   await host.receive("position", ({ position }) => position.ms > 0);
-  await expect(frame.locator("dialog[open], .with-diagram, .compared-runs, [data-testid=partition-prompt], [data-view]")).toHaveCount(0);
+  await expect(frame.locator("dialog[open], [data-testid=panel], .compared-runs, [data-testid=partition-prompt], [data-view]")).toHaveCount(0);
   await expect(frame.locator("html")).toHaveAttribute("lang", "en");
   const storedKeys = await frame.locator("html").evaluate(() => Object.keys(localStorage));
   expect(storedKeys.filter((key) => /lang|theme|lectures/.test(key))).toEqual([]);

@@ -81,10 +81,6 @@ test("the sequence diagram follows the run, seeks and copies itself as Mermaid",
   });
   await waitForRun(page, ({ step }) => step < afterClick.step);
   await expect(rows).toHaveCount(1);
-
-  await page.getByTestId("sequence-spacetime").click();
-  await expect(page.getByTestId("diagram")).toBeVisible();
-  await expect(list).toHaveCount(0);
 });
 
 test("an older request unfolds by click and by keyboard", async ({ page }) => {

@@ -8,9 +8,7 @@ mod presentation;
 use std::rc::Rc;
 
 use quorate_content::bundle::{self, Bundled};
-use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::LocalizedString;
-use quorate_core::op::Command;
 use quorate_run::catalog;
 use quorate_sim::scenario::Scenario;
 use serde::Deserialize;
@@ -74,53 +72,6 @@ pub struct PartitionTest {
     pub lost: u32,
 }
 
-/// The client history recorded while replaying a scenario's schedule against real servers.
-#[derive(Deserialize, PartialEq, Debug)]
-#[serde(deny_unknown_fields)]
-pub struct RecordedHistory {
-    /// The id of the built-in scenario.
-    scenario: String,
-    /// The server version and relevant settings.
-    pub setup: String,
-    /// The date, such as `2026-12-23`.
-    pub date: String,
-    /// Real seconds per scenario second. Real servers have longer timeouts than simulated ones.
-    pub time_scale: f64,
-    /// The operations, in scenario time.
-    pub operations: Vec<RecordedOp>,
-}
-
-/// One operation in a recorded client history.
-#[derive(Deserialize, PartialEq, Debug)]
-#[serde(deny_unknown_fields)]
-pub struct RecordedOp {
-    pub client: ClientId,
-    pub command: Command,
-    pub called_at: Micros,
-    pub returned_at: Micros,
-    pub outcome: RecordedOutcome,
-    /// The value returned by a read.
-    #[serde(default)]
-    pub value: Option<u32>,
-}
-
-#[derive(Clone, Copy, Deserialize, PartialEq, Eq, Debug)]
-#[serde(rename_all = "snake_case")]
-pub enum RecordedOutcome {
-    Done,
-    /// The request was rejected or timed out.
-    Failed,
-}
-
-impl RecordedHistory {
-    /// Returns the recording made for exactly this scenario, if any.
-    pub fn for_scenario(scenario: &Scenario) -> Option<&'static RecordedHistory> {
-        let mut recordings = RECORDINGS.iter();
-        let (_, recorded) = recordings.find(|(replayed, _)| replayed == scenario)?;
-        Some(recorded)
-    }
-}
-
 /// A claim made by one of the source articles, and its fact check.
 #[derive(Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
@@ -155,18 +106,6 @@ pub static USE_CASES: Bundled<Vec<RealSystem>> =
     Bundled::new(|| bundle::parse_list("library/uses"));
 static PARTITION_TESTS: Bundled<Vec<PartitionTest>> =
     Bundled::new(|| bundle::parse_list("library/tried"));
-/// Each recording with the scenario that it replays.
-static RECORDINGS: Bundled<Vec<(Scenario, RecordedHistory)>> = Bundled::new(|| {
-    let recordings: Vec<RecordedHistory> = bundle::parse_list("library/recorded");
-    let with_scenario = |recorded: RecordedHistory| {
-        let scenario = catalog::by_id(&recorded.scenario);
-        (
-            scenario.expect("recordings refer to built-in scenarios"),
-            recorded,
-        )
-    };
-    recordings.into_iter().map(with_scenario).collect()
-});
 pub static CLAIMS: Bundled<Vec<Claim>> = Bundled::new(|| bundle::parse_list("library/claims"));
 
 impl RealSystem {
@@ -227,8 +166,6 @@ fn resolve_demo(name: &str) -> Option<DemoRef> {
 
 #[cfg(test)]
 mod tests {
-    use quorate_run::ClientOp;
-
     use super::*;
 
     #[test]
@@ -243,48 +180,6 @@ mod tests {
         for (id, demo) in systems.chain(claim_demos).chain(code_demos) {
             let found = demo.as_deref().map(resolve_demo);
             assert_ne!(found, Some(None), "{id}: unknown demo {demo:?}");
-        }
-    }
-
-    /// The simulation must acknowledge the same operations as the real servers and return the same
-    /// final reads.
-    #[test]
-    fn simulated_histories_match_real_servers() {
-        /// This scenario depends on unlucky timing that did not occur on the real servers, as its
-        /// description notes.
-        const TIMING_DEPENDENT: &str = "zab-sync-deposed-leader";
-        for (scenario, recorded) in RECORDINGS
-            .iter()
-            .filter(|(_, recording)| recording.scenario != TIMING_DEPENDENT)
-        {
-            let mut run = quorate_run::open(scenario).expect("built-in scenarios are valid");
-            run.advance_to(Micros::from_millis(20_000));
-            let simulated = run.history(usize::MAX);
-            for real in &recorded.operations {
-                let is_same_op = |other: &&RecordedOp| {
-                    (other.client, other.command) == (real.client, real.command)
-                };
-                // Clients may repeat an operation until its result changes. Compare only the last
-                // attempt.
-                if recorded.operations.iter().rfind(is_same_op) != Some(real) {
-                    continue;
-                }
-                let is_same_op =
-                    |op: &&ClientOp| (op.client, op.command) == (real.client, real.command);
-                let simulated_op = simulated
-                    .iter()
-                    .rfind(is_same_op)
-                    .expect("the scenario schedules every recorded operation");
-                let (outcome, value) = simulated_op.outcome();
-                let is_done = real.outcome == RecordedOutcome::Done;
-                assert_eq!(
-                    outcome == "done",
-                    is_done,
-                    "{}: {real:?}",
-                    recorded.scenario
-                );
-                assert_eq!(value, real.value, "{}: {real:?}", recorded.scenario);
-            }
         }
     }
 

@@ -6,4 +6,5 @@ mod lessons;
 mod nakamoto;
 mod practice;
 mod presentations;
+mod real_servers;
 mod vote_counts;

@@ -1,15 +1,14 @@
 //! Draws the layers of a space-time diagram: lifelines, shaded bands for faults, message arrows,
 //! symbols for notable events (*markers*) and labels.
 //!
-//! *Background* messages are periodic ones, such as heartbeats. When the user selects an event,
-//! everything else is colored by its happens-before relation to that event.
+//! *Background* messages are periodic ones, such as heartbeats.
 
 use quorate_core::i18n::{format_duration, render, render_capitalized};
 use quorate_core::ids::{Endpoint, Micros};
 use quorate_core::localized::LocalizedMsg;
 use quorate_run::{LeaderTerm, endpoint_label};
 use quorate_view::FaultInterval;
-use quorate_view::spacetime::{CausalRelation, DiagramEvent, DiagramEventKind, MessageEdge};
+use quorate_view::spacetime::{DiagramEvent, MessageEdge};
 
 use super::{DiagramConfig, DiagramOptions, MessageArrow};
 use crate::diagram::spacetime::{BAND_HEIGHT, BAND_TOP, FOOTER_HEIGHT, Lifelines};
@@ -19,7 +18,7 @@ use crate::text_metrics::text_width;
 
 /// With more arrows than this, they are drawn thin and without heads.
 const MAX_ARROWHEADS: usize = 400;
-/// With more events than this, only those related to the selection are drawn.
+/// With more events than this, none is drawn.
 const MAX_EVENT_DOTS: usize = 1_500;
 const MAX_LABELS: usize = 120;
 /// The lifeline spacing needed to fit labels between the lines.
@@ -34,10 +33,6 @@ const MAX_COLLAPSE_GAP: f64 = 30.0;
 enum Emphasis {
     Faint,
     Normal,
-    /// The message happened before the selected event.
-    Cause,
-    /// The message happened after the selected event.
-    Effect,
 }
 
 pub(crate) struct DiagramPainter<'a> {
@@ -46,7 +41,7 @@ pub(crate) struct DiagramPainter<'a> {
     pub occupied: Vec<Rect>,
     pub lifelines: Lifelines,
     pub config: &'a DiagramConfig,
-    pub options: DiagramOptions<'a>,
+    pub options: DiagramOptions,
 }
 
 impl DiagramPainter<'_> {
@@ -210,33 +205,20 @@ impl DiagramPainter<'_> {
         // one shape.
         let mut strokes: Vec<(Emphasis, ColorToken, &MessageArrow)> = arrows
             .iter()
-            .map(
-                |arrow| match self.options.message_relation(&arrow.message) {
-                    Some(CausalRelation::Concurrent) => {
-                        (Emphasis::Faint, ColorToken::Border, arrow)
-                    }
-                    Some(CausalRelation::After) => (Emphasis::Effect, ColorToken::Success, arrow),
-                    Some(_) => (Emphasis::Cause, ColorToken::Accent, arrow),
-                    None => {
-                        let is_faint = is_crowded || arrow.message.arrow.background;
-                        let emphasis = if is_faint {
-                            Emphasis::Faint
-                        } else {
-                            Emphasis::Normal
-                        };
-                        (emphasis, arrow.color(), arrow)
-                    }
-                },
-            )
+            .map(|arrow| {
+                let emphasis = if is_crowded || arrow.message.arrow.background {
+                    Emphasis::Faint
+                } else {
+                    Emphasis::Normal
+                };
+                (emphasis, arrow.color(), arrow)
+            })
             .collect();
         strokes.sort_by_key(|(emphasis, color, _)| (*emphasis, *color));
         for (emphasis, color, arrow) in &strokes {
             match emphasis {
                 Emphasis::Faint => self.picture.line(arrow.from, arrow.to, *color, 0.9),
                 Emphasis::Normal => self.picture.line(arrow.from, arrow.to, *color, 1.6),
-                Emphasis::Cause => self.picture.line(arrow.from, arrow.to, *color, 2.2),
-                // Dashed, so that color is not the only cue.
-                Emphasis::Effect => self.picture.dashed_line(arrow.from, arrow.to, *color, 2.2),
             }
         }
         for (_, _, arrow) in strokes
@@ -253,57 +235,30 @@ impl DiagramPainter<'_> {
         }
     }
 
-    pub(crate) fn draw_events(&mut self, events: &[(Point, DiagramEvent)]) {
-        let is_crowded = events.len() > MAX_EVENT_DOTS || self.lifelines.marker_radius() <= 3.0;
-        for (position, event) in events {
-            let position = *position;
-            match (
-                self.options.event_relation(event.endpoint, event.step),
-                event.kind,
-            ) {
-                (None | Some(CausalRelation::Concurrent), _) if is_crowded => {}
-                (Some(CausalRelation::Selected), _) => {
-                    self.picture.circle(
-                        position,
-                        6.5,
-                        ColorToken::Background,
-                        ColorToken::Accent,
-                        2.5,
-                    );
-                }
-                (Some(CausalRelation::After), _) => {
-                    self.picture.circle(
-                        position,
-                        3.6,
-                        ColorToken::Background,
-                        ColorToken::Success,
-                        1.6,
-                    );
-                }
-                (Some(CausalRelation::Before), _) => {
-                    self.picture
-                        .circle(position, 3.8, ColorToken::Accent, ColorToken::None, 0.0);
-                }
-                // A timer firing is a tick across the lifeline.
-                (_, DiagramEventKind::TimerFired) => {
-                    let half = point(0.0, 5.0);
-                    self.picture
-                        .line(position - half, position + half, ColorToken::Muted, 1.6);
-                }
-                _ => self
-                    .picture
-                    .circle(position, 2.2, ColorToken::Muted, ColorToken::None, 0.0),
+    /// Draws a timer as a tick across its lifeline, and any other event as a dot.
+    pub(crate) fn draw_events(&mut self, events: &[DiagramEvent]) {
+        if events.len() > MAX_EVENT_DOTS || self.lifelines.marker_radius() <= 3.0 {
+            return;
+        }
+        for event in events {
+            let x = self.lifelines.x(self.config.window, event.at);
+            let position = point(x, self.lifelines.y(event.endpoint));
+            if event.is_timer {
+                let half = point(0.0, 5.0);
+                self.picture
+                    .line(position - half, position + half, ColorToken::Muted, 1.6);
+            } else {
+                self.picture
+                    .circle(position, 2.2, ColorToken::Muted, ColorToken::None, 0.0);
             }
         }
     }
 
     /// Labels each arrow at the upper right of its middle, unless other text is already there.
     pub(crate) fn draw_labels(&mut self, arrows: &[MessageArrow], labels: &[LocalizedMsg]) {
-        let options = self.options;
-        let candidates = arrows.iter().filter(|arrow| {
-            !arrow.message.arrow.background
-                && options.message_relation(&arrow.message) != Some(CausalRelation::Concurrent)
-        });
+        let candidates = arrows
+            .iter()
+            .filter(|arrow| !arrow.message.arrow.background);
         let mut labeled = Vec::new();
         for arrow in candidates {
             // A broadcast is labeled only once.

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use quorate_view::spacetime::CausalRelation;
 use quorate_view::{MarkerKind, TimelineMarker};
 
 use super::drawing::DiagramPainter;
@@ -38,19 +37,6 @@ impl DiagramPainter<'_> {
             }
             _ => 5.0,
         };
-        // Markers concurrent with the selected event are grayed out.
-        let step = marker.position.step.saturating_sub(1);
-        let is_concurrent = marker
-            .endpoint
-            .and_then(|endpoint| self.options.event_relation(endpoint, step))
-            == Some(CausalRelation::Concurrent);
-        let color = |color| {
-            if is_concurrent {
-                ColorToken::Border
-            } else {
-                color
-            }
-        };
         let picture = &mut *self.picture;
         let strokes = |picture: &mut Picture, color, segments: &[[f64; 4]]| {
             for [x, y, to_x, to_y] in segments {
@@ -64,24 +50,20 @@ impl DiagramPainter<'_> {
             }
         };
         match marker.kind {
-            MarkerKind::Killed => picture.cross(position, r * 0.85, color(ColorToken::Danger)),
+            MarkerKind::Killed => picture.cross(position, r * 0.85, ColorToken::Danger),
             MarkerKind::GaveUp => {
                 picture.circle(
                     position,
                     r * 0.85,
                     ColorToken::Background,
-                    color(ColorToken::Danger),
+                    ColorToken::Danger,
                     1.8,
                 );
-                strokes(
-                    picture,
-                    color(ColorToken::Danger),
-                    &[[-0.7, 0.7, 0.7, -0.7]],
-                );
+                strokes(picture, ColorToken::Danger, &[[-0.7, 0.7, 0.7, -0.7]]);
             }
             MarkerKind::Paused => {
                 let bars = [[-0.5, -1.0, -0.5, 1.0], [0.5, -1.0, 0.5, 1.0]];
-                strokes(picture, color(ColorToken::Pending), &bars);
+                strokes(picture, ColorToken::Pending, &bars);
             }
             // A lightning bolt.
             MarkerKind::Fault => {
@@ -90,44 +72,44 @@ impl DiagramPainter<'_> {
                     [-0.55, 0.15, 0.5, 0.0],
                     [0.5, 0.0, -0.35, 1.2],
                 ];
-                strokes(picture, color(ColorToken::Danger), &bolt);
+                strokes(picture, ColorToken::Danger, &bolt);
             }
             // A flag.
             MarkerKind::RuleOverridden => {
-                let color = color(ColorToken::Danger);
+                let color = ColorToken::Danger;
                 strokes(picture, color, &[[0.0, 1.4, 0.0, -1.6]]);
                 picture.regular_polygon(position + point(r * 0.5, -r * 0.6), r, 3, RIGHT, color);
             }
             MarkerKind::Healed => {
                 strokes(
                     picture,
-                    color(ColorToken::Success),
+                    ColorToken::Success,
                     &[[-1.0, 0.0, 1.0, 0.0], [0.0, -1.0, 0.0, 1.0]],
                 );
             }
             MarkerKind::Answered => picture.circle(
                 position,
                 r * 0.9,
-                color(ColorToken::Client),
+                ColorToken::Client,
                 ColorToken::Background,
                 1.0,
             ),
             MarkerKind::Resumed => {
-                picture.regular_polygon(position, r * 1.15, 3, RIGHT, color(ColorToken::Pending));
+                picture.regular_polygon(position, r * 1.15, 3, RIGHT, ColorToken::Pending);
             }
             MarkerKind::Restarted => {
-                picture.regular_polygon(position, r * 1.15, 3, UP, color(ColorToken::Success));
+                picture.regular_polygon(position, r * 1.15, 3, UP, ColorToken::Success);
             }
             MarkerKind::Requested => {
-                picture.regular_polygon(position, r * 1.15, 3, DOWN, color(ColorToken::Client));
+                picture.regular_polygon(position, r * 1.15, 3, DOWN, ColorToken::Client);
             }
             MarkerKind::Decided => {
-                picture.regular_polygon(position, r * 1.25, 4, RIGHT, color(ColorToken::Success));
+                picture.regular_polygon(position, r * 1.25, 4, RIGHT, ColorToken::Success);
             }
             MarkerKind::AdminCommand => {
-                picture.regular_polygon(position, r, 5, UP, color(ColorToken::Accent));
+                picture.regular_polygon(position, r, 5, UP, ColorToken::Accent);
             }
-            MarkerKind::Elected => picture.star(position, r * 1.35, color(ColorToken::Accent)),
+            MarkerKind::Elected => picture.star(position, r * 1.35, ColorToken::Accent),
         }
     }
 }

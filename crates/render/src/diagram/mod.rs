@@ -1,23 +1,20 @@
 //! The space-time (Lamport) diagram of a run.
 //!
-//! The timeline below the stage, the full-size diagram and the SVG export all use this module.
+//! The SVG export draws it in full, and the timeline below the stage reduces it to a single line.
 //!
-//! A *step* is the index of an event in the run. A *marker* is a symbol for a notable event, such
-//! as a crash or an election.
+//! A *marker* is a symbol for a notable event, such as a crash or an election.
 
 mod drawing;
 mod markers;
 pub mod spacetime;
 pub mod timescale;
 
-use quorate_core::i18n::{Lang, TextKey};
-use quorate_core::ids::Endpoint;
+use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
-use quorate_view::spacetime::{CausalCone, CausalRelation, DiagramEvent, MessageEdge, Spacetime};
+use quorate_view::spacetime::{MessageEdge, Spacetime};
 use quorate_view::{MarkerKind, Timeline, TimelineMarker};
 
-use crate::geometry::{Point, Rect, distance_to_segment, point};
-use crate::interaction::hit::HitTarget;
+use crate::geometry::{Point, Rect, point};
 use crate::picture::{ColorToken, Picture};
 use drawing::{DiagramPainter, MIN_PITCH_FOR_LABELS};
 use spacetime::{DiagramSize, Lifelines};
@@ -43,56 +40,10 @@ impl DiagramConfig {
 
 /// Display options for a diagram.
 #[derive(Clone, Copy, Default)]
-pub struct DiagramOptions<'a> {
+pub struct DiagramOptions {
     pub lang: Lang,
     /// Whether background messages, such as heartbeats, are shown as counts instead of arrows.
     pub collapse_background: bool,
-    /// Message kinds to omit.
-    pub hidden_kinds: &'a [TextKey],
-    /// The happens-before relation to the selected event, if any.
-    pub causality: Option<&'a CausalCone>,
-}
-
-impl DiagramOptions<'_> {
-    fn is_shown(&self, message: &MessageEdge) -> bool {
-        // Messages that the selected event sent or received are never collapsed.
-        let touches_selection = |causality: &CausalCone| {
-            message.send_step == causality.step || message.receive_step == Some(causality.step)
-        };
-        (!self.collapse_background
-            || !message.arrow.background
-            || self.causality.is_some_and(touches_selection))
-            && !self.hidden_kinds.contains(&message.kind)
-    }
-
-    fn event_relation(&self, endpoint: Endpoint, step: u64) -> Option<CausalRelation> {
-        self.causality
-            .map(|causality| causality.relation(endpoint, step))
-    }
-
-    /// Classifies a message as happening before, after or concurrently with the selected event.
-    fn message_relation(&self, message: &MessageEdge) -> Option<CausalRelation> {
-        let sent = self.event_relation(message.arrow.from, message.send_step)?;
-        let received = message
-            .receive_step
-            .and_then(|step| self.event_relation(message.arrow.to, step));
-        Some(match (sent, received) {
-            (_, Some(CausalRelation::Before | CausalRelation::Selected)) => CausalRelation::Before,
-            (CausalRelation::After | CausalRelation::Selected, _) => CausalRelation::After,
-            _ => CausalRelation::Concurrent,
-        })
-    }
-}
-
-/// The result of hit testing a diagram.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub enum DiagramHit {
-    Event(DiagramEvent),
-    Message(MessageEdge),
-    /// An index into [`Diagram::markers`].
-    Marker(usize),
-    /// The name at the start of a lifeline.
-    Lifeline(Endpoint),
 }
 
 /// A message arrow, clipped to the visible time range.
@@ -110,7 +61,6 @@ pub struct MessageArrow {
 pub struct Diagram {
     pub picture: Picture,
     pub arrows: Vec<MessageArrow>,
-    pub events: Vec<(Point, DiagramEvent)>,
     /// The position of each timeline event, such as a crash or an election.
     pub markers: Vec<(Point, TimelineMarker)>,
 }
@@ -120,7 +70,7 @@ impl Diagram {
     pub fn new(
         content: Spacetime,
         config: &DiagramConfig,
-        options: DiagramOptions<'_>,
+        options: DiagramOptions,
         labels: &[LocalizedMsg],
     ) -> Diagram {
         let lifelines = config.lifelines();
@@ -142,19 +92,14 @@ impl Diagram {
         let markers = markers.into_iter();
         let markers = markers
             .filter(|marker| config.size != DiagramSize::SingleLine || is_key_marker(marker.kind));
-        let events = content.events.into_iter();
-        let events = events.filter(|_| config.size == DiagramSize::Large);
         let arrows = content
             .edges
             .iter()
-            .filter(|message| options.is_shown(message));
+            .filter(|message| !(options.collapse_background && message.arrow.background));
         let mut diagram = Diagram {
             picture: Picture::new(config.dimensions.0, config.dimensions.1, ""),
             arrows: arrows
                 .filter_map(|message| MessageArrow::new(*message, &lifelines, config.window))
-                .collect(),
-            events: events
-                .map(|event| (point(x(event.at), lifelines.y(event.endpoint)), event))
                 .collect(),
             markers: markers
                 .map(|marker| (marker_position(&marker), marker))
@@ -184,7 +129,7 @@ impl Diagram {
                 painter.draw_background_counts(&content.edges);
             }
             painter.draw_arrows(&diagram.arrows);
-            painter.draw_events(&diagram.events);
+            painter.draw_events(&content.events);
         }
         for (marker_position, marker) in &diagram.markers {
             painter.draw_marker(*marker_position, marker);
@@ -195,84 +140,15 @@ impl Diagram {
         diagram
     }
 
-    /// Returns the index of the nearest marker within `tolerance` of `p`.
-    pub fn marker_at(&self, p: Point, tolerance: f64) -> Option<usize> {
-        nearest(
-            self.markers
-                .iter()
-                .map(|(position, _)| position.distance(p)),
-            tolerance,
-        )
-    }
-
-    /// Returns the object at `p`. Events take priority over markers, and markers over messages.
-    pub fn hit_test(&self, lifelines: &Lifelines, p: Point, tolerance: f64) -> Option<DiagramHit> {
-        if p.x < lifelines.left - tolerance {
-            let mut endpoints = lifelines.endpoints();
-            let line = endpoints.find(|endpoint| (lifelines.y(*endpoint) - p.y).abs() <= 9.0);
-            return line.map(DiagramHit::Lifeline);
-        }
-        let events = self.events.iter().map(|(position, _)| position.distance(p));
-        let arrows = self
-            .arrows
+    /// Returns the nearest marker within `tolerance` of `p`.
+    pub fn marker_at(&self, p: Point, tolerance: f64) -> Option<&TimelineMarker> {
+        self.markers
             .iter()
-            .map(|arrow| distance_to_segment(p, arrow.from, arrow.to));
-        nearest(events, tolerance)
-            .map(|index| DiagramHit::Event(self.events[index].1))
-            .or_else(|| self.marker_at(p, tolerance).map(DiagramHit::Marker))
-            .or_else(|| {
-                nearest(arrows, tolerance * 0.8)
-                    .map(|index| DiagramHit::Message(self.arrows[index].message))
-            })
+            .map(|(position, marker)| (position.distance(p), marker))
+            .filter(|(distance, _)| *distance <= tolerance)
+            .min_by(|(a, _), (b, _)| a.total_cmp(b))
+            .map(|(_, marker)| marker)
     }
-
-    /// Draws the highlight behind the object under the pointer, which is either in the diagram
-    /// (`hit`) or on the stage (`stage_hover`).
-    pub fn highlight(
-        &self,
-        config: &DiagramConfig,
-        hit: Option<DiagramHit>,
-        stage_hover: Option<HitTarget>,
-    ) -> Picture {
-        let lifelines = config.lifelines();
-        let mut picture = Picture::new(config.dimensions.0, config.dimensions.1, "");
-        let endpoint = match (hit, stage_hover) {
-            (Some(DiagramHit::Lifeline(endpoint)), _) => Some(endpoint),
-            (_, Some(HitTarget::Node(node))) => Some(Endpoint::Node(node)),
-            (_, Some(HitTarget::Client(client))) => Some(Endpoint::Client(client)),
-            _ => None,
-        };
-        if let Some(endpoint) = endpoint {
-            let center = point(config.dimensions.0 / 2.0, lifelines.y(endpoint));
-            let line = Rect::from_center(center, config.dimensions.0 - 4.0, 20.0);
-            picture.rect(line, 4.0, ColorToken::InactiveSoft, ColorToken::None);
-        }
-        let message_id = match (hit, stage_hover) {
-            (Some(DiagramHit::Message(message)), _) => Some(message.arrow.message),
-            (_, Some(HitTarget::Message(id))) => Some(id),
-            _ => None,
-        };
-        let mut arrows = self.arrows.iter();
-        if let Some(arrow) = arrows.find(|arrow| Some(arrow.message.arrow.message) == message_id) {
-            picture.line(arrow.from, arrow.to, ColorToken::Foreground, 5.0);
-        }
-        if let Some(DiagramHit::Event(event)) = hit {
-            let position = point(
-                lifelines.x(config.window, event.at),
-                lifelines.y(event.endpoint),
-            );
-            picture.circle(position, 8.0, ColorToken::None, ColorToken::Foreground, 2.5);
-        }
-        picture
-    }
-}
-
-/// Returns the index of the smallest distance that is at most `tolerance`.
-fn nearest(distances: impl Iterator<Item = f64>, tolerance: f64) -> Option<usize> {
-    let in_range = distances
-        .enumerate()
-        .filter(|(_, distance)| *distance <= tolerance);
-    in_range.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(i, _)| i)
 }
 
 /// Returns whether this kind of marker is shown on the single-line timeline.

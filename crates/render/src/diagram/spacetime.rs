@@ -38,7 +38,7 @@ pub(crate) const BAND_TOP: f64 = 15.0;
 pub(crate) const BAND_HEIGHT: f64 = 7.0;
 const HEADER_HEIGHT: f64 = 32.0;
 /// Space below the lifelines for the time axis.
-pub const FOOTER_HEIGHT: f64 = 23.0;
+pub(crate) const FOOTER_HEIGHT: f64 = 23.0;
 /// Lifelines farther apart than this are hard to follow.
 const MAX_PITCH: f64 = 96.0;
 /// Space to the left of the lifelines for their names.
@@ -78,7 +78,7 @@ impl Lifelines {
     }
 
     /// Returns the participants from top to bottom: clients, then nodes.
-    pub fn endpoints(&self) -> impl Iterator<Item = Endpoint> {
+    pub(crate) fn endpoints(&self) -> impl Iterator<Item = Endpoint> {
         let clients = (0..self.clients as u8).map(|i| Endpoint::Client(ClientId(i)));
         clients.chain((0..self.nodes as u8).map(|i| Endpoint::Node(NodeId(i))))
     }

@@ -1,4 +1,4 @@
-//! The time axis of a diagram: the visible range, panning, zooming and ticks.
+//! The time axis of a diagram: the visible range and its ticks.
 
 use quorate_core::ids::Micros;
 
@@ -16,10 +16,6 @@ const MAX_SPAN: u64 = 365 * 24 * 3_600_000_000;
 
 /// The length of the window at the start of a run when it is fitted to the run, in microseconds.
 const INITIAL_SPAN: u64 = 100_000;
-
-/// The length of a window in which individual messages are legible, in message delays. It fits a
-/// write and the events that led to it.
-const DELAYS_PER_READABLE_WINDOW: u64 = 12;
 
 /// Returns how much of a window of length `span` shows the past. The rest is left for upcoming
 /// events.
@@ -51,17 +47,6 @@ impl TimeWindow {
         )
     }
 
-    /// Returns a window in which individual messages can be told apart, given their typical delay.
-    /// `focus` is placed to the right of the center, so that the events before it are visible.
-    pub fn readable(run_start: Micros, focus: Micros, message_delay: Micros) -> TimeWindow {
-        let span = message_delay
-            .0
-            .saturating_mul(DELAYS_PER_READABLE_WINDOW)
-            .clamp(MIN_SPAN, MAX_SPAN);
-        let from = focus.saturating_sub(Micros(span / 4 * 3));
-        TimeWindow::new(from.max(run_start), span)
-    }
-
     /// Returns the length in microseconds, at least 1.
     pub fn span(self) -> u64 {
         self.to.saturating_sub(self.from).0.max(1)
@@ -77,37 +62,6 @@ impl TimeWindow {
     pub fn time_at(self, fraction: f64) -> Micros {
         let time = self.from.0 as f64 + fraction * self.span() as f64;
         Micros(time.max(0.0).round() as u64)
-    }
-
-    /// Returns the window to show for `cursor`.
-    ///
-    /// The window stays fixed until the cursor leaves its first 90% and then jumps, so that most
-    /// frames need no redraw.
-    pub fn following(self, cursor: Micros, run_start: Micros) -> TimeWindow {
-        let fraction = self.fraction_of(cursor);
-        if (0.0..=0.9).contains(&fraction) && self.from >= run_start {
-            return self;
-        }
-        // When moving forward, keep half a window of history, so that the diagram is never almost
-        // empty. When moving back, keep more, to show the events that led to the cursor.
-        let history_fraction = if fraction > 0.9 { 0.5 } else { 0.7 };
-        let history = (self.span() as f64 * history_fraction) as u64;
-        let from = cursor.saturating_sub(Micros(history)).max(run_start);
-        TimeWindow::new(from, self.span())
-    }
-
-    /// Multiplies the span by `factor`, keeping the time `pivot` at the same position.
-    pub fn zoomed(self, pivot: Micros, factor: f64, run_start: Micros) -> TimeWindow {
-        let span = ((self.span() as f64 * factor) as u64).clamp(MIN_SPAN, MAX_SPAN);
-        let fraction = self.fraction_of(pivot).clamp(0.0, 1.0);
-        let from = pivot.saturating_sub(Micros((span as f64 * fraction) as u64));
-        TimeWindow::new(from.max(run_start), span)
-    }
-
-    /// Shifts the window by a fraction of its span.
-    pub fn panned(self, fraction: f64, run_start: Micros) -> TimeWindow {
-        let from = (self.from.0 as f64 + fraction * self.span() as f64).max(0.0);
-        TimeWindow::new(Micros(from as u64).max(run_start), self.span())
     }
 
     /// Returns up to `max_ticks` evenly spaced round times within the window.
@@ -152,16 +106,6 @@ mod tests {
     }
 
     #[test]
-    fn readable_window_surrounds_focus_however_long_the_run() {
-        let delay = Micros(30 * MS);
-        for focus in [0, 100, 3_600_000].map(|millis| Micros(millis * MS)) {
-            let window = TimeWindow::readable(Micros::ZERO, focus, delay);
-            assert!((0.0..=0.75).contains(&window.fraction_of(focus)));
-            assert_eq!(window.span(), 360 * MS);
-        }
-    }
-
-    #[test]
     fn fitted_window_is_mostly_filled() {
         for end in [100, 205, 900, 3_600] {
             let window = TimeWindow::fit(Micros::ZERO, Micros(end * MS));
@@ -180,16 +124,6 @@ mod tests {
         assert_eq!(hours(50), hours(51));
     }
 
-    #[test]
-    fn window_jumps_only_when_cursor_nears_edge() {
-        let window = TimeWindow::new(Micros::ZERO, 1_000 * MS);
-        assert_eq!(window.following(Micros(800 * MS), Micros::ZERO), window);
-        let next = window.following(Micros(950 * MS), Micros::ZERO);
-        assert_eq!(next.from, Micros(450 * MS));
-        let rewound = next.following(Micros(100 * MS), Micros::ZERO);
-        assert_eq!(rewound.from, Micros::ZERO);
-    }
-
     proptest! {
         #![proptest_config(quorate_test_support::tier::proptest_config(256, 256))]
         #[test]
@@ -201,25 +135,9 @@ mod tests {
         }
 
         #[test]
-        fn following_window_contains_cursor(
-            from in 0u64..1 << 30, span in 0u64..1 << 28, cursor in 0u64..1 << 31,
-        ) {
-            let window = TimeWindow::new(Micros(from), span).following(Micros(cursor), Micros::ZERO);
-            prop_assert!((0.0..=1.0).contains(&window.fraction_of(Micros(cursor))));
-        }
-
-        #[test]
         fn fraction_and_time_round_trip(from in 0u64..1 << 30, span in 0u64..1 << 28, fraction in 0.0..1.0f64) {
             let window = TimeWindow::new(Micros(from), span);
             prop_assert!((window.fraction_of(window.time_at(fraction)) - fraction).abs() < 1e-3);
-        }
-
-        #[test]
-        fn zooming_keeps_the_time_under_the_pointer(fraction in 0.0..1.0f64, factor in 0.3..3.0f64) {
-            let window = TimeWindow::new(Micros(50_000_000), 1_000 * MS);
-            let time = window.time_at(fraction);
-            let zoomed = window.zoomed(time, factor, Micros::ZERO);
-            prop_assert!((zoomed.fraction_of(time) - fraction).abs() < 0.01);
         }
     }
 }

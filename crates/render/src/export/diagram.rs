@@ -43,7 +43,6 @@ pub(crate) fn picture(run: &Run, options: RenderOptions) -> Picture {
     let diagram_options = DiagramOptions {
         lang,
         collapse_background: options.collapse_background,
-        ..DiagramOptions::default()
     };
     let mut picture = Diagram::new(content, &config, diagram_options, &run.labels()).picture;
     picture.title = format!(

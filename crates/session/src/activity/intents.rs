@@ -86,8 +86,6 @@ fn leaves_decision(intent: &Intent) -> bool {
                 | Intent::SwitchBranch(_)
                 | Intent::Layout(_)
                 | Intent::Panel(Some(_))
-                | Intent::OpenTool(
-                    Tool::Compare | Tool::SpacetimeDiagram | Tool::Branches | Tool::Search
-                )
+                | Intent::OpenTool(Tool::Compare | Tool::Branches | Tool::Search)
         )
 }

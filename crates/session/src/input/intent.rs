@@ -171,8 +171,6 @@ pub enum Tool {
     /// Shows or hides a second run beside the current one.
     Compare,
     Share(ShareTab),
-    /// Toggles the large space-time diagram.
-    SpacetimeDiagram,
     /// The dialog that saves and opens progress files.
     Progress,
     /// The dialog for grading a class.

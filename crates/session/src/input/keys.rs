@@ -107,7 +107,6 @@ pub(crate) fn default_binding(
         "y" => Intent::Layout(cluster.next_layout(active.layout)),
         "c" => Intent::OpenTool(Tool::Compare),
         "v" => Intent::OpenTool(Tool::Branches),
-        "d" => Intent::OpenTool(Tool::SpacetimeDiagram),
         "e" => Intent::OpenTool(Tool::Share(ShareTab::Files)),
         "o" => Intent::Intersection(IntersectionIntent::OpenForRun(0)),
         "f" if view == View::Present => Intent::View(View::Learn),
@@ -120,11 +119,10 @@ pub(crate) fn default_binding(
 }
 
 /// Returns the intent for Escape, which leaves the innermost active mode.
-pub(crate) fn escape_binding(active: &ActiveRun, has_diagram: bool) -> Option<Intent> {
+pub(crate) fn escape_binding(active: &ActiveRun) -> Option<Intent> {
     Some(match active.pointer {
         PointerMode::Partition => Intent::PartitionMode(false),
         PointerMode::Armed(_) => Intent::DisarmTool,
-        PointerMode::Select if has_diagram => Intent::OpenTool(Tool::SpacetimeDiagram),
         PointerMode::Select if active.selection == Selection::Nothing => return None,
         PointerMode::Select => Intent::Select(Selection::Nothing),
     })

@@ -55,13 +55,17 @@ impl Session {
             .and_then(|practice| practice.key_binding(key))
         {
             Some(Intent::Practice(intent))
+        } else if key == "d" {
+            // Only the Explore view has tabs. Elsewhere, the key also closes the diagram.
+            let closes = self.view != View::Explore && self.panel() == Some(Panel::Sequence);
+            Some(Intent::Panel((!closes).then_some(Panel::Sequence)))
         } else if key == "u" {
             Some(Intent::Panel(match self.panel() {
                 Some(Panel::Inspect) => (self.view == View::Explore).then_some(Panel::Sequence),
                 _ => Some(Panel::Inspect),
             }))
         } else if key == "escape" {
-            keys::escape_binding(&self.active_run, self.is_diagram_open)
+            keys::escape_binding(&self.active_run)
         } else {
             keys::default_binding(
                 key,

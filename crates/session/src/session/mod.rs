@@ -65,7 +65,6 @@ pub struct Session {
     side_panel: SidePanel,
     is_menu_open: bool,
     modal: Modal,
-    is_diagram_open: bool,
     toasts: Toasts,
 
     playback: Playback,
@@ -173,7 +172,7 @@ impl Session {
 
     /// Returns the tab and placement of the side panel, or `None` if it is closed. The panel is open
     /// by default in a presentation and, on a wide screen, in the Explore view, unless an editor, a
-    /// second stage, the space-time diagram or the card of "Be a node" needs the room.
+    /// second stage or the card of "Be a node" needs the room.
     pub fn panel_view(&self, is_wide_screen: bool) -> Option<PanelView> {
         let active = &self.active_run;
         if self.figure().is_some() {
@@ -182,17 +181,13 @@ impl Session {
         }
         let has_room = active.program().is_none()
             && self.practice().is_none()
-            && active.comparison.second().is_none()
-            && !self.is_diagram_open;
+            && active.comparison.second().is_none();
         let is_open_by_default = match self.view {
             View::Learn => false,
             View::Explore => has_room && is_wide_screen,
             View::Present => has_room,
         };
-        let panel = self.side_panel.view(active.selection, is_open_by_default);
-        // Hide the sequence diagram while the space-time diagram is open, which shows the same
-        // messages and needs the width.
-        panel.filter(|panel| !(self.is_diagram_open && panel.tab == Panel::Sequence))
+        self.side_panel.view(active.selection, is_open_by_default)
     }
 
     pub fn is_menu_open(&self) -> bool {
@@ -201,10 +196,6 @@ impl Session {
 
     pub fn modal(&self) -> &Modal {
         &self.modal
-    }
-
-    pub fn has_diagram(&self) -> bool {
-        self.is_diagram_open
     }
 
     pub fn toasts(&self) -> &Toasts {

@@ -49,7 +49,6 @@ impl Session {
             side_panel: SidePanel::default(),
             is_menu_open: false,
             modal: Modal::None,
-            is_diagram_open: false,
             toasts: Toasts::default(),
             playback: Playback::default(),
             presentation: Presentation::default(),

@@ -309,7 +309,6 @@ impl Session {
         }
         active.rebuild_panels(None);
         self.side_panel.reset();
-        self.is_diagram_open = false;
         self.toasts.dismiss_transient();
         Ok(())
     }

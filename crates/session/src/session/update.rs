@@ -249,7 +249,6 @@ impl Session {
             Tool::Library => self.modal = Modal::Library,
             Tool::Help => self.modal = Modal::Help,
             Tool::Branches => self.modal = Modal::Branches(BranchDialogState::default()),
-            Tool::SpacetimeDiagram => self.is_diagram_open = !self.is_diagram_open,
             Tool::Compare => self.toggle_comparison(),
             Tool::Share(tab) => self.open_share(tab),
             Tool::Grading => self.open_file_dialog(Modal::Grading),

@@ -35,7 +35,7 @@ fn keys_reach_the_tools_of_a_sandbox() {
             ("r", Intent::WriteNextValue),
             ("/", Intent::OpenTool(Tool::Library)),
             ("c", Intent::OpenTool(Tool::Compare)),
-            ("d", Intent::OpenTool(Tool::SpacetimeDiagram)),
+            ("d", Intent::Panel(Some(Panel::Sequence))),
             ("q", Intent::OpenTool(Tool::Share(ShareTab::Link))),
             ("o", Intent::Intersection(IntersectionIntent::OpenForRun(0))),
             ("w", Intent::Lecture(LectureIntent::AddSlide)),
@@ -102,4 +102,20 @@ fn digit_answers_the_question_of_a_lesson() {
     let mut user = open_with_query(&[]);
     user.dispatch(Intent::View(View::Learn));
     assert_bindings(&user, &[("1", Intent::Learn(LearnIntent::Guess(0)))]);
+}
+
+#[test]
+fn d_opens_the_sequence_diagram_and_closes_it_where_there_are_no_tabs() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::Panel(None));
+    for _ in 0..2 {
+        user.press_keys(&["d"]);
+        assert_eq!(user.session.panel(), Some(Panel::Sequence));
+    }
+
+    let mut user = open_with_query(&[("lesson", "partitions")]);
+    user.press_keys(&["d"]);
+    assert_eq!(user.session.panel(), Some(Panel::Sequence));
+    user.press_keys(&["d"]);
+    assert_eq!(user.session.panel(), None);
 }

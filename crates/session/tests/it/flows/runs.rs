@@ -71,13 +71,14 @@ fn per_run_state_does_not_leak_into_next_run() {
 fn escape_leaves_innermost_mode() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.select_node(0);
-    user.dispatch(Intent::OpenTool(Tool::SpacetimeDiagram));
     user.dispatch(Intent::PartitionMode(true));
-    assert!(user.session.active_run().pointer.is_partitioning() && user.session.has_diagram());
+    assert!(user.session.active_run().pointer.is_partitioning());
     user.press_keys(&["Escape"]);
-    assert!(!user.session.active_run().pointer.is_partitioning() && user.session.has_diagram());
+    assert!(!user.session.active_run().pointer.is_partitioning());
+
+    user.select_node(0);
     user.press_keys(&["Escape"]);
-    assert!(!user.session.has_diagram());
+    assert_eq!(user.session.active_run().selection, Selection::Nothing);
     assert_eq!(user.session.intent_for_key("Escape", false), None);
 }
 

@@ -155,7 +155,6 @@ impl Generator<'_> {
             1 => Library,
             2 => Compare,
             3 => Share(*self.pick(&[ShareTab::Link, ShareTab::Slides, ShareTab::Files])),
-            1 => SpacetimeDiagram,
             1 => Progress,
             1 => Grading,
             1 => Branches,

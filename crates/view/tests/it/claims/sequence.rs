@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{Endpoint, Micros};
 use quorate_core::op::{Command, Key};
 use quorate_run::{MessageId, Run};
+use quorate_sim::observer::SimEvent;
 use quorate_test_support::tier;
 use quorate_view::sequence::{ArrowState, Detail, Fold, SequenceLog, ShownRow, arrow_state};
-use quorate_view::spacetime::spacetime;
 use quorate_view::{Arrow, arrows, message_detail};
 
 use super::random_run::{RandomRun, check_all, settling_scenario, wait};
@@ -142,13 +142,15 @@ fn check_retries(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
 /// background traffic, which is drawn only if and when its arrival matters.
 fn check_order(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
     let (drawn, now) = (rows_of_messages(rows)?, run.position().at);
-    let edges = spacetime(run, Micros::ZERO, now).edges;
-    let arrivals = edges
-        .iter()
-        .filter_map(|edge| Some((edge.receive_step?, edge.arrow.message)));
+    let events = run.trace().events_between(Micros::ZERO, now);
+    let arrivals = events.filter_map(|(step, event)| match event.kind {
+        SimEvent::Arrived(number) => Some((step, MessageId(number))),
+        _ => None,
+    });
     let arrivals: BTreeMap<u64, MessageId> = arrivals.collect();
-    let background = edges.iter().filter(|edge| edge.arrow.background);
-    let background: Vec<MessageId> = background.map(|edge| edge.arrow.message).collect();
+    let all_arrows = arrows(run, Micros::ZERO, now);
+    let background = all_arrows.iter().filter(|arrow| arrow.background);
+    let background: Vec<MessageId> = background.map(|arrow| arrow.message).collect();
     let mut last_sent: BTreeMap<Endpoint, u64> = BTreeMap::new();
     for (index, shown) in rows.iter().enumerate() {
         let Some(group) = shown.row.messages() else {

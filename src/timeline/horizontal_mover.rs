@@ -11,7 +11,6 @@ use web_sys::{Animation, HtmlElement};
 const MAX_OFFSET_PX: u32 = 32_768;
 
 pub(crate) struct HorizontalMover {
-    element: HtmlElement,
     animation: Animation,
 }
 
@@ -35,20 +34,12 @@ impl HorizontalMover {
             .dyn_into()
             .ok()?;
         animation.pause().ok()?;
-        Some(HorizontalMover { element, animation })
+        Some(HorizontalMover { animation })
     }
 
     /// Offsets the element `x` pixels to the right of its layout position.
     pub(crate) fn move_to(&self, x: f64) {
         self.animation.set_current_time(Some(x));
-    }
-
-    pub(crate) fn set_visible(&self, visible: bool) {
-        // Cannot fail: the class name is valid.
-        self.element
-            .class_list()
-            .toggle_with_force("off-screen", !visible)
-            .ok();
     }
 }
 

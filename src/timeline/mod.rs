@@ -1,18 +1,23 @@
 //! The timeline: a time slider that marks requests, decisions, faults and violations.
 
+mod handle;
+mod horizontal_mover;
+mod painter;
+
 use quorate_core::i18n::{format_duration, t};
 use quorate_core::ids::Micros;
 use quorate_core::key;
-use quorate_render::diagram::DiagramHit;
-use quorate_render::diagram::spacetime::DiagramSize;
 use quorate_render::geometry::Point;
 use quorate_session::Intent;
+use web_sys::{Element, HtmlCanvasElement, HtmlElement};
 use yew::prelude::*;
 
-use super::axis::{MountedDiagram, use_axis};
-use super::handle::DiagramHandle;
-use super::painter::MOUSE_TOLERANCE;
+use crate::browser::canvas::{Palette, Surface};
 use crate::context::use_app_context;
+use crate::stage::measure::{font_scale, use_size};
+pub(crate) use handle::TimelineHandle;
+use horizontal_mover::HorizontalMover;
+use painter::TimelineElements;
 
 /// The number of arrow key presses that it takes to cross the visible time window.
 const ARROW_STEPS_PER_WINDOW: u64 = 100;
@@ -20,8 +25,8 @@ const PAGE_STEPS_PER_WINDOW: u64 = 8;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct TimelineProps {
-    pub handle: DiagramHandle,
-    /// The current time, used only for the slider's ARIA value. `DiagramHandle` moves the visible
+    pub handle: TimelineHandle,
+    /// The current time, used only for the slider's ARIA value. `TimelineHandle` moves the visible
     /// cursor.
     pub now: Micros,
     /// The furthest time simulated so far.
@@ -33,7 +38,7 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
     let handle = &props.handle;
-    let MountedDiagram { root, children, .. } = use_axis(handle, DiagramSize::SingleLine, 1, 0);
+    let nodes = use_painter(handle);
     let handlers = TimelineHandlers {
         handle: handle.clone(),
         scrub: use_mut_ref(|| None::<bool>),
@@ -51,13 +56,75 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
         <div class="timeline-axis" role="slider" tabindex="0" data-testid="timeline"
             aria-label={t(lang, key!("stage.time"))} aria-orientation="horizontal" aria-valuemin="0"
             aria-valuemax={millis(props.end)} aria-valuenow={millis(props.now)}
-            aria-valuetext={format_duration(props.now, lang)} ref={root} {onkeydown}
+            aria-valuetext={format_duration(props.now, lang)} ref={nodes.root} {onkeydown}
             onpointerdown={pointer(TimelineHandlers::press)} onpointermove={pointer(TimelineHandlers::move_to)}
             onpointerup={pointer(TimelineHandlers::release)} onpointercancel={pointer(TimelineHandlers::release)}
             onpointerleave={pointer(TimelineHandlers::leave)}>
-            { children }
+            <canvas aria-hidden="true" ref={nodes.canvas} />
+            <div class="timeline-now" ref={nodes.cursor}>
+                <div class="timeline-cursor" />
+            </div>
+            <div class="timeline-tip" role="tooltip" hidden=true ref={nodes.tooltip} />
         </div>
     }
+}
+
+/// References to the elements that the painter updates.
+#[derive(Clone)]
+struct TimelineNodes {
+    root: NodeRef,
+    canvas: NodeRef,
+    cursor: NodeRef,
+    tooltip: NodeRef,
+}
+
+impl TimelineNodes {
+    fn elements(&self) -> Option<TimelineElements> {
+        Some(TimelineElements {
+            root: self.root.cast::<Element>()?,
+            surface: Surface::new(self.canvas.cast::<HtmlCanvasElement>()?)?,
+            cursor: self
+                .cursor
+                .cast::<HtmlElement>()
+                .and_then(HorizontalMover::new),
+            tooltip: self.tooltip.cast::<HtmlElement>()?,
+        })
+    }
+}
+
+/// Gives the painter the timeline's elements while they are mounted, and keeps its size and
+/// language up to date.
+#[hook]
+fn use_painter(handle: &TimelineHandle) -> TimelineNodes {
+    let lang = use_app_context().lang;
+    let nodes = TimelineNodes {
+        root: use_node_ref(),
+        canvas: use_node_ref(),
+        cursor: use_node_ref(),
+        tooltip: use_node_ref(),
+    };
+    let size_px = use_size(nodes.root.clone());
+    let mounted = nodes.clone();
+    use_effect_with(handle.clone(), move |handle| {
+        handle.update_painter(|painter| {
+            painter.elements = mounted.elements();
+            painter.palette = Palette::read("--panel");
+        });
+        let handle = handle.clone();
+        move || handle.update_painter(|painter| painter.elements = None)
+    });
+    let root = nodes.root.clone();
+    use_effect_with(
+        (handle.clone(), size_px, lang),
+        move |(handle, size_px, lang)| {
+            handle.update_painter(|painter| {
+                painter.lang = *lang;
+                painter.size_px = size_px.unwrap_or_default();
+                painter.scale = font_scale(root.cast::<Element>().as_ref());
+            });
+        },
+    );
+    nodes
 }
 
 fn millis(at: Micros) -> String {
@@ -67,7 +134,7 @@ fn millis(at: Micros) -> String {
 /// Pointer and keyboard handlers that seek through the run.
 #[derive(Clone)]
 struct TimelineHandlers {
-    handle: DiagramHandle,
+    handle: TimelineHandle,
     /// `None` unless the pointer is down. Otherwise, whether the pointer has moved since it was
     /// pressed.
     scrub: std::rc::Rc<std::cell::RefCell<Option<bool>>>,
@@ -78,19 +145,14 @@ impl TimelineHandlers {
     fn seek_to(&self, p: Point) {
         let time = self
             .handle
-            .with_painter(|painter| painter.axis.nearest_time(p.x));
+            .with_painter(|painter| painter.nearest_time(p.x));
         self.on_intent.emit(Intent::GoToTime(time));
     }
 
-    /// Returns the marker (the symbol for a notable event) at `p`, and the index of its event.
-    fn marker_at(&self, p: Point) -> Option<(DiagramHit, u64)> {
-        self.handle.with_painter(|painter| {
-            let marker = painter.diagram.marker_at(p, MOUSE_TOLERANCE)?;
-            Some((
-                DiagramHit::Marker(marker),
-                painter.diagram.markers[marker].1.position.step,
-            ))
-        })
+    /// Returns the step of the event whose marker is at `p`.
+    fn marked_step_at(&self, p: Point) -> Option<u64> {
+        self.handle
+            .with_painter(|painter| painter.marker_at(p).map(|marker| marker.position.step))
     }
 
     fn press(&self, event: &PointerEvent) {
@@ -103,7 +165,7 @@ impl TimelineHandlers {
         self.handle.capture_pointer(event);
         *self.scrub.borrow_mut() = Some(false);
         self.on_intent.emit(Intent::Play(false));
-        if self.marker_at(p).is_none() {
+        if self.marked_step_at(p).is_none() {
             self.seek_to(p);
         }
     }
@@ -113,8 +175,7 @@ impl TimelineHandlers {
             return;
         };
         if self.scrub.borrow().is_none() {
-            let marker = self.marker_at(p).map(|(hit, _)| hit);
-            return self.handle.set_hover(Some(p), marker);
+            return self.handle.set_hover(Some(p));
         }
         *self.scrub.borrow_mut() = Some(true);
         self.seek_to(p);
@@ -125,14 +186,14 @@ impl TimelineHandlers {
         // Clicking a marker seeks to its exact event, not just its time.
         if moved == Some(false)
             && let Some(p) = self.handle.pointer_position(event)
-            && let Some((_, step)) = self.marker_at(p)
+            && let Some(step) = self.marked_step_at(p)
         {
             self.on_intent.emit(Intent::GoToStep(step));
         }
     }
 
     fn leave(&self, _: &PointerEvent) {
-        self.handle.set_hover(None, None);
+        self.handle.set_hover(None);
     }
 
     fn key_down(&self, event: &KeyboardEvent, now: Micros) {

@@ -1,0 +1,40 @@
+//! The contents of the space-time diagram.
+
+use quorate_core::ids::Micros;
+use quorate_run::catalog::by_id;
+use quorate_run::open;
+use quorate_sim::observer::SimEvent;
+use quorate_view::spacetime::{DiagramEvent, spacetime};
+
+#[test]
+fn delivered_messages_end_at_their_receive_event() {
+    let scenario = by_id("vote-unelected-leader").expect("the scenario exists");
+    let mut run = open(&scenario).expect("the scenario is valid");
+    let end = Micros::from_millis(900);
+    run.advance_to(end);
+    let diagram = spacetime(&run, Micros::ZERO, end);
+    let arrows = || diagram.edges.iter().map(|edge| edge.arrow);
+    assert!(arrows().all(|arrow| arrow.lost || arrow.end >= arrow.sent_at));
+
+    let mut received = 0;
+    for (_, event) in run.trace().events_between(Micros::ZERO, end) {
+        let SimEvent::Arrived(number) = event.kind else {
+            continue;
+        };
+        let arrow = arrows().find(|arrow| arrow.message.0 == number);
+        let arrow = arrow.expect("the message is in the diagram");
+        assert_eq!(arrow.end, event.at);
+        assert!(diagram.events.contains(&DiagramEvent {
+            at: arrow.end,
+            endpoint: arrow.to,
+            is_timer: false,
+        }));
+        received += 1;
+    }
+    assert!(received > 10, "{received}");
+
+    let slice = spacetime(&run, Micros::from_millis(200), Micros::from_millis(300));
+    assert!(!slice.events.is_empty() && slice.events.len() < diagram.events.len());
+    let window = Micros::from_millis(200)..=Micros::from_millis(300);
+    assert!(slice.events.iter().all(|event| window.contains(&event.at)));
+}
