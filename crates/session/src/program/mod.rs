@@ -1,7 +1,6 @@
 //! The editor for protocols that the user writes in Python. The edited program starts running once
 //! it compiles and the user stops typing.
 
-mod migration;
 mod store;
 
 use std::rc::Rc;
@@ -17,7 +16,6 @@ use quorate_sim::scenario::Scenario;
 
 use crate::ActiveRun;
 use crate::course::position::CoursePosition;
-pub(crate) use migration::migrate_programs;
 pub use store::{ProgramSlot, ProgramStore};
 
 /// The name of the parameter that holds the source code.

@@ -25,7 +25,7 @@ use crate::playback::Playback;
 use crate::playback::presentation::Presentation;
 use crate::practice::jobs::RunningJobs;
 use crate::preferences::Preferences;
-use crate::program::{ProgramIntent, ProgramStore, migrate_programs};
+use crate::program::{ProgramIntent, ProgramStore};
 use crate::search::SearchController;
 use crate::share::links::PageUrls;
 use crate::share::url::UrlFragment;
@@ -41,7 +41,6 @@ impl Session {
         let InitialState { view, active, link } = params.start();
         let (browser_history, opening_url) = params.start_history();
         let storage = params.storage;
-        migrate_programs(&storage);
         let mut session = Session {
             active_run: active,
             history: RunHistory::default(),

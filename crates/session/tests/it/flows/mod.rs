@@ -16,7 +16,6 @@ mod lectures;
 mod lessons;
 mod library;
 mod links;
-mod migration;
 mod modes;
 mod navigation;
 mod one_click_search;
