@@ -111,7 +111,5 @@ pub fn wasm_cargo<'a>(sh: &'a Shell, subcommand: &str, runner_dir: &Path) -> Res
     );
     Ok(cargo
         .env("PATH", paths::search_path_with(&[runner_dir.to_owned()])?)
-        .env("CHROMEDRIVER", system::chromedriver()?)
-        // In seconds. The default of 20 is too short for unoptimized simulations.
-        .env("WASM_BINDGEN_TEST_TIMEOUT", "600"))
+        .env("CHROMEDRIVER", system::chromedriver()?))
 }
