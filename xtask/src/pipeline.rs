@@ -70,9 +70,11 @@ pub fn run(sh: &Shell, phases: &[Phase], note: Option<&str>) -> Result<ExitCode>
     let browser_tests_built = LazyLock::new(|| {
         wait_for(&tools_installed)?;
         if is_needed(Artifact::BrowserTests) {
-            test::browser_tests(&shell()?)?
-                .args(["--no-run", "--quiet"])
-                .run()?;
+            step("Build the browser tests", || {
+                let sh = shell()?;
+                let build = test::browser_tests(&sh)?.args(["--no-run", "--quiet"]);
+                Ok(build.run()?)
+            })?;
         }
         Ok(())
     });
