@@ -8,7 +8,7 @@
 //!
 //! # Test hooks
 //!
-//! Browser tests (see `tests/e2e/support/app.mjs`) find elements by `data-testid`, which does not
+//! Browser tests (in `tests/browser` and `tests/e2e`) find elements by `data-testid`, which does not
 //! depend on the language. A `context::Button` uses its `id`. The main ones are:
 //!
 //! - `run`: the root. Has `data-view`, `data-hash` (equal for equal runs), `data-step` and

@@ -1,14 +1,20 @@
 //! Tests that need a real browser: mounting, DOM events and WebAssembly determinism.
 //!
-//! Run them with `cargo xtask test browser`. A panic poisons all later tests, so keep these few and
-//! small, and prefer native tests.
+//! Run them with `cargo xtask test browser`. Most of them mount the app with [`page::Page`], act
+//! through [`input`] and wait for a result with [`dom`]. Wait for a condition, never for a time.
 
 #![cfg(target_arch = "wasm32")]
 
-#[path = "browser/demo.rs"]
 mod demo;
-#[path = "it/grading.rs"]
+mod dom;
+mod faults;
+#[path = "../it/grading.rs"]
 mod grading;
+mod input;
+mod inspector;
+mod page;
+mod panels;
+mod playback;
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -24,6 +30,8 @@ use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 use web_sys::Element;
 use yew::platform::time::sleep;
 use yew::prelude::*;
+
+use input::type_into;
 
 wasm_bindgen_test_configure!(run_in_browser);
 
@@ -55,18 +63,6 @@ fn malformed_files_are_rejected_with_expected_message() {
         let excerpt: String = file.chars().take(200).collect();
         let message = quorate_core::i18n::render(&error.expect("the file is rejected"), Lang::En);
         assert!(message.contains(&expected), "{excerpt}: {message}");
-    }
-}
-
-/// Sets the input's text and fires the events that typing would.
-fn type_into(input: &web_sys::HtmlInputElement, text: &str) {
-    input.set_value(text);
-    for name in ["input", "change"] {
-        let event = web_sys::CustomEvent::new(name).expect("the event name is valid");
-        event.init_custom_event_with_can_bubble(name, true);
-        input
-            .dispatch_event(&event)
-            .expect("the event is initialized");
     }
 }
 
@@ -152,6 +148,6 @@ async fn animation_stops_when_app_is_destroyed() {
 /// A native test checks the same file.
 #[wasm_bindgen_test]
 fn links_and_hashes_match_native_build() {
-    let expected = include_str!("../crates/test-support/fixtures/golden_links.txt");
+    let expected = include_str!("../../crates/test-support/fixtures/golden_links.txt");
     assert_eq!(golden::snapshot(), expected);
 }

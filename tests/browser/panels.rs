@@ -1,0 +1,136 @@
+//! The side panel, the library and the layout switcher.
+
+use gloo::utils::document;
+use quorate_sim::scenario::file::LayoutName::{Chart, Ring};
+use wasm_bindgen::JsCast;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::dom::{
+    expect_components, expect_none, expect_playing, expect_verdict, find, find_text, locate,
+    run_state, text_of, wait_for_run,
+};
+use crate::input::{click, click_node, pause, press, press_on, set_max_speed, type_into};
+use crate::page::Page;
+
+const SELECTED_TAB: &str = "panel [role=tab][aria-selected=true]";
+
+/// Waits for an element, which must have at least `length` characters of text.
+async fn expect_prose(locator: &str, length: usize) {
+    let text = text_of(&find(locator).await);
+    assert!(text.chars().count() >= length, "{locator}: {text}");
+}
+
+async fn stage_bounds() -> [f64; 4] {
+    let bounds = find("stage").await.get_bounding_client_rect();
+    [bounds.x(), bounds.y(), bounds.width(), bounds.height()]
+}
+
+#[wasm_bindgen_test]
+async fn selection_shows_the_inspect_tab_without_moving_the_stage() {
+    let _page = Page::open("?view=explore").await;
+    find_text(SELECTED_TAB, "Sequence").await;
+    let docked = stage_bounds().await;
+    click_node(2).await;
+    find_text(SELECTED_TAB, "Inspect").await;
+    assert_eq!(stage_bounds().await, docked);
+
+    click("panel-close").await;
+    expect_none("panel").await;
+    let closed = stage_bounds().await;
+    assert_ne!(closed, docked);
+    // The layout follows the stage's size a frame later, but this click needs no position.
+    click("node-4").await;
+    find_text(SELECTED_TAB, "Inspect").await;
+    assert_eq!(stage_bounds().await, closed);
+}
+
+#[wasm_bindgen_test]
+async fn arrow_keys_switch_tabs() {
+    let _page = Page::open("?view=explore").await;
+    click_node(2).await;
+    press_on(&find_text(SELECTED_TAB, "Inspect").await, "ArrowRight");
+    let tab = find_text(SELECTED_TAB, "Check").await;
+    assert_eq!(document().active_element(), Some(tab));
+}
+
+#[wasm_bindgen_test]
+async fn d_opens_the_sequence_diagram_in_a_lesson() {
+    let _page = Page::open("?lesson=partitions").await;
+    find("card").await;
+    assert!(locate("panel").is_empty());
+    press(&["d"]);
+    let height = find("sequence-list")
+        .await
+        .get_bounding_client_rect()
+        .height();
+    assert!(height > 200.0, "the diagram is {height} px high");
+    click("panel-close").await;
+    expect_none("panel").await;
+}
+
+#[wasm_bindgen_test]
+async fn protocol_without_tallies_has_the_ring_and_no_flow_button() {
+    let page = Page::open_single_write(Chart).await;
+    find("layout-chart[aria-pressed=true]").await;
+    find("stage .flow-collector").await;
+    drop(page);
+
+    let _page = Page::open_scenario(r#"{"version": 2, "protocol": "lock"}"#, Chart).await;
+    find("node-1").await;
+    assert!(locate("layout-chart").is_empty());
+    assert!(locate("stage .flow-collector").is_empty());
+}
+
+#[wasm_bindgen_test]
+async fn protocols_from_the_library_commit_a_write_and_show_their_documentation() {
+    for protocol in ["register", "paxos", "raft"] {
+        let _page = Page::open_single_write(Ring).await;
+        set_max_speed().await;
+        press(&["/"]);
+        type_into(find("library-search").await.unchecked_ref(), protocol);
+        click(&format!("default-runs [data-testid=preset-{protocol}]")).await;
+        expect_none("library-search").await;
+        expect_prose("about", 31).await;
+        click("write-A").await;
+        click("tab-check").await;
+        find("history-row[data-status=committed]").await;
+
+        pause().await;
+        click("tab-settings").await;
+        for section in ["protocol-description", "simplifications"] {
+            click(&format!("{section} summary")).await;
+            expect_prose(&format!("{section}[open]"), 81).await;
+        }
+        let rules = locate("panel [data-testid^=rule-]").len();
+        assert!(
+            rules >= 3,
+            "{protocol} has {rules} rules that can be disabled"
+        );
+    }
+}
+
+#[wasm_bindgen_test]
+async fn disabled_rule_causes_a_violation_in_a_partition_and_the_run_stops_there() {
+    const VIOLATION: &str = "properties [data-property][data-status=violated]";
+    let _page = Page::open_single_write(Ring).await;
+    press(&["s", "1", "2", "Enter"]);
+    expect_components("3 4 5|1 2").await;
+    click("tab-settings").await;
+    click("rule-count_replies_only").await;
+    set_max_speed().await;
+    expect_verdict("broken").await;
+    expect_playing(false).await;
+    // The run has restarted with the same actions.
+    expect_components("3 4 5|1 2").await;
+    find_text("status-body", "only nodes 1 and 2 had it").await;
+
+    click("tab-check").await;
+    // The entry includes an explanation.
+    expect_prose(VIOLATION, 41).await;
+    let step = run_state().step;
+    click("step-back").await;
+    expect_none(VIOLATION).await;
+    press(&["End"]);
+    click(&format!("{VIOLATION} [data-testid=jump-to-violation]")).await;
+    wait_for_run("the violation", |run| run.step == step).await;
+}

@@ -1,0 +1,179 @@
+//! Stepping, undo, branching and the timeline.
+
+use gloo::utils::window;
+use quorate_render::geometry::point;
+use quorate_session::playback::speed::Speed;
+use quorate_sim::scenario::file::LayoutName::Ring;
+use wasm_bindgen::JsCast;
+use wasm_bindgen_test::wasm_bindgen_test;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+
+use crate::dom::{
+    RunState, expect_node, expect_none, expect_playing, expect_verdict, find, find_text, locate,
+    run_state, text_of, wait_for, wait_for_frames, wait_for_run, wait_until,
+};
+use crate::input::{
+    center_of, choose, click, click_element, pause, play_at_max_speed, pointer_event, press,
+    press_on,
+};
+use crate::page::Page;
+
+async fn wait_for_step(step: u64) -> RunState {
+    wait_for_run(&format!("step {step}"), |run| run.step == step).await
+}
+
+/// Plays a write and some time after it, and pauses at the end of the run.
+async fn open_with_history() -> (Page, RunState) {
+    let page = Page::open_single_write(Ring).await;
+    play_at_max_speed().await;
+    expect_verdict("committed").await;
+    wait_for_run("30 steps", |run| run.step > 30).await;
+    pause().await;
+    press(&["End"]);
+    let end = wait_for_run("the end", |run| run.step == run.end_step).await;
+    (page, end)
+}
+
+async fn click_menu_item(locator: &str) {
+    click("menu[aria-expanded=false]").await;
+    click(locator).await;
+}
+
+async fn switch_branch(branch: u32) {
+    let history = window().history().expect("the window has a history");
+    let entry = history.state();
+    click("branches").await;
+    click(&format!("branch-{branch} [data-testid=branch-switch]")).await;
+    find(&format!("run[data-branch='{branch}']")).await;
+    click("run dialog[open] [data-testid=close-dialog]").await;
+    expect_none("run dialog[open]").await;
+    // Closing a dialog goes back in the history, which must not happen during the next test.
+    wait_until("the previous history entry", || history.state() == entry).await;
+}
+
+#[wasm_bindgen_test]
+async fn run_steps_forward_and_back() {
+    let _page = Page::open_single_write(Ring).await;
+    let start = run_state();
+    click("step-forward").await;
+    press(&["ArrowRight"]);
+    let second = wait_for_step(start.step + 2).await;
+    click("step-forward").await;
+    let end_step = wait_for_step(start.step + 3).await.end_step;
+    click("step-back").await;
+    assert_eq!(
+        wait_for_step(second.step).await,
+        RunState { end_step, ..second }
+    );
+    press(&["ArrowLeft", "ArrowLeft"]);
+    assert_eq!(wait_for_step(start.step).await.hash, start.hash);
+}
+
+#[wasm_bindgen_test]
+async fn space_plays_and_pauses() {
+    let _page = Page::open_single_write(Ring).await;
+    press(&[" "]);
+    expect_playing(true).await;
+    wait_for_run("some steps", |run| run.step > 2).await;
+    press(&[" "]);
+    expect_playing(false).await;
+    let paused = run_state();
+    wait_for_frames(12).await;
+    assert_eq!(run_state(), paused);
+}
+
+#[wasm_bindgen_test]
+async fn last_speed_option_toggles_automatic_pacing_and_keeps_the_speed() {
+    let _page = Page::open_single_write(Ring).await;
+    let list: HtmlSelectElement = find("speed").await.unchecked_into();
+    let pacing = || list.get_attribute("data-auto-speed");
+    let (old_pacing, speed) = (pacing(), list.selected_index());
+    choose("speed", |list| {
+        list.set_selected_index(Speed::ALL.len() as i32)
+    })
+    .await;
+    wait_until("the pacing to change", || pacing() != old_pacing).await;
+    assert_eq!(list.selected_index(), speed);
+}
+
+#[wasm_bindgen_test]
+async fn action_can_be_undone_and_redone() {
+    let (_page, _) = open_with_history().await;
+    press(&["2", "k"]);
+    expect_node(2, "down").await;
+    click_menu_item("undo").await;
+    expect_node(2, "up").await;
+    click_menu_item("redo").await;
+    expect_node(2, "down").await;
+    press(&["z"]);
+    expect_node(2, "up").await;
+}
+
+#[wasm_bindgen_test]
+async fn setting_can_be_undone_and_redone() {
+    const RULE: &str = "rule-count_replies_only";
+    let (_page, before) = open_with_history().await;
+    let is_checked = || {
+        let switch = locate(RULE).pop().expect("the settings are open");
+        switch.unchecked_into::<HtmlInputElement>().checked()
+    };
+    click("tab-settings").await;
+    click_element(&find(RULE).await);
+    wait_for_run("another run", |run| run.hash != before.hash).await;
+    assert!(is_checked());
+    pause().await;
+    press(&["z"]);
+    wait_until("the setting to be undone", || !is_checked()).await;
+    press(&["Z"]);
+    wait_until("the setting to be redone", is_checked).await;
+}
+
+#[wasm_bindgen_test]
+async fn acting_in_the_past_creates_a_branch_and_keeps_the_original() {
+    let (_page, end) = open_with_history().await;
+    press(&["Home", "ArrowRight", "ArrowRight", "ArrowRight"]);
+    wait_for_run("an early step", |run| run.step < 10).await;
+    press(&["3", "k"]);
+    expect_node(3, "down").await;
+
+    switch_branch(0).await;
+    press(&["End"]);
+    assert_eq!(wait_for_step(end.step).await.hash, end.hash);
+    expect_node(3, "up").await;
+    switch_branch(1).await;
+    press(&["End"]);
+    expect_node(3, "down").await;
+}
+
+#[wasm_bindgen_test]
+async fn timeline_describes_a_marker_and_seeks_to_its_event() {
+    const TOOLTIP: &str = "timeline [role=tooltip]";
+    let _page = Page::open_single_write(Ring).await;
+    press(&["ArrowRight"; 4]);
+    wait_for_run("the request to be sent", |run| run.time_us > 60_000).await;
+    let timeline = find("timeline").await;
+    press_on(&timeline, "Home");
+    wait_for_run("the start", |run| run.time_us == 0).await;
+
+    // Markers are on a canvas, so the pointer looks for the first one along the line.
+    let find_marker = || {
+        let bounds = timeline.get_bounding_client_rect();
+        let y = center_of(&bounds).y;
+        let columns = bounds.left() as u32..bounds.right() as u32;
+        let mut positions = columns.step_by(4).map(|x| point(f64::from(x), y));
+        positions.find(|position| {
+            pointer_event(&timeline, "pointermove", *position);
+            !locate(TOOLTIP).is_empty()
+        })
+    };
+    let marker = wait_for("a marker", find_marker).await;
+    let tooltip = text_of(&find_text(TOOLTIP, "x = 7").await);
+    assert!(tooltip.starts_with("60 ms"), "{tooltip}");
+    for name in ["pointerdown", "pointerup"] {
+        pointer_event(&timeline, name, marker);
+    }
+    wait_for_run("the request", |run| run.time_us == 60_000).await;
+
+    pointer_event(&timeline, "pointermove", marker - point(40.0, 0.0));
+    expect_none(TOOLTIP).await;
+}
