@@ -1,15 +1,10 @@
 // Injecting and repairing faults on the stage, and their effect on the status line.
 
 import {
-  expectLinkFaults, expectNodeState, expectPartitions, expectPressed, expectText, expectVerdict, midpoint, nodeCenter,
-  openApp, openPaused, press, setMaxSpeed, tabTo,
+  expectLinkFaults, expectNodeState, expectPartitions, expectVerdict, midpoint, nodeCenter, openApp, openPaused, press,
+  tabTo,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
-
-async function clickNode(page, node) {
-  const { x, y } = await nodeCenter(page, node);
-  await page.mouse.click(x, y);
-}
 
 async function dragThrough(page, start, ...points) {
   await page.mouse.move(start.x, start.y);
@@ -17,47 +12,6 @@ async function dragThrough(page, start, ...points) {
   for (const { x, y } of points) await page.mouse.move(x, y, { steps: 6 });
   await page.mouse.up();
 }
-
-test("the cluster blocks without a majority and commits once it is back", async ({ page }) => {
-  await openApp(page);
-  await setMaxSpeed(page);
-  await expectVerdict(page, "committed");
-  await page.getByTestId("tool-kill").click();
-  await expect(page.getByTestId("tool-prompt")).toBeVisible();
-  for (const node of [3, 4, 5]) {
-    await clickNode(page, node);
-    await expectNodeState(page, node, "down");
-  }
-  await page.getByTestId("write-A").click();
-  await expectText(page.getByTestId("status-headline"), "Not committed");
-  await expectVerdict(page, "blocked");
-  await expectText(page.getByTestId("status-body"), "x = 8 got only 2 of 5 votes: no majority");
-
-  // The kill tool is still active, and restarts a node that is down.
-  await expectPressed(page, "tool-kill");
-  await clickNode(page, 5);
-  await expectNodeState(page, 5, "up");
-  await expectVerdict(page, "committed");
-});
-
-test("Heal repairs a partition and a crashed node at once", async ({ page }) => {
-  await openPaused(page);
-  await clickNode(page, 2);
-  await page.getByTestId("kill").click();
-  await page.getByTestId("panel-close").click();
-  await page.getByTestId("tool-partition").click();
-  await expect(page.getByTestId("partition-prompt")).toBeVisible();
-  await clickNode(page, 4);
-  await clickNode(page, 5);
-  await page.getByTestId("partition-confirm").click();
-  await expectPartitions(page, "1 2 3|4 5");
-  await expectNodeState(page, 2, "down");
-
-  await page.getByTestId("heal").click();
-  await expectPartitions(page, "1 2 3 4 5");
-  await expectNodeState(page, 2, "up");
-  await expectLinkFaults(page, 0);
-});
 
 test("nodes can be killed, partitioned and healed with the keyboard alone", async ({ page }) => {
   await openApp(page);

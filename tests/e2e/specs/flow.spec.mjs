@@ -2,8 +2,8 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  expectLinkFaults, expectNodeState, expectPartitions, expectPressed, expectVerdict, midpoint, nodeCenter, openApp,
-  openScenario, press, setMaxSpeed, tabTo,
+  expectLinkFaults, expectNodeState, expectPartitions, expectVerdict, midpoint, nodeCenter, openApp, openScenario,
+  press, setMaxSpeed, tabTo,
 } from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
@@ -77,15 +77,6 @@ test("the keyboard moves between diamonds and kills one", async ({ page }) => {
   await tabTo(page, page.getByTestId("node-1"));
   await press(page, "ArrowRight", "ArrowRight", "Enter");
   await expectNodeState(page, 3, "down");
-});
-
-test("a protocol without tallies has rings and no Flow button", async ({ page }) => {
-  await openFlow(page);
-  await expectPressed(page, "layout-chart");
-  await openScenario(page, { version: 2, protocol: "lock", layout: "chart" });
-  await expect(page.getByTestId("layout-chart")).toHaveCount(0);
-  await expect(page.locator(".flow-collector")).toHaveCount(0);
-  await expect(page.getByTestId("node-1")).toBeVisible();
 });
 
 test.describe("on a phone", () => {

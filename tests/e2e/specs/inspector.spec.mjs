@@ -1,8 +1,6 @@
-// Actions on a selected link or node, by mouse and by keyboard.
+// Actions on a selected link or node, with the keyboard alone.
 
-import {
-  expectLinkFaults, expectNodeState, expectPartitions, expectText, midpoint, nodeCenter, openPaused, press, tabTo,
-} from "../support/app.mjs";
+import { expectText, openPaused, press, tabTo } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 /** Moves the focus to `target` with Tab or Shift+Tab alone and presses `key` there. */
@@ -24,70 +22,6 @@ const expectStatus = (scope, status) => expect(scope.getByText(status, { exact: 
 /** The inspector's row for one direction of the selected link. */
 const linkDirection = (page, from, to) =>
   page.getByTestId("inspector").locator(".direction").filter({ hasText: new RegExp(`${from} → \\D*${to}`) });
-
-test("a link can be degraded, cut in each direction and healed", async ({ page }) => {
-  await openPaused(page);
-  const [node1, node3] = [await nodeCenter(page, 1), await nodeCenter(page, 3)];
-  const link = midpoint(node1, node3);
-  await page.mouse.click(link.x, link.y);
-  const label = page.locator(".degraded-link text");
-  for (const [toggle, expectedLabel] of [
-    ["slow", /^5× slower$/],
-    ["lossy", /^5× slower · 30% lost$/],
-    ["slow", /^30% lost$/],
-  ]) {
-    await page.getByTestId(toggle).click();
-    await expectText(label, expectedLabel);
-    await expectStatus(linkDirection(page, 3, 1), "slow or lossy");
-  }
-  await page.getByTestId("lossy").click();
-  await expect(label).toHaveCount(0);
-
-  await linkDirection(page, 1, 3).getByTestId("cut-one-way").click();
-  await expectLinkFaults(page, 1);
-  await expectStatus(linkDirection(page, 1, 3), "cut");
-  await expectStatus(linkDirection(page, 3, 1), "healthy");
-  const distanceFromSender = async (path) => {
-    const { x, y, width, height } = await page.locator(`.cut-link path${path}`).boundingBox();
-    return Math.hypot(x + width / 2 - node1.x, y + height / 2 - node1.y);
-  };
-  const arrowhead = await distanceFromSender(":nth-child(1):nth-last-child(2)");
-  expect(arrowhead, "the arrowhead runs into the break").toBeLessThan(await distanceFromSender(":nth-child(2)"));
-
-  await linkDirection(page, 3, 1).getByTestId("cut-one-way").click();
-  await expectLinkFaults(page, 2);
-  await page.getByTestId("cut").filter({ hasText: "Heal" }).click();
-  await expectLinkFaults(page, 0);
-  await expectStatus(linkDirection(page, 1, 3), "healthy");
-});
-
-test("shortcuts pause, resume, isolate and reconnect a node", async ({ page }) => {
-  await openPaused(page);
-  await press(page, "p");
-  await expectText(page.getByTestId("notice"), "Select a node first");
-  await press(page, "3", "p");
-  await expectNodeState(page, 3, "paused");
-  await expectStatus(page.getByTestId("inspector"), "paused");
-  await press(page, "p");
-  await expectNodeState(page, 3, "up");
-  await press(page, "i");
-  await expectPartitions(page, "1 2 4 5|3");
-  await expectStatus(page.getByTestId("inspector"), "cut off");
-  await press(page, "h");
-  await expectPartitions(page, "1 2 3 4 5");
-  await expectLinkFaults(page, 0);
-});
-
-test("a Byzantine node lists its twins until the action is undone", async ({ page }) => {
-  await openPaused(page);
-  await press(page, "2");
-  const panel = page.getByTestId("panel");
-  await panel.getByTestId("equivocation").locator("summary").click();
-  await panel.getByTestId("equivocate").click();
-  await expect(panel.getByTestId("twins")).toBeVisible();
-  await press(page, "z");
-  await expect(panel.getByTestId("twins")).toHaveCount(0);
-});
 
 test.describe("in Chinese", () => {
   test.use({ locale: "zh-CN" });

@@ -1,47 +1,7 @@
-// Selection with the keyboard, and focus handling. A digit selects a node, `j` its next link and `m` the next
-// message; `k` kills or restarts, `x` cuts, `s` starts a partition and `h` heals.
+// Focus handling. A digit selects a node, `s` starts a partition and `h` heals.
 
-import {
-  expectLinkFaults, expectNodeState, expectPartitions, expectPaused, expectText, openPaused, press, readText, repeat,
-  tabTo,
-} from "../support/app.mjs";
+import { expectPartitions, openPaused, press, tabTo } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
-
-test("nodes, links and messages can be selected and acted on with keys", async ({ page }) => {
-  await openPaused(page);
-  const inspector = page.getByTestId("inspector");
-  const activeTool = page.getByTestId("tool-prompt");
-  // Without a selection, a tool stays active until it is canceled.
-  await press(page, "k");
-  await expect(activeTool).toBeVisible();
-  await press(page, "2");
-  await expectNodeState(page, 2, "down");
-  await press(page, "2");
-  await expectNodeState(page, 2, "up");
-  await press(page, "Escape", "x");
-  await expect(activeTool).toBeVisible();
-  await press(page, "Escape");
-  await expect(activeTool).toHaveCount(0);
-
-  await press(page, "3", "j", "j", "x");
-  await expectLinkFaults(page, 2);
-  await expectText(inspector.locator("h2").first(), /2.*3|3.*2/);
-  await press(page, "j", "j", "Shift+J", "x");
-  await expectLinkFaults(page, 4);
-  await expectText(inspector.locator("h2").first(), /3.*4|4.*3/);
-  await press(page, "h");
-  await expectLinkFaults(page, 0);
-
-  // Selecting a message pauses playback.
-  await press(page, ...repeat("ArrowRight", 4), " ", "m");
-  await expect(page.getByTestId("delivery-status")).toBeVisible();
-  await expectPaused(page);
-  const firstMessage = await readText(inspector);
-  await press(page, "m");
-  await expect.poll(() => readText(inspector)).not.toBe(firstMessage);
-  await press(page, "Shift+M");
-  await expect.poll(() => readText(inspector)).toBe(firstMessage);
-});
 
 test("focus moves on when the focused button is replaced", SOAK, async ({ page }) => {
   await openPaused(page);

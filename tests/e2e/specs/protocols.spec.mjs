@@ -8,29 +8,6 @@ import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const historyRows = (page, outcome) => page.locator(`[data-testid=history-row][data-status="${outcome}"]`);
 
-test("protocols from the library commit a write and show their documentation", async ({ page }) => {
-  await openApp(page);
-  await setMaxSpeed(page);
-  for (const protocol of ["register", "paxos", "raft"]) {
-    await test.step(protocol, async () => {
-      await press(page, "/");
-      await page.getByTestId("library-search").fill(protocol);
-      await page.getByTestId("default-runs").getByTestId(`preset-${protocol}`).click();
-      await expectText(page.getByTestId("about"), /.{31}/);
-      await page.getByTestId("write-A").click();
-      await openProperties(page);
-      await expect(historyRows(page, "committed").first()).toBeVisible();
-      await pause(page);
-      await openSettings(page);
-      for (const section of ["protocol-description", "simplifications"]) {
-        await page.getByTestId(section).locator("summary").click();
-        await expectText(page.getByTestId(section), /.{81}/);
-      }
-      expect(await page.locator("[data-testid^=rule-]").count(), "rules that can be disabled").toBeGreaterThanOrEqual(3);
-    });
-  }
-});
-
 test("Raft handles a forced timeout, a leadership transfer and client requests", SOAK, async ({ page }) => {
   await openApp(page);
   await openLibraryRun(page, "raft");

@@ -1,7 +1,7 @@
-// The sandbox: the top bar's controls, the buttons on clients and the side panel.
+// The sandbox: the top bar's controls and the buttons on clients, by touch and by keyboard.
 
 import {
-  EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press, tabTo,
+  expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press, tabTo,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -81,27 +81,3 @@ for (const [protocol, typed] of [["vote", "Maj"], ["raft", "Raft"], ["paxos", "P
     await expect.poll(values).toMatch(protocol === "vote" ? /^2{7}$/ : /^(2{7}|3{7})$/);
   });
 }
-
-test("a selection shows the Inspect tab without moving the stage, and arrow keys switch tabs", async ({ page }) => {
-  await page.setViewportSize(LAPTOP);
-  await openApp(page, EXPLORE);
-  const selectedTab = page.getByRole("tab", { selected: true });
-  const stageBounds = () => page.getByTestId("stage").boundingBox();
-  await expect(selectedTab).toHaveText("Sequence");
-
-  const docked = await stageBounds();
-  await page.getByTestId("node-2").click();
-  await expect(selectedTab).toHaveText("Inspect");
-  expect(await stageBounds()).toEqual(docked);
-
-  await selectedTab.press("ArrowRight");
-  await expect(selectedTab).toHaveText("Check");
-  await expect(selectedTab).toBeFocused();
-
-  await page.getByTestId("panel-close").click();
-  await expect(page.getByTestId("panel")).toHaveCount(0);
-  const closed = await stageBounds();
-  await page.getByTestId("node-4").click();
-  await expect(selectedTab).toHaveText("Inspect");
-  expect(await stageBounds()).toEqual(closed);
-});

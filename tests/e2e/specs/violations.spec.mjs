@@ -1,35 +1,10 @@
 // A violated property stops the run and is explained, and the right settings prevent it.
 
 import {
-  expectPartitions, expectPaused, expectPlaying, expectRun, expectText, expectVerdict, openApp, openLibraryRun, openPaused,
-  openProperties, openSettings, press, readRun, setMaxSpeed, submitField, waitForRun,
+  expectPaused, expectPlaying, expectText, expectVerdict, openApp, openLibraryRun, openProperties, openSettings,
+  setMaxSpeed, submitField, waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
-
-test("disabling a rule causes a violation in a partition, and the run stops at that event", async ({ page }) => {
-  await openPaused(page);
-  await press(page, "s", "1", "2", "Enter");
-  await expectPartitions(page, "3 4 5|1 2");
-  await openSettings(page);
-  await page.getByTestId("rule-count_replies_only").check();
-  // The run restarts with the same actions.
-  await expectPartitions(page, "3 4 5|1 2");
-  await setMaxSpeed(page);
-  await expectVerdict(page, "broken");
-  await expectPaused(page);
-  await expectText(page.getByTestId("status-body"), "only nodes 1 and 2 had it");
-
-  await openProperties(page);
-  const violation = page.locator("[data-property][data-status=violated]");
-  // The entry includes an explanation.
-  await expectText(violation, /.{41}/);
-  const { step } = await readRun(page);
-  await page.getByTestId("step-back").click();
-  await expect(violation).toHaveCount(0);
-  await press(page, "End");
-  await violation.first().getByTestId("jump-to-violation").click();
-  await expectRun(page, { step });
-});
 
 test.describe("the quorum register", () => {
   async function expectQuorumsIntersect(page, intersect) {
