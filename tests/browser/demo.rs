@@ -37,6 +37,7 @@ async fn grow_to_seven_nodes() {
     for added_node in [6, 7] {
         click("cluster-nodes ~ button").await;
         expect_node(added_node, "up").await;
+        find(&format!("cluster-nodes[aria-valuenow='{added_node}']")).await;
     }
 }
 

@@ -12,24 +12,19 @@ use web_sys::Element;
 use yew::platform::time::sleep;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
-/// The limit only detects hangs, so it leaves room for a heavily loaded machine.
-const MAX_WAIT_MS: f64 = 60_000.0;
+/// The limit only detects hangs. It is a count, so that it stretches on a heavily loaded machine.
+const MAX_POLLS: u32 = 3_000;
 
 /// Polls until `find` returns a value. Panics with `description` and the status line on timeout.
 pub async fn wait_for<T>(description: &str, find: impl Fn() -> Option<T>) -> T {
-    let clock = window().performance().expect("the browser has a clock");
-    let deadline_ms = clock.now() + MAX_WAIT_MS;
-    loop {
+    for _ in 0..MAX_POLLS {
         sleep(POLL_INTERVAL).await;
         if let Some(found) = find() {
             return found;
         }
-        assert!(
-            clock.now() < deadline_ms,
-            "timed out waiting for {description}; the status is {:?}",
-            texts("status-line")
-        );
     }
+    let status = texts("status-line");
+    panic!("timed out waiting for {description}; the status is {status:?}");
 }
 
 pub async fn wait_until(description: &str, holds: impl Fn() -> bool) {
