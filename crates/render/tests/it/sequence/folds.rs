@@ -168,7 +168,7 @@ fn follower_discards_a_conflicting_entry_before_it_acknowledges_the_new_one() {
 
     let rows = super::rows_of(&run, Detail::Summary);
     let texts = texts(&rows);
-    let healed = texts.iter().rposition(|text| text == "All links healed");
+    let healed = rows.iter().rposition(|row| is_note(row, NoteKind::Network));
     let discard = rows.iter().position(|row| is_note(row, NoteKind::Discard));
     let between = &texts[healed.expect("the heal has a row")..discard.expect("it is discarded")];
     let is_acknowledged = between.iter().any(|text| text.contains("success = true"));
