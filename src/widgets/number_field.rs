@@ -80,23 +80,29 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
             }
         })
     };
+    // Two quick steps can both arrive before the next render, so they cannot start from `props`.
+    let latest = use_mut_ref(|| props.value);
+    *latest.borrow_mut() = props.value;
+    let force_update = use_force_update();
     // Stepping discards the draft.
-    let reset = {
+    let step = {
         let (draft, on_invalid) = (draft.setter(), props.on_invalid.clone());
-        Callback::from(move |()| {
+        let (change, amount) = (props.on_change.clone(), props.step);
+        Callback::from(move |direction: Direction| {
             draft.set(None);
             if let Some(on_invalid) = &on_invalid {
                 on_invalid.emit(false);
             }
-        })
-    };
-    let step_to = |target: u32| {
-        let (reset, change) = (reset.clone(), props.on_change.clone());
-        let possible = (min..=max).contains(&target) && target != props.value;
-        Callback::from(move |_: MouseEvent| {
-            reset.emit(());
-            if possible {
+            let value = *latest.borrow();
+            let target = match direction {
+                Direction::Up => value.saturating_add(amount).min(max),
+                Direction::Down => value.saturating_sub(amount).max(min),
+            };
+            if (min..=max).contains(&target) && target != value {
+                *latest.borrow_mut() = target;
                 change.emit(target);
+                // If the owner rejects the value, the props do not change.
+                force_update.force_update();
             }
         })
     };
@@ -114,20 +120,20 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
             <span class="stepper">
                 <button type="button" tabindex="-1" aria-label={t(lang, key!("field.less"))}
                     aria-disabled={(props.value <= min).then_some("true")}
-                    onclick={step_to(props.value.saturating_sub(props.step).max(min))}>
+                    onclick={step.reform(|_: MouseEvent| Direction::Down)}>
                     { "−" }
                 </button>
                 <input id={&props.id} data-testid={&props.id} type="text" inputmode="numeric"
                     autocomplete="off" size="4" role="spinbutton" aria-valuemin={min.to_string()}
                     aria-valuemax={max.to_string()} aria-valuenow={props.value.to_string()}
                     aria-invalid={error_text.is_some().then_some("true")} aria-describedby={error_id.clone()}
-                    value={text} {oninput} {onchange} {onblur} onkeydown={arrow_keys(props, reset.clone())} />
+                    value={text} {oninput} {onchange} {onblur} onkeydown={arrow_keys(step.clone())} />
                 <span class="unit" hidden={props.unit.is_none()}>
                     { props.unit.clone().unwrap_or_default() }
                 </span>
                 <button type="button" tabindex="-1" aria-label={t(lang, key!("field.more"))}
                     aria-disabled={(props.value >= max).then_some("true")}
-                    onclick={step_to(props.value.saturating_add(props.step).min(max))}>
+                    onclick={step.reform(|_: MouseEvent| Direction::Up)}>
                     { "+" }
                 </button>
             </span>
@@ -136,26 +142,21 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     }
 }
 
+#[derive(Clone, Copy)]
+enum Direction {
+    Up,
+    Down,
+}
+
 /// Returns a key handler that steps the value with the up and down arrows.
-fn arrow_keys(props: &NumberFieldProps, reset: Callback<()>) -> Callback<KeyboardEvent> {
-    let NumberFieldProps {
-        min,
-        max,
-        step,
-        value,
-        ..
-    } = *props;
-    let change = props.on_change.clone();
+fn arrow_keys(step: Callback<Direction>) -> Callback<KeyboardEvent> {
     Callback::from(move |event: KeyboardEvent| {
-        let target = match event.key().as_str() {
-            "ArrowUp" => value.saturating_add(step).min(max),
-            "ArrowDown" => value.saturating_sub(step).max(min),
+        let direction = match event.key().as_str() {
+            "ArrowUp" => Direction::Up,
+            "ArrowDown" => Direction::Down,
             _ => return,
         };
         event.prevent_default();
-        reset.emit(());
-        if target != value {
-            change.emit(target);
-        }
+        step.emit(direction);
     })
 }

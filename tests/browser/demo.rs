@@ -8,7 +8,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::dom::{
     expect_node, expect_verdict, find, find_text, locate, run_state, text_of, wait_for_run,
 };
-use crate::input::{choose, click, click_node, set_max_speed, write};
+use crate::input::{choose, click, click_element, click_node, set_max_speed, write};
 use crate::page::{HEIGHT_PX, Page};
 
 /// Waits until the run has advanced by this much simulated time.
@@ -34,11 +34,12 @@ async fn diagram_rows_in_view() -> Vec<String> {
 }
 
 async fn grow_to_seven_nodes() {
-    for added_node in [6, 7] {
-        click("cluster-nodes ~ button").await;
-        expect_node(added_node, "up").await;
-        find(&format!("cluster-nodes[aria-valuenow='{added_node}']")).await;
-    }
+    // The second click arrives before the first has been rendered.
+    let more = find("cluster-nodes ~ button").await;
+    click_element(&more);
+    click_element(&more);
+    expect_node(7, "up").await;
+    find("cluster-nodes[aria-valuenow='7']").await;
 }
 
 async fn expect_tallies(labels: &[&str]) {
