@@ -40,6 +40,15 @@ export const FILES = {
   },
 };
 
+/** Nine sharded nodes with queues, and 16 clients that read and write without a pause. */
+export const SHARDED_CLUSTER = {
+  version: 2,
+  protocol: "register",
+  params: { nodes: 9, replicas: 3, placement: "ring", replica_selection: "random", service_ms: 10, timeout_ms: 10_000 },
+  network: { delay: { fixed: "1ms" } },
+  clients: { count: 16, timeout: "60s", request_interval: "1ms", read_percent: 50, keys: 6 },
+};
+
 const program = (nodes, source) => ({
   version: 2,
   protocol: "python",

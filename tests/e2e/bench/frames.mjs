@@ -4,6 +4,7 @@
 
 import { EXPLORE, expect, expectPlaying, openApp, openTab, waitForRun } from "../support/app.mjs";
 import { median, report, withNewPage } from "./common.mjs";
+import { SHARDED_CLUSTER } from "./corpus.mjs";
 
 const CLUSTER_SIZES = [5, 31, 101];
 /** The layouts, with the prefixes of their metrics. */
@@ -20,15 +21,6 @@ const busyCluster = (nodes, layout) => ({
   params: { nodes },
   clients: { count: 1, request_interval: 100_000 },
 });
-
-/** Nine sharded nodes with queues, and 16 clients that read and write without a pause. */
-const SHARDED_CLUSTER = {
-  version: 2,
-  protocol: "register",
-  params: { nodes: 9, replicas: 3, placement: "ring", replica_selection: "random", service_ms: 10, timeout_ms: 10_000 },
-  network: { delay: { fixed: "1ms" } },
-  clients: { count: 16, timeout: "60s", request_interval: "1ms", read_percent: 50, keys: 6 },
-};
 
 /** Runs in the page. Drops a file with the given text on it. */
 function dropFile(text) {

@@ -1,11 +1,13 @@
 // The longest main-thread task after start-up, over the inputs in corpus.mjs.
 
-import { expect, openApp, openScenario, pause, press, setMaxSpeed, waitForFrames } from "../support/app.mjs";
+import { expect, openApp, openScenario, openTab, pause, press, setMaxSpeed, waitForFrames, waitForRun } from "../support/app.mjs";
 import { report, withNewPage } from "./common.mjs";
-import { FILES, LINKS, PROGRAMS } from "./corpus.mjs";
+import { FILES, LINKS, PROGRAMS, SHARDED_CLUSTER } from "./corpus.mjs";
 
 const REPLAY_MS = 2_500;
 const PLAYBACK_MS = 1_500;
+
+const withOneKey = (scenario) => ({ ...scenario, clients: { ...scenario.clients, keys: 1 } });
 
 /** Returns the thread time of the longest task on a page's main thread, in milliseconds. */
 function longestTaskMs({ traceEvents }) {
@@ -38,6 +40,16 @@ async function playAndSeek(page) {
   }
 }
 
+/** Opens a scenario and plays its first simulated minute at full speed, with the guarantees on screen. */
+async function playOneMinute(page, scenario) {
+  await openScenario(page, scenario);
+  await openTab(page, "check");
+  await pause(page);
+  await setMaxSpeed(page);
+  await page.getByTestId("play").click();
+  await waitForRun(page, (run) => run.at >= 60_000_000, 300_000);
+}
+
 async function measureInput(page, open, input) {
   const browser = page.context().browser();
   await openApp(page);
@@ -52,6 +64,7 @@ export async function measureStalls(browser, baseURL) {
     ["links", LINKS, openLink],
     ["files", FILES, openScenario],
     ["programs", PROGRAMS, openScenario],
+    ["load", { sharded: SHARDED_CLUSTER, hot_key: withOneKey(SHARDED_CLUSTER) }, playOneMinute],
   ];
   for (const [group, inputs, open] of groups) {
     let longestMs = 0;
