@@ -76,7 +76,8 @@ fn policy_picker(active: &ActiveRun, id: &'static str, context: &AppContext) -> 
     Some(html! {
         <label class="replica-control" title={context.t(param.hint)}>
             <span>{ context.t(param.name) }</span>
-            <select data-testid="replica-policy" data-selected-index={index.to_string()} {onchange}>
+            <select data-testid="replica-policy" aria-label={context.t(param.name)}
+                data-selected-index={index.to_string()} {onchange}>
                 for (position, (choice, label)) in choices.iter().enumerate() {
                     <option key={*choice} value={*choice} selected={position == index}>{ context.t(*label) }</option>
                 }
