@@ -54,33 +54,17 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
     let sides = sides(run, &faults);
     let spotlight = Spotlight::new(&tallies, &sides, &requests, diagnosis);
     let (coordinator, progress) = focus(run, &cluster, &spotlight.tallies);
+    let clients = client_details(run);
+    let shards = ShardView::new(run, &sides);
     ClusterView {
         flow: FlowView::new(run, &info, &spotlight, &sides),
         spotlight,
-        load: LoadView::new(run),
-        shards: ShardView::new(run, &sides),
+        load: LoadView::new(run, &clients, shards.as_ref()),
+        shards,
         received_values: received_values(run, &nodes),
         blocktree: blocktree(run, &components),
         nodes,
-        clients: world
-            .clients
-            .iter()
-            .map(|sim_client| ClientDetail {
-                id: sim_client.client.id,
-                default_node: default_node(run, sim_client.client.id),
-                pending: sim_client
-                    .client
-                    .pending
-                    .map(|pending| (pending.command, pending.node, pending.attempts)),
-                queued: sim_client.client.queued.len(),
-                last_seen: (0..Key::COUNT)
-                    .map(|key| sim_client.client.last_seen(Key(key)))
-                    .collect(),
-                last_result: last_result(run, sim_client.client.id),
-                position: world.network.client_position(sim_client.client.id),
-                reachable: world.nodes_reachable_from(sim_client.client.id),
-            })
-            .collect(),
+        clients,
         faults,
         sides,
         components,
@@ -90,6 +74,27 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
         leader_name: info.leader_name,
         datacenters: info.datacenters,
     }
+}
+
+fn client_details(run: &Run) -> Vec<ClientDetail> {
+    let world = &run.cursor().world;
+    let clients = world.clients.iter().map(|sim_client| &sim_client.client);
+    clients
+        .map(|client| ClientDetail {
+            id: client.id,
+            default_node: default_node(run, client.id),
+            pending: client
+                .pending
+                .map(|pending| (pending.command, pending.node, pending.attempts)),
+            queued: client.queued.len(),
+            last_seen: (0..Key::COUNT)
+                .map(|key| client.last_seen(Key(key)))
+                .collect(),
+            last_result: last_result(run, client.id),
+            position: world.network.client_position(client.id),
+            reachable: world.nodes_reachable_from(client.id),
+        })
+        .collect()
 }
 
 /// Returns the client's last request and its response, unless that request is still pending.

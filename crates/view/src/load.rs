@@ -1,9 +1,13 @@
 //! What a load test shows: the throughput, and how busy each node is.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::op::Command;
 use quorate_run::Run;
 use quorate_sim::load::NodeLoad;
 pub use quorate_sim::service::MAX_QUEUE_LENGTH;
+
+use crate::ClientDetail;
+use crate::shards::ShardView;
 
 /// A node that is at least this busy limits the throughput.
 const SATURATED_PERCENT: u8 = 90;
@@ -14,9 +18,19 @@ const OVERFLOW_DURATION: Micros = Micros::from_millis(200);
 pub struct LoadView {
     /// Requests per second during the last simulated second. `None` at the start of the run.
     pub rate: Option<u32>,
-    /// The rate that would saturate the busiest node, judging by the whole run.
+    /// The rate that would saturate the busiest node, judging by the whole run, but at least `rate`.
     pub capacity: Option<u32>,
+    pub stalled: StalledClients,
     pub nodes: Vec<NodeLoadView>,
+}
+
+/// The clients that add no load, because a fault holds up their current request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct StalledClients {
+    /// They have asked a node that is down or out of their reach.
+    pub on_node: usize,
+    /// They have asked for a key that has no quorum.
+    pub on_key: usize,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,7 +46,11 @@ pub struct NodeLoadView {
 
 impl LoadView {
     /// Returns the load at the cursor, if the run is a load test.
-    pub(crate) fn new(run: &Run) -> Option<LoadView> {
+    pub(crate) fn new(
+        run: &Run,
+        clients: &[ClientDetail],
+        shards: Option<&ShardView>,
+    ) -> Option<LoadView> {
         let load = run.load().filter(|_| run.is_load_test())?;
         let round = |rate: f64| rate.round() as u32;
         let node = |node: &NodeLoad| NodeLoadView {
@@ -44,9 +62,12 @@ impl LoadView {
                 .last_overflow
                 .is_some_and(|at| load.elapsed.saturating_sub(at) < OVERFLOW_DURATION),
         };
+        let rate = load.recent_throughput.map(round);
+        let capacity = load.capacity().map(round);
         Some(LoadView {
-            rate: load.recent_throughput.map(round),
-            capacity: load.capacity().map(round),
+            rate,
+            capacity: capacity.map(|capacity| capacity.max(rate.unwrap_or_default())),
+            stalled: StalledClients::count(clients, shards),
             nodes: load.nodes.iter().map(node).collect(),
         })
     }
@@ -55,6 +76,32 @@ impl LoadView {
         let nodes = (0..).map(NodeId).zip(&self.nodes);
         let matching = nodes.filter(|(_, node)| predicate(node));
         matching.map(|(id, _)| id).collect()
+    }
+}
+
+impl StalledClients {
+    fn count(clients: &[ClientDetail], shards: Option<&ShardView>) -> StalledClients {
+        let lacks_quorum = |command: Command| {
+            let mut reaches = shards.into_iter().flat_map(ShardView::best_reaches);
+            let reach = reaches.find(|reach| command.key() == Some(reach.key));
+            reach.is_some_and(|reach| match command {
+                Command::Read { .. } => !reach.can_read(),
+                _ => !reach.can_write(),
+            })
+        };
+        let mut stalled = StalledClients::default();
+        for client in clients {
+            match client.pending {
+                Some((_, node, _)) if !client.reachable.contains(node) => stalled.on_node += 1,
+                Some((command, ..)) if lacks_quorum(command) => stalled.on_key += 1,
+                _ => {}
+            }
+        }
+        stalled
+    }
+
+    pub fn total(self) -> usize {
+        self.on_node + self.on_key
     }
 }
 

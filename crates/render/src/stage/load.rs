@@ -29,14 +29,17 @@ pub(super) fn draw_throughput(load: &LoadView, bounds: Rect, lang: Lang) -> Shap
     let (mut group, middle, footer) =
         card(GroupKind::Throughput, bounds, title, ColorToken::Accent);
     let rate = load.rate.map_or("…".to_owned(), |rate| rate.to_string());
-    let capacity = match load.capacity.filter(|_| load.rate.is_some()) {
+    let stalled = load.stalled.total();
+    // The capacity describes the whole run, so it would mislead while a fault holds clients up.
+    let note = match load.capacity.filter(|_| load.rate.is_some()) {
+        _ if stalled > 0 => msg!("load.stalled", count = stalled as u32),
         Some(rate) => msg!("load.capacity", rate = rate),
         None => msg!("load.measuring"),
     };
     let rate = centered_text(middle.center(), &rate, RATE_FONT_SIZE, ColorToken::Accent);
     group.shapes.push(rate);
-    let capacity = card_line(footer, &render(&capacity, lang), ColorToken::Muted);
-    group.shapes.push(capacity);
+    let note = card_line(footer, &render(&note, lang), ColorToken::Muted);
+    group.shapes.push(note);
     group
 }
 

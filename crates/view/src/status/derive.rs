@@ -10,9 +10,9 @@ use quorate_run::prospect::Obstacle;
 use quorate_run::{Fate, PropertyState, PropertyStatus, Run};
 
 use super::{Advice, Dissent, LostKeys, Remark, StatusKind, StatusLine, Tolerance};
+use crate::ClusterView;
 use crate::shards::KeyReach;
 use crate::spotlight::{Commit, Progress, RequestAccount, ShownTally, Verdict};
-use crate::{ClientDetail, ClusterView};
 
 /// Returns the lines and the kind of the status. A lost write is always reported. A violated
 /// guarantee displaces the other requests, and so may the condition of the cluster.
@@ -131,14 +131,7 @@ fn has_writable_shard(cluster: &ClusterView) -> bool {
 fn lost_keys(cluster: &ClusterView) -> Option<LostKeys> {
     let reaches = cluster.shards.as_ref()?.best_reaches();
     let reaches: Vec<KeyReach> = reaches.filter(|reach| !reach.is_available()).collect();
-    let is_lost = |command: Command| reaches.iter().any(|reach| command.key() == Some(reach.key));
-    let is_held_up =
-        |client: &ClientDetail| client.pending.is_some_and(|(command, ..)| is_lost(command));
-    let holds_up_all_clients = cluster.load.is_some() && cluster.clients.iter().all(is_held_up);
-    (!reaches.is_empty() && has_writable_shard(cluster)).then_some(LostKeys {
-        reaches,
-        holds_up_all_clients,
-    })
+    (!reaches.is_empty() && has_writable_shard(cluster)).then_some(LostKeys { reaches })
 }
 
 fn dissent(vote: &ShownTally) -> Option<Dissent> {

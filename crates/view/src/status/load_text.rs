@@ -6,7 +6,7 @@ use quorate_core::msg;
 
 use super::LostKeys;
 use super::text::sentences;
-use crate::load::{LoadView, NodeLoadView};
+use crate::load::{LoadView, NodeLoadView, StalledClients};
 use crate::shards::describe_lost_keys;
 
 /// The percentage points by which the busiest nodes must lead the rest to be called the bottleneck.
@@ -21,7 +21,10 @@ pub(super) fn describe_load(load: &LoadView, running: NodeSet) -> LocalizedMsg {
     let overflowing = load.nodes_where(|node| node.is_overflowing);
     let overflow =
         (!overflowing.is_empty()).then(|| msg!("status.load.overflow", nodes = overflowing));
+    let StalledClients { on_node, on_key } = load.stalled;
     let details = [
+        (on_key > 0).then(|| msg!("status.load.stalled_on_key", count = on_key as u32)),
+        (on_node > 0).then(|| msg!("status.load.stalled_on_node", count = on_node as u32)),
         describe_saturation(load, running),
         describe_slow_node(load, running),
         overflow,
@@ -84,10 +87,5 @@ pub(super) fn describe_outage(lost: &LostKeys) -> LocalizedMsg {
         total = placement.replicas.len(),
         needed = needed
     );
-    let outage = msg!("status.keys_lost", shortage = shortage, reason = reason);
-    if lost.holds_up_all_clients {
-        sentences(outage, msg!("status.keys_lost.clients"))
-    } else {
-        outage
-    }
+    msg!("status.keys_lost", shortage = shortage, reason = reason)
 }

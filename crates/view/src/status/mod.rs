@@ -101,8 +101,6 @@ pub struct Dissent {
 pub struct LostKeys {
     /// Not empty.
     pub reaches: Vec<KeyReach>,
-    /// In a load test, no client is left to use the other keys.
-    pub holds_up_all_clients: bool,
 }
 
 /// A fact about the present that the lines do not give.

@@ -7,6 +7,7 @@ use quorate_run::{Fate, Run};
 use quorate_sim::action::Action;
 use quorate_test_support::{load_test, millis, open_scenario, scenario_with};
 use quorate_view::cluster_view;
+use quorate_view::load::LoadView;
 use quorate_view::status::{StatusKind, diagnosed_status};
 
 const SHARDED: [(&str, &str); 3] = [("nodes", "9"), ("replicas", "3"), ("placement", "ring")];
@@ -113,6 +114,22 @@ fn status_under_load_names_what_limits_the_rate() {
         let text = status_text(&run);
         assert!(text.contains(expected), "{text}");
     }
+}
+
+#[test]
+fn status_under_load_accounts_for_clients_that_a_fault_holds_up() {
+    let mut run = open_scenario(&load_test(&SHARDED));
+    run.advance_to(millis(500));
+    let load = |run: &Run| cluster_view(run).load.expect("this is a load test");
+    assert_eq!(load(&run).stalled.total(), 0);
+
+    act(&mut run, &kill(&[1, 2]), 4_000);
+    let LoadView { rate, stalled, .. } = load(&run);
+    assert_eq!(rate, Some(0));
+    assert_eq!(stalled.total(), cluster_view(&run).clients.len());
+    let text = status_text(&run);
+    assert!(text.contains("for a key without a quorum"), "{text}");
+    assert!(text.contains("cannot reach"), "{text}");
 }
 
 /// A copy that has been handed over is on two disks, but only one of them counts.
