@@ -35,7 +35,7 @@ test_in_both_layouts![
     write_commits_and_reaches_every_node,
     write_blocks_without_a_majority_and_commits_once_it_is_back,
     cut_tool_heals_a_link_that_is_cut,
-    write_blocks_behind_cut_links_and_commits_after_healing,
+    write_behind_cut_links_commits_when_the_client_tries_another_node,
     drawn_line_partitions_the_cluster_and_only_the_majority_commits,
     heal_repairs_a_partition_and_a_crashed_node_at_once,
 ];
@@ -83,20 +83,19 @@ async fn cut_tool_heals_a_link_that_is_cut(layout: LayoutName) {
     expect_link_faults(0).await;
 }
 
-async fn write_blocks_behind_cut_links_and_commits_after_healing(layout: LayoutName) {
+async fn write_behind_cut_links_commits_when_the_client_tries_another_node(layout: LayoutName) {
     let _page = open_committed_write(layout).await;
     for (node, faults) in [(3, 2), (4, 4), (5, 6)] {
         use_cut_tool(layout, node).await;
         expect_link_faults(faults).await;
     }
     click("write-A").await;
-    expect_verdict("blocked").await;
-    find_text("status-body", "x = 8 got only 2 of 5 votes").await;
+    find("node-5[aria-label*='x = 8']").await;
+    expect_verdict("committed").await;
+    expect_link_faults(6).await;
 
     click("heal").await;
     expect_link_faults(0).await;
-    expect_verdict("committed").await;
-    find("node-5[aria-label*='x = 8']").await;
 }
 
 async fn drawn_line_partitions_the_cluster_and_only_the_majority_commits(layout: LayoutName) {
