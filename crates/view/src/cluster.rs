@@ -3,15 +3,13 @@
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::{
-    MessageKind, MessageViewModel, NodeViewModel, ProtocolInfo,
-};
+use quorate_protocol_api::view_model::{MessageKind, MessageViewModel, NodeViewModel};
 use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_run::any::AnyProtocol;
 use quorate_run::probe::Diagnosis;
 use quorate_run::record::RecordedMessage;
 use quorate_run::tallies::Tallies;
-use quorate_run::{MessageId, RequestState, Run, describe_command};
+use quorate_run::{MessageId, Run, describe_command};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
@@ -19,7 +17,7 @@ use crate::blocktree::blocktree;
 use crate::flow::FlowView;
 use crate::focus::focus;
 use crate::load::LoadView;
-use crate::node_labels::node_labels;
+use crate::node_labels::NodeLabeler;
 use crate::received_values::received_values;
 use crate::shards::ShardView;
 use crate::sides::sides;
@@ -45,14 +43,20 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
     let tallies = Tallies::new(run);
     let info = run.protocol().info();
     let requests: Vec<_> = run.requests().rev().take(RECENT_REQUESTS).collect();
-    let nodes = (0..run.protocol().size()).map(NodeId);
-    let nodes: Vec<_> = nodes
-        .map(|id| node_detail(run, id, &cluster, &tallies, &requests, &info))
-        .collect();
     let components = run.components();
     let faults = world.network.faults();
     let sides = sides(run, &faults);
     let spotlight = Spotlight::new(&tallies, &sides, &requests, diagnosis);
+    let labeler = NodeLabeler {
+        run,
+        info: &info,
+        spotlight: &spotlight,
+        requests: &requests,
+    };
+    let nodes = (0..run.protocol().size()).map(NodeId);
+    let nodes: Vec<_> = nodes
+        .map(|id| node_detail(run, id, &cluster, &tallies, &labeler))
+        .collect();
     let (coordinator, progress) = focus(run, &cluster, &spotlight.tallies);
     let clients = client_details(run);
     let shards = ShardView::new(run, &sides);
@@ -123,8 +127,7 @@ fn node_detail(
     id: NodeId,
     cluster: &ClusterSnapshot<'_, AnyProtocol>,
     tallies: &Tallies,
-    requests: &[RequestState],
-    info: &ProtocolInfo,
+    labeler: &NodeLabeler,
 ) -> NodeDetail {
     let view = node::node_view(run.protocol(), id, cluster);
     let sim_node = &run.cursor().world.nodes[id.index()];
@@ -133,7 +136,7 @@ fn node_detail(
         status: sim_node.status,
         disk_lost: sim_node.disk_lost,
         is_service: run.protocol().is_external_service(id),
-        labels: node_labels(run, id, &view, requests, info),
+        labels: labeler.labels(id, &view),
         view,
         tally: tallies.open_at(id),
         timers: {

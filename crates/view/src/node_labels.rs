@@ -9,6 +9,7 @@ use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
 use quorate_run::{Fate, RequestState, Run};
 
 use crate::node::shows_key;
+use crate::spotlight::{Spotlight, Verdict};
 
 /// The labels of one node.
 #[derive(Clone, PartialEq, Debug)]
@@ -25,95 +26,112 @@ pub struct NodeLabels {
 pub enum UnappliedWrite {
     /// The node does not know yet whether it will take effect.
     Undecided(LocalizedMsg),
-    /// It was destroyed after the last request was made.
+    /// It has been destroyed, and that is still news.
     Lost(Command),
 }
 
-/// Returns a node's labels. `requests` are the recent requests, newest first.
-pub(crate) fn node_labels(
-    run: &Run,
-    node: NodeId,
-    view: &NodeViewModel,
-    requests: &[RequestState],
-    info: &ProtocolInfo,
-) -> NodeLabels {
-    let latest_key = requests.first().and_then(|request| request.command.key());
-    let keys = latest_key.into_iter().chain((0..Key::COUNT).map(Key));
-    let durable = &run.cursor().world.nodes[node.index()].durable;
-    let mut served = keys.filter(|key| shows_key(run.protocol(), node, durable, *key));
-    let applied = served.find_map(|key| {
-        let value = run.local_value(node, key)?;
-        Some(Command::Write { key, value })
-    });
-    NodeLabels {
-        role: role_in_term(run, node, view, info),
-        value: applied.map(|command| msg!("value.command", command = command)),
-        write: unapplied_write(run, node, view, requests),
-    }
+/// Labels the nodes at a run's cursor.
+pub(crate) struct NodeLabeler<'a> {
+    pub run: &'a Run,
+    pub info: &'a ProtocolInfo,
+    pub spotlight: &'a Spotlight,
+    /// The recent requests, newest first.
+    pub requests: &'a [RequestState],
 }
 
-fn role_in_term(
-    run: &Run,
-    node: NodeId,
-    view: &NodeViewModel,
-    info: &ProtocolInfo,
-) -> LocalizedMsg {
-    let term = run
-        .protocol()
-        .term(&run.cursor().world.nodes[node.index()].durable);
-    let (role, term) = match (view.kind, term) {
-        (RoleKind::Down, _) | (_, None) => return view.role.clone(),
-        (RoleKind::Leader, Some(term)) => (info.leader_name(), term),
-        (_, Some(term)) => (view.role.clone(), term),
-    };
-    let (name, term) = (info.term_name, term as u32);
-    msg!("stage.role_in_term", role = role, name = name, term = term)
-}
-
-fn unapplied_write(
-    run: &Run,
-    node: NodeId,
-    view: &NodeViewModel,
-    requests: &[RequestState],
-) -> Option<UnappliedWrite> {
-    let is_applied = |command: Command| match command {
-        Command::Write { key, value } => run.local_value(node, key) == Some(value),
-        _ => false,
-    };
-    let uncommitted = view.log.as_ref().and_then(|log| {
-        let slots = (log.commit_index..log.end()).rev();
-        let mut commands = slots.filter_map(|slot| Some(log.get(slot)?.command));
-        commands.find(|command| command.is_write())
-    });
-    let uncommitted = uncommitted.filter(|command| !is_applied(*command));
-    let durable = &run.cursor().world.nodes[node.index()].durable;
-    let undecided = match uncommitted {
-        Some(command) => {
-            let request = requests.iter().find(|request| request.command == command);
-            Some((request.copied(), msg!("value.command", command = command)))
+impl NodeLabeler<'_> {
+    pub(crate) fn labels(&self, node: NodeId, view: &NodeViewModel) -> NodeLabels {
+        let run = self.run;
+        let latest_key = self
+            .requests
+            .first()
+            .and_then(|request| request.command.key());
+        let keys = latest_key.into_iter().chain((0..Key::COUNT).map(Key));
+        let durable = &run.cursor().world.nodes[node.index()].durable;
+        let mut served = keys.filter(|key| shows_key(run.protocol(), node, durable, *key));
+        let applied = served.find_map(|key| {
+            let value = run.local_value(node, key)?;
+            Some(Command::Write { key, value })
+        });
+        let undecided = self.undecided_write(node, view);
+        let lost = || self.lost_write(node).map(UnappliedWrite::Lost);
+        NodeLabels {
+            role: self.role_in_term(node, view),
+            value: applied.map(|command| msg!("value.command", command = command)),
+            write: undecided.map(UnappliedWrite::Undecided).or_else(lost),
         }
-        None => run
-            .protocol()
-            .undecided_vote(durable)
-            .map(|(value, label)| (value.request.and_then(|id| run.request(id)), label)),
-    };
-    // As on a tally's card, a write counts as discarded once a lack of nodes no longer explains it.
-    let is_discarded = |request: RequestState| {
-        request.write_fate() == Some(Fate::Discarded) && run.shortage_around(&request).is_none()
-    };
-    let undecided = undecided.filter(|(request, _)| !request.is_some_and(is_discarded));
-    let lost = || {
-        let last_invocation = requests.first()?.invoke_step;
-        let lost = requests.iter().find(|request| {
+    }
+
+    fn role_in_term(&self, node: NodeId, view: &NodeViewModel) -> LocalizedMsg {
+        let durable = &self.run.cursor().world.nodes[node.index()].durable;
+        let (role, term) = match (view.kind, self.run.protocol().term(durable)) {
+            (RoleKind::Down, _) | (_, None) => return view.role.clone(),
+            (RoleKind::Leader, Some(term)) => (self.info.leader_name(), term),
+            (_, Some(term)) => (view.role.clone(), term),
+        };
+        let (name, term) = (self.info.term_name, term as u32);
+        msg!("stage.role_in_term", role = role, name = name, term = term)
+    }
+
+    fn undecided_write(&self, node: NodeId, view: &NodeViewModel) -> Option<LocalizedMsg> {
+        let run = self.run;
+        let uncommitted = view.log.as_ref().and_then(|log| {
+            let slots = (log.commit_index..log.end()).rev();
+            let mut commands = slots.filter_map(|slot| Some(log.get(slot)?.command));
+            commands.find(|command| command.is_write())
+        });
+        let (request, label) = match uncommitted.filter(|command| !self.has_applied(node, *command))
+        {
+            Some(command) => {
+                let request = self
+                    .requests
+                    .iter()
+                    .find(|request| request.command == command);
+                (request.copied(), msg!("value.command", command = command))
+            }
+            None => {
+                let durable = &run.cursor().world.nodes[node.index()].durable;
+                let (value, label) = run.protocol().undecided_vote(durable)?;
+                (value.request.and_then(|id| run.request(id)), label)
+            }
+        };
+        let is_discarded = request.is_some_and(|request| self.is_called_discarded(&request));
+        (!is_discarded).then_some(label)
+    }
+
+    /// While a lack of nodes explains a discarded write, its card may still speak of that instead.
+    fn is_called_discarded(&self, request: &RequestState) -> bool {
+        let mut cards = self.spotlight.tallies.iter();
+        let has_card = cards.any(|shown| {
+            shown.tally.request == Some(request.id) && shown.verdict == Verdict::Discarded
+        });
+        request.write_fate() == Some(Fate::Discarded)
+            && (has_card || self.run.shortage_around(request).is_none())
+    }
+
+    /// Returns a write that the node has stored in vain, if it is in focus or was destroyed after the
+    /// last request was made.
+    fn lost_write(&self, node: NodeId) -> Option<Command> {
+        let last_invocation = self.requests.first()?.invoke_step;
+        let is_in_focus = |request: &RequestState| {
+            let mut accounts = self.spotlight.requests.iter();
+            accounts.any(|account| account.state.id == request.id)
+        };
+        let lost = self.requests.iter().find(|request| {
             request.fate.is_some_and(|write| {
                 matches!(write.fate, Fate::Discarded | Fate::Lost)
-                    && write.since_step > last_invocation
+                    && (write.since_step > last_invocation || is_in_focus(request))
                     && write.peak_holders.contains(node)
-                    && !is_applied(request.command)
+                    && !self.has_applied(node, request.command)
             })
         });
-        Some(UnappliedWrite::Lost(lost?.command))
-    };
-    let undecided = undecided.map(|(_, label)| UnappliedWrite::Undecided(label));
-    undecided.or_else(lost)
+        lost.map(|request| request.command)
+    }
+
+    fn has_applied(&self, node: NodeId, command: Command) -> bool {
+        match command {
+            Command::Write { key, value } => self.run.local_value(node, key) == Some(value),
+            _ => false,
+        }
+    }
 }
