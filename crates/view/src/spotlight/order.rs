@@ -57,7 +57,8 @@ pub(super) fn arrange_tallies(run: &Run, requests: &[RequestAccount], tallies: &
         };
         let request = |shown: &ShownTally| run.request(shown.tally.request?);
         let order = match (place(a).zip(place(b)), request(a), request(b)) {
-            (Some((a, b)), ..) => a.cmp(&b),
+            // A proposer can adopt a value that has been decided already.
+            (Some((first, second)), ..) => first.cmp(&second).then(a.step.cmp(&b.step)),
             (None, Some(a), Some(b)) => compare_effects(run, &a, &b).then(a.id.cmp(&b.id)),
             (None, a, b) => a.is_none().cmp(&b.is_none()),
         };
