@@ -48,22 +48,19 @@ impl Run {
         is_new.then(|| self.request(id))?
     }
 
-    /// If `write` was made during a partition and committed only after the heal, returns the last
-    /// write to its key that another client had committed during that partition.
-    pub fn preceding_write(&self, write: &RequestState) -> Option<RequestState> {
-        let since = self.partition_start(write.invoked_at)?;
-        let fate = write.fate.filter(|write| write.fate == Fate::Committed)?;
-        if self.partition_start(fate.since).is_some() {
+    /// If `request` was made during a partition that has healed since, returns the last write that
+    /// another client made during that partition.
+    pub fn rival_before_heal(&self, request: &RequestState) -> Option<RequestState> {
+        let since = self.partition_start(request.invoked_at)?;
+        if self.partition_start(self.position().at).is_some() {
             return None;
         }
         let newest_first = self.requests().rev().take(MAX_CANDIDATES);
         newest_first
-            .take_while(|request| request.invoked_at >= since)
-            .find(|request| {
-                request.id.client != write.id.client
-                    && request.command.key() == write.command.key()
-                    && request.write_fate() == Some(Fate::Committed)
-            })
+            .skip_while(|other| other.id != request.id)
+            .take_while(|other| other.invoked_at >= since)
+            .take_while(|other| other.write_fate() != Some(Fate::Lost))
+            .find(|other| other.id.client != request.id.client && other.command.is_write())
     }
 
     /// If `latest` was made during a partition, returns the first of `earlier` that was made on

@@ -28,7 +28,8 @@ pub struct RequestAccount {
     pub succession: Option<Succession>,
     /// It is a write that has been lost since the latest request was made.
     pub is_new_loss: bool,
-    /// It is in focus only as the write that the other request followed after a heal.
+    /// It is in focus only to complete the story of a partition that has healed. Unlike the
+    /// [reported requests](Run::reported_requests), it has no say in the status's kind.
     pub is_background: bool,
 }
 

@@ -62,7 +62,7 @@ impl Spotlight {
         let lost = run.newly_lost_write();
         let mut in_focus = requests_in_focus(run, lost);
         let background = match in_focus.as_slice() {
-            [only] => run.preceding_write(only),
+            [only] => run.rival_before_heal(only),
             _ => None,
         };
         in_focus.extend(background);

@@ -96,6 +96,38 @@ fn order_is_told_whichever_side_writes_first_and_however_long_the_pause() {
 }
 
 #[test]
+fn both_failed_writes_are_reported_however_long_the_pause() {
+    for setup in [VOTE, ("register", &[])] {
+        for pause_ms in [0, 300, 5_000] {
+            let mut run = cluster(setup, 7);
+            act(&mut run, Action::Kill(NodeId(6)));
+            cut_off_leader(&mut run, 3);
+            write(&mut run, A, 2);
+            wait(&mut run, pause_ms);
+            write(&mut run, B, 3);
+            wait(&mut run, 5_000);
+            act(&mut run, Action::HealAll);
+            wait(&mut run, 5_000);
+            let lines = lines(&run);
+            let case = format!("{setup:?}, {pause_ms} ms: {lines:?}");
+            assert_eq!(lines.len(), 2, "{case}");
+            assert!(lines[0].starts_with("Will never commit. x = 2 "), "{case}");
+            assert!(lines[1].starts_with("Will never commit. x = 3 "), "{case}");
+            assert_eq!(cards(&run).len(), 2, "{case}");
+            // The register stores neither write.
+            let nodes = cluster_view(&run).nodes.into_iter();
+            let struck_out =
+                nodes.filter(|node| matches!(node.labels.write, Some(UnappliedWrite::Lost(_))));
+            assert_eq!(
+                struck_out.count(),
+                if setup == VOTE { 6 } else { 0 },
+                "{case}"
+            );
+        }
+    }
+}
+
+#[test]
 fn discarded_writes_are_not_shown_as_undecided() {
     let mut run = cluster(VOTE, 5);
     act(&mut run, Action::Kill(NodeId(4)));

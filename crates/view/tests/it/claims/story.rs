@@ -92,6 +92,10 @@ impl Reader {
         if random.run.act(Action::Partition(cut_off)).is_err() {
             return Ok(());
         }
+        // An earlier request that is still open can rightly take the place of one of the two writes.
+        let is_settled = random.run.requests().all(|request| {
+            request.answered.is_some() && request.write_fate() != Some(Fate::Pending)
+        });
         for (client, side) in (0..).map(ClientId).zip(sides) {
             let protocol = &random.run.cursor().world.protocol;
             let Some(node) = side.iter().find(|node| protocol.accepts_requests(*node)) else {
@@ -104,13 +108,21 @@ impl Reader {
                 node,
                 command,
             });
-            let duration = random.rng.between(0, 300);
+            let longest = [300, 3_000][random.rng.between(0, 1) as usize];
+            let duration = random.rng.between(0, longest);
             self.watch(random, duration)?;
         }
         let duration = random.rng.between(100, 2_500);
         self.watch(random, duration)?;
+        let requests_in_focus = |run: &Run| cluster_view(run).spotlight.requests.len();
+        let before = requests_in_focus(&random.run);
         repair_everything(&mut random.run);
-        self.watch(random, 800)
+        self.watch(random, 800)?;
+        ensure!(
+            !is_settled || requests_in_focus(&random.run) >= before,
+            "the heal has made a write disappear"
+        );
+        Ok(())
     }
 
     fn next_write(&mut self, key: Key) -> Command {
