@@ -12,7 +12,7 @@ use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::QuorumState;
 use quorate_run::record::{MarkerEvent, TallyRecord};
 use quorate_run::tallies::Tallies;
-use quorate_run::{RequestState, Run};
+use quorate_run::{Fate, RequestState, Run};
 use quorate_sim::action::Action;
 
 use super::tally::arrivals;
@@ -188,7 +188,8 @@ impl<'a> TallyChooser<'a> {
         chosen.splice(0..0, rivals.filter(|_| is_settled).into_iter().flatten());
         let conflict = chosen
             .iter()
-            .find_map(|record| self.conflict(record, attempts.nodes));
+            .find_map(|record| self.conflict(record, attempts.nodes))
+            .filter(|conflict| includes_losses(conflict, in_focus));
         chosen.splice(0..0, conflict.into_iter().flatten());
 
         let mut distinct: Vec<&TallyRecord> = Vec::new();
@@ -366,6 +367,19 @@ impl<'a> TallyChooser<'a> {
         let mut attempts = self.tallies.attempts(accepts.collector);
         attempts.find(|record| record.tally.subject == Subject::Promises { round, slot })
     }
+}
+
+/// Returns whether each lost write among `requests` has one of the `records`. If not, the stage would
+/// name another loss than the status.
+fn includes_losses(records: &[&TallyRecord], requests: &[RequestState]) -> bool {
+    let mut lost = requests
+        .iter()
+        .filter(|request| request.write_fate() == Some(Fate::Lost));
+    lost.all(|request| {
+        records
+            .iter()
+            .any(|record| record.tally.request == Some(request.id))
+    })
 }
 
 /// Returns an election together with another of the same term that has fared equally well.
