@@ -29,7 +29,7 @@ use crate::{ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, NodeDeta
 const LOSS_FADE_DURATION: Micros = Micros::from_millis(60);
 
 /// The number of requests whose tallies and fates the stage considers.
-const RECENT_REQUESTS: usize = 8;
+pub(crate) const RECENT_REQUESTS: usize = 8;
 
 /// Returns the cluster at the cursor, with prospects that rest on counting alone.
 pub fn cluster_view(run: &Run) -> ClusterView {

@@ -9,9 +9,10 @@ use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{Protocol, SlotContent};
 use quorate_run::probe::Diagnosis;
 use quorate_run::prospect::{Obstacle, Prospect, prospect};
-use quorate_run::{Fate, RequestState, Run, WriteFate};
+use quorate_run::{Fate, RequestState, Run, WriteFate, WritePosition};
 
 use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, Succession, caveat};
+use crate::cluster::RECENT_REQUESTS;
 
 /// Everything that the screen says about a request.
 #[derive(Clone, PartialEq, Debug)]
@@ -220,6 +221,9 @@ impl Facts<'_> {
         if let Some(risk) = self.risk_of_loss(write.holders) {
             return risk;
         }
+        if let Some(rival) = self.outranking_write(write) {
+            return Commit::Outranked(rival);
+        }
         // A count would mislead if the collector needed no vote but its own.
         let quorum = self
             .tally
@@ -254,6 +258,28 @@ impl Facts<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Returns an earlier write that is still pending, and whose version would win. One that its
+    /// client has given up on may even get its version later.
+    fn outranking_write(&self, write: WriteFate) -> Option<Command> {
+        let own @ WritePosition::Version(_) = write.position? else {
+            return None;
+        };
+        let newest_first = self.run.requests().rev();
+        let mut earlier = newest_first
+            .skip_while(|other| other.id != self.state.id)
+            .take(RECENT_REQUESTS);
+        let rival = earlier.find(|other| {
+            let outranks = |fate: WriteFate| {
+                fate.fate == Fate::Pending
+                    && fate
+                        .position
+                        .map_or(other.answered.is_some(), |position| position > own)
+            };
+            other.command.key() == self.state.command.key() && other.fate.is_some_and(outranks)
+        });
+        rival.map(|rival| rival.command)
     }
 
     /// Returns the greatest depth of a payment's block in the chain of any node that has it.

@@ -64,6 +64,8 @@ pub enum Commit {
     Provisional { confirmations: Option<u32> },
     /// Only these nodes store it, and the others can carry on without it.
     Exposed(NodeSet),
+    /// This earlier write can still take effect, with a higher version.
+    Outranked(Command),
     /// The newest leader does not store it, and does not recover it from other nodes.
     MissingFromLeader(NodeId),
 }

@@ -294,6 +294,14 @@ fn describe_commit(
             decided,
             msg!("status.exposed", holders = holders, request = request),
         ),
+        Commit::Outranked(other) => (
+            decided,
+            msg!(
+                "status.outranked",
+                request = request,
+                other = request_name(other)
+            ),
+        ),
         Commit::MissingFromLeader(node) => {
             let role = vocabulary.leader;
             let body = msg!(

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::AdminCommand;
+use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_run::prospect::Prospect;
 use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
@@ -140,6 +140,35 @@ fn discarded_writes_are_not_shown_as_undecided() {
         let write = &node.labels.write;
         assert!(matches!(write, Some(UnappliedWrite::Lost(_))), "{write:?}");
     }
+}
+
+#[test]
+fn commit_is_not_final_while_an_earlier_write_has_a_higher_version() {
+    let mut run = cluster(("register", &[("anti_entropy", "yes")]), 5);
+    let (client, node, value) = (B, NodeId(4), 2);
+    act(&mut run, Action::PlaceClient { client, node });
+    let (node, command) = (Some(node), Command::Write { key: Key(0), value });
+    act(
+        &mut run,
+        Action::RequestOnce {
+            client,
+            node,
+            command,
+        },
+    );
+    while run.local_value(NodeId(4), Key(0)) != Some(value) {
+        run.step_forward();
+    }
+    act(&mut run, Action::Isolate(NodeId(4)));
+    write(&mut run, A, 3);
+    wait(&mut run, 5_000);
+    assert_eq!(
+        lines(&run)[0],
+        "Committed. x = 3 can still be replaced by x = 2, an earlier write that is unfinished."
+    );
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 10_000);
+    assert_eq!(run.local_value(NodeId(0), Key(0)), Some(2));
 }
 
 #[test]

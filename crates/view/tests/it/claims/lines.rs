@@ -234,6 +234,14 @@ impl Evidence<'_> {
             Commit::Exposed(claimed) => {
                 ensure!(claimed == holders, "{holders:?} store it");
             }
+            Commit::Outranked(other) => {
+                let mut requests = self.run.requests();
+                let rival = requests.find(|request| request.command == other);
+                ensure!(
+                    rival.is_some_and(|rival| rival.write_fate() == Some(Fate::Pending)),
+                    "{other:?} is not pending"
+                );
+            }
             Commit::AfterTimeout => {
                 ensure!(
                     response == Some(Response::Indeterminate),
