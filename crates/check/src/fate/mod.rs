@@ -63,7 +63,7 @@ pub struct WriteFate {
     pub position: Option<WritePosition>,
 }
 
-/// A write's place among the writes of its key. They take effect in this order, whichever is
+/// A write's place among the writes of its key. The value of the last one prevails, whichever is
 /// committed first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum WritePosition {

@@ -13,7 +13,7 @@ use super::attempts::{Attempt, Request};
 use super::builder::ChartBuilder;
 use super::traffic::VoteTraffic;
 use super::{CountBox, ResultBox, Seats, Tone, Wordings, text};
-use crate::spotlight::{ShownTally, Verdict};
+use crate::spotlight::{ShownTally, Succession, Verdict};
 
 /// Returns the color of a tally's result. A program does not say what its replies amount to.
 pub(super) fn tone(shown: &ShownTally) -> Tone {
@@ -226,6 +226,13 @@ impl ChartBuilder<'_> {
                     "flow.result.replaced",
                     command = command.clone(),
                     decided = decided
+                ));
+            } else if let Some(Succession::Overtaken { by }) = shown.succession {
+                wordings.push(msg!(
+                    "flow.result.overtaken",
+                    command = command.clone(),
+                    decided = decided,
+                    other = by
                 ));
             } else if is_decided_alone(tally) && self.cluster.nodes.len() > 1 {
                 wordings.push(msg!(

@@ -220,7 +220,9 @@ pub(super) fn chip(shown: Option<&ShownTally>, result: Wordings) -> Wordings {
     };
     let prefixed = match shown.succession {
         Some(Succession::First { .. }) => msg!("flow.chip.earlier", result = full.clone()),
-        Some(Succession::Second { .. }) => msg!("flow.chip.later", result = full.clone()),
+        Some(Succession::Second { .. } | Succession::Overtaken { .. }) => {
+            msg!("flow.chip.later", result = full.clone())
+        }
         None if shown.tally.subject.command().is_some() || shown.verdict == Verdict::Elected => {
             msg!("flow.chip.other", result = full.clone())
         }

@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::tally::{Outcome, Subject};
-use quorate_run::{Fate, RequestState, Run};
+use quorate_run::{Fate, RequestState, Run, WriteFate, WritePosition};
 
 use super::{Commit, Progress, RequestAccount, ShownTally};
 
@@ -22,6 +22,8 @@ pub enum Succession {
         /// An earlier attempt of this write has failed.
         was_retried: bool,
     },
+    /// It was committed second, but the protocol orders it before the first, whose value stays.
+    Overtaken { by: Command },
 }
 
 /// Sorts the requests, and marks two writes that have succeeded one another.
@@ -34,6 +36,11 @@ pub(super) fn arrange_requests(run: &Run, requests: &mut [RequestAccount]) {
         && are_successive(run, first, second)
     {
         let (earlier, later) = (first.state.command, second.state.command);
+        if is_overtaken(run, &second.state, &first.state) {
+            first.succession = Some(Succession::First { replaced_by: None });
+            second.succession = Some(Succession::Overtaken { by: earlier });
+            return;
+        }
         let is_replaced = overwrites(run, later, earlier);
         first.succession = Some(Succession::First {
             replaced_by: is_replaced.then_some(later),
@@ -45,7 +52,8 @@ pub(super) fn arrange_requests(run: &Run, requests: &mut [RequestAccount]) {
     }
 }
 
-/// Sorts the tallies of each side. Of two successive decisions, the later becomes the more important.
+/// Sorts the tallies of each side. Of two successive decisions, the one that prevails becomes the more
+/// important.
 pub(super) fn arrange_tallies(run: &Run, requests: &[RequestAccount], tallies: &mut [ShownTally]) {
     for side in tallies.chunk_by_mut(|a, b| a.side == b.side) {
         let [a, b] = side else {
@@ -65,8 +73,10 @@ pub(super) fn arrange_tallies(run: &Run, requests: &[RequestAccount], tallies: &
         if order.is_gt() {
             std::mem::swap(a, b);
         }
-        if a.succession.is_some() && b.succession.is_some() {
-            (a.priority, b.priority) = (1, 0);
+        match a.succession.and(b.succession) {
+            Some(Succession::Overtaken { .. }) => (a.priority, b.priority) = (0, 1),
+            Some(_) => (a.priority, b.priority) = (1, 0),
+            None => {}
         }
     }
 }
@@ -75,6 +85,7 @@ pub(super) fn arrange_tallies(run: &Run, requests: &[RequestAccount], tallies: &
 fn compare_effects(run: &Run, a: &RequestState, b: &RequestState) -> Ordering {
     let step = |request: &RequestState| effect_step(run, request).unwrap_or(u64::MAX);
     compare_positions(a, b)
+        .filter(|_| !is_overtaken(run, a, b) && !is_overtaken(run, b, a))
         .unwrap_or(Ordering::Equal)
         .then(step(a).cmp(&step(b)))
 }
@@ -89,18 +100,37 @@ fn compare_positions(a: &RequestState, b: &RequestState) -> Option<Ordering> {
     (a.command.key() == b.command.key()).then_some(order)
 }
 
+/// Returns whether `write` has the lower slot, although `other` was acknowledged before that slot was
+/// decided. This happens where nodes apply slots in any order, and keep the value of the highest.
+fn is_overtaken(run: &Run, write: &RequestState, other: &RequestState) -> bool {
+    let has_slot = |write: &WriteFate| matches!(write.position, Some(WritePosition::Slot(_)));
+    let commit_step = write
+        .fate
+        .filter(has_slot)
+        .and_then(|write| write.commit_step);
+    compare_positions(write, other) == Some(Ordering::Less)
+        && acknowledgment_step(run, other)
+            .zip(commit_step)
+            .is_some_and(|(acknowledged, committed)| acknowledged < committed)
+}
+
 /// Returns the step at which a write was committed, or another request was answered with success.
 fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
-    match (request.fate, request.answered) {
-        (Some(write), _) => match write.fate {
-            Fate::Committed | Fate::Lost => write.commit_step.or(Some(write.since_step)),
-            Fate::Pending | Fate::Discarded => None,
-        },
-        (None, Some((_, Response::Done { .. } | Response::Swapped { .. }))) => {
-            Some(run.operation(request.id)?.response_step + 1)
-        }
-        (None, _) => None,
+    let Some(write) = request.fate else {
+        return acknowledgment_step(run, request);
+    };
+    match write.fate {
+        Fate::Committed | Fate::Lost => write.commit_step.or(Some(write.since_step)),
+        Fate::Pending | Fate::Discarded => None,
     }
+}
+
+/// Returns the number of events that had been simulated when a request was answered with success.
+fn acknowledgment_step(run: &Run, request: &RequestState) -> Option<u64> {
+    let (_, Response::Done { .. } | Response::Swapped { .. }) = request.answered? else {
+        return None;
+    };
+    Some(run.operation(request.id)?.response_step + 1)
 }
 
 /// Returns whether two writes belong to one history. In a split brain, neither follows the other.

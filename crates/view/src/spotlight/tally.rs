@@ -165,7 +165,9 @@ impl ShownTally {
         let title = self.title.clone();
         let title = match self.succession {
             Some(Succession::First { .. }) => msg!("stage.tally.first", title = title),
-            Some(Succession::Second { .. }) => msg!("stage.tally.second", title = title),
+            Some(Succession::Second { .. } | Succession::Overtaken { .. }) => {
+                msg!("stage.tally.second", title = title)
+            }
             None => title,
         };
         if self.peers.is_empty() {

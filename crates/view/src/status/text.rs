@@ -344,6 +344,14 @@ fn describe_successive(
     };
     match succession {
         Succession::First { .. } => (msg!("status.first"), body),
+        Succession::Overtaken { by } => (
+            msg!("status.overtaken"),
+            msg!(
+                "status.overtaken.body",
+                request = request_name(command),
+                other = request_name(by)
+            ),
+        ),
         Succession::Second { replaces: None, .. } => (msg!("status.second"), body),
         Succession::Second {
             replaces: Some(other),

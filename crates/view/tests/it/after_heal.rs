@@ -96,6 +96,42 @@ fn order_is_told_whichever_side_writes_first_and_however_long_the_pause() {
 }
 
 #[test]
+fn late_broadcast_with_a_lower_slot_is_second_and_replaces_nothing() {
+    let mut scenario = scenario_with("broadcast", &[]);
+    scenario.schedule.clear();
+    scenario.clients.count = 2;
+    let mut run = open_scenario(&scenario);
+    write(&mut run, A, 1);
+    wait(&mut run, 1_000);
+    act(&mut run, Action::Isolate(NodeId(3)));
+    for (client, node, value) in [(A, NodeId(0), 2), (B, NodeId(3), 3)] {
+        act(&mut run, Action::PlaceClient { client, node });
+        let (node, command) = (Some(node), Command::Write { key: Key(0), value });
+        act(
+            &mut run,
+            Action::RequestOnce {
+                client,
+                node,
+                command,
+            },
+        );
+        wait(&mut run, 1_000);
+    }
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 10_000);
+    let lines = lines(&run);
+    assert!(
+        lines[0].starts_with("Took effect first. ") && lines[0].contains("x = 2"),
+        "{lines:?}"
+    );
+    assert_eq!(
+        lines[1],
+        "Committed second. x = 3 has a lower sequence number than x = 2, so it did not replace it."
+    );
+    assert_eq!(remarks(&run).as_deref(), Some("Every node now has x = 2."));
+}
+
+#[test]
 fn both_failed_writes_are_reported_however_long_the_pause() {
     for setup in [VOTE, ("register", &[])] {
         for pause_ms in [0, 300, 5_000] {

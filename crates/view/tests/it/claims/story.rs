@@ -6,16 +6,17 @@ use std::collections::BTreeMap;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::msg;
-use quorate_core::op::{Command, Key, RequestId};
+use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::{Fate, Run};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::cluster_sizes::ClusterSizes;
-use quorate_view::spotlight::{Commit, Progress, QuorumSize, Verdict};
+use quorate_view::spotlight::{Commit, Progress, QuorumSize, Succession, Verdict};
 use quorate_view::status::{Status, StatusLine, status};
 use quorate_view::{ClusterView, ShownTally, UnappliedWrite, cluster_view};
 use serde_json::json;
@@ -43,11 +44,14 @@ fn screen_tells_one_story_at_every_step() {
 /// Follows a run as a student would, and remembers what the screen has said.
 struct Reader {
     info: ProtocolInfo,
+    has_versions: bool,
     next_value: u32,
     /// For each node and key, the values that it has had since it last started, oldest first.
     values: BTreeMap<(NodeId, Key), Vec<u32>>,
     /// The step at which each write was first seen to be committed.
     commit_steps: BTreeMap<RequestId, u64>,
+    /// The step at which each write was first seen to be acknowledged.
+    acknowledgment_steps: BTreeMap<RequestId, u64>,
     /// Whether each write was said to have taken effect, or never to, since the last action.
     final_words: BTreeMap<RequestId, bool>,
     has_seen_succession: bool,
@@ -57,9 +61,11 @@ impl Reader {
     fn new(run: &Run) -> Reader {
         Reader {
             info: run.protocol_info(),
+            has_versions: run.protocol().write_storage() == WriteStorage::Versions,
             next_value: 1,
             values: BTreeMap::new(),
             commit_steps: BTreeMap::new(),
+            acknowledgment_steps: BTreeMap::new(),
             final_words: BTreeMap::new(),
             has_seen_succession: false,
         }
@@ -170,9 +176,12 @@ impl Reader {
             }
         }
         for request in run.requests() {
+            let step = run.position().step;
             if request.write_fate() == Some(Fate::Committed) {
-                let step = run.position().step;
                 self.commit_steps.entry(request.id).or_insert(step);
+            }
+            if let Some((_, Response::Done { .. })) = request.answered {
+                self.acknowledgment_steps.entry(request.id).or_insert(step);
             }
         }
     }
@@ -209,6 +218,18 @@ impl Reader {
         if !is_safely_committed(first_progress) || !self.keeps_commits() {
             return Ok(());
         }
+        // A register's write takes effect with its first copy, which can be long before its commit.
+        let acknowledged = self.acknowledgment_steps.get(&second_id);
+        ensure!(
+            self.has_versions
+                || acknowledged.is_none_or(|step| self.commit_steps[&first_id] <= *step),
+            "the second was acknowledged before the first was committed"
+        );
+        let is_overtaken = cluster
+            .spotlight
+            .requests
+            .iter()
+            .any(|account| matches!(account.succession, Some(Succession::Overtaken { .. })));
         if let (
             Command::Write {
                 key,
@@ -217,6 +238,7 @@ impl Reader {
             Command::Write { value: later, .. },
         ) = (first, second)
             && second.key() == Some(key)
+            && !is_overtaken
         {
             for (&(node, _), values) in &self.values {
                 let position = |value| values.iter().position(|other| *other == value);
