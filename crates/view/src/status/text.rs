@@ -340,7 +340,7 @@ fn describe_successive(
         ),
         Commit::Quorum(view) => describe_quorum(&view.tally, request, vocabulary),
         Commit::AfterTimeout => msg!("status.after_timeout", client = client, request = request),
-        _ => msg!("status.took_effect", request = request),
+        _ => msg!("status.written_by", client = client, request = request),
     };
     match succession {
         Succession::First { .. } => (msg!("status.first"), body),
