@@ -225,6 +225,7 @@ macro_rules! protocol_info {
             decision_verb: quorate_core::key!("decided_name.committed"),
             goal: quorate_core::key!("flow.result.at_rest"),
             refusal_reason: None,
+            has_write_once_keys: false,
         }
     };
 }

@@ -185,6 +185,8 @@ pub struct ProtocolInfo {
     pub goal: TextKey,
     /// Text key of the reason why a plain write fails, if the protocol has only one.
     pub refusal_reason: Option<TextKey>,
+    /// Whether the protocol decides one value for each key, and refuses further writes to it.
+    pub has_write_once_keys: bool,
 }
 
 impl ProtocolInfo {

@@ -47,6 +47,7 @@ impl Advice {
             Advice::Doomed { command, .. } => {
                 msg!("diagnosis.doomed", request = request_name(command))
             }
+            Advice::Settled(key) => msg!("diagnosis.settled", key = key.letter().to_string()),
             Advice::Available {
                 serving,
                 only_elects,

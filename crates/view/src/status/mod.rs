@@ -13,7 +13,7 @@ mod text;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{Command, RequestId};
+use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{Counting, TallyView};
 use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
@@ -132,6 +132,8 @@ pub enum Advice {
     },
     /// This pending write is discarded, even if every fault is repaired now.
     Doomed { id: RequestId, command: Command },
+    /// The protocol has decided the only value of this key, so no repair lets another write succeed.
+    Settled(Key),
     /// The cluster answers requests.
     Available {
         /// The only nodes that can serve. Empty if all running nodes can.
@@ -161,7 +163,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
     } else {
         (
             derive::remarks(run, cluster, &lines),
-            derive::advice(cluster),
+            derive::advice(run, cluster),
         )
     };
     let info = run.protocol().info();

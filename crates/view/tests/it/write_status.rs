@@ -491,3 +491,15 @@ fn byzantine_quorum_is_not_called_a_majority() {
         );
     }
 }
+
+#[test]
+fn no_repair_is_advised_once_the_only_value_is_chosen() {
+    let mut run = cluster(("paxos", &[("mode", "single")]), 5);
+    assert_eq!(diagnosed_status(&run).advice, Some(Advice::Settled(Key(0))));
+    for node in 2..5 {
+        act(&mut run, Action::Kill(NodeId(node)));
+    }
+    write(&mut run, A, 2);
+    wait(&mut run, 1_000);
+    assert_eq!(diagnosed_status(&run).advice, Some(Advice::Settled(Key(0))));
+}

@@ -36,6 +36,7 @@ impl Inspect for SinglePaxos {
             has_leader: false,
             leader_name: key!("role.proposer"),
             refusal_reason: Some(key!("status.refusal.already_chosen")),
+            has_write_once_keys: true,
             ..self.0.info(self, key!("paxos.description.single"))
         }
     }

@@ -118,6 +118,14 @@ fn check_advice(run: &Run, advice: &Advice, rng: &mut KeyedRng) -> Result<(), St
             });
             ensure!(is_doomed, "repairing everything rescues the write");
         }
+        Advice::Settled(key) => {
+            let mut copy = run.copy_to_cursor();
+            repair_everything(&mut copy);
+            ensure!(
+                !can_write(&mut copy, NodeId(0), key),
+                "another write succeeds"
+            );
+        }
         Advice::Available {
             serving, tolerance, ..
         } => {
