@@ -1,5 +1,6 @@
 //! Pairs the tallies and requests of the spotlight into the attempts of one side.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::tally::{Subject, Tally};
@@ -10,7 +11,7 @@ use quorate_run::{RequestState, Run};
 use super::AttemptId;
 use super::traffic::{ClientTraffic, VoteTraffic, first_proposer};
 use crate::Side;
-use crate::spotlight::{ShownTally, Spotlight, Verdict};
+use crate::spotlight::{DiscardCause, Progress, ShownTally, Spotlight, Verdict};
 
 /// A vote, a request, or both.
 #[derive(Clone, PartialEq, Debug)]
@@ -31,6 +32,8 @@ pub(super) struct Request {
     /// It gets no further without a repair, and is no longer on its way to a node.
     pub is_stuck: bool,
     pub lacks_leader: bool,
+    /// The protocol's reason for telling the client that the request has failed.
+    pub refusal: Option<TextKey>,
 }
 
 /// The attempts of one side, in the order of their outcomes.
@@ -165,6 +168,13 @@ impl Request {
             traffic: ClientTraffic::new(run, &state, counted),
             is_stuck: prospect.is_some_and(Prospect::is_stuck) && !is_on_first_trip(run, state.id),
             lacks_leader: prospect.and_then(Prospect::obstacle) == Some(&Obstacle::NoLeader),
+            refusal: account.and_then(|account| match account.progress {
+                Progress::Discarded {
+                    cause: DiscardCause::Refused(reason),
+                    ..
+                } => Some(reason),
+                _ => None,
+            }),
         }
     }
 }

@@ -93,7 +93,10 @@ impl ChartBuilder<'_> {
                 (text, Tone::Neutral)
             }
             Some(Response::Failed | Response::Swapped { .. }) => {
-                (msg!("flow.result.refused"), Tone::Failed)
+                let wordings = refusal(request)
+                    .into_iter()
+                    .chain([msg!("flow.result.refused")]);
+                return (wordings.collect(), Tone::Failed);
             }
             _ if request.state.write_fate() == Some(Fate::Discarded) => {
                 let never = msg!("flow.result.never", command = request.state.command);
@@ -180,10 +183,12 @@ impl ChartBuilder<'_> {
                 },
                 msg!("stage.verdict.decided_later", decided = decided),
             ),
-            Verdict::Discarded => about(
-                &|command| msg!("flow.result.discarded", command = command),
-                msg!("stage.verdict.discarded"),
-            ),
+            Verdict::Discarded => {
+                let discarded =
+                    command.map(|command| msg!("flow.result.discarded", command = command));
+                let sentences = request.and_then(refusal).into_iter().chain(discarded);
+                sentences.chain([msg!("stage.verdict.discarded")]).collect()
+            }
             Verdict::Lost => {
                 let lost = command.into_iter().flat_map(|command| {
                     [
@@ -316,6 +321,13 @@ fn open_count(shown: &ShownTally, traffic: &VoteTraffic) -> Wordings {
         _ => return vec![msg!("flow.result.waiting")],
     };
     vec![sentence, msg!("flow.result.open")]
+}
+
+fn refusal(request: &Request) -> Option<LocalizedMsg> {
+    Some(msg!(
+        "flow.result.refused.because",
+        reason = request.refusal?
+    ))
 }
 
 /// Returns what a read has found, once its reply has been sent.

@@ -468,3 +468,16 @@ fn paxos_value_is_chosen_before_its_proposer_has_counted_the_quorum() {
         assert_eq!(seen.len(), 2, "{mode}: {seen:?}");
     }
 }
+
+#[test]
+fn refused_write_has_its_reason_in_the_result() {
+    let mut run = settled_run("paxos", &[("mode", "single")]);
+    for value in [1, 2] {
+        write(&mut run, 0, NodeId(0), value);
+        wait(&mut run, 1_000);
+    }
+    assert_eq!(
+        render(&chart_of(&run, 0).result.text[0], Lang::En),
+        "refused: another value had been chosen"
+    );
+}
