@@ -16,7 +16,7 @@ use super::voters::may_vote;
 use super::{
     Chart, ChartFocus, Chip, Collector, FlowView, Passage, RequestEdges, Tone, Wordings, text,
 };
-use crate::spotlight::ShownTally;
+use crate::spotlight::{ShownTally, Verdict};
 use crate::{ClusterView, NodeDetail};
 
 pub(super) struct ChartBuilder<'a> {
@@ -122,6 +122,10 @@ impl<'a> ChartBuilder<'a> {
         let via = traffic.contacted.and_then(other_than_collector);
         let tally = self.tally().map(|shown| &shown.tally);
         let waits_for_election = tally.is_some_and(|tally| tally.subject.is_election());
+        // If no one else asks for a new view, the old one still has its leader.
+        let needs_leader = self.tally().is_some_and(|shown| {
+            waits_for_election && !matches!(shown.verdict, Verdict::Unsupported { .. })
+        });
         let is_counted = tally.is_some_and(|tally| tally.request.is_some());
         let (reply, reply_label, reply_tone) = match (traffic.response, traffic.deferral) {
             (None, Some((node, deferral))) => {
@@ -135,7 +139,7 @@ impl<'a> ChartBuilder<'a> {
         };
         RequestEdges {
             client: request.state.id.client,
-            label: if waits_for_election {
+            label: if needs_leader {
                 text::waiting_request(plain, via, self.cluster.leader_name)
             } else {
                 text::forwarded_request(plain, via)
