@@ -93,7 +93,7 @@ impl ChartBuilder<'_> {
             remark: if has_voted {
                 self.vote_remark(node, tally)
             } else {
-                Vec::from_iter(past_fault)
+                past_fault.map_or_else(Vec::new, |fault| vec![fault, msg!("flow.missed")])
             },
         }
     }
