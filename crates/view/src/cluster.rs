@@ -136,6 +136,8 @@ fn node_detail(
         status: sim_node.status,
         disk_lost: sim_node.disk_lost,
         is_service: run.protocol().is_external_service(id),
+        stores_data: run.protocol().capabilities().is_sharded
+            || run.protocol().is_replica(id, &sim_node.durable, Key(0)),
         labels: labeler.labels(id, &view),
         view,
         tally: tallies.open_at(id),

@@ -120,6 +120,8 @@ pub struct NodeDetail {
     pub disk_lost: bool,
     /// The node models an external service that never fails.
     pub is_service: bool,
+    /// The node keeps data, unlike a controller or a sentinel.
+    pub stores_data: bool,
     pub view: NodeViewModel,
     pub labels: NodeLabels,
     /// The most promising of the node's open tallies.

@@ -30,7 +30,7 @@ impl ChartBuilder<'_> {
                 (Passage::Unused, Vote::NotCalled)
             };
             return Voter {
-                ask: (!node.is_service).then_some(ask),
+                ask: node.stores_data.then_some(ask),
                 vote: may_vote(node).then_some(vote),
                 ..without_edges
             };
@@ -139,7 +139,7 @@ impl ChartBuilder<'_> {
 }
 
 pub(super) fn may_vote(node: &NodeDetail) -> bool {
-    !node.is_service && node.view.kind != RoleKind::NonVoter
+    node.stores_data && node.view.kind != RoleKind::NonVoter
 }
 
 /// A voter takes the color of a decision only once it has learned of it.

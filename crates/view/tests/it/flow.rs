@@ -481,3 +481,13 @@ fn refused_write_has_its_reason_in_the_result() {
         "refused: another value had been chosen"
     );
 }
+
+#[test]
+fn nodes_without_data_have_no_edges_at_rest() {
+    for (id, replicas) in [("redis-sentinel", 3), ("kafka-isr-shrinks", 3)] {
+        let chart = chart_of(&built_in_run(id), 0);
+        assert!(chart.is_at_rest && chart.voters.len() > replicas, "{id}");
+        let taking_part = chart.voters.iter().filter(|voter| voter.takes_part());
+        assert_eq!(taking_part.count(), replicas, "{id}");
+    }
+}

@@ -110,7 +110,7 @@ impl ChartPainter<'_> {
         let texts = match (value, node.status) {
             (Some(value), _) => vec![value.to_owned(), value.replace(' ', "")],
             // A node that holds an undecided value is not empty.
-            (None, _) if node.is_service || node.labels.write.is_some() => return None,
+            (None, _) if !node.stores_data || node.labels.write.is_some() => return None,
             (None, NodeStatus::Down) => return None,
             (None, _) => vec![t(self.lang, key!("flow.empty")).to_owned()],
         };
