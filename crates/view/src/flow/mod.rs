@@ -15,7 +15,7 @@ mod traffic;
 mod voters;
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::inspect::Inspect as _;
@@ -133,6 +133,12 @@ impl ClusterView {
     /// Returns the node in the collector's box of [`ClusterView::chart`].
     pub fn chart_collector(&self, side: usize, focus: ChartFocus) -> Option<NodeId> {
         ChartBuilder::new(self, side, focus)?.collector_node()
+    }
+
+    /// Returns the client whose request a chart shows.
+    pub fn chart_client(&self, side: usize, focus: ChartFocus) -> Option<ClientId> {
+        let request = self.flow.as_ref()?.shown(side, focus)?.request.as_ref()?;
+        Some(request.state.id.client)
     }
 
     /// Returns the last phase of a chart's attempt whose round is over, if it has several rounds.

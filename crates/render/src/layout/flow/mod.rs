@@ -72,6 +72,8 @@ pub struct ChartLayout {
     pub nodes: NodeSet,
     /// The node that fills the collector's box. No place depends on it.
     pub collector_node: Option<NodeId>,
+    /// The client whose request is shown.
+    pub(crate) client: Option<ClientId>,
     /// Every node keeps a count like the one shown.
     pub(crate) is_count_shared: bool,
     /// The last phase whose round is over. Its votes no longer count.
@@ -129,6 +131,7 @@ impl StageLayout {
         let counting = cluster.flow.as_ref().map(|flow| flow.counting);
         for chart in self.flow.iter_mut().flat_map(|flow| &mut flow.charts) {
             chart.collector_node = cluster.chart_collector(chart.side, focus);
+            chart.client = cluster.chart_client(chart.side, focus);
             chart.past_phase = cluster.chart_past_phase(chart.side, focus);
             chart.is_count_shared = counting == Some(Counting::EveryNode);
         }
@@ -182,6 +185,7 @@ impl StageLayout {
                 side,
                 nodes: self.sides[side].nodes,
                 collector_node: None,
+                client: None,
                 is_count_shared: false,
                 past_phase: None,
                 ports,

@@ -146,22 +146,27 @@ impl Router<'_> {
         };
         let trail = route.prefix(covered);
         let message = InFlightMessage {
-            background: message.background || self.is_obsolete(message),
+            background: message.background || self.is_incidental(message),
             ..*message
         };
         Some(RoutedMessage { message, trail })
     }
 
-    /// Returns whether a message belongs to a round that is over. It is drawn like a heartbeat, so
-    /// that it is not taken for part of the current round.
-    fn is_obsolete(&self, message: &InFlightMessage) -> bool {
-        let chart = message
+    /// Returns whether a message belongs to a round that is over, or answers another request than the
+    /// chart's. It is drawn like a heartbeat, so that it is not taken for part of the attempt.
+    fn is_incidental(&self, message: &InFlightMessage) -> bool {
+        let Some(chart) = message
             .from
             .node()
-            .and_then(|node| self.flow.chart_of(node));
-        let past = chart.and_then(|chart| chart.past_phase);
+            .and_then(|node| self.flow.chart_of(node))
+        else {
+            return false;
+        };
+        if let Endpoint::Client(client) = message.to {
+            return chart.client != Some(client);
+        }
         // A rejection can end the current round, whichever phase it names.
-        past.is_some_and(|past| {
+        chart.past_phase.is_some_and(|past| {
             message.color != SemanticColor::Danger
                 && message_phase(self.run, message.message).is_some_and(|phase| phase <= past)
         })
