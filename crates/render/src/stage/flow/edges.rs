@@ -33,6 +33,8 @@ pub(super) enum Stroke {
     /// The link is slow or lossy.
     Degraded,
     Rest,
+    /// A no vote has passed. It must not hide the votes that count.
+    Refused,
     Used(ColorToken),
 }
 
@@ -43,6 +45,7 @@ impl Stroke {
             Stroke::Broken => Paint::line(ColorToken::Danger, 1.8).dashed(&[4.0, 4.0]),
             Stroke::Degraded => Paint::line(ColorToken::Pending, 2.2).dashed(&[8.0, 4.0, 2.0, 4.0]),
             Stroke::Rest => Paint::line(ColorToken::Foreground, 1.6),
+            Stroke::Refused => Paint::line(ColorToken::Danger, 3.0),
             Stroke::Used(color) => Paint::line(color, 3.0),
         }
     }
@@ -234,7 +237,7 @@ impl ChartPainter<'_> {
         let is_down = self.nodes.cluster.nodes[voter.node.index()].status == NodeStatus::Down;
         match (self.fault(Some(voter.node.into()), self.collector()), vote) {
             (_, Vote::Yes) => edges.arrow(&route, Stroke::Used(yes_color(&self.chart))),
-            (_, Vote::No | Vote::Refused) => edges.arrow(&route, Stroke::Used(ColorToken::Danger)),
+            (_, Vote::No | Vote::Refused) => edges.arrow(&route, Stroke::Refused),
             (Some(fault), _) if fault.cut => edges.cut(&route, mark),
             (_, Vote::Lost) => {
                 let shortfall = route.length() - route.prefix(0.0).end().distance(mark);
