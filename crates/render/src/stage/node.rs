@@ -280,7 +280,7 @@ impl NodePainter<'_> {
             .collect();
         let texts = (1..=parts.len())
             .rev()
-            .map(|count| parts[..count].join(" · "));
+            .map(|count| parts[..count].join("; "));
         let place = place.inflate(-1.0);
         let label = Label::fit(texts.collect(), SUMMARY_FONT_SIZE, place, place.center().x)?;
         let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 1.2);
