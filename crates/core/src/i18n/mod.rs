@@ -272,7 +272,12 @@ fn join_list(items: &[String], conjunction: TextKey, lang: Lang) -> String {
     match items.split_last() {
         None => t(lang, key!("common.none")).to_owned(),
         Some((only, [])) => only.clone(),
-        Some((last, first)) => format!("{} {conjunction} {last}", first.join(comma)),
+        Some((last, first)) => {
+            // Chinese sets off numbers and Latin words with spaces, but not its own words.
+            let is_chinese = last.starts_with(|c: char| !c.is_ascii()) && lang == Lang::Zh;
+            let space = if is_chinese { "" } else { " " };
+            format!("{} {conjunction}{space}{last}", first.join(comma))
+        }
     }
 }
 
@@ -333,6 +338,8 @@ mod tests {
         let labels: Vec<_> = (1..=101).step_by(2).collect();
         let list = format_node_list(node_set(&labels), Lang::En);
         assert_eq!(list, "1, 3, 5 and 48 others");
+        let list = format_node_list(node_set(&labels), Lang::Zh);
+        assert_eq!(list, "1、3、5 和另外 48 个");
     }
 
     #[test]
