@@ -83,6 +83,14 @@ for (const [device, options, createInput] of [
   });
 }
 
+test("every control of the demo is wide enough for a finger", async ({ page }) => {
+  await page.setViewportSize(PHONE);
+  await openApp(page, EXPLORE);
+  const narrow = await page.locator("button:visible").evaluateAll((buttons) =>
+    buttons.filter((button) => button.offsetWidth < 24).map((button) => button.ariaLabel ?? button.textContent));
+  expect(narrow).toEqual([]);
+});
+
 test("the demo works while the rest of the app is still downloading", async ({ page }) => {
   await page.setViewportSize(LAPTOP);
   await page.route(/\/(deferred|course|scenarios|chinese)-/, () => {});
