@@ -2,9 +2,11 @@
 
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::key;
+use quorate_render::text_metrics::text_width;
 use quorate_session::Intent;
 use quorate_session::toast::{Toast, ToastKind};
 use quorate_view::status::{LineText, Status, StatusKind, StatusLine};
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
@@ -42,8 +44,9 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     };
     let detail = non_breaking(&text.advice.unwrap_or_default());
     let lines = text.lines.iter().zip(LINE_TEST_IDS);
+    let root = use_longest_line(&text.lines);
     html! {
-        <div class={classes!("status-line", kind)} data-testid="status-line" data-kind={kind}>
+        <div ref={root} class={classes!("status-line", kind)} data-testid="status-line" data-kind={kind}>
             <div class={classes!("status-text", (text.lines.len() > 1).then_some("two-lines"))}>
                 { for lines.map(|(line, test_ids)| line_view(line, test_ids, lang)) }
                 <div class="status-detail">
@@ -58,6 +61,23 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
             </div>
         </div>
     }
+}
+
+/// Tells the style sheet the width of the longest line in ems, so that it can choose a font size at
+/// which that line fits. Returns the reference for the element that gets the property.
+#[hook]
+fn use_longest_line(lines: &[LineText]) -> NodeRef {
+    let width = |line: &LineText| text_width(&line.headline, 1.0) + text_width(&line.body, 1.0);
+    let longest = lines.iter().map(width).fold(1.0, f64::max).ceil();
+    let root = use_node_ref();
+    use_effect_with((root.clone(), longest), |(root, longest)| {
+        if let Some(root) = root.cast::<HtmlElement>() {
+            root.style()
+                .set_property("--longest-line", &longest.to_string())
+                .ok();
+        }
+    });
+    root
 }
 
 /// The test ids of the headline and the body of each line.

@@ -2,7 +2,7 @@
 // steps in Flow with any input device, and can be read on a projector.
 
 import { expectAccessible } from "../support/accessibility.mjs";
-import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press, tabTo } from "../support/app.mjs";
+import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press, setMaxSpeed, tabTo } from "../support/app.mjs";
 import { LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { findObscuredContent } from "../support/layout.mjs";
@@ -142,4 +142,23 @@ test("a live presentation is large, shows its tools on demand and survives a ref
   await expect(bar).toHaveCSS("opacity", "0");
   await tabTo(page, page.getByTestId("heal"));
   await expect(bar).toHaveCSS("opacity", "1");
+});
+
+test("a presentation shows the longest lines of the status in full", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await page.getByTestId("cluster-protocol").selectOption("raft");
+  await setMaxSpeed(page);
+  await page.getByTestId("write-A").click();
+  await expectVerdict(page, "committed");
+  // Neither side has a majority, so both lines explain a failure.
+  await press(page, "f", "1", "k", "Escape", "s", "4", "5", "Enter");
+  await page.getByTestId("write-A").click();
+  await page.getByTestId("write-B").click();
+  await expectText(page.getByTestId("status-line"), /(no majority.* (gave up|doesn't know this).*){2}/);
+  for (const viewport of [PROJECTOR, LAPTOP, { width: 1024, height: 768 }]) {
+    await page.setViewportSize(viewport);
+    const defects = async () => (await findObscuredContent(page)).filter((defect) => /status|second/.test(defect));
+    await expect.poll(defects).toEqual([]);
+    await expect(page.getByTestId("second-body")).toBeInViewport({ ratio: 0.9 });
+  }
 });
