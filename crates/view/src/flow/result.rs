@@ -142,7 +142,7 @@ impl ChartBuilder<'_> {
                 .collect()
         };
         match shown.verdict {
-            Verdict::Counting => open_count(shown, traffic),
+            Verdict::Counting => self.open_count(shown, traffic),
             Verdict::Unsupported { .. } => vec![msg!("stage.verdict.unsupported")],
             Verdict::Stored => about(
                 &|command| msg!("flow.result.stored", command = command),
@@ -199,6 +199,45 @@ impl ChartBuilder<'_> {
                 lost.chain([msg!("stage.verdict.lost")]).collect()
             }
         }
+    }
+
+    /// Describes a count that goes on, which it may do after its value has been decided.
+    fn open_count(&self, shown: &ShownTally, traffic: &VoteTraffic) -> Wordings {
+        let (tally, decided) = (&shown.tally, shown.decision_verb);
+        let is_decided = traffic.is_chosen || shown.fate == Some(Fate::Committed);
+        let sentence = match (tally.subject, command_name(tally)) {
+            (Subject::Value { .. }, Some(command)) if is_decided => {
+                // The collector may have learned of the value from another vote.
+                let is_unaware = self.node(tally.collector).labels.value.as_ref() != Some(&command);
+                let unaware = msg!(
+                    "flow.result.open_but_decided",
+                    command = command.clone(),
+                    decided = decided,
+                    node = tally.collector
+                );
+                let shorter = [
+                    msg!(
+                        "flow.result.already_decided",
+                        command = command,
+                        decided = decided
+                    ),
+                    msg!("flow.result.already_decided.short", decided = decided),
+                ];
+                return is_unaware
+                    .then_some(unaware)
+                    .into_iter()
+                    .chain(shorter)
+                    .collect();
+            }
+            (Subject::Value { .. }, Some(command)) => {
+                msg!("flow.result.open_for", command = command)
+            }
+            (Subject::Election { .. } | Subject::Promises { slot: None, .. }, _) => {
+                msg!("flow.result.campaigning", node = tally.collector)
+            }
+            _ => return vec![msg!("flow.result.waiting")],
+        };
+        vec![sentence, msg!("flow.result.open")]
     }
 
     fn no_quorum(&self, tally: &Tally) -> Wordings {
@@ -291,36 +330,6 @@ fn command_name(tally: &Tally) -> Option<LocalizedMsg> {
         Command::Reconfigure { .. } => msg!("op.reconfigure"),
         command => msg!("value.command", command = command),
     })
-}
-
-/// Describes a count that goes on, which it may do after its value has been decided.
-fn open_count(shown: &ShownTally, traffic: &VoteTraffic) -> Wordings {
-    let (tally, decided) = (&shown.tally, shown.decision_verb);
-    let is_decided = traffic.is_chosen || shown.fate == Some(Fate::Committed);
-    let sentence = match (tally.subject, command_name(tally)) {
-        (Subject::Value { .. }, Some(command)) if is_decided => {
-            return vec![
-                msg!(
-                    "flow.result.open_but_decided",
-                    command = command.clone(),
-                    decided = decided,
-                    node = tally.collector
-                ),
-                msg!(
-                    "flow.result.already_decided",
-                    command = command,
-                    decided = decided
-                ),
-                msg!("flow.result.already_decided.short", decided = decided),
-            ];
-        }
-        (Subject::Value { .. }, Some(command)) => msg!("flow.result.open_for", command = command),
-        (Subject::Election { .. } | Subject::Promises { slot: None, .. }, _) => {
-            msg!("flow.result.campaigning", node = tally.collector)
-        }
-        _ => return vec![msg!("flow.result.waiting")],
-    };
-    vec![sentence, msg!("flow.result.open")]
 }
 
 fn refusal(request: &Request) -> Option<LocalizedMsg> {

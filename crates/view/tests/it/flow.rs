@@ -491,3 +491,21 @@ fn nodes_without_data_have_no_edges_at_rest() {
         assert_eq!(taking_part.count(), replicas, "{id}");
     }
 }
+
+#[test]
+fn collector_that_has_applied_a_value_is_not_called_unaware_of_it() {
+    let mut run = built_in_run("vote-byzantine-one-of-four");
+    while run.position().at < millis(4_000) {
+        wait(&mut run, 10);
+        let chart = chart_of(&run, 0);
+        let result = render(&chart.result.text[0], Lang::En);
+        let value = chart
+            .collector
+            .node
+            .and_then(|node| run.local_value(node, Key(0)));
+        let is_contradiction = |value| {
+            result.starts_with(&format!("x = {value} ")) && result.ends_with("does not know yet")
+        };
+        assert!(!value.is_some_and(is_contradiction), "{result}");
+    }
+}
