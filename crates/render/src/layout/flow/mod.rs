@@ -72,6 +72,8 @@ pub struct ChartLayout {
     pub nodes: NodeSet,
     /// The node that fills the collector's box. No place depends on it.
     pub collector_node: Option<NodeId>,
+    /// The nodes without data, such as a controller. They have edges only in an election.
+    pub(crate) bystanders: NodeSet,
     /// The client whose request is shown.
     pub(crate) client: Option<ClientId>,
     /// Every node keeps a count like the one shown.
@@ -129,8 +131,11 @@ impl StageLayout {
     /// Fills the collectors' boxes with the nodes whose attempts are shown.
     pub fn focus_on(&mut self, cluster: &ClusterView, focus: ChartFocus) {
         let counting = cluster.flow.as_ref().map(|flow| flow.counting);
+        let without_data = cluster.nodes.iter().filter(|node| !node.stores_data);
+        let bystanders: NodeSet = without_data.map(|node| node.id).collect();
         for chart in self.flow.iter_mut().flat_map(|flow| &mut flow.charts) {
             chart.collector_node = cluster.chart_collector(chart.side, focus);
+            chart.bystanders = bystanders;
             chart.client = cluster.chart_client(chart.side, focus);
             chart.past_phase = cluster.chart_past_phase(chart.side, focus);
             chart.is_count_shared = counting == Some(Counting::EveryNode);
@@ -185,6 +190,7 @@ impl StageLayout {
                 side,
                 nodes: self.sides[side].nodes,
                 collector_node: None,
+                bystanders: NodeSet::EMPTY,
                 client: None,
                 is_count_shared: false,
                 past_phase: None,

@@ -124,9 +124,7 @@ struct Router<'a> {
 impl Router<'_> {
     fn place(&self, message: &InFlightMessage) -> Option<RoutedMessage> {
         let route = match (message.from, message.to) {
-            (Endpoint::Node(from), Endpoint::Node(to)) => {
-                self.between_nodes(from, to, message.color)?
-            }
+            (Endpoint::Node(from), Endpoint::Node(to)) => self.between_nodes(from, to, message)?,
             (Endpoint::Client(client), Endpoint::Node(node)) => self.request(client, node)?,
             (Endpoint::Node(node), Endpoint::Client(client)) => self.response(node, client)?,
             (Endpoint::Client(_), Endpoint::Client(_)) => return None,
@@ -172,10 +170,14 @@ impl Router<'_> {
         })
     }
 
-    fn between_nodes(&self, from: NodeId, to: NodeId, color: SemanticColor) -> Option<Route> {
+    fn between_nodes(&self, from: NodeId, to: NodeId, message: &InFlightMessage) -> Option<Route> {
         let chart = self.flow.chart_of(from)?;
         let collector = chart.collector_node?;
-        let is_vote = match color {
+        if message.background && (chart.bystanders.contains(from) || chart.bystanders.contains(to))
+        {
+            return None;
+        }
+        let is_vote = match message.color {
             SemanticColor::Success | SemanticColor::Danger => true,
             // Where every node counts, the messages of the first round are votes as well.
             SemanticColor::Pending => chart.is_count_shared,
