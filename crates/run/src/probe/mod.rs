@@ -216,12 +216,32 @@ impl Probe {
         if self.world.network.is_healthy() {
             return Ok(serving);
         }
-        for nodes in Connectivity::of(&self.world).equivalence_classes() {
+        for nodes in self.equivalent_coordinators() {
             if self.is_answered_in(WhatIf::new(Vec::new(), nodes))? {
                 serving = serving.union(nodes);
             }
         }
         Ok(serving)
+    }
+
+    /// Groups the running nodes that have the same links and, since a quorum can be local, the same
+    /// data center.
+    fn equivalent_coordinators(&self) -> Vec<NodeSet> {
+        let classes = Connectivity::of(&self.world).equivalence_classes();
+        let datacenters = self.world.protocol.info().datacenters;
+        if datacenters.is_empty() {
+            return classes;
+        }
+        let split = |class: NodeSet| {
+            datacenters
+                .iter()
+                .map(move |nodes| nodes.intersection(class))
+        };
+        classes
+            .into_iter()
+            .flat_map(split)
+            .filter(|nodes| !nodes.is_empty())
+            .collect()
     }
 
     /// Finds a node that cannot reach a quorum and whose removal lets the others proceed. If

@@ -503,3 +503,17 @@ fn no_repair_is_advised_once_the_only_value_is_chosen() {
     wait(&mut run, 1_000);
     assert_eq!(diagnosed_status(&run).advice, Some(Advice::Settled(Key(0))));
 }
+
+#[test]
+fn node_without_a_local_quorum_is_not_said_to_complete_writes() {
+    let params = &[("datacenters", "2"), ("quorum_scope", "local")];
+    let mut run = cluster(("register", params), 6);
+    act(
+        &mut run,
+        Action::Partition([0, 1].map(NodeId).into_iter().collect()),
+    );
+    let Some(Advice::Available { serving, .. }) = diagnosed_status(&run).advice else {
+        panic!("the cluster is available");
+    };
+    assert_eq!(serving, NodeSet::all(6).without(NodeId(2)));
+}
