@@ -1,6 +1,7 @@
 //! Finds out how many more crashes the cluster survives.
 
 use quorate_core::ids::NodeSet;
+use quorate_protocol_api::Protocol as _;
 use quorate_sim::action::Action;
 
 use super::candidates::{SMALL_CLUSTER_SIZE, chunks, cyclic_windows};
@@ -78,7 +79,19 @@ impl Probe {
             return Ok(true);
         }
         let rest = serving.difference(failed);
-        let crashes = failed.iter().map(Action::Kill).collect();
+        let crashes: Vec<Action> = failed.iter().map(Action::Kill).collect();
+        // With small quorums, several sides can have a replica of every key.
+        if self.world.protocol.capabilities().is_sharded {
+            for side in self.world.network.components() {
+                let targets = side.intersection(rest);
+                if !targets.is_empty()
+                    && self.is_answered_in(WhatIf::new(crashes.clone(), targets))?
+                {
+                    return Ok(true);
+                }
+            }
+            return Ok(false);
+        }
         Ok(!rest.is_empty()
             && !self.survives(NodeSet::EMPTY)?
             && self.is_answered_in(WhatIf::new(crashes, rest))?)
