@@ -57,7 +57,16 @@ fn check_line(run: &Run, line: &StatusLine) -> Result<(), String> {
         }
         StatusLine::PartlyAvailable(ref lost) => {
             let running = nodes_with_status(run, NodeStatus::Up);
-            for reach in lost.iter().filter(|reach| !reach.can_write()) {
+            // The line describes the present, and a replica that waits for its copy can serve soon.
+            let serving = |key| run.cursor().world.replicas_of(key);
+            let lasting = lost.iter().filter(|reach| {
+                reach
+                    .placement
+                    .replicas
+                    .difference(serving(reach.key))
+                    .is_empty()
+            });
+            for reach in lasting.filter(|reach| !reach.can_write()) {
                 let is_lost = in_some_future(run, |copy| {
                     let mut nodes = running.iter();
                     !nodes.any(|node| can_write(&mut copy.copy_to_cursor(), node, reach.key))
