@@ -199,7 +199,7 @@ fn failed_elections_show_the_highest_count_of_votes() {
         advance_ms(&mut run, 500);
         let texts = texts(&rows_of(&run, Detail::Summary));
         let mut folds = texts.iter().filter_map(|text| {
-            let (_, count) = text.split_once("failed elections: ")?;
+            let (_, count) = text.split_once("failed elections: ≤ ")?;
             count.split_whitespace().next()?.parse::<u8>().ok()
         });
         counts.push(folds.next_back().expect("the minority holds elections"));
