@@ -209,9 +209,13 @@ impl<'a> ChartBuilder<'a> {
         let (role, has_leader) = (self.cluster.leader_name, self.cluster.has_leader);
         let is_deposed =
             has_leader && !self.leads(node) && self.node(node).status != NodeStatus::Down;
+        let has_won = self
+            .tally()
+            .is_some_and(|shown| shown.verdict == Verdict::Elected);
         let is_in_charge = match self.tally().map(|shown| shown.tally.subject) {
             Some(Subject::ViewChange { .. }) => false,
             Some(Subject::History { .. }) if self.leads(node) => true,
+            Some(_) if has_won && self.leads(node) => true,
             Some(subject) if subject.is_election() => return Some(msg!("role.candidate")),
             Some(_) if self.flow.counting != Counting::EveryNode => {
                 return Some(if is_deposed {

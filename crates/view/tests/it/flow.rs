@@ -198,7 +198,9 @@ fn chart_outlives_its_collector_until_an_election_replaces_it() {
     assert!(english(&election.collector.title).starts_with("candidate: "));
     assert_eq!(election.steps.last(), Some(&StepState::Active));
     wait(&mut run, 3_000);
-    assert!(english(&chart_of(&run, 0).result.text).contains(" leads term "));
+    let chart = chart_of(&run, 0);
+    assert!(english(&chart.collector.title).starts_with("leader: "));
+    assert!(english(&chart.result.text).contains(" leads term "));
 }
 
 #[test]
