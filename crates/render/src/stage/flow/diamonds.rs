@@ -138,10 +138,7 @@ impl ChartPainter<'_> {
             NodeStatus::Down => (word(down_label(node)), ColorToken::Muted),
             NodeStatus::Paused => (word(key!("stage.paused")), ColorToken::Pending),
             _ if !node.twins.is_empty() => (word(key!("stage.equivocates")), ColorToken::Danger),
-            _ if !voter.remark.is_empty() => (
-                text::phrases(&voter.remark, self.lang).collect(),
-                ColorToken::Foreground,
-            ),
+            _ if !voter.remark.is_empty() => (self.remark(voter), ColorToken::Foreground),
             // In a load test, every node coordinates some other request.
             _ if self.nodes.cluster.load.is_some() => return None,
             _ if is_ordinary && self.flow.diamond.width < MIN_WIDTH_FOR_ROLE => return None,
@@ -152,6 +149,23 @@ impl ChartPainter<'_> {
         };
         let anchor = Anchor::End;
         text::label(texts, LabelSlot { bounds, anchor }, MIN_FONT_SIZE, color)
+    }
+
+    /// Returns the wordings of a remark that fit beside every voter that has it. Different words
+    /// would suggest that different things have happened.
+    fn remark(&self, voter: &Voter) -> Vec<String> {
+        let alike = self
+            .chart
+            .voters
+            .iter()
+            .filter(|other| other.remark == voter.remark);
+        let places = alike.filter_map(|other| self.layout.labels[other.node.index()].tag);
+        let room = places.map(|place| place.w).fold(f64::INFINITY, f64::min);
+        let mut texts: Vec<String> = text::phrases(&voter.remark, self.lang).collect();
+        let first_fitting = texts
+            .iter()
+            .position(|text| text_width(text, MIN_FONT_SIZE) <= room);
+        texts.split_off(first_fitting.unwrap_or(texts.len() - 1))
     }
 }
 
