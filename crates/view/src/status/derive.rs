@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Key};
-use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::{PropertyId, Protocol};
 use quorate_run::probe::{Diagnosis, Outlook};
 use quorate_run::prospect::Obstacle;
 use quorate_run::{Fate, PropertyState, PropertyStatus, Run};
@@ -200,7 +200,11 @@ fn convergence(run: &Run, requests: &[RequestAccount]) -> Option<Remark> {
 }
 
 /// Prefers advice about a reported write, as long as that write is still pending.
-pub(super) fn advice(run: &Run, cluster: &ClusterView) -> Option<Advice> {
+pub(super) fn advice(
+    run: &Run,
+    cluster: &ClusterView,
+    properties: &[PropertyState],
+) -> Option<Advice> {
     let diagnosis = cluster.spotlight.diagnosis.as_ref()?;
     let requests = reported_requests(cluster).iter();
     let pending = requests.filter(|request| request.state.write_fate() == Some(Fate::Pending));
@@ -217,7 +221,7 @@ pub(super) fn advice(run: &Run, cluster: &ClusterView) -> Option<Advice> {
     if rescue.is_some() {
         return rescue;
     }
-    if let Some(key) = settled_key(run, cluster) {
+    if let Some(key) = settled_key(run, cluster, properties) {
         return Some(Advice::Settled(key));
     }
     let doomed = outlooks.find(|outlook| outlook.is_doomed);
@@ -238,11 +242,14 @@ pub(super) fn advice(run: &Run, cluster: &ClusterView) -> Option<Advice> {
 }
 
 /// Returns the key of the latest request, if that key can never be written again.
-fn settled_key(run: &Run, cluster: &ClusterView) -> Option<Key> {
+fn settled_key(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) -> Option<Key> {
     let key = run.requests().next_back()?.command.key()?;
     let mut nodes = cluster.nodes.iter();
     let is_decided = nodes.any(|node| run.local_value(node.id, key).is_some());
-    (is_decided && run.protocol().info().has_write_once_keys).then_some(key)
+    let is_safe = properties.iter().any(|state| {
+        state.property.id == PropertyId::Agreement && state.status == PropertyStatus::Holds
+    });
+    (is_decided && is_safe && run.protocol().info().has_write_once_keys).then_some(key)
 }
 
 fn availability(diagnosis: &Diagnosis) -> Option<Advice> {

@@ -163,7 +163,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
     } else {
         (
             derive::remarks(run, cluster, &lines),
-            derive::advice(run, cluster),
+            derive::advice(run, cluster, properties),
         )
     };
     let info = run.protocol().info();

@@ -517,3 +517,14 @@ fn node_without_a_local_quorum_is_not_said_to_complete_writes() {
     };
     assert_eq!(serving, NodeSet::all(6).without(NodeId(2)));
 }
+
+#[test]
+fn chosen_value_is_not_called_settled_if_a_rule_is_disabled() {
+    let scenario = catalog::by_id("paxos-ignore-accepted").expect("it is built in");
+    let mut run = open(&scenario).expect("the scenario is valid");
+    for _ in 0..40 {
+        wait(&mut run, 50);
+        let advice = diagnosed_status(&run).advice;
+        assert!(!matches!(advice, Some(Advice::Settled(_))));
+    }
+}
