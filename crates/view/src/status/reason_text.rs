@@ -146,6 +146,8 @@ pub(super) fn vote_unit(tally: &Tally) -> TextKey {
         | Subject::Store { .. }
         | Subject::WriteBack { .. } => key!("status.unit.copies"),
         Subject::Promises { .. } => key!("status.unit.promises"),
+        // No replica has seen the value yet.
+        Subject::Query { command } if command.is_write() => key!("status.unit.version_replies"),
         Subject::Query { .. } | Subject::Replies { .. } => key!("status.unit.replies"),
         _ => key!("status.unit.votes"),
     }

@@ -244,7 +244,10 @@ fn write_on_the_minority_side_says_why_it_will_never_commit() {
             ("raft", &[][..]),
             "acks: no majority, and another entry is committed at its index.",
         ),
-        (register, "replies: no majority, and no node stored it."),
+        (
+            register,
+            "replies in its read phase: no majority, and no node stored it.",
+        ),
     ] {
         let mut run = cluster(setup, 5);
         cut_off_leader(&mut run, 2);
