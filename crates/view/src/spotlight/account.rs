@@ -189,7 +189,7 @@ impl Facts<'_> {
             }
             Some(other) if other.is_write() && !was_aborted => DiscardCause::Replaced(other),
             _ if write.peak_holders.is_empty() => DiscardCause::NeverStored,
-            _ if was_aborted => DiscardCause::Other,
+            _ if was_aborted => DiscardCause::Aborted,
             Some(_) => DiscardCause::Displaced,
             None if tally.is_some_and(|tally| caveat::is_deposed(self.run, tally)) => {
                 DiscardCause::PassedOver

@@ -86,7 +86,9 @@ pub enum DiscardCause {
     Displaced,
     /// The leader that proposed it has been succeeded by one that does not have it.
     PassedOver,
-    /// Its collector has given up, or nothing more is known.
+    /// Its collector has given up, and told the client that it failed.
+    Aborted,
+    /// Nothing more is known.
     Other,
 }
 

@@ -98,6 +98,7 @@ fn ending(cause: DiscardCause, vocabulary: &Vocabulary) -> Option<LocalizedMsg> 
         }
         DiscardCause::Displaced => msg!("status.ending.displaced"),
         DiscardCause::PassedOver => msg!("status.ending.passed_over", role = role),
+        DiscardCause::Aborted => msg!("status.ending.aborted", role = role),
         DiscardCause::Refused(_) | DiscardCause::Other => return None,
     })
 }

@@ -150,6 +150,11 @@ fn both_failed_writes_are_reported_however_long_the_pause() {
             assert!(lines[0].starts_with("Will never commit. x = 2 "), "{case}");
             assert!(lines[1].starts_with("Will never commit. x = 3 "), "{case}");
             assert_eq!(cards(&run).len(), 2, "{case}");
+            assert_eq!(
+                lines[1].contains("its coordinator gave up"),
+                setup == VOTE,
+                "{case}"
+            );
             // The register stores neither write.
             let nodes = cluster_view(&run).nodes.into_iter();
             let struck_out =

@@ -169,7 +169,7 @@ impl Evidence<'_> {
                     check_obstacle(self, id, obstacle)?;
                 }
                 match cause {
-                    DiscardCause::Refused(_) => {
+                    DiscardCause::Refused(_) | DiscardCause::Aborted => {
                         ensure!(response == Some(Response::Failed), "it has not failed");
                     }
                     DiscardCause::NeverStored => {
