@@ -20,7 +20,7 @@ pub enum ExperimentIntent {
 /// A point on the plot of an experiment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExperimentStart {
-    /// The index in [`EXPERIMENTS`](super::EXPERIMENTS).
+    /// The index in [`EXPERIMENTS`].
     pub index: usize,
     /// One value for each of the experiment's sliders.
     pub slider_values: Vec<u32>,
