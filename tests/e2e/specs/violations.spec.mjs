@@ -35,7 +35,7 @@ test.describe("the quorum register", () => {
     const conflictingOperations = page.locator('[data-testid=history-row][data-conflict=""]');
     await expect(conflictingOperations).toHaveCount(2);
     // A response links to the message that carried it.
-    await conflictingOperations.first().getByTestId("show-response").click();
+    await conflictingOperations.last().getByTestId("show-response").click();
     await expect(page.getByTestId("delivery-status")).toBeVisible();
     await expectText(page.getByTestId("inspector"), /x = 4|value 4/);
 
