@@ -228,7 +228,8 @@ export const setMaxSpeed = (page) => page.getByTestId("speed").selectOption({ in
 /** Skips the animation before a lesson's question or answer, unless it has already ended. */
 export async function skipAnimation(page) {
   await expect(page.getByTestId("card")).toBeVisible();
-  await page.getByTestId("learn-skip").evaluateAll(([button]) => button?.click());
+  // Finds and clicks in one task: when the animation ends, Yew may reuse the element for another button.
+  await page.evaluate(() => document.querySelector("[data-testid=learn-skip]")?.click());
 }
 
 // ---- Rendering ----
