@@ -294,7 +294,7 @@ pub enum ProtocolEvent {
         lost: bool,
     },
     /// The node abandoned a proposal because it cannot reach a quorum, or not in time.
-    Abandoned { slot: Slot },
+    Abandoned { slot: Slot, log_command: LogCommand },
     /// The node stopped waiting for a quorum and failed the request, which can no longer take effect.
     GaveUp { log_command: LogCommand },
 }

@@ -113,7 +113,7 @@ pub(crate) fn timeline_marker(
                 command = log_command.command
             ),
         ),
-        MarkerEvent::Protocol(node, ProtocolEvent::Abandoned { slot }) => (
+        MarkerEvent::Protocol(node, ProtocolEvent::Abandoned { slot, .. }) => (
             at_node(node),
             MarkerKind::GaveUp,
             msg!(

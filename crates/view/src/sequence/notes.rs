@@ -141,14 +141,19 @@ impl StoryBuilder {
                     continue;
                 }
                 ProtocolEvent::GaveUp { log_command } => log_command.request.map(Topic::Request),
-                ProtocolEvent::Abandoned { .. } => {
-                    let topic = context.tallies().find_map(|tally| self.topic_of(tally));
-                    let topic = topic.or(cause.topic);
-                    if let Some(note) = retry_note(context, node) {
-                        self.add_note(context, topic.unwrap_or(Topic::Other), None, note);
-                        continue;
-                    }
-                    topic
+                ProtocolEvent::Abandoned { log_command, .. } => {
+                    let mut own = context
+                        .tallies()
+                        .filter(|tally| tally.request == log_command.request);
+                    let topic = own.find_map(|tally| self.topic_of(tally)).or(cause.topic);
+                    let text = msg!(
+                        "sequence.new_attempt",
+                        node = node,
+                        command = log_command.command
+                    );
+                    let note = Note::new(NoteKind::Other, Endpoint::Node(node), text);
+                    self.add_note(context, topic.unwrap_or(Topic::Other), None, note);
+                    continue;
                 }
                 _ => continue,
             };
@@ -221,19 +226,6 @@ fn timeout_text(context: EventContext<'_>) -> LocalizedMsg {
         Some(tally) if has_dropped_votes => msg!("sequence.new_count", count = tally.count_label()),
         _ => msg!("sequence.timeout"),
     }
-}
-
-/// Returns a note that names the write, rather than the slot, of an attempt that a node abandons.
-fn retry_note(context: EventContext<'_>, node: NodeId) -> Option<Note> {
-    let mut commands = context
-        .tallies()
-        .filter_map(|tally| tally.subject.command());
-    let text = msg!(
-        "sequence.new_attempt",
-        node = node,
-        command = commands.next()?
-    );
-    Some(Note::new(NoteKind::Other, Endpoint::Node(node), text))
 }
 
 /// Lists the nodes of each side, or in a large cluster, counts them.

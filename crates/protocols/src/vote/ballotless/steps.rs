@@ -249,8 +249,9 @@ impl StepContext<'_, BallotlessVote> {
         else {
             return;
         };
-        if self.volatile.proposals[index].log_command != log_command {
-            return self.abandon_slot(slot);
+        let own = self.volatile.proposals[index].log_command;
+        if own != log_command {
+            return self.abandon_slot(slot, own);
         }
         self.volatile.proposals.remove(index);
         if let Some(id) = log_command.request {
@@ -278,13 +279,14 @@ impl StepContext<'_, BallotlessVote> {
         let log_command = proposal.log_command;
         self.report_votes(slot, log_command, quorum_size, Outcome::Open);
         if has_just_lost {
-            self.abandon_slot(slot);
+            self.abandon_slot(slot, log_command);
         }
     }
 
     /// Abandons a slot and schedules a new attempt after a random delay.
-    fn abandon_slot(&mut self, slot: Slot) {
-        self.out.emit(ProtocolEvent::Abandoned { slot });
+    fn abandon_slot(&mut self, slot: Slot, log_command: LogCommand) {
+        self.out
+            .emit(ProtocolEvent::Abandoned { slot, log_command });
         self.schedule_repropose();
     }
 
