@@ -7,6 +7,7 @@ use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_run::MessageId;
 use quorate_run::record::{MarkerEvent, RecordedMessage};
+use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
 use super::builder::{Cause, Place, StoryBuilder};
@@ -201,8 +202,9 @@ impl StoryBuilder {
                 return Some(place);
             }
         }
-        // A retry is listed when it arrives, which may be after its sender has dropped the write.
-        if !origin.is_reply && has_discarded_since(context, message) {
+        // A message that is listed when it arrives may seem to come from a node that could no longer
+        // have sent it.
+        if has_sender_moved_on(context, message, origin.is_reply) {
             group.label = msg!("sequence.sent_earlier", label = group.label);
         }
         let vote = context.vote().filter(|_| !is_lost);
@@ -215,17 +217,25 @@ impl StoryBuilder {
     }
 }
 
-/// Returns whether the sender of a message has discarded a write between sending it and this event.
-fn has_discarded_since(context: EventContext<'_>, message: &RecordedMessage) -> bool {
+/// Returns whether the sender of a message has stopped since sending it or, unless the message is a
+/// reply, has discarded a write.
+fn has_sender_moved_on(
+    context: EventContext<'_>,
+    message: &RecordedMessage,
+    is_reply: bool,
+) -> bool {
     let markers = &context.trace().markers;
     let start = markers.partition_point(|marker| marker.step <= message.send_step);
     let mut since = markers
         .range(start..)
         .take_while(|marker| marker.step < context.step);
-    since.any(|marker| {
-        matches!(
-            marker.event,
-            MarkerEvent::Protocol(node, ProtocolEvent::Discarded { .. }) if message.key.from == node.into()
-        )
+    since.any(|marker| match marker.event {
+        MarkerEvent::Action(Action::Kill(node) | Action::LoseDisk(node) | Action::Pause(node)) => {
+            message.key.from == node.into()
+        }
+        MarkerEvent::Protocol(node, ProtocolEvent::Discarded { .. }) => {
+            !is_reply && message.key.from == node.into()
+        }
+        _ => false,
     })
 }
