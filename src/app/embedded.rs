@@ -20,7 +20,6 @@ use yew::prelude::*;
 use super::{App, Msg, performance_now};
 use crate::browser::crash;
 use crate::plugin::Slot;
-use crate::widgets::status_kind_id;
 
 /// Minimum interval between `position` events during playback.
 const POSITION_INTERVAL_MS: f64 = 100.0;
@@ -261,7 +260,7 @@ impl App {
             .clone()
             .map(|state| format!("{} {}", state.property.id, state.status.as_str()));
         let statuses: Vec<String> = labels.collect();
-        let signature = format!("{} {}", status_kind_id(status.kind()), statuses.join(" "));
+        let signature = format!("{} {}", status.kind().as_str(), statuses.join(" "));
         if parent.last_posted.status == signature {
             return;
         }
@@ -269,7 +268,7 @@ impl App {
             properties.map(|state| (state.property.id.as_str(), state.status.as_str().into()));
         let headline = &status.text(self.session.lang()).lines[0].headline;
         let fields = [
-            ("kind", status_kind_id(status.kind()).into()),
+            ("kind", status.kind().as_str().into()),
             ("text", headline.into()),
             ("properties", object(by_property)),
         ];

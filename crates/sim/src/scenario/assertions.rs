@@ -62,6 +62,21 @@ pub enum StatusKind {
     Lost,
 }
 
+impl StatusKind {
+    /// Returns the name used in scenario files and in the messages of an embedded page.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            StatusKind::Idle => "idle",
+            StatusKind::Working => "working",
+            StatusKind::Committed => "committed",
+            StatusKind::Blocked => "blocked",
+            StatusKind::Violated => "violated",
+            StatusKind::TimedOut => "timed_out",
+            StatusKind::Lost => "lost",
+        }
+    }
+}
+
 /// Whether a safety, liveness or reachability property is satisfied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
