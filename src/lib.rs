@@ -17,7 +17,7 @@
 //! - `stage`: has `data-components` (partition components, such as `1 2 3|4 5`) and `data-faults`.
 //!   Contains `client-A`… and `node-1`…, whose `data-status` is `up`, `paused` or `down`.
 //! - `status-line`: the status line. `data-kind` is `idle`, `working`, `committed`, `blocked`,
-//!   `broken`, `lost`, or `quiz` while a quiz question is open. Contains `status-headline` and
+//!   `timed_out`, `violated`, `lost`, or `quiz` while a quiz question is open. Contains `status-headline` and
 //!   `status-body`, `second-headline` and `second-body` if there are two lines, and `status-detail`.
 //! - `sequence-row`: a row of the sequence diagram. `data-kind` is `message`, `reply`, `decision`,
 //!   `shortfall`, `network` or `note`, `data-fold` is `closed` or `open` if it stands for a story, and

@@ -2,21 +2,20 @@
 
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::key;
-use quorate_render::text_metrics::text_width;
 use quorate_session::Intent;
 use quorate_session::toast::{Toast, ToastKind};
-use quorate_view::status::{LineText, Status, StatusKind, StatusLine};
-use web_sys::HtmlElement;
+use quorate_view::spotlight::Severity;
+use quorate_view::status::{LineText, Status, StatusLine};
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::icons::{Icon, outline_icon};
-use crate::widgets::{non_breaking, status_kind_id};
+use crate::widgets::non_breaking;
 
 #[derive(Properties, PartialEq)]
 pub struct StatusLineProps {
     pub status: Status,
-    /// In presentation mode, replaces a status that is hidden for a question.
+    /// Present in presentation mode, where the status is brief. Replaces one that is hidden for a question.
     #[prop_or_default]
     pub audience_prompt: Option<TextKey>,
     /// A toast. It replaces the advice, so that it covers nothing else.
@@ -28,7 +27,12 @@ pub struct StatusLineProps {
 pub fn StatusLineView(props: &StatusLineProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
-    let mut text = props.status.text(lang);
+    let is_presenting = props.audience_prompt.is_some();
+    let mut text = if is_presenting {
+        props.status.brief_text(lang)
+    } else {
+        props.status.text(lang)
+    };
     let first = &props.status.lines[0];
     let prompt = props
         .audience_prompt
@@ -40,13 +44,12 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     let kind = if prompt.is_some() || *first == StatusLine::Quiz {
         "quiz"
     } else {
-        status_kind_id(props.status.kind())
+        props.status.kind().as_str()
     };
     let detail = non_breaking(&text.advice.unwrap_or_default());
     let lines = text.lines.iter().zip(LINE_TEST_IDS);
-    let root = use_longest_line(&text.lines);
     html! {
-        <div ref={root} class={classes!("status-line", kind)} data-testid="status-line" data-kind={kind}>
+        <div class={classes!("status-line", severity_class(props.status.severity()))} data-testid="status-line" data-kind={kind}>
             <div class={classes!("status-text", (text.lines.len() > 1).then_some("two-lines"))}>
                 { for lines.map(|(line, test_ids)| line_view(line, test_ids, lang)) }
                 <div class="status-detail">
@@ -59,25 +62,36 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
                     { toast_view(props.toast.as_ref(), &context) }
                 </div>
             </div>
+            if is_presenting && prompt.is_none() { { reasons_view(&props.status, &context) } }
         </div>
     }
 }
 
-/// Tells the style sheet the width of the longest line in ems, so that it can choose a font size at
-/// which that line fits. Returns the reference for the element that gets the property.
-#[hook]
-fn use_longest_line(lines: &[LineText]) -> NodeRef {
-    let width = |line: &LineText| text_width(&line.headline, 1.0) + text_width(&line.body, 1.0);
-    let longest = lines.iter().map(width).fold(1.0, f64::max).ceil();
-    let root = use_node_ref();
-    use_effect_with((root.clone(), longest), |(root, longest)| {
-        if let Some(root) = root.cast::<HtmlElement>() {
-            root.style()
-                .set_property("--longest-line", &longest.to_string())
-                .ok();
-        }
-    });
-    root
+/// Renders the full status and its advice behind a button.
+fn reasons_view(status: &Status, context: &AppContext) -> Html {
+    let (lines, detail) = (
+        status.to_plain_text(context.lang),
+        status.detail(context.lang),
+    );
+    let paragraphs = lines.lines().chain(detail.as_deref());
+    html! {
+        <details class="status-reasons">
+            <summary data-testid="status-why">{ context.t(key!("status.why")) }</summary>
+            <div data-testid="status-reasons">
+                { for paragraphs.map(|text| html! { <p>{ non_breaking(text) }</p> }) }
+            </div>
+        </details>
+    }
+}
+
+fn severity_class(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Neutral => "is-neutral",
+        Severity::Success => "is-success",
+        Severity::Pending => "is-pending",
+        Severity::Failure => "is-failure",
+        Severity::Violation => "is-violation",
+    }
 }
 
 /// The test ids of the headline and the body of each line.
@@ -88,7 +102,7 @@ const LINE_TEST_IDS: [[&str; 2]; 2] = [
 
 fn line_view(line: &LineText, [headline_id, body_id]: [&'static str; 2], lang: Lang) -> Html {
     html! {
-        <p class={classes!("status-main", status_kind_id(line.kind))}>
+        <p class={classes!("status-main", severity_class(line.severity))}>
             <b data-testid={headline_id}>{ non_breaking(&line.headline) }</b>{ sentence_separator(lang) }
             <span data-testid={body_id}>{ non_breaking(&line.body) }</span>
         </p>
@@ -127,7 +141,9 @@ pub fn toast_view(toast: Option<&Toast>, context: &AppContext) -> Html {
 /// status is then announced again with each one.
 pub fn status_announcement(status: &Status, lang: Lang) -> String {
     let text = status.text(lang);
-    let advice = text.advice.filter(|_| status.kind() != StatusKind::Working);
+    let advice = text
+        .advice
+        .filter(|_| status.severity() != Severity::Pending);
     let lines = text.lines.into_iter();
     let sentences = lines
         .flat_map(|line| [line.headline, line.body])

@@ -9,7 +9,6 @@ use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Endpoint;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::SemanticColor;
-use quorate_view::status::StatusKind;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
@@ -92,18 +91,6 @@ pub(crate) fn color_class(color: SemanticColor) -> &'static str {
         SemanticColor::Pending => "pending",
         SemanticColor::Inactive => "inactive",
         SemanticColor::Client => "client",
-    }
-}
-
-/// Returns the identifier of a status kind, for attributes and the embedding API.
-pub(crate) fn status_kind_id(kind: StatusKind) -> &'static str {
-    match kind {
-        StatusKind::Idle => "idle",
-        StatusKind::Working => "working",
-        StatusKind::Committed => "committed",
-        StatusKind::Blocked | StatusKind::TimedOut => "blocked",
-        StatusKind::Violated => "broken",
-        StatusKind::Lost => "lost",
     }
 }
 

@@ -115,7 +115,7 @@ async fn disabled_rule_causes_a_violation_in_a_partition_and_the_run_stops_there
     click("tab-settings").await;
     click("rule-count_replies_only").await;
     set_max_speed().await;
-    expect_verdict("broken").await;
+    expect_verdict("violated").await;
     expect_playing(false).await;
     // The run has restarted with the same actions.
     expect_components("3 4 5|1 2").await;

@@ -184,7 +184,7 @@ fn property_list_shows_each_status() {
 fn status_line_reports_blocked_and_voting() {
     let kills = [2, 3, 4].map(|node| Action::Kill(NodeId(node)));
     let text = status_text(&default_run(&kills, 400), Lang::En);
-    assert!(text.contains("Blocked."), "{text}");
+    assert!(text.contains("No majority."), "{text}");
     let text = status_text(&default_run(&[], 150), Lang::Zh);
     assert!(text.contains("收集选票。"), "{text}");
 }

@@ -131,7 +131,7 @@ fn kafka_write_is_not_shown_as_committed_after_the_unclean_election() {
         let position = headlines.iter().position(|headline| headline == text);
         position.unwrap_or_else(|| panic!("the status line never says {text:?}"))
     };
-    let until_lost = &headlines[first("No leader.")..first("Lost.")];
+    let until_lost = &headlines[first("No leader yet.")..first("Lost.")];
     assert!(until_lost.iter().all(|headline| headline != "Committed."));
     // The write is lost as soon as a replica without it leads, so it is never merely at risk.
     assert!(

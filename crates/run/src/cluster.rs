@@ -5,6 +5,7 @@ use quorate_core::op::Key;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::view_model::blocktree::{BlockView, PendingPayment};
 use quorate_sim::load::Load;
@@ -28,10 +29,27 @@ impl Run {
 
     /// Returns the most recently elected of the nodes that act as leader.
     pub fn newest_leader(&self) -> Option<NodeId> {
+        self.newest_leader_among(NodeSet::all(self.protocol.size()))
+    }
+
+    pub fn newest_leader_among(&self, nodes: NodeSet) -> Option<NodeId> {
         let last_elected = self.cursor.monitor.last_leader();
-        let nodes = NodeSet::all(self.protocol.size()).iter();
-        let leaders = nodes.filter(|node| self.acts_as_leader(*node));
+        let leaders = nodes.iter().filter(|node| self.acts_as_leader(*node));
         leaders.max_by_key(|node| Some(*node) == last_elected)
+    }
+
+    /// Returns the node that has deposed the collector of a tally: the collector counted as the
+    /// leader, and that node has been elected since.
+    pub fn successor_of(&self, tally: &Tally) -> Option<NodeId> {
+        let counted_as_leader = matches!(
+            tally.subject,
+            Subject::Value {
+                kind: VoteKind::Vote | VoteKind::Copy | VoteKind::Accept,
+                ..
+            } | Subject::Query { .. }
+        );
+        let last_elected = self.cursor.monitor.last_leader();
+        last_elected.filter(|leader| counted_as_leader && *leader != tally.collector)
     }
 
     /// Returns a node's local value for `key`.

@@ -15,6 +15,7 @@ use quorate_sim::world::World;
 
 use crate::RunPosition;
 use crate::any::AnyProtocol;
+use crate::fault_history::FaultHistory;
 use crate::prospect::Reach;
 use crate::record::{Recorder, Trace};
 
@@ -27,6 +28,7 @@ pub struct Cursor {
     pub world: World<AnyProtocol>,
     pub monitor: Monitor,
     pub fates: FateTracker,
+    pub faults: FaultHistory,
     /// The number of scheduled actions already executed.
     pub next_action_index: usize,
     /// The displayed time, which may lie between two events.
@@ -51,6 +53,7 @@ impl Cursor {
             world,
             monitor,
             fates,
+            faults: FaultHistory::default(),
             next_action_index: 0,
             at: Micros::ZERO,
         }
@@ -105,6 +108,9 @@ impl Cursor {
         };
         let mut stepper = Stepper::resume(schedule, self.next_action_index);
         let advanced = stepper.step(&mut self.world, &mut recorder);
+        if stepper.next_action_index() > self.next_action_index && advanced {
+            self.faults.observe(&self.world);
+        }
         self.next_action_index = stepper.next_action_index();
         if is_new {
             trace.blocks.update(&self.world);

@@ -24,6 +24,7 @@ mod cluster;
 mod cursor;
 mod deadline;
 mod describe;
+pub mod fault_history;
 mod forecast;
 mod lint_no_ops;
 pub mod lookahead;

@@ -22,7 +22,7 @@ use crate::received_values::received_values;
 use crate::shards::ShardView;
 use crate::sides::sides;
 use crate::snapshot::{ClusterSnapshot, cluster_snapshot};
-use crate::spotlight::Spotlight;
+use crate::spotlight::{Assessor, Spotlight};
 use crate::{ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, NodeDetail, node};
 
 /// How long the cross that marks a lost message stays visible.
@@ -30,6 +30,9 @@ const LOSS_FADE_DURATION: Micros = Micros::from_millis(60);
 
 /// The number of requests whose tallies and fates the stage considers.
 pub(crate) const RECENT_REQUESTS: usize = 8;
+
+/// Limits a search of the messages, so that the cost of an attempt does not grow with its age.
+pub(crate) const MAX_MESSAGES_SEARCHED: usize = 2_048;
 
 /// Returns the cluster at the cursor, with prospects that rest on counting alone.
 pub fn cluster_view(run: &Run) -> ClusterView {
@@ -46,7 +49,15 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
     let components = run.components();
     let faults = world.network.faults();
     let sides = sides(run, &faults);
-    let spotlight = Spotlight::new(&tallies, &sides, &requests, diagnosis);
+    let assessor = Assessor {
+        run,
+        info: &info,
+        sides: &sides,
+        faults: &faults,
+        recent: &requests,
+        diagnosis: diagnosis.filter(|diagnosis| !diagnosis.not_applicable),
+    };
+    let spotlight = Spotlight::new(&tallies, &assessor);
     let labeler = NodeLabeler {
         run,
         info: &info,
@@ -61,7 +72,7 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
     let clients = client_details(run);
     let shards = ShardView::new(run, &sides);
     ClusterView {
-        flow: FlowView::new(run, &info, &spotlight, &sides),
+        flow: FlowView::new(run, &info, &spotlight),
         spotlight,
         load: LoadView::new(run, &clients, &sides, shards.as_ref()),
         shards,
@@ -224,7 +235,7 @@ pub fn in_flight_messages(run: &Run, messages: &mut Vec<InFlightMessage>) {
             from: message.key.from,
             to: message.key.to,
             progress: message.progress(if lost.is_some() { end } else { at }),
-            color: kind.color(),
+            kind,
             label: label_index(run, message),
             lost,
             queued,
@@ -287,4 +298,19 @@ pub(crate) fn message_kind(run: &Run, message: &RecordedMessage) -> (MessageKind
 /// Returns the index of a message's label in [`Run::labels`].
 pub(crate) fn label_index(run: &Run, message: &RecordedMessage) -> u16 {
     run.intern_label(message, || recorded_message_view(run, message).label)
+}
+
+/// Returns the number of the first message that was sent from `step` on, or of the next one to be
+/// sent if the cursor comes first.
+pub(crate) fn first_message_of(run: &Run, step: u64) -> u32 {
+    let end = run.cursor().world.messages_sent();
+    let event = run.trace().event(step);
+    event.map_or(end, |event| event.first_message.min(end))
+}
+
+/// Returns the first messages that were sent from `step` on and before the cursor, in order.
+pub(crate) fn messages_since(run: &Run, step: u64) -> impl Iterator<Item = &RecordedMessage> {
+    let numbers = first_message_of(run, step)..run.cursor().world.messages_sent();
+    let numbers = numbers.take(MAX_MESSAGES_SEARCHED);
+    numbers.filter_map(|number| run.trace().message(number))
 }

@@ -39,6 +39,7 @@ use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Response};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_protocol_api::view_model::{MessageViewModel, NodeViewModel, SemanticColor};
 pub use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_run::{LeaderTerm, MessageId, RunPosition};
@@ -67,7 +68,7 @@ pub struct InFlightMessage {
     pub to: Endpoint,
     /// The fraction of the path covered at the cursor.
     pub progress: f32,
-    pub color: SemanticColor,
+    pub kind: MessageKind,
     /// Index into the table of labels that [`Run::labels`](quorate_run::Run::labels) returns.
     pub label: u16,
     /// For a recently lost message, the opacity of the cross that marks the loss. It fades from 1

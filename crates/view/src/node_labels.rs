@@ -109,18 +109,20 @@ impl NodeLabeler<'_> {
             && (has_card || self.run.shortage_around(request).is_none())
     }
 
-    /// Returns a write that the node has stored in vain, if it is in focus or was destroyed after the
-    /// last request was made.
+    /// Returns a write that the node has stored in vain, as long as that is news.
     fn lost_write(&self, node: NodeId) -> Option<Command> {
-        let last_invocation = self.requests.first()?.invoke_step;
-        let is_in_focus = |request: &RequestState| {
-            let mut accounts = self.spotlight.requests.iter();
-            accounts.any(|account| account.state.id == request.id)
+        let last_change = self.run.cursor().faults.last_change;
+        let last_action = last_change
+            .map_or(0, |change| change.step)
+            .max(self.requests.first()?.invoke_step);
+        let is_shown = |request: &RequestState| {
+            let mut scenes = self.spotlight.scenes.iter();
+            scenes.any(|scene| scene.request() == Some(request.id))
         };
         let lost = self.requests.iter().find(|request| {
             request.fate.is_some_and(|write| {
                 matches!(write.fate, Fate::Discarded | Fate::Lost)
-                    && (write.since_step > last_invocation || is_in_focus(request))
+                    && (write.since_step > last_action || is_shown(request))
                     && write.peak_holders.contains(node)
                     && !self.has_applied(node, request.command)
             })

@@ -31,7 +31,7 @@ test("a counterexample is found, played, shared and undone", async ({ page, newU
   const caption = page.getByTestId("search-caption");
   await counterexample.getByTestId("search-replay").click();
   await expectText(caption, /Step \d of 3/);
-  await expectVerdict(page, "broken");
+  await expectVerdict(page, "violated");
   await expectViolated(page, "durability");
   await expectText(caption, /Step 3 of 3.+timer/);
   await expectPaused(page);

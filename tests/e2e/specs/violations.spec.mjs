@@ -16,7 +16,7 @@ test.describe("the quorum register", () => {
     await openApp(page);
     await setMaxSpeed(page);
     await openExample(page, scenario);
-    await expectVerdict(page, "broken");
+    await expectVerdict(page, "violated");
     await expectPaused(page);
   }
 

@@ -289,7 +289,7 @@ export async function expectText(locator, expected) {
 const expectVisibleWith = (scope, testId, attribute, value) =>
   expect(scope.locator(`[data-testid="${testId}"][${attribute}="${value}"]`)).toBeVisible();
 
-/** Waits for the status line to be of a kind such as "committed", "blocked", "broken" or "quiz". */
+/** Waits for the status line to be of a kind such as "committed", "blocked", "violated" or "quiz". */
 export const expectVerdict = (page, kind) => expectVisibleWith(page, "status-line", "data-kind", kind);
 
 /** Waits for a node to be "up", "down" or "paused". `scope` is a page or one side of a comparison. */

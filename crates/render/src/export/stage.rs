@@ -6,7 +6,8 @@ use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::diagnosed_cluster_view;
-use quorate_view::status::{StatusKind, StatusText, status};
+use quorate_view::spotlight::Severity;
+use quorate_view::status::{StatusText, status};
 
 use crate::geometry::point;
 use crate::layout::{Arrangement, StageLayout};
@@ -53,10 +54,11 @@ pub fn picture(
     kind: FrameKind,
     pending_quiz_at: Option<Micros>,
 ) -> Picture {
-    let cluster = diagnosed_cluster_view(run, Some(diagnosis));
+    let mut cluster = diagnosed_cluster_view(run, Some(diagnosis));
     let mut status = status(run, &cluster, &run.properties());
     if let Some(quiz_time) = pending_quiz_at {
         status = status.before_answer(run.position().at >= quiz_time);
+        cluster.spotlight.conceal_conditions();
     }
     let mut picture = Picture::new(WIDTH, HEIGHT + STATUS_HEIGHT, &status.to_plain_text(lang));
     let arrangement = Arrangement::from_layout(layout, cluster.coordinator);
@@ -89,7 +91,7 @@ fn draw_status(picture: &mut Picture, status: &StatusText, detail: Option<String
     let mut origin = point(24.0, HEIGHT + if has_two_lines { 28.0 } else { 38.0 });
     let max_width = WIDTH - origin.x - 110.0;
     for line in &status.lines {
-        let (symbol, color) = status_mark(line.kind);
+        let (symbol, color) = status_mark(line.severity);
         let headline = format!("{symbol} {}", line.headline);
         let heading = TextStyle::new(HEADLINE_SIZE, Anchor::Start, color).bold();
         let below = picture.wrapped_text(origin, &headline, heading, max_width);
@@ -110,13 +112,12 @@ fn draw_status(picture: &mut Picture, status: &StatusText, detail: Option<String
 }
 
 /// Returns a symbol with the color, so that the status is not conveyed by color alone.
-fn status_mark(kind: StatusKind) -> (&'static str, ColorToken) {
-    match kind {
-        StatusKind::Idle => ("○", ColorToken::Foreground),
-        StatusKind::Working => ("◔", ColorToken::Pending),
-        StatusKind::Committed => ("✓", ColorToken::Success),
-        StatusKind::Blocked => ("■", ColorToken::Danger),
-        StatusKind::TimedOut => ("?", ColorToken::Danger),
-        StatusKind::Violated | StatusKind::Lost => ("✕", ColorToken::Danger),
+fn status_mark(severity: Severity) -> (&'static str, ColorToken) {
+    match severity {
+        Severity::Neutral => ("○", ColorToken::Foreground),
+        Severity::Pending => ("◔", ColorToken::Pending),
+        Severity::Success => ("✓", ColorToken::Success),
+        Severity::Failure => ("■", ColorToken::Danger),
+        Severity::Violation => ("✕", ColorToken::Danger),
     }
 }

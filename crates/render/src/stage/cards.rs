@@ -1,11 +1,13 @@
 //! Shares the area beside a ring between tallies and the cards about the whole cluster.
 
-use quorate_core::i18n::Lang;
+use quorate_core::i18n::{Lang, render_capitalized};
+use quorate_core::msg;
 use quorate_core::op::Key;
 use quorate_view::ClusterView;
+use quorate_view::flow::ChartFocus;
 
 use super::marks::centered_text;
-use super::{GroupKind, GroupOwner, ShapeGroup, keys, load};
+use super::{GroupKind, GroupOwner, ShapeGroup, flow, keys, load, tallies};
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
 use crate::layout::{StageLayout, TallyArea};
@@ -15,6 +17,7 @@ use crate::text_metrics::{MIN_FONT_SIZE, ellipsize, first_fitting};
 const CORNER_RADIUS: f64 = 11.0;
 const LINE_HEIGHT: f64 = 27.0;
 const LINE_FONT_SIZE: f64 = 16.0;
+const VERDICT_FONT_SIZE: f64 = 22.0;
 const PADDING: f64 = 6.0;
 /// The card of the keys and two tallies.
 const MAX_CARDS: usize = 3;
@@ -24,13 +27,16 @@ const MAX_CARDS: usize = 3;
 pub(super) struct CardPlaces {
     throughput: Option<Rect>,
     keys: Option<Rect>,
+    /// The sides that show their condition, each with its place.
+    conditions: Vec<(usize, Rect)>,
     pub tallies: Vec<Rect>,
 }
 
 impl CardPlaces {
-    /// Divides an area in which `tallies` want a place. A load test shows none. If there is room
-    /// for only one card, the keys give way, since the status names those without a quorum.
-    pub(super) fn new(cluster: &ClusterView, area: TallyArea, tallies: usize) -> CardPlaces {
+    /// Divides an area. A load test shows no tallies or conditions. If there is room for only one card,
+    /// the keys give way to a tally, since the status names those without a quorum.
+    pub(super) fn new(cluster: &ClusterView, area: TallyArea) -> CardPlaces {
+        let tallies = tallies::with_cards(cluster, area).len();
         let mut places = CardPlaces::default();
         let has_keys = cluster.shards.is_some();
         if cluster.load.is_some() {
@@ -45,13 +51,28 @@ impl CardPlaces {
             cards.truncate(tallies);
             places.tallies = cards;
         } else {
-            places.tallies = area.cards(tallies);
+            let scenes = cluster
+                .spotlight
+                .scenes
+                .iter()
+                .zip(&cluster.sides)
+                .enumerate();
+            let sides: Vec<usize> = scenes
+                .filter(|(_, (scene, side))| {
+                    scene.shown_condition().is_some()
+                        && side.nodes.difference(area.collectors).is_empty()
+                })
+                .map(|(index, _)| index)
+                .collect();
+            let mut cards = area.cards(tallies + sides.len()).into_iter();
+            places.tallies = cards.by_ref().take(tallies).collect();
+            places.conditions = sides.into_iter().zip(cards).collect();
         }
         places
     }
 }
 
-/// Draws the throughput, and the keys of each side.
+/// Draws the throughput, and the keys or the condition of each side.
 pub(super) fn draw(
     cluster: &ClusterView,
     layout: &StageLayout,
@@ -60,9 +81,11 @@ pub(super) fn draw(
 ) -> Vec<ShapeGroup> {
     let mut groups = Vec::new();
     for area in &layout.tally_areas {
-        let tallies = cluster.spotlight.tallies.iter();
-        let tallies = tallies.filter(|shown| area.collectors.contains(shown.tally.collector));
-        let places = CardPlaces::new(cluster, *area, tallies.count());
+        let places = CardPlaces::new(cluster, *area);
+        let conditions = places.conditions.iter();
+        groups.extend(
+            conditions.filter_map(|(side, bounds)| draw_condition(cluster, *side, *bounds, lang)),
+        );
         if let (Some(load), Some(bounds)) = (&cluster.load, places.throughput) {
             groups.push(load::draw_throughput(load, bounds, lang));
         }
@@ -73,6 +96,49 @@ pub(super) fn draw(
         }
     }
     groups
+}
+
+/// Draws a side's condition, above one small line about its last attempt.
+fn draw_condition(
+    cluster: &ClusterView,
+    side: usize,
+    bounds: Rect,
+    lang: Lang,
+) -> Option<ShapeGroup> {
+    let condition = cluster.spotlight.scenes[side].shown_condition()?;
+    let tone = condition.severity().into();
+    let (fill, color) = (flow::fill(tone), flow::color(tone));
+    let (title, verdict) = match condition.verdict(cluster.leader_name) {
+        Some(verdict) => (condition.title(), verdict),
+        None => (msg!("status.degraded"), condition.title()),
+    };
+    let title = render_capitalized(&title, lang);
+    let (mut group, middle, footer) = card(GroupKind::Condition, bounds, &title, color);
+    let chart = cluster.chart(side, ChartFocus::default())?;
+    let earlier = chart.chips.first().and_then(|chip| {
+        flow::text::line(&chip.text, lang, footer, MIN_FONT_SIZE, ColorToken::Muted)
+    });
+    let height = if earlier.is_some() {
+        middle.h
+    } else {
+        middle.h + footer.h - PADDING
+    };
+    let band = Rect {
+        x: middle.x + PADDING,
+        w: middle.w - 2.0 * PADDING,
+        h: height,
+        ..middle
+    };
+    group.draw(Outline::Rect(band, PADDING), fill.paint(color, 1.0));
+    let verdict = flow::text::line(
+        &[verdict, condition.title()],
+        lang,
+        band,
+        VERDICT_FONT_SIZE,
+        fill.ink(),
+    );
+    group.shapes.extend(verdict.into_iter().chain(earlier));
+    Some(group)
 }
 
 /// Returns a card with a title, and the areas of its middle and its last line.

@@ -42,7 +42,7 @@ pub(super) fn draw_marker(
         base_radius
     };
     let opacity = if message.background { 0.75 } else { 1.0 };
-    let (shape, size) = marker_for(message.color, r);
+    let (shape, size) = marker_for(message.kind.color(), r);
     // A background-colored border separates the message from whatever it passes. Filling a
     // larger shape is much cheaper for the browser than stroking an outline.
     let border = if is_minor { 1.0 } else { r * 0.3 };
@@ -57,7 +57,7 @@ pub(super) fn draw_marker(
     let symbol = if is_minor {
         None
     } else {
-        marker_symbol(message.color, position, r)
+        marker_symbol(message.kind.color(), position, r)
     };
     if let Some(symbol) = symbol {
         picture.draw(
@@ -81,11 +81,11 @@ pub(super) fn draw_lost(picture: &mut Picture, position: Point, visibility: f64)
 }
 
 pub(super) fn message_color(message: &InFlightMessage) -> ColorToken {
-    match (message.lost, message.color, message.to) {
+    match (message.lost, message.kind.color(), message.to) {
         (Some(_), ..) => ColorToken::Danger,
         // Votes are amber, since green is reserved for decisions.
         (None, SemanticColor::Success, Endpoint::Node(_)) => ColorToken::Pending,
-        _ => ColorToken::from_semantic(message.color),
+        _ => ColorToken::from_semantic(message.kind.color()),
     }
 }
 

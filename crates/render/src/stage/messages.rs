@@ -170,7 +170,7 @@ impl MessageLayer {
             message, position, ..
         } in &not_lost
         {
-            let look = (message.color, message_color(message));
+            let look = (message.kind.color(), message_color(message));
             match batches.iter_mut().find(|(known, _)| *known == look) {
                 Some((_, positions)) => positions.push(*position),
                 None => batches.push((look, vec![*position])),

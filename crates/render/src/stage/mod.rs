@@ -96,6 +96,8 @@ pub enum GroupKind {
     Tally,
     /// The card of a tally that has.
     Quorum,
+    /// The card that says what a fault or repair has left of a side.
+    Condition,
     /// The card with the requests per second.
     Throughput,
     /// The card that counts the replicas of each key.
@@ -176,6 +178,7 @@ impl GroupKind {
             GroupKind::Spokes => "spokes",
             GroupKind::Tally => "tally",
             GroupKind::Quorum => "tally quorum",
+            GroupKind::Condition => "condition",
             GroupKind::Datacenter => "datacenter",
             GroupKind::Throughput => "throughput",
             GroupKind::KeyCard => "key-card",

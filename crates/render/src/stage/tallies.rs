@@ -14,7 +14,7 @@ use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
 use crate::layout::flow::DiamondSize;
-use crate::layout::{Arrangement, Disc, StageLayout};
+use crate::layout::{Arrangement, Disc, StageLayout, TallyArea};
 use crate::picture::{ColorToken, Paint, Picture};
 
 /// The simulated time that a ripple lasts. Playback slows down for it.
@@ -38,11 +38,8 @@ pub(super) fn place<'a>(
     let side = |shown: &ShownTally| layout.side_of(shown.tally.collector.into());
     let mut placed = Vec::new();
     for area in &layout.tally_areas {
-        let tallies = cluster.spotlight.tallies.iter();
-        let mut tallies: Vec<&ShownTally> = tallies
-            .filter(|shown| area.collectors.contains(shown.tally.collector))
-            .collect();
-        let cards = CardPlaces::new(cluster, *area, tallies.len()).tallies;
+        let mut tallies = with_cards(cluster, *area);
+        let cards = CardPlaces::new(cluster, *area).tallies;
         while tallies.len() > cards.len() {
             tallies.remove(least_important(&tallies));
         }
@@ -64,6 +61,19 @@ pub(super) fn place<'a>(
         }
     }
     placed
+}
+
+/// Returns the tallies that want a card in an area. One from before the last fault or repair keeps its
+/// card only to show the order of two writes.
+pub(super) fn with_cards(cluster: &ClusterView, area: TallyArea) -> Vec<&ShownTally> {
+    let spotlight = &cluster.spotlight;
+    let wants_card = |shown: &&ShownTally| {
+        let scene = &spotlight.scenes[shown.side];
+        area.collectors.contains(shown.tally.collector)
+            && scene.shown_condition().is_none()
+            && (!shown.is_past || shown.succession.is_some() && scene.request().is_some())
+    };
+    spotlight.tallies.iter().filter(wants_card).collect()
 }
 
 /// Returns the index of the tally to leave out first. If sides share an area, each keeps one tally

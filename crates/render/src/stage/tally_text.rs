@@ -68,15 +68,17 @@ pub(super) fn voter_fill(shown: &ShownTally) -> Fill {
 /// Returns the fill behind a tally's verdict.
 pub(super) fn verdict_fill(shown: &ShownTally) -> Fill {
     match shown.verdict {
-        Verdict::Counting => Fill::Empty,
+        Verdict::Counting | Verdict::NotSwapped => Fill::Empty,
         Verdict::Reached | Verdict::Elected | Verdict::Committed => voter_fill(shown),
         Verdict::DecidedLater => Fill::Pale(ColorToken::Success),
         Verdict::Unsupported { .. } | Verdict::Stored | Verdict::Abandoned => {
             Fill::Pale(ColorToken::Pending)
         }
-        Verdict::NoQuorum | Verdict::Rejected | Verdict::Discarded | Verdict::Lost => {
-            Fill::Pale(ColorToken::Danger)
-        }
+        Verdict::NoQuorum
+        | Verdict::Rejected
+        | Verdict::Discarded
+        | Verdict::Lost
+        | Verdict::Conflict { .. } => Fill::Pale(ColorToken::Danger),
     }
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_core::i18n::{Lang, format_command, render};
+use quorate_core::i18n::{Lang, format_command, render, render_capitalized};
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::host::NodeStatus;
@@ -171,8 +171,22 @@ impl DrawnStage<'_> {
         for area in areas.filter(|_| self.cluster.load.is_none()) {
             let tallies = self.cluster.spotlight.tallies.iter();
             let tallies = tallies.filter(|shown| area.collectors.contains(shown.tally.collector));
-            if let Some(first) = tallies.min_by_key(|shown| shown.priority) {
-                let title = render(&first.title, Lang::En);
+            let scenes = &self.cluster.spotlight.scenes;
+            let current = tallies
+                .filter(|shown| !shown.is_past && scenes[shown.side].shown_condition().is_none());
+            let tally = current
+                .min_by_key(|shown| shown.priority)
+                .map(|first| first.title.clone());
+            // The card of the keys takes the place of a condition.
+            let condition = scenes
+                .iter()
+                .zip(&self.cluster.sides)
+                .find_map(|(scene, side)| {
+                    let has_card = side.nodes == area.collectors && self.cluster.shards.is_none();
+                    Some(scene.shown_condition().filter(|_| has_card)?.title())
+                });
+            if let Some(title) = tally.or(condition) {
+                let title = render_capitalized(&title, Lang::En);
                 require(self.has_text(GroupOwner::Stage, &title), title);
             }
         }

@@ -129,23 +129,18 @@ impl Cursor {
 
     /// Returns the shortage in a network component, if counting its nodes explains why it cannot
     /// serve. It does not if the protocol relies on an external service.
-    fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
+    pub fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
         let (protocol, monitor) = (&*self.world.protocol, &self.monitor);
         let (nodes, voters) = (self.running(side), monitor.voters(protocol));
         let has_service = voters.iter().any(|node| protocol.is_external_service(node));
         if has_service || nodes.is_empty() || monitor.can_serve(protocol, nodes) {
             return None;
         }
-        let serves =
-            |count: u8| monitor.can_serve(protocol, voters.iter().take(count.into()).collect());
-        let (reachable, majority) = (nodes.intersection(voters), majority(voters.len()));
+        let reachable = nodes.intersection(voters);
         // Equally many other nodes may be enough, for example if they have more weight.
-        if serves(reachable.len()) {
+        if self.can_serve_with(reachable.len()) {
             return None;
         }
-        // Three of four nodes are a majority, but that is not why a Byzantine protocol needs three.
-        let intersections = protocol.info().intersections;
-        let is_byzantine = intersections.iter().any(|rule| rule.max_byzantine > 0);
         Some(QuorumShortage {
             reachable,
             voters,
@@ -154,11 +149,29 @@ impl Cursor {
             } else {
                 Electorate::AllNodes
             },
-            needs_majority: !is_byzantine
-                && reachable.len() < majority
-                && serves(majority)
-                && !serves(majority - 1),
+            needs_majority: self.is_decided_by_majority(nodes),
         })
+    }
+
+    /// Returns whether `nodes` can serve, or cannot, because of whether they are a majority.
+    pub fn is_decided_by_majority(&self, nodes: NodeSet) -> bool {
+        let protocol = &*self.world.protocol;
+        let voters = self.monitor.voters(protocol);
+        let majority = majority(voters.len());
+        let is_majority = nodes.intersection(voters).len() >= majority;
+        // Three of four nodes are a majority, but that is not why a Byzantine protocol needs three.
+        let intersections = protocol.info().intersections;
+        intersections.iter().all(|rule| rule.max_byzantine == 0)
+            && is_majority == self.monitor.can_serve(protocol, nodes)
+            && self.can_serve_with(majority)
+            && !self.can_serve_with(majority - 1)
+    }
+
+    /// Returns whether the first `count` voters can serve.
+    fn can_serve_with(&self, count: u8) -> bool {
+        let protocol = &*self.world.protocol;
+        let voters = self.monitor.voters(protocol).iter().take(count.into());
+        self.monitor.can_serve(protocol, voters.collect())
     }
 
     pub(crate) fn running(&self, nodes: NodeSet) -> NodeSet {

@@ -207,11 +207,9 @@ impl<'a> Situation<'a> {
 
     fn too_few_votes(&self, view: &TallyView) -> Obstacle {
         let (run, collector, view) = (self.run, view.tally.collector, view.clone());
-        let successor = run.cursor.monitor.last_leader().filter(|successor| {
-            *successor != collector
-                && run.acts_as_leader(*successor)
-                && run.acts_as_leader(collector)
-        });
+        let successor = run
+            .successor_of(&view.tally)
+            .filter(|successor| run.acts_as_leader(*successor) && run.acts_as_leader(collector));
         match successor {
             Some(successor) => Obstacle::StaleLeader { view, successor },
             None => Obstacle::TooFewVotes(view),

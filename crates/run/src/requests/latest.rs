@@ -1,9 +1,8 @@
 //! Picks the requests that the status reports.
 
-use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, RequestId, Response};
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::MessageBody;
-use quorate_sim::action::Action;
 
 use crate::{Fate, RequestState, Run};
 
@@ -13,7 +12,7 @@ const MAX_CANDIDATES: usize = 32;
 impl Run {
     /// Returns the latest request and at most one more: the latest on another side of a partition,
     /// or else one that overlaps it. A read that has succeeded is reported only if there is no
-    /// write to report, or if it has missed that write.
+    /// write to report.
     pub fn reported_requests(&self) -> Vec<RequestState> {
         let newest_first = self.requests().rev().take(MAX_CANDIDATES).enumerate();
         let mut candidates = newest_first
@@ -28,10 +27,6 @@ impl Run {
         let Some(latest) = candidates.next() else {
             return self.requests().next_back().into_iter().collect();
         };
-        let newest = self.requests().next_back();
-        if let Some(read) = newest.filter(|read| has_missed(read, &latest)) {
-            return vec![read, latest];
-        }
         let earlier: Vec<RequestState> = candidates.collect();
         let overlapping = || earlier.iter().find(|request| overlaps(request, &latest));
         let other = self
@@ -48,51 +43,22 @@ impl Run {
         is_new.then(|| self.request(id))?
     }
 
-    /// If `request` was made during a partition that has healed since, returns the last write that
-    /// another client made during that partition.
-    pub fn rival_before_heal(&self, request: &RequestState) -> Option<RequestState> {
-        let since = self.partition_start(request.invoked_at)?;
-        if self.partition_start(self.position().at).is_some() {
-            return None;
-        }
-        let newest_first = self.requests().rev().take(MAX_CANDIDATES);
-        newest_first
-            .skip_while(|other| other.id != request.id)
-            .take_while(|other| other.invoked_at >= since)
-            .take_while(|other| other.write_fate() != Some(Fate::Lost))
-            .find(|other| other.id.client != request.id.client && other.command.is_write())
-    }
-
-    /// If `latest` was made during a partition, returns the first of `earlier` that was made on
-    /// another side. Once the partition has healed, a different fate tells the sides apart.
+    /// If `latest` was made during the last partition, returns the first of `earlier` that was made
+    /// on another of its sides. The partition may have healed since.
     fn across_partition<'a>(
         &self,
         latest: &RequestState,
         earlier: &'a [RequestState],
     ) -> Option<&'a RequestState> {
-        let since = self.partition_start(latest.invoked_at)?;
-        let mut during = earlier
+        let partition = self.cursor.faults.last_partition.as_ref()?;
+        let side = |request: &RequestState| {
+            let is_during = partition.steps.contains(&request.invoke_step);
+            is_during.then(|| self.side_of(request, &partition.components))
+        };
+        let own = side(latest)?;
+        earlier
             .iter()
-            .take_while(|request| request.invoked_at >= since);
-        let components = self.components();
-        if components.len() > 1 {
-            let side = self.side_of(latest, &components);
-            during.find(|request| self.side_of(request, &components) != side)
-        } else {
-            during.find(|request| request.write_fate() != latest.write_fate())
-        }
-    }
-
-    /// Returns when links were last cut at or before `at`, unless they were healed in between.
-    fn partition_start(&self, at: Micros) -> Option<Micros> {
-        let executed = self.schedule()[..self.cursor.next_action_index].iter();
-        let mut earlier = executed.rev().skip_while(|entry| entry.at > at);
-        let last_change = earlier.find_map(|entry| match entry.action {
-            Action::Partition(_) | Action::Isolate(_) | Action::Cut { .. } => Some(Some(entry.at)),
-            Action::HealAll => Some(None),
-            _ => None,
-        });
-        last_change.flatten()
+            .find(|request| side(request).is_some_and(|side| side != own))
     }
 
     /// Returns the index of the network component in which a request is or was handled.
@@ -136,16 +102,4 @@ fn overlaps(earlier: &RequestState, latest: &RequestState) -> bool {
         || earlier
             .fate
             .is_some_and(|write| write.since > latest.invoked_at)
-}
-
-/// Returns whether `read` began after `write` was acknowledged, but returned another value.
-fn has_missed(read: &RequestState, write: &RequestState) -> bool {
-    let (Command::Write { key, value }, Some((acknowledged_at, Response::Done { .. }))) =
-        (write.command, write.answered)
-    else {
-        return false;
-    };
-    read.command == Command::Read { key }
-        && read.invoked_at >= acknowledged_at
-        && matches!(read.answered, Some((_, Response::Done { value: seen })) if seen != Some(value))
 }

@@ -68,8 +68,12 @@ impl PanelData {
     /// Removes what is hidden from all panels. Other cases affect single components.
     pub(super) fn hide(&mut self, hidden: Hidden) {
         self.hidden = hidden;
-        if let Hidden::UnknownTo(node) = hidden {
-            self.restrict_to(node);
+        match hidden {
+            Hidden::UnknownTo(node) => self.restrict_to(node),
+            Hidden::Answer(_) => Rc::make_mut(&mut self.cluster)
+                .spotlight
+                .conceal_conditions(),
+            Hidden::Nothing | Hidden::Outcome | Hidden::FaultTolerance => {}
         }
     }
 

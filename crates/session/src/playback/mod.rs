@@ -10,7 +10,7 @@ mod stop;
 use quorate_core::ids::Micros;
 use quorate_run::{Deadline, RunPosition, first_new_violation};
 use quorate_view::in_flight_messages;
-use quorate_view::status::{Status, StatusKind, StatusLine};
+use quorate_view::spotlight::Severity;
 
 use crate::{ActiveRun, Clock, PanelData};
 use speed::{NetworkActivity, Speed, SpeedControl};
@@ -137,23 +137,14 @@ impl Playback {
     /// Starts a short period of slow motion if something was decided since `before`.
     pub(crate) fn highlight_decision(&mut self, active: &ActiveRun, before: &PanelData) {
         let panels = &active.panels;
-        let kinds = |status: &Status| {
-            status
-                .lines
-                .iter()
-                .map(StatusLine::kind)
-                .collect::<Vec<_>>()
-        };
-        let earlier_kinds = kinds(&before.status);
-        let status_changed = kinds(&panels.status).into_iter().any(|kind| {
-            let is_notable = matches!(
-                kind,
-                StatusKind::Committed
-                    | StatusKind::Blocked
-                    | StatusKind::Violated
-                    | StatusKind::Lost
-            );
-            is_notable && !earlier_kinds.contains(&kind)
+        let status_changed = panels.status.lines.iter().any(|line| {
+            let severity = line.severity();
+            !matches!(severity, Severity::Neutral | Severity::Pending)
+                && before
+                    .status
+                    .lines
+                    .iter()
+                    .all(|line| line.severity() != severity)
         });
         let mut quorums = panels.cluster.spotlight.tallies.iter();
         let decided =

@@ -174,7 +174,8 @@ impl Player {
         let is_open_by_default = match self.view {
             View::Guided => false,
             View::Explore => has_room && is_wide_screen,
-            View::Present => has_room,
+            // A load test has too many lanes and messages to be read from a distance.
+            View::Present => has_room && !active.run().is_load_test(),
         };
         self.side_panel.view(active.selection, is_open_by_default)
     }

@@ -248,6 +248,11 @@ impl Network {
         self.overrides.is_empty() && self.cut.iter().all(|&row| row == 0)
     }
 
+    /// Returns the number of directed links that are cut.
+    pub fn cut_count(&self) -> u32 {
+        self.cut.iter().map(|row| row.count_ones()).sum()
+    }
+
     /// Returns every link that is cut or has an override, in link order.
     pub fn faults(&self) -> Vec<LinkFault> {
         let mut faults = Vec::new();

@@ -1,7 +1,6 @@
 //! Pairs the tallies and requests of the spotlight into the attempts of one side.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::tally::{Subject, Tally};
 use quorate_protocol_api::view_model::Counting;
@@ -9,9 +8,8 @@ use quorate_run::prospect::{Obstacle, Prospect};
 use quorate_run::{RequestState, Run};
 
 use super::AttemptId;
-use super::traffic::{ClientTraffic, VoteTraffic, first_proposer};
-use crate::Side;
-use crate::spotlight::{DiscardCause, Progress, ShownTally, Spotlight, Verdict};
+use super::traffic::{ClientTraffic, VoteTraffic};
+use crate::spotlight::{Caveat, DiscardCause, Progress, ShownTally, Spotlight, Topic};
 
 /// A vote, a request, or both.
 #[derive(Clone, PartialEq, Debug)]
@@ -32,6 +30,7 @@ pub(super) struct Request {
     /// It gets no further without a repair, and is no longer on its way to a node.
     pub is_stuck: bool,
     pub lacks_leader: bool,
+    pub is_stale_read: bool,
     /// The protocol's reason for telling the client that the request has failed.
     pub refusal: Option<TextKey>,
 }
@@ -45,40 +44,22 @@ pub(super) struct SideAttempts {
 }
 
 impl SideAttempts {
-    /// Returns the attempts of each side.
-    pub(super) fn of_all(
+    pub(super) fn new(
         run: &Run,
         spotlight: &Spotlight,
-        sides: &[Side],
-        counting: Counting,
-    ) -> Vec<SideAttempts> {
-        let uncounted = uncounted_requests(run, spotlight);
-        let of_side = |(index, side): (usize, &Side)| {
-            let here = uncounted.iter().filter(|(_, place)| side.contains(*place));
-            let latest = here
-                .map(|(request, _)| *request)
-                .max_by_key(|request| request.invoke_step);
-            SideAttempts::new(run, spotlight, index, side.nodes, latest, counting)
-        };
-        sides.iter().enumerate().map(of_side).collect()
-    }
-
-    /// `uncounted` is the side's latest request that has no tally.
-    fn new(
-        run: &Run,
-        spotlight: &Spotlight,
-        index: usize,
-        nodes: NodeSet,
-        mut uncounted: Option<RequestState>,
+        side: usize,
         counting: Counting,
     ) -> SideAttempts {
-        let tallies = spotlight.tallies.iter().filter(|shown| shown.side == index);
+        let topic = spotlight.scenes[side].topic;
+        let mut uncounted = match topic {
+            Topic::Request {
+                id,
+                is_counted: false,
+            } => run.request(id),
+            _ => None,
+        };
         let mut all: Vec<Attempt> = Vec::new();
-        for shown in tallies {
-            let at_primary =
-                (counting == Counting::EveryNode).then(|| count_at_primary(run, shown, nodes));
-            let at_primary = at_primary.flatten();
-            let shown = at_primary.as_ref().unwrap_or(shown);
+        for shown in spotlight.tallies.iter().filter(|shown| shown.side == side) {
             let traffic = VoteTraffic::new(run, shown, counting);
             let state = match shown.tally.request {
                 Some(id) => run.request(id),
@@ -92,11 +73,19 @@ impl SideAttempts {
         }
         let request = uncounted.map(|state| Request::new(run, spotlight, state, None));
         all.extend(request.map(|request| Attempt::new(run, None, Some(request))));
-        let main = main_attempt(&all);
-        // A request without a count is not worth a chip.
-        if main.is_some_and(|main| main + 1 < all.len()) {
-            all.retain(|attempt| attempt.vote.is_some());
-        }
+        let main = all.iter().position(|attempt| match topic {
+            Topic::Cluster => false,
+            Topic::Request {
+                id,
+                is_counted: false,
+            } => attempt
+                .request
+                .as_ref()
+                .is_some_and(|request| request.state.id == id),
+            Topic::Request { .. } | Topic::Vote => {
+                attempt.tally().is_some_and(|shown| shown.priority == 0)
+            }
+        });
         SideAttempts { all, main }
     }
 
@@ -160,14 +149,15 @@ impl Request {
         state: RequestState,
         counted: Option<(u64, u64)>,
     ) -> Request {
-        let mut accounts = spotlight.requests.iter();
-        let account = accounts.find(|account| account.state.id == state.id);
+        let account = spotlight.account(state.id);
         let prospect = account.map(|account| &account.prospect);
         Request {
             state,
             traffic: ClientTraffic::new(run, &state, counted),
             is_stuck: prospect.is_some_and(Prospect::is_stuck) && !is_on_first_trip(run, state.id),
             lacks_leader: prospect.and_then(Prospect::obstacle) == Some(&Obstacle::NoLeader),
+            is_stale_read: account
+                .is_some_and(|account| matches!(account.caveat, Some(Caveat::Stale(_)))),
             refusal: account.and_then(|account| match account.progress {
                 Progress::Discarded {
                     cause: DiscardCause::Refused(reason),
@@ -179,45 +169,11 @@ impl Request {
     }
 }
 
-/// Returns a request's count at the leader, or else at the node that first proposed it. Returns
-/// `None` if neither is an honest node on this side that has counted.
-fn count_at_primary(run: &Run, shown: &ShownTally, side: NodeSet) -> Option<ShownTally> {
-    let request = run.request(shown.tally.request?)?;
-    let primaries = [run.newest_leader(), first_proposer(run, &request)];
-    let primaries = primaries.into_iter().flatten();
-    primaries
-        .filter(|node| side.contains(*node))
-        .find_map(|node| shown.handed_to(run, node))
-}
-
 /// Returns whether the first message of a request is in flight. Until it arrives, the chart must not
 /// anticipate what becomes of it.
 fn is_on_first_trip(run: &Run, id: RequestId) -> bool {
     let pending = run.cursor().world.clients[id.client.index()].client.pending;
     pending.is_some_and(|pending| pending.attempts == 1) && run.is_request_in_flight(id)
-}
-
-/// Returns the requests for which no honest node has counted anything, each with the place where it
-/// is handled. The spotlight leaves out a successful read, which is shown until the next request.
-fn uncounted_requests(run: &Run, spotlight: &Spotlight) -> Vec<(RequestState, Endpoint)> {
-    let in_focus = spotlight.requests.iter().map(|account| account.state);
-    let is_honest = |node: NodeId| !run.cursor().world.nodes[node.index()].is_byzantine();
-    let is_uncounted = |request: &RequestState| {
-        let is_shown = |shown: &ShownTally| shown.tally.request == Some(request.id);
-        !spotlight.tallies.iter().any(is_shown)
-            && run
-                .tally_for(request.id)
-                .is_none_or(|view| !is_honest(view.tally.collector))
-    };
-    let with_place = |request: RequestState| {
-        let node = run.handling_node(&request);
-        (
-            request,
-            node.map_or(request.id.client.into(), Endpoint::from),
-        )
-    };
-    let candidates = in_focus.chain(run.requests().next_back());
-    candidates.filter(is_uncounted).map(with_place).collect()
 }
 
 /// Returns whether a request depends on a vote that does not name it: an election, or a call that
@@ -239,41 +195,4 @@ fn waits_for(run: &Run, request: &RequestState, shown: &ShownTally, traffic: &Vo
     });
     let is_later = request.answered.is_none() && shown.step > request.invoke_step;
     tally.subject.is_election() && !has_succeeded && (is_later || !tally.outcome.is_success())
-}
-
-/// Returns the index of the spotlight's most important tally, unless that is over and something has
-/// happened since: a request that has no count of its own, or an election.
-fn main_attempt(all: &[Attempt]) -> Option<usize> {
-    let tallies = all.iter().enumerate();
-    let tallies = tallies.filter_map(|(index, attempt)| Some((index, attempt.tally()?)));
-    let Some((first, leading)) = tallies.min_by_key(|(_, shown)| shown.priority) else {
-        return all.len().checked_sub(1);
-    };
-    let latest_request = |attempt: &Attempt| {
-        attempt
-            .request
-            .as_ref()
-            .map(|request| request.state.invoke_step)
-    };
-    let replaces_leading = |attempt: &Attempt| match (attempt.tally(), &attempt.request) {
-        (Some(shown), _) if shown.tally.request.is_some() => false,
-        (_, Some(request)) if all[first].request.is_some() => {
-            latest_request(&all[first]) < Some(request.state.invoke_step)
-        }
-        (_, Some(request)) => request
-            .state
-            .answered
-            .is_none_or(|(at, _)| at >= leading.since),
-        (Some(shown), None) => {
-            let is_contest = shown.tally.subject.is_election()
-                && !matches!(shown.tally.subject, Subject::PreVote { .. })
-                && !matches!(shown.verdict, Verdict::Unsupported { .. });
-            let is_past = leading.tally.request.is_some()
-                && leading.is_finished()
-                && leading.verdict != Verdict::Lost;
-            is_contest && is_past && shown.step > leading.step
-        }
-        (None, None) => false,
-    };
-    all.iter().rposition(replaces_leading).or(Some(first))
 }

@@ -14,9 +14,10 @@ use super::attempts::{Attempt, Request};
 use super::traffic::VoteTraffic;
 use super::voters::may_vote;
 use super::{
-    Chart, ChartFocus, Chip, Collector, FlowView, Passage, RequestEdges, Tone, Wordings, text,
+    AttemptId, Chart, ChartFocus, Chip, Collector, FlowView, Passage, RequestEdges, Tone, Wordings,
+    text,
 };
-use crate::spotlight::{ShownTally, Verdict};
+use crate::spotlight::{Scene, ShownTally, Verdict};
 use crate::{ClusterView, NodeDetail};
 
 pub(super) struct ChartBuilder<'a> {
@@ -75,6 +76,10 @@ impl<'a> ChartBuilder<'a> {
             steps: self.steps(),
             chips: self.chips(),
         }
+    }
+
+    pub(super) fn scene(&self) -> &Scene {
+        &self.cluster.spotlight.scenes[self.side]
     }
 
     pub(super) fn vote(&self) -> Option<&(ShownTally, VoteTraffic)> {
@@ -207,32 +212,39 @@ impl<'a> ChartBuilder<'a> {
     /// Returns the role in which a node has counted, which it may have lost since.
     fn collector_role(&self, node: NodeId) -> Option<LocalizedMsg> {
         let (role, has_leader) = (self.cluster.leader_name, self.cluster.has_leader);
-        let is_deposed =
-            has_leader && !self.leads(node) && self.node(node).status != NodeStatus::Down;
-        let has_won = self
-            .tally()
-            .is_some_and(|shown| shown.verdict == Verdict::Elected);
-        let is_in_charge = match self.tally().map(|shown| shown.tally.subject) {
-            Some(Subject::ViewChange { .. }) => false,
-            Some(Subject::History { .. }) if self.leads(node) => true,
-            Some(_) if has_won && self.leads(node) => true,
-            Some(subject) if subject.is_election() => return Some(msg!("role.candidate")),
-            Some(_) if self.flow.counting != Counting::EveryNode => {
-                return Some(if is_deposed {
-                    msg!("flow.role.former", role = role)
-                } else {
-                    role.into()
-                });
+        let is_in_charge = match self.tally() {
+            Some(shown) if shown.tally.subject.is_election() => return self.election_role(shown),
+            Some(shown) if self.flow.counting != Counting::EveryNode => {
+                if shown.is_collector_deposed {
+                    return Some(msg!("flow.role.former", role = role));
+                }
+                !has_leader || self.leads(node) || self.node(node).status == NodeStatus::Down
             }
-            // The node may have become the leader only after the client had given up.
-            None if has_leader && self.request().is_some_and(Request::has_timed_out) => false,
-            _ if has_leader => self.leads(node),
+            Some(_) if has_leader => self.leads(node),
             Some(_) => self
                 .request()
                 .is_some_and(|request| request.traffic.contacted == Some(node)),
+            // The node may have become the leader only after the client had given up.
+            None if has_leader => {
+                self.leads(node) && !self.request().is_some_and(Request::has_timed_out)
+            }
             None => true,
         };
         is_in_charge.then(|| role.into())
+    }
+
+    /// Returns the role of an election's collector. Every node counts the votes for a new view.
+    fn election_role(&self, shown: &ShownTally) -> Option<LocalizedMsg> {
+        let has_won = match shown.tally.subject {
+            Subject::ViewChange { .. } => return None,
+            Subject::History { .. } => true,
+            _ => shown.verdict == Verdict::Elected,
+        };
+        Some(if has_won && self.leads(shown.tally.collector) {
+            self.cluster.leader_name.into()
+        } else {
+            msg!("role.candidate")
+        })
     }
 
     fn rounds_or_term(&self, shown: &ShownTally, traffic: &VoteTraffic) -> Wordings {
@@ -265,10 +277,20 @@ impl<'a> ChartBuilder<'a> {
             Chip {
                 attempt: attempt.id,
                 text: text::chip(attempt.tally(), result.text),
-                tone: result.tone,
+                tone: if attempt.tally().is_some_and(|shown| shown.is_past) {
+                    Tone::Neutral
+                } else {
+                    result.tone
+                },
             }
         };
-        others.map(chip).collect()
+        let is_looking_back = shown.is_some() && self.flow.sides[self.side].main().is_none();
+        let way_back = is_looking_back.then(|| Chip {
+            attempt: AttemptId::default(),
+            text: vec![msg!("flow.chip.now")],
+            tone: Tone::Reached,
+        });
+        others.map(chip).chain(way_back).collect()
     }
 }
 

@@ -5,7 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
 use super::AttemptId;
-use crate::ShownTally;
+use crate::spotlight::{Severity, ShownTally};
 
 /// Ways to say one thing, from the longest to the shortest.
 pub type Wordings = Vec<LocalizedMsg>;
@@ -156,6 +156,17 @@ pub struct Chip {
     pub attempt: AttemptId,
     pub text: Wordings,
     pub tone: Tone,
+}
+
+impl From<Severity> for Tone {
+    fn from(severity: Severity) -> Tone {
+        match severity {
+            Severity::Neutral => Tone::Neutral,
+            Severity::Success => Tone::Decided,
+            Severity::Pending => Tone::Pending,
+            Severity::Failure | Severity::Violation => Tone::Failed,
+        }
+    }
 }
 
 impl Chart {

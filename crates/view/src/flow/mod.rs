@@ -24,10 +24,11 @@ use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
 use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_protocol_api::{MessageBody, Protocol as _};
+use quorate_run::fault_history::Change;
 use quorate_run::{MessageId, Run};
 
+use crate::ClusterView;
 use crate::spotlight::{QuorumSize, Spotlight};
-use crate::{ClusterView, Side};
 use attempts::{Attempt, SideAttempts};
 use builder::ChartBuilder;
 pub use chart::{
@@ -43,6 +44,7 @@ pub struct FlowView {
     pub counting: Counting,
     /// One entry for each of [`ClusterView::sides`].
     sides: Vec<SideAttempts>,
+    last_change: Option<Change>,
     /// The yes votes that a write needs and the number of voters, if they are fixed.
     threshold: Option<(u8, u8)>,
     /// The number of matching replies that a client waits for.
@@ -53,7 +55,7 @@ pub struct FlowView {
     term_name: TextKey,
 }
 
-/// Identifies an attempt while its count changes.
+/// Identifies an attempt while its count changes. The default stands for no attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct AttemptId {
     request: Option<RequestId>,
@@ -61,11 +63,13 @@ pub struct AttemptId {
     vote: Option<(NodeId, Subject)>,
 }
 
-/// The user's choice of an attempt. It lapses once another attempt becomes the most important one.
+/// The user's choice of an attempt. It lapses with the next fault or repair, and once another attempt
+/// becomes the most important one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AttemptChoice {
     shown: AttemptId,
-    instead_of: AttemptId,
+    instead_of: Option<AttemptId>,
+    after: Option<Change>,
 }
 
 /// What the user wants to see in the charts.
@@ -78,18 +82,16 @@ pub struct ChartFocus {
 
 impl FlowView {
     /// Returns `None` for a protocol in which no node counts anything.
-    pub(crate) fn new(
-        run: &Run,
-        info: &ProtocolInfo,
-        spotlight: &Spotlight,
-        sides: &[Side],
-    ) -> Option<FlowView> {
+    pub(crate) fn new(run: &Run, info: &ProtocolInfo, spotlight: &Spotlight) -> Option<FlowView> {
         let counting = info.counting?;
         let phases = info.phases.iter().map(|phase| phase.name);
         Some(FlowView {
             steps: phases.chain([key!("flow.step.recover")]).collect(),
             counting,
-            sides: SideAttempts::of_all(run, spotlight, sides, counting),
+            sides: (0..spotlight.scenes.len())
+                .map(|side| SideAttempts::new(run, spotlight, side, counting))
+                .collect(),
+            last_change: run.cursor().faults.last_change,
             threshold: threshold(run, info, spotlight),
             replies_needed: run.protocol().capabilities().replies_needed,
             goal: match run.protocol().write_storage() {
@@ -106,17 +108,19 @@ impl FlowView {
         let side = self.sides.iter().find(|side| side.get(attempt).is_some())?;
         Some(AttemptChoice {
             shown: attempt,
-            instead_of: side.main()?.id,
+            instead_of: side.main().map(|main| main.id),
+            after: self.last_change,
         })
     }
 
     fn shown(&self, side: usize, focus: ChartFocus) -> Option<&Attempt> {
         let side = self.sides.get(side)?;
-        let main = side.main()?;
-        let choice = focus.choice.filter(|choice| choice.instead_of == main.id);
+        let choice = focus
+            .choice
+            .filter(|choice| self.choose(choice.shown) == Some(*choice));
         choice
             .and_then(|choice| side.get(choice.shown))
-            .or(Some(main))
+            .or(side.main())
     }
 
     fn step_of(&self, phase: Phase) -> Option<usize> {

@@ -13,7 +13,7 @@ use super::attempts::{Attempt, Request};
 use super::builder::ChartBuilder;
 use super::traffic::VoteTraffic;
 use super::{CountBox, ResultBox, Seats, Tone, Wordings, text};
-use crate::spotlight::{ShownTally, Succession, Verdict};
+use crate::spotlight::{Condition, ShownTally, Succession, Verdict};
 
 /// Returns the color of a tally's result. A program does not say what its replies amount to.
 pub(super) fn tone(shown: &ShownTally) -> Tone {
@@ -22,9 +22,13 @@ pub(super) fn tone(shown: &ShownTally) -> Tone {
         _ if matches!(shown.tally.subject, Subject::Replies { .. }) => Tone::Neutral,
         Verdict::Committed if shown.tally.is_decision() => Tone::Decided,
         Verdict::Committed | Verdict::Reached | Verdict::Elected => Tone::Reached,
-        Verdict::DecidedLater => Tone::Neutral,
+        Verdict::DecidedLater | Verdict::NotSwapped => Tone::Neutral,
         Verdict::Stored | Verdict::Abandoned | Verdict::Unsupported { .. } => Tone::Pending,
-        Verdict::NoQuorum | Verdict::Rejected | Verdict::Discarded | Verdict::Lost => Tone::Failed,
+        Verdict::NoQuorum
+        | Verdict::Rejected
+        | Verdict::Discarded
+        | Verdict::Lost
+        | Verdict::Conflict { .. } => Tone::Failed,
     }
 }
 
@@ -79,11 +83,39 @@ impl ChartBuilder<'_> {
         let request = attempt.and_then(|attempt| attempt.request.as_ref());
         let vote = attempt.and_then(|attempt| attempt.vote.as_ref());
         let (text, tone) = match (vote, request) {
+            (_, Some(request)) if request.is_stale_read => {
+                let full = read_result(request).map(|read| msg!("flow.result.stale", read = read));
+                (
+                    full.into_iter()
+                        .chain([msg!("flow.result.stale.short")])
+                        .collect(),
+                    Tone::Failed,
+                )
+            }
+            (None, None) if let Some(condition) = self.scene().shown_condition() => (
+                self.describe_condition(condition),
+                condition.severity().into(),
+            ),
             (Some((shown, traffic)), _) => (self.verdict(shown, traffic, request), tone(shown)),
             (None, Some(request)) => self.uncounted_result(request),
             (None, None) => (vec![self.flow.goal.into()], Tone::Neutral),
         };
         ResultBox { text, tone }
+    }
+
+    fn describe_condition(&self, condition: &Condition) -> Wordings {
+        let title = condition.title();
+        match condition.verdict(self.cluster.leader_name) {
+            Some(verdict) => {
+                let full = msg!(
+                    "flow.chip.titled",
+                    title = title.clone(),
+                    result = verdict.clone()
+                );
+                vec![full, verdict, title]
+            }
+            None => vec![title],
+        }
     }
 
     fn uncounted_result(&self, request: &Request) -> (Wordings, Tone) {
@@ -143,6 +175,28 @@ impl ChartBuilder<'_> {
         };
         match shown.verdict {
             Verdict::Counting => self.open_count(shown, traffic),
+            Verdict::Conflict { with } => about(
+                &|command| {
+                    msg!(
+                        "flow.result.conflict",
+                        command = command,
+                        other = with,
+                        decided = decided
+                    )
+                },
+                msg!("flow.result.conflict.short"),
+            ),
+            Verdict::NotSwapped => {
+                vec![msg!("flow.result.not_swapped"), msg!("message.not_swapped")]
+            }
+            Verdict::Abandoned | Verdict::Discarded
+                if shown.has_collector_crashed && !shown.is_past =>
+            {
+                vec![
+                    msg!("flow.result.crashed", node = node),
+                    msg!("stage.verdict.abandoned"),
+                ]
+            }
             Verdict::Unsupported { .. } => vec![msg!("stage.verdict.unsupported")],
             Verdict::Stored => about(
                 &|command| msg!("flow.result.stored", command = command),
@@ -285,6 +339,12 @@ impl ChartBuilder<'_> {
                     decided = decided,
                     node = tally.collector
                 ));
+            } else if shown.is_past {
+                wordings.push(msg!(
+                    "flow.result.was_decided",
+                    command = command.clone(),
+                    decided = decided
+                ));
             }
             wordings.push(msg!(
                 "flow.result.decided",
@@ -299,7 +359,7 @@ impl ChartBuilder<'_> {
     fn elected(&self, shown: &ShownTally) -> LocalizedMsg {
         let (node, term) = (shown.tally.collector, shown.tally.subject.term());
         let name = self.flow.term_name;
-        if self.leads(node) {
+        if self.leads(node) && !shown.is_past {
             msg!("flow.result.leads", node = node, name = name, term = term)
         } else {
             msg!("flow.result.won", node = node, name = name, term = term)

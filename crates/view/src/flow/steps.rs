@@ -7,15 +7,13 @@ use super::attempts::Request;
 use super::builder::ChartBuilder;
 use super::traffic::VoteTraffic;
 use super::{Passage, StepState, Tone, result};
-use crate::spotlight::{ShownTally, Succession};
+use crate::spotlight::{Severity, ShownTally, Succession};
 
 impl ChartBuilder<'_> {
     pub(super) fn steps(&self) -> Vec<StepState> {
         let mut steps = vec![StepState::NotReached; self.flow.steps.len()];
-        let Some(attempt) = &self.attempt else {
-            return steps;
-        };
         let (phases, recovery) = steps.split_at_mut(self.flow.steps.len() - 1);
+        recovery.fill(self.recovery_state());
         let start = self.flow.step_of(Phase::REQUEST).unwrap_or(0);
         let answer = self.flow.step_of(Phase::ANSWER).unwrap_or(phases.len() - 1);
         match (self.vote(), self.request()) {
@@ -51,15 +49,35 @@ impl ChartBuilder<'_> {
             }
             (None, None) => {}
         }
-        if attempt.is_recovery {
-            recovery.fill(StepState::Active);
+        steps
+    }
+
+    /// Recovery is lit by a repair until the next request, by a failover and by a retry.
+    fn recovery_state(&self) -> StepState {
+        let is_repaired = self.scene().condition.is_some_and(|condition| {
+            let is_older = |request: &Request| request.state.invoke_step < condition.cause.step;
+            condition.cause.is_repair()
+                && condition.severity() < Severity::Failure
+                && self
+                    .tally()
+                    .is_none_or(|shown| result::tone(shown) != Tone::Failed)
+                && self.request().is_none_or(is_older)
+        });
+        if is_repaired
+            || self
+                .attempt
+                .as_ref()
+                .is_some_and(|attempt| attempt.is_recovery)
+        {
+            StepState::Active
         } else if self
             .vote()
             .is_some_and(|(shown, traffic)| has_recovered(shown, traffic))
         {
-            recovery.fill(StepState::Done);
+            StepState::Done
+        } else {
+            StepState::NotReached
         }
-        steps
     }
 
     /// Lights the steps that follow the vote.

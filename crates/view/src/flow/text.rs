@@ -64,7 +64,8 @@ fn needed(tally: &Tally, has_leader: bool) -> Option<LocalizedMsg> {
         (Requirement::Joint { .. }, _) => msg!("flow.needed.joint"),
         (Requirement::Quorum(Quorum::Sets(_)), _) => msg!("flow.needed.grid"),
         (_, Subject::Query { .. }) if !has_leader => msg!("flow.needed.read", count = count),
-        (_, Subject::Store { .. } | Subject::WriteBack { .. }) => {
+        (_, Subject::WriteBack { .. }) => msg!("flow.needed.write_back", count = count),
+        (_, Subject::Store { .. }) => {
             msg!("flow.needed.write", count = count)
         }
         (_, subject) if is_ballot(subject) => msg!("flow.needed.votes", count = count),
@@ -153,6 +154,16 @@ pub(super) fn rounds(tally: &Tally, earlier: &[Tally], steps: &[TextKey]) -> Wor
 
 /// Names the collector's question, and the announcement that has followed it.
 pub(super) fn broadcast(tally: &Tally, traffic: &VoteTraffic) -> Wordings {
+    match (tally.subject, &traffic.question) {
+        // A register uses the same two messages for reads and for writes.
+        (Subject::Query { command }, Some(question)) if command.is_write() => {
+            return vec![msg!("flow.ask_versions"), question.clone()];
+        }
+        (Subject::WriteBack { .. }, Some(_)) => {
+            return vec![msg!("flow.write_back"), msg!("flow.write_back.short")];
+        }
+        _ => {}
+    }
     if let Some(question) = traffic.question.clone().filter(|_| is_decided_alone(tally)) {
         return vec![
             msg!("flow.background", message = question.clone()),
@@ -219,6 +230,7 @@ pub(super) fn chip(shown: Option<&ShownTally>, result: Wordings) -> Wordings {
         return result;
     };
     let prefixed = match shown.succession {
+        _ if shown.is_past => msg!("flow.chip.earlier", result = full.clone()),
         Some(Succession::First { .. }) => msg!("flow.chip.earlier", result = full.clone()),
         Some(Succession::Second { .. } | Succession::Overtaken { .. }) => {
             msg!("flow.chip.later", result = full.clone())

@@ -14,12 +14,13 @@ use quorate_run::{RequestState, Run};
 use quorate_sim::observer::SimEvent;
 
 use super::Passage;
-use crate::cluster::{message_kind, recorded_message_view};
+use crate::cluster::{
+    MAX_MESSAGES_SEARCHED, first_message_of, message_kind, messages_since, recorded_message_view,
+};
 use crate::{DeliveryStatus, LossReason};
 
 /// Limits on the messages and tally records that are searched, so that the cost of a chart does not
 /// grow with its age.
-const MAX_MESSAGES_SEARCHED: usize = 2_048;
 const MAX_LATEST_MESSAGES_SEARCHED: u32 = 512;
 const MAX_RECORDS_SEARCHED: usize = 512;
 
@@ -305,18 +306,6 @@ impl ClientTraffic {
     }
 }
 
-/// Returns the node that first proposed a request's command to the others.
-pub(super) fn first_proposer(run: &Run, request: &RequestState) -> Option<NodeId> {
-    let proposal = messages_since(run, request.invoke_step).find(|message| match &message.body {
-        MessageBody::Protocol(body) => {
-            run.protocol().command_in(body) == Some(request.command)
-                && message_kind(run, message).0 == MessageKind::Proposal
-        }
-        MessageBody::Request { .. } | MessageBody::Response { .. } => false,
-    });
-    proposal?.key.from.node()
-}
-
 /// Returns whether `earlier` is the round whose quorum allowed `later` to begin.
 fn leads_to(earlier: &Tally, later: &Tally) -> bool {
     let is_same_series = match (earlier.subject, later.subject) {
@@ -339,21 +328,6 @@ fn arrival_in(run: &Run, step: u64) -> Option<&RecordedMessage> {
         SimEvent::Arrived(number) => run.trace().message(number),
         _ => None,
     }
-}
-
-/// Returns the number of the first message that was sent from `step` on, or of the next one to be
-/// sent if the cursor comes first.
-fn first_message_of(run: &Run, step: u64) -> u32 {
-    let end = run.cursor().world.messages_sent();
-    let event = run.trace().event(step);
-    event.map_or(end, |event| event.first_message.min(end))
-}
-
-/// Returns the first messages that were sent from `step` on and before the cursor, in order.
-fn messages_since(run: &Run, step: u64) -> impl Iterator<Item = &RecordedMessage> {
-    let numbers = first_message_of(run, step)..run.cursor().world.messages_sent();
-    let numbers = numbers.take(MAX_MESSAGES_SEARCHED);
-    numbers.filter_map(|number| run.trace().message(number))
 }
 
 /// Returns [`messages_since`] `first_step`, followed by those that were sent just before `last_step`

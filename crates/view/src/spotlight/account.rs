@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::{Outcome, Tally};
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{Protocol, SlotContent};
@@ -11,6 +11,8 @@ use quorate_run::probe::Diagnosis;
 use quorate_run::prospect::{Obstacle, Prospect, prospect};
 use quorate_run::{Fate, RequestState, Run, WriteFate, WritePosition};
 
+use super::scene::response_step;
+use super::tally::has_collector_crashed;
 use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, Succession, caveat};
 use crate::cluster::RECENT_REQUESTS;
 
@@ -29,9 +31,8 @@ pub struct RequestAccount {
     pub succession: Option<Succession>,
     /// It is a write that has been lost since the latest request was made.
     pub is_new_loss: bool,
-    /// It is in focus only to complete the story of a partition that has healed. Unlike the
-    /// [reported requests](Run::reported_requests), it has no say in the status's kind.
-    pub is_background: bool,
+    /// Its outcome was settled before the last fault.
+    pub precedes_fault: bool,
 }
 
 impl RequestAccount {
@@ -49,7 +50,7 @@ impl RequestAccount {
             run,
             state: &state,
             side: components[component],
-            tally: run.tally_for(state.id),
+            tally: quoted_tally(run, &state, shown),
             prospect: &prospect,
         };
         RequestAccount {
@@ -61,9 +62,35 @@ impl RequestAccount {
             caveat: caveat::of_request(run, &state),
             succession: None,
             is_new_loss: false,
-            is_background: false,
+            precedes_fault: precedes_fault(run, &state),
         }
     }
+}
+
+fn precedes_fault(run: &Run, request: &RequestState) -> bool {
+    let Some(fault_step) = run.cursor().faults.last_fault_step else {
+        return false;
+    };
+    let is_settled =
+        |write: WriteFate| write.fate != Fate::Pending && write.since_step <= fault_step;
+    response_step(run, request).is_some_and(|step| step < fault_step)
+        && request.fate.is_none_or(is_settled)
+}
+
+/// Returns the most advanced tally of a request. Where every node counts, it is the count that the
+/// stage shows for the same vote.
+fn quoted_tally(run: &Run, request: &RequestState, shown: &[ShownTally]) -> Option<TallyView> {
+    let best = run.tally_for(request.id)?;
+    let vote = |tally: &Tally| (tally.request, tally.subject.slot(), tally.subject.term());
+    let network = run.components();
+    let on_stage = shown.iter().find(|shown| {
+        let collectors = [shown.tally.collector, best.tally.collector];
+        vote(&shown.tally) == vote(&best.tally)
+            && network
+                .iter()
+                .any(|side| collectors.iter().all(|node| side.contains(*node)))
+    });
+    Some(on_stage.map_or(best, |shown| shown.view.clone()))
 }
 
 /// While a hopeless retry collects its votes, the attempt in focus is still the one that failed
@@ -80,7 +107,8 @@ fn quote_shown_attempt(prospect: &mut Prospect, shown: &[ShownTally], components
         .iter()
         .find(|side| side.contains(tally.collector));
     let in_focus = shown.iter().find(|shown| {
-        (shown.tally.request, shown.tally.phase) == (tally.request, tally.phase)
+        shown.tally.request == tally.request
+            && (shown.tally.phase == tally.phase || shown.tally.subject == tally.subject)
             && side.is_some_and(|side| side.contains(shown.tally.collector))
     });
     if let Some(in_focus) = in_focus.filter(|shown| shown.tally.is_short()) {
@@ -131,6 +159,9 @@ impl Facts<'_> {
         match self.response() {
             Some(Response::Done { value }) if !self.state.command.is_write() => {
                 Progress::Read(value)
+            }
+            Some(Response::Swapped { succeeded: false }) if !has_fate => {
+                Progress::Committed(Commit::NotSwapped)
             }
             Some(Response::Done { .. } | Response::Swapped { .. }) => {
                 Progress::Acknowledged { has_fate }
@@ -191,8 +222,13 @@ impl Facts<'_> {
             _ if write.peak_holders.is_empty() => DiscardCause::NeverStored,
             _ if was_aborted => DiscardCause::Aborted,
             Some(_) => DiscardCause::Displaced,
-            None if tally.is_some_and(|tally| caveat::is_deposed(self.run, tally)) => {
+            None if tally.is_some_and(|tally| self.run.successor_of(tally).is_some()) => {
                 DiscardCause::PassedOver
+            }
+            None if let Some(view) = &self.tally
+                && has_collector_crashed(self.run, view) =>
+            {
+                return (DiscardCause::CollectorCrashed(view.tally.collector), None);
             }
             None => DiscardCause::Other,
         };
@@ -218,6 +254,9 @@ impl Facts<'_> {
     }
 
     fn commit(&self, write: WriteFate) -> Commit {
+        if self.response() == Some(Response::Swapped { succeeded: false }) {
+            return Commit::NotSwapped;
+        }
         if let Some(risk) = self.risk_of_loss(write.holders) {
             return risk;
         }

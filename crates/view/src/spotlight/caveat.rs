@@ -3,7 +3,6 @@
 use quorate_check::history::ClientOperation;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Response};
-use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_run::{RequestState, Run};
 
 /// The number of recent requests in which a client's last one, and a write that it missed, are sought.
@@ -49,23 +48,10 @@ fn uncertainty(run: &Run, request: &RequestState) -> Caveat {
         return Caveat::NodeGaveUp(node);
     }
     let tally = run.tally_for(request.id).map(|view| view.tally);
-    let deposed = tally.filter(|tally| is_deposed(run, tally));
+    let deposed = tally.filter(|tally| run.successor_of(tally).is_some());
     Caveat::TimedOut {
         deposed: deposed.map(|tally| tally.collector),
     }
-}
-
-/// Returns whether the collector of a tally led its term, and another node has been elected since.
-pub(super) fn is_deposed(run: &Run, tally: &Tally) -> bool {
-    let last_elected = run.cursor().monitor.last_leader();
-    let needs_leader = matches!(
-        tally.subject,
-        Subject::Value {
-            kind: VoteKind::Vote | VoteKind::Copy | VoteKind::Accept,
-            ..
-        }
-    );
-    needs_leader && last_elected.is_some_and(|leader| leader != tally.collector)
 }
 
 /// Returns the recent operations as of the cursor, oldest first.

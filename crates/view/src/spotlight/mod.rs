@@ -4,30 +4,40 @@
 //! The stage, the status, the client cards, the top bar and the exporters all read the [`Spotlight`],
 //! and never each other, so they cannot tell different stories.
 //!
-//! It is built in one direction: the requests in focus, the tallies that go with them (`choice`), an
-//! account of each request (`account`, `progress`), and last their order (`order`).
+//! It is built in one direction: the `condition` of each side, what that side shows (`scene`) and the
+//! tallies that go with it (`choice`), an account of each request (`account`, `progress`), and last
+//! their order (`order`).
 
 mod account;
 mod caveat;
 mod choice;
+mod condition;
 mod order;
 mod progress;
 mod quorum;
+mod scene;
 mod tally;
 
-use quorate_core::ids::ClientId;
-use quorate_protocol_api::view_model::TallyView;
+use quorate_core::ids::{ClientId, Endpoint, NodeSet};
+use quorate_core::op::RequestId;
+use quorate_protocol_api::view_model::{Counting, TallyView};
 use quorate_run::probe::Diagnosis;
+use quorate_run::record::TallyRecord;
 use quorate_run::tallies::Tallies;
 use quorate_run::{Fate, RequestState, Run};
 
 use crate::Side;
 pub use account::RequestAccount;
 pub use caveat::Caveat;
-use choice::TallyChooser;
+use choice::SideTallies;
+pub(crate) use condition::Assessor;
+pub use condition::{Condition, Spread, Standing};
 pub use order::Succession;
-pub use progress::{Commit, DiscardCause, Progress};
+pub(crate) use order::compare_outcomes;
+pub use progress::{Commit, DiscardCause, Progress, Severity};
 pub use quorum::QuorumSize;
+use scene::SceneBuilder;
+pub use scene::{Scene, Topic};
 pub use tally::{ShownTally, Verdict};
 
 /// The number of requests that can be in focus.
@@ -35,8 +45,13 @@ const MAX_REQUESTS: usize = 2;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Spotlight {
-    /// At most two. Those that have taken effect come first, in the order in which they did.
+    /// What each of the cluster's sides shows.
+    pub scenes: Vec<Scene>,
+    /// The requests in focus: the latest, and at most one that competes with it. Those that have
+    /// taken effect come first, in the order in which they did.
     pub requests: Vec<RequestAccount>,
+    /// The other requests that scenes are about, such as a read that has followed.
+    other_requests: Vec<RequestAccount>,
     /// At most two for each side of a partition. Within a side, they are ordered like `requests`,
     /// and votes that no client asked for come last.
     pub tallies: Vec<ShownTally>,
@@ -50,41 +65,55 @@ pub struct Spotlight {
 }
 
 impl Spotlight {
-    /// Returns the spotlight at the cursor. `recent` are the recent requests, newest first.
-    pub(crate) fn new(
-        tallies: &Tallies,
-        sides: &[Side],
-        recent: &[RequestState],
-        diagnosis: Option<&Diagnosis>,
-    ) -> Spotlight {
-        let run = tallies.run;
-        let diagnosis = diagnosis.filter(|diagnosis| !diagnosis.not_applicable);
+    /// Returns the spotlight at the cursor.
+    pub(crate) fn new(tallies: &Tallies, assessor: &Assessor) -> Spotlight {
+        let (run, diagnosis) = (tallies.run, assessor.diagnosis);
         let lost = run.newly_lost_write();
-        let mut in_focus = requests_in_focus(run, lost);
-        let background = match in_focus.as_slice() {
-            [only] => run.rival_before_heal(only),
-            _ => None,
+        let in_focus = requests_in_focus(run, lost);
+        let (scenes, mut shown) = build_scenes(tallies, assessor, lost, &in_focus);
+        let account = |state: RequestState| RequestAccount {
+            is_new_loss: Some(state) == lost,
+            ..RequestAccount::new(run, state, &shown, diagnosis)
         };
-        in_focus.extend(background);
-        let mut shown = TallyChooser::new(tallies).choose_all(sides, recent, &in_focus);
-        let caveats = caveat::of_all_clients(run);
-        let account = |state: &RequestState| RequestAccount {
-            is_new_loss: Some(*state) == lost,
-            is_background: Some(*state) == background,
-            ..RequestAccount::new(run, *state, &shown, diagnosis)
-        };
-        let mut requests: Vec<RequestAccount> = in_focus.iter().map(account).collect();
+        let mut requests: Vec<RequestAccount> = in_focus.iter().copied().map(account).collect();
+        let topics = scenes
+            .iter()
+            .filter_map(|scene| run.request(scene.request()?));
+        let others = topics.filter(|request| !in_focus.contains(request));
+        let other_requests = others.map(account).collect();
         order::arrange_requests(run, &mut requests);
         for tally in &mut shown {
             tally.adopt(&requests);
         }
         order::arrange_tallies(run, &requests, &mut shown);
         Spotlight {
+            scenes,
             requests,
+            other_requests,
             quorum_sizes: quorum::sizes(run, &shown),
             tallies: shown,
-            caveats,
+            caveats: caveat::of_all_clients(run),
             diagnosis: diagnosis.cloned(),
+        }
+    }
+
+    /// Returns the account of a request that is in focus or the topic of a scene.
+    pub fn account(&self, id: RequestId) -> Option<&RequestAccount> {
+        let mut accounts = self.requests.iter().chain(&self.other_requests);
+        accounts.find(|account| account.state.id == id)
+    }
+
+    /// Returns the most important tally of a side.
+    pub fn first_tally(&self, side: usize) -> Option<&ShownTally> {
+        self.tallies
+            .iter()
+            .find(|shown| (shown.side, shown.priority) == (side, 0))
+    }
+
+    /// Removes the conditions of the sides, which would answer a question about the next request.
+    pub fn conceal_conditions(&mut self) {
+        for scene in &mut self.scenes {
+            scene.condition = None;
         }
     }
 
@@ -107,6 +136,52 @@ impl Spotlight {
     pub fn caveat(&self, client: ClientId) -> Option<Caveat> {
         let found = self.caveats.iter().find(|(owner, _)| *owner == client);
         found.map(|(_, caveat)| *caveat)
+    }
+}
+
+/// Returns the scene of each side, and the tallies of all of them.
+fn build_scenes(
+    tallies: &Tallies,
+    assessor: &Assessor,
+    lost: Option<RequestState>,
+    in_focus: &[RequestState],
+) -> (Vec<Scene>, Vec<ShownTally>) {
+    let (run, sides) = (tallies.run, assessor.sides);
+    let recent: Vec<RequestState> = lost.iter().chain(assessor.recent).copied().collect();
+    let attempts = choice::attempts_for(tallies, assessor.recent);
+    let is_count_shared = assessor.info.counting == Some(Counting::EveryNode);
+    let (mut scenes, mut all_shown) = (Vec::new(), Vec::new());
+    for (index, side) in sides.iter().enumerate() {
+        let is_here =
+            |request: &RequestState| sides.len() == 1 || is_on_side(run, request, &attempts, side);
+        let builder = SceneBuilder {
+            run,
+            tallies: SideTallies::new(tallies, &attempts, side.nodes, is_count_shared),
+            condition: assessor.condition(side),
+            requests: recent.iter().copied().filter(is_here).collect(),
+            in_focus,
+        };
+        let (scene, shown) = builder.build();
+        scenes.push(scene);
+        all_shown.extend(shown.into_iter().map(|shown| ShownTally {
+            side: index,
+            ..shown
+        }));
+    }
+    (scenes, all_shown)
+}
+
+/// A request belongs to the sides that have counted for it, or else to the one that handles it.
+fn is_on_side(run: &Run, request: &RequestState, attempts: &[&TallyRecord], side: &Side) -> bool {
+    let own = attempts
+        .iter()
+        .filter(|record| record.tally.request == Some(request.id));
+    let collectors: NodeSet = own.map(|record| record.tally.collector).collect();
+    if collectors.is_empty() {
+        let node = run.handling_node(request);
+        side.contains(node.map_or(request.id.client.into(), Endpoint::from))
+    } else {
+        !collectors.intersection(side.nodes).is_empty()
     }
 }
 

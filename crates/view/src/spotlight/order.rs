@@ -26,12 +26,15 @@ pub enum Succession {
     Overtaken { by: Command },
 }
 
+/// The order in which requests are listed: by when they took effect, and then the larger side first.
+pub(crate) fn compare_outcomes(run: &Run, a: &RequestAccount, b: &RequestAccount) -> Ordering {
+    let place = |account: &RequestAccount| (account.component, account.state.id);
+    compare_effects(run, &a.state, &b.state).then(place(a).cmp(&place(b)))
+}
+
 /// Sorts the requests, and marks two writes that have succeeded one another.
 pub(super) fn arrange_requests(run: &Run, requests: &mut [RequestAccount]) {
-    requests.sort_by(|a, b| {
-        let place = |account: &RequestAccount| (account.component, account.state.id);
-        compare_effects(run, &a.state, &b.state).then(place(a).cmp(&place(b)))
-    });
+    requests.sort_by(|a, b| compare_outcomes(run, a, b));
     if let [first, second] = requests
         && are_successive(run, first, second)
     {
@@ -52,8 +55,7 @@ pub(super) fn arrange_requests(run: &Run, requests: &mut [RequestAccount]) {
     }
 }
 
-/// Sorts the tallies of each side. Of two successive decisions, the one that prevails becomes the more
-/// important.
+/// Sorts the tallies of each side.
 pub(super) fn arrange_tallies(run: &Run, requests: &[RequestAccount], tallies: &mut [ShownTally]) {
     for side in tallies.chunk_by_mut(|a, b| a.side == b.side) {
         let [a, b] = side else {
@@ -73,11 +75,6 @@ pub(super) fn arrange_tallies(run: &Run, requests: &[RequestAccount], tallies: &
         if order.is_gt() {
             std::mem::swap(a, b);
         }
-        match a.succession.and(b.succession) {
-            Some(Succession::Overtaken { .. }) => (a.priority, b.priority) = (0, 1),
-            Some(_) => (a.priority, b.priority) = (1, 0),
-            None => {}
-        }
     }
 }
 
@@ -91,7 +88,7 @@ fn compare_effects(run: &Run, a: &RequestState, b: &RequestState) -> Ordering {
 }
 
 /// Compares the slots or versions of two committed writes to one key.
-fn compare_positions(a: &RequestState, b: &RequestState) -> Option<Ordering> {
+pub(super) fn compare_positions(a: &RequestState, b: &RequestState) -> Option<Ordering> {
     let position = |request: &RequestState| {
         let write = request.fate.filter(|write| write.fate == Fate::Committed)?;
         write.position
@@ -115,7 +112,7 @@ fn is_overtaken(run: &Run, write: &RequestState, other: &RequestState) -> bool {
 }
 
 /// Returns the step at which a write was committed, or another request was answered with success.
-fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
+pub(super) fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
     let Some(write) = request.fate else {
         return acknowledgment_step(run, request);
     };

@@ -6,7 +6,18 @@ use quorate_core::op::Command;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::view_model::blocktree::Confirmation;
 use quorate_run::prospect::Obstacle;
-use quorate_sim::scenario::assertions::StatusKind;
+
+/// How good or bad a piece of news is, which decides its color and how much attention it gets.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Severity {
+    Neutral,
+    Success,
+    /// The outcome is open, or at risk.
+    Pending,
+    Failure,
+    /// A guarantee is violated, or an acknowledged write is lost.
+    Violation,
+}
 
 /// How far a request has come.
 #[derive(Clone, PartialEq, Debug)]
@@ -58,6 +69,8 @@ pub enum Commit {
     Quorum(TallyView),
     /// It needed no other node's vote. These nodes store it, unless a later write has replaced it.
     Stored(NodeSet),
+    /// It is a compare-and-set whose comparison failed, so it changed nothing.
+    NotSwapped,
     /// Its client had already given up.
     AfterTimeout,
     /// A longer chain can still revert it. `confirmations` is unknown for an old block.
@@ -88,31 +101,31 @@ pub enum DiscardCause {
     PassedOver,
     /// Its collector has given up, and told the client that it failed.
     Aborted,
+    /// This node crashed while it counted, and no other node counts for it.
+    CollectorCrashed(NodeId),
     /// Nothing more is known.
     Other,
 }
 
 impl Progress {
-    pub fn kind(&self) -> StatusKind {
+    pub fn severity(&self) -> Severity {
         match self {
+            Progress::Read(_) | Progress::Committed(Commit::NotSwapped) => Severity::Neutral,
             Progress::Sent
             | Progress::Waiting { .. }
             | Progress::Voting(_)
             | Progress::Confirming(_)
-            | Progress::Acknowledged { has_fate: true } => StatusKind::Working,
+            | Progress::Acknowledged { has_fate: true }
+            | Progress::Committed(Commit::Exposed(_) | Commit::Outranked(_)) => Severity::Pending,
             Progress::Blocked(_)
-            | Progress::Discarded {
-                lacks_quorum: true, ..
-            } => StatusKind::Blocked,
-            Progress::TimedOut { .. } => StatusKind::TimedOut,
-            Progress::Read(_)
+            | Progress::TimedOut { .. }
             | Progress::Failed
             | Progress::Discarded { .. }
-            | Progress::Committed(Commit::MissingFromLeader(_)) => StatusKind::Idle,
+            | Progress::Committed(Commit::MissingFromLeader(_)) => Severity::Failure,
             Progress::Committed(_) | Progress::Acknowledged { has_fate: false } => {
-                StatusKind::Committed
+                Severity::Success
             }
-            Progress::Lost { .. } => StatusKind::Lost,
+            Progress::Lost { .. } => Severity::Violation,
         }
     }
 }

@@ -6,10 +6,13 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_core::op::Command;
 use quorate_protocol_api::tally::{Outcome, Requirement, Tally};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_run::prospect::Obstacle;
 use quorate_run::{Fate, Run};
+use quorate_sim::action::Action;
+use quorate_sim::observer::SimEvent;
 
 use super::{RequestAccount, Succession};
 
@@ -21,6 +24,12 @@ pub struct ShownTally {
     pub side: usize,
     /// 0 for the most important tally on that side.
     pub priority: usize,
+    /// It belongs to the time before the last fault or repair, and gets only one small line.
+    pub is_past: bool,
+    /// The count was ended by a crash of its collector.
+    pub has_collector_crashed: bool,
+    /// The collector counted as the leader, and another node has been elected since.
+    pub is_collector_deposed: bool,
     pub verdict: Verdict,
     /// Present if it has decided one of two successive writes.
     pub succession: Option<Succession>,
@@ -53,6 +62,12 @@ pub enum Verdict {
     Reached,
     Elected,
     Committed,
+    /// Committed, but another quorum has decided this command in the same slot.
+    Conflict {
+        with: Command,
+    },
+    /// A compare-and-set was committed, and its comparison failed.
+    NotSwapped,
     /// The attempt has failed, but its write was committed in another way.
     DecidedLater,
     Discarded,
@@ -118,29 +133,13 @@ impl ShownTally {
         let view = peers.find(|peer| peer.tally.collector == node)?;
         Some(ShownTally {
             view: view.clone(),
-            verdict: Verdict::of(view, self.fate),
+            verdict: if view.tally.is_decision() && self.tally.is_decision() {
+                self.verdict
+            } else {
+                Verdict::of(view, self.fate)
+            },
+            has_collector_crashed: false,
             arrivals: view.tally.yes.iter().collect(),
-            ..self.clone()
-        })
-    }
-
-    /// Returns another node's count for the same request, slot and term, in the last round that the
-    /// node has reached. This tally becomes one of its peers.
-    pub(crate) fn handed_to(&self, run: &Run, node: NodeId) -> Option<ShownTally> {
-        if node == self.tally.collector {
-            return Some(self.clone());
-        }
-        let vote = |tally: &Tally| (tally.request, tally.subject.slot(), tally.subject.term());
-        let views = run.tallies_of(node).into_iter();
-        let views = views.filter(|view| vote(&view.tally) == vote(&self.tally));
-        let view = views.max_by_key(|view| (view.tally.phase, view.step))?;
-        let peers = self.peers.iter().chain([&self.view]);
-        let peers = peers.filter(|peer| peer.tally.collector != node);
-        Some(ShownTally {
-            verdict: Verdict::of(&view, self.fate),
-            arrivals: arrivals(run, &view.tally, view.step),
-            peers: peers.cloned().collect(),
-            view,
             ..self.clone()
         })
     }
@@ -185,6 +184,8 @@ impl ShownTally {
         let result = match self.verdict {
             Verdict::Counting => return count,
             Verdict::Reached if tally.requirement == Requirement::Unknown => return count,
+            Verdict::Conflict { with } => return msg!("stage.verdict.conflict", other = with),
+            Verdict::NotSwapped => return msg!("message.not_swapped"),
             Verdict::Lost => return msg!("stage.verdict.lost"),
             Verdict::DecidedLater => return msg!("stage.verdict.decided_later", decided = decided),
             Verdict::Committed if self.is_replaced() => {
@@ -213,6 +214,15 @@ impl ShownTally {
             _ => msg!("stage.verdict", count = count, result = result),
         }
     }
+}
+
+/// Returns whether a count was ended by a crash of its collector.
+pub(super) fn has_collector_crashed(run: &Run, view: &TallyView) -> bool {
+    let event = run.trace().event(view.step).map(|event| event.kind);
+    matches!(
+        event,
+        Some(SimEvent::Action(Action::Kill(_) | Action::LoseDisk(_)))
+    )
 }
 
 /// Returns the yes voters of a tally as of `step`, in the order in which they were counted.

@@ -1,7 +1,5 @@
 //! Derives the status from the spotlight and the violations.
 
-use std::cmp::Reverse;
-
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::inspect::Inspect as _;
@@ -10,62 +8,183 @@ use quorate_run::probe::{Diagnosis, Outlook};
 use quorate_run::prospect::Obstacle;
 use quorate_run::{Fate, PropertyState, PropertyStatus, Run};
 
-use super::{Advice, Dissent, Remark, StatusKind, StatusLine, Tolerance};
+use super::{Advice, Dissent, Remark, StatusKind, StatusLine, Tolerance, kind};
 use crate::ClusterView;
 use crate::shards::KeyReach;
-use crate::spotlight::{Commit, Progress, RequestAccount, ShownTally, Verdict};
+use crate::spotlight::{
+    Commit, Progress, RequestAccount, Scene, Severity, ShownTally, Topic, Verdict, compare_outcomes,
+};
 
-/// Returns the lines and the kind of the status. A lost write is always reported. A violated
-/// guarantee displaces the other requests, and so may the condition of the cluster.
-pub(super) fn lines(
-    run: &Run,
-    cluster: &ClusterView,
-    properties: &[PropertyState],
-) -> (Vec<StatusLine>, StatusKind) {
-    let mut requests: Vec<&RequestAccount> = cluster.spotlight.requests.iter().collect();
-    // A rejection does not name its request, so a second one would repeat the line.
-    requests.dedup_by(|second, first| {
-        matches!(
-            first.progress,
-            Progress::Blocked(Some(Obstacle::Rejected(_)))
-        ) && first.progress == second.progress
-    });
+const MAX_LINES: usize = 2;
+
+/// The fields of a [`Status`](super::Status) that say what has happened.
+pub(super) struct Report {
+    pub lines: Vec<StatusLine>,
+    pub main_lines: Vec<StatusLine>,
+    pub kind: StatusKind,
+}
+
+/// Reports what the scenes show. A violated guarantee displaces everything but a lost write, and so
+/// does the throughput of a load test.
+pub(super) fn report(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) -> Report {
+    let leader = run.newest_leader();
+    let obstruction = obstruction(cluster, leader);
+    let loss = cluster
+        .spotlight
+        .requests
+        .iter()
+        .find(|request| request.is_new_loss);
     let violation = properties
         .iter()
         .find(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
-    let news = match violation {
-        Some(violation) => Some(StatusLine::Violated(violation.clone())),
-        None => overriding_condition(run, cluster, &foreground(&requests)),
+    let kind = match (loss, violation) {
+        (Some(_), _) => StatusKind::Lost,
+        (None, Some(_)) => StatusKind::Violated,
+        (None, None) => kind::derive(cluster, obstruction.as_ref()),
     };
-    if news.is_some() {
-        requests.retain(|request| request.is_new_loss);
+    let under_load = cluster.load.clone().map(|load| {
+        let running = cluster.running_nodes();
+        obstruction
+            .clone()
+            .unwrap_or(StatusLine::UnderLoad { load, running })
+    });
+    if let Some(line) = violation.cloned().map(StatusLine::Violated).or(under_load) {
+        let lines: Vec<_> = loss.map(request_line).into_iter().chain([line]).collect();
+        let main_lines = lines[..1].to_vec();
+        return Report {
+            lines,
+            main_lines,
+            kind,
+        };
     }
-    let kind = foremost(&foreground(&requests)).map(|request| request.progress.kind());
-    let kind = kind.or(news.as_ref().map(StatusLine::kind));
-    let lines = requests.into_iter().map(request_line).chain(news);
-    (
-        lines.collect(),
-        kind.expect("without a request, there is news"),
-    )
+    let mut main_lines = scene_lines(cluster, obstruction.as_ref());
+    let mut lines = with_other_requests(cluster, main_lines.clone());
+    if let [
+        StatusLine::Request { id: a, .. },
+        StatusLine::Request { id: b, .. },
+    ] = lines[..]
+        && let (Some(a), Some(b)) = (cluster.spotlight.account(a), cluster.spotlight.account(b))
+        && compare_outcomes(run, a, b).is_gt()
+    {
+        lines.reverse();
+    }
+    if lines.is_empty() {
+        let outage = lost_keys(cluster).map(StatusLine::PartlyAvailable);
+        lines.push(
+            obstruction
+                .or(outage)
+                .unwrap_or(StatusLine::Ready { leader }),
+        );
+    }
+    if main_lines.is_empty() {
+        main_lines.push(lines[0].clone());
+    }
+    Report {
+        lines,
+        main_lines,
+        kind,
+    }
 }
 
-fn foreground<'a>(requests: &[&'a RequestAccount]) -> Vec<&'a RequestAccount> {
-    let requests = requests.iter().copied();
-    requests.filter(|request| !request.is_background).collect()
+/// Returns a line for each side that has something to say, in the order of the sides.
+fn scene_lines(cluster: &ClusterView, obstruction: Option<&StatusLine>) -> Vec<StatusLine> {
+    let mut lines = Vec::new();
+    for (side, scene) in cluster.spotlight.scenes.iter().enumerate() {
+        let line = scene_line(cluster, side, scene, obstruction);
+        lines.extend(line.filter(|line| !lines.contains(line)));
+    }
+    if lines.len() > MAX_LINES {
+        // Two lines cannot cover three sides, so the sides that are only blocked go first.
+        let is_blocked =
+            |line: &StatusLine| matches!(line, StatusLine::Condition(it) if it.is_blocked());
+        if lines.iter().all(is_blocked) {
+            return vec![StatusLine::NoQuorumAnywhere];
+        }
+        lines.sort_by_key(|line| (!is_in_focus(cluster, line), is_blocked(line)));
+        lines.truncate(MAX_LINES);
+    }
+    lines
 }
 
-/// Returns the request that gives the status its kind. Scenario files assert that kind, so this rule
-/// is stable: a new loss, then the larger side, a success, the first client and the latest request.
-fn foremost<'a>(requests: &[&'a RequestAccount]) -> Option<&'a RequestAccount> {
-    requests.iter().copied().min_by_key(|request| {
-        (
-            !request.is_new_loss,
-            request.component,
-            request.progress.kind() != StatusKind::Committed,
-            request.state.id.client,
-            Reverse(request.state.invoke_step),
-        )
-    })
+fn scene_line(
+    cluster: &ClusterView,
+    side: usize,
+    scene: &Scene,
+    obstruction: Option<&StatusLine>,
+) -> Option<StatusLine> {
+    let spotlight = &cluster.spotlight;
+    match scene.topic {
+        Topic::Request { id, .. } => {
+            let request = spotlight.account(id)?;
+            let says_little = match request.progress {
+                Progress::Sent | Progress::Waiting { .. } => cluster.sides.len() == 1,
+                // Without a condition to replace it, a success would outlast any fault.
+                ref progress => {
+                    scene.condition.is_none() && progress.severity() <= Severity::Success
+                }
+            };
+            let obstruction = obstruction.filter(|_| says_little).cloned();
+            obstruction.or_else(|| Some(request_line(request)))
+        }
+        Topic::Vote
+            if let Some(vote) = spotlight.first_tally(side)
+                && vote.verdict == Verdict::Counting =>
+        {
+            Some(StatusLine::Vote(vote.view.clone()))
+        }
+        Topic::Vote | Topic::Cluster => {
+            let outage = lost_keys(cluster).map(StatusLine::PartlyAvailable);
+            outage.or(scene.condition.map(StatusLine::Condition))
+        }
+    }
+}
+
+/// Adds the requests in focus that no side shows, as long as they are news and there is room.
+fn with_other_requests(cluster: &ClusterView, mut lines: Vec<StatusLine>) -> Vec<StatusLine> {
+    let spotlight = &cluster.spotlight;
+    let has_rival = lines.iter().any(|line| is_in_focus(cluster, line));
+    let is_only_news = lines.is_empty();
+    // A request that a side shows is more recent than the condition of another.
+    lines.sort_by_key(|line| matches!(line, StatusLine::Condition(_)));
+    for request in &spotlight.requests {
+        if spotlight
+            .scenes
+            .iter()
+            .any(|scene| scene.request() == Some(request.state.id))
+        {
+            continue;
+        }
+        let is_in_danger = matches!(
+            request.progress,
+            Progress::Committed(Commit::Exposed(_) | Commit::MissingFromLeader(_))
+                | Progress::Lost { .. }
+        );
+        let is_news = if request.progress.severity() > Severity::Success {
+            !request.precedes_fault && !lines.iter().any(|line| repeats_rejection(line, request))
+        } else {
+            has_rival
+        };
+        if is_in_danger {
+            lines.truncate(MAX_LINES - 1);
+        }
+        if (is_in_danger || is_news || is_only_news) && lines.len() < MAX_LINES {
+            lines.push(request_line(request));
+        }
+    }
+    lines
+}
+
+/// A rejection does not name its request, so a second one would repeat the line.
+fn repeats_rejection(line: &StatusLine, request: &RequestAccount) -> bool {
+    matches!(
+        request.progress,
+        Progress::Blocked(Some(Obstacle::Rejected(_)))
+    ) && matches!(line, StatusLine::Request { progress, .. } if *progress == request.progress)
+}
+
+fn is_in_focus(cluster: &ClusterView, line: &StatusLine) -> bool {
+    let mut requests = cluster.spotlight.requests.iter();
+    matches!(line, StatusLine::Request { id, .. } if requests.any(|request| request.state.id == *id))
 }
 
 fn request_line(request: &RequestAccount) -> StatusLine {
@@ -78,41 +197,8 @@ fn request_line(request: &RequestAccount) -> StatusLine {
     }
 }
 
-/// Returns the condition of the cluster, if it says more than the requests do.
-fn overriding_condition(
-    run: &Run,
-    cluster: &ClusterView,
-    requests: &[&RequestAccount],
-) -> Option<StatusLine> {
-    let leader = run.newest_leader();
-    let condition = cluster_condition(cluster, leader);
-    if let Some(load) = cluster.load.clone() {
-        let running = cluster.running_nodes();
-        return condition.or(Some(StatusLine::UnderLoad { load, running }));
-    }
-    let [request] = requests else {
-        let idle = || {
-            let partial = lost_keys(cluster).map(StatusLine::PartlyAvailable);
-            condition
-                .or(partial)
-                .unwrap_or(StatusLine::Ready { leader })
-        };
-        return requests.is_empty().then(idle);
-    };
-    match (&request.progress, &condition) {
-        // A failover is what destroys such a write, so the warning stays.
-        (
-            Progress::Committed(Commit::Exposed(_)),
-            Some(StatusLine::Vote(_) | StatusLine::Dissent(_)),
-        ) => None,
-        // A single request that has succeeded, or that only waits, says less than the condition.
-        (Progress::Sent | Progress::Waiting { .. } | Progress::Read(_), _) => condition,
-        (progress, _) => condition.filter(|_| progress.kind() == StatusKind::Committed),
-    }
-}
-
 /// Returns what keeps the cluster, or one of its nodes, from serving requests at the moment.
-fn cluster_condition(cluster: &ClusterView, leader: Option<NodeId>) -> Option<StatusLine> {
+fn obstruction(cluster: &ClusterView, leader: Option<NodeId>) -> Option<StatusLine> {
     let spotlight = &cluster.spotlight;
     let diagnosis = spotlight.diagnosis.as_ref();
     if cluster.running_nodes().is_empty() {
@@ -134,7 +220,7 @@ fn has_writable_shard(cluster: &ClusterView) -> bool {
 }
 
 /// Returns the keys without a quorum, unless no key can be written.
-fn lost_keys(cluster: &ClusterView) -> Option<Vec<KeyReach>> {
+pub(super) fn lost_keys(cluster: &ClusterView) -> Option<Vec<KeyReach>> {
     let reaches = cluster.shards.as_ref()?.best_reaches();
     let reaches: Vec<KeyReach> = reaches.filter(|reach| !reach.is_available()).collect();
     (!reaches.is_empty() && has_writable_shard(cluster)).then_some(reaches)
@@ -156,8 +242,9 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
     let dissent = spotlight.internal_vote().and_then(dissent);
     let dissent = dissent.filter(|dissent| !lines.contains(&StatusLine::Dissent(*dissent)));
     let lost_keys =
-        lost_keys(cluster).filter(|_| !matches!(lines, [StatusLine::PartlyAvailable(_)]));
+        lost_keys(cluster).filter(|_| !matches!(lines, [StatusLine::PartlyAvailable(_), ..]));
     convergence(run, reported_requests(cluster))
+        .filter(|_| lines.iter().all(|line| is_in_focus(cluster, line)))
         .into_iter()
         .chain(dissent.map(Remark::Dissent))
         .chain(lost_keys.map(Remark::LostKeys))

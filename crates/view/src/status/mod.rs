@@ -1,11 +1,14 @@
-//! The status: one or two lines that say what became of the latest requests, and a line of advice.
+//! The status: one or two lines that answer the last action, and a line of advice.
 //!
 //! [`status`] is its only source, for the app, the exports and the command line. `derive` turns the
 //! [spotlight](crate::spotlight) and the violations into a [`Status`], and `text` and the other
 //! modules word it. Until then every claim is data, which tests can check against the nodes.
 
 mod advice_text;
+mod brief_text;
+mod condition_text;
 mod derive;
+mod kind;
 mod load_text;
 mod reason_text;
 mod text;
@@ -25,7 +28,7 @@ pub use text::{LineText, StatusText};
 
 use crate::load::LoadView;
 use crate::shards::KeyReach;
-use crate::spotlight::{Caveat, Progress, Succession};
+use crate::spotlight::{Caveat, Condition, Progress, Severity, Succession};
 use crate::{ClusterView, diagnosed_cluster_view};
 
 /// What the cluster is doing, and what the user can do about it.
@@ -36,6 +39,8 @@ pub struct Status {
     /// What the lines leave open about the present.
     pub remarks: Vec<Remark>,
     pub advice: Option<Advice>,
+    /// Those of the lines that say what the stage shows: at most one for each side.
+    main_lines: Vec<StatusLine>,
     kind: StatusKind,
     vocabulary: Vocabulary,
 }
@@ -63,6 +68,10 @@ pub enum StatusLine {
     Ready {
         leader: Option<NodeId>,
     },
+    /// What the last fault or repair has left of one side.
+    Condition(Condition),
+    /// There are three or more sides, and none of them can commit.
+    NoQuorumAnywhere,
     /// No node is running.
     AllDown,
     /// The cluster would not answer a new request.
@@ -156,8 +165,14 @@ pub enum Tolerance {
 /// Returns the status at the cursor, where `cluster` and `properties` describe the cursor too.
 /// Unless `cluster` was built with a diagnosis, there is no advice.
 pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) -> Status {
-    let (lines, kind) = derive::lines(run, cluster, properties);
-    let is_violated = lines.iter().any(|line| line.kind() == StatusKind::Violated);
+    let derive::Report {
+        lines,
+        main_lines,
+        kind,
+    } = derive::report(run, cluster, properties);
+    let is_violated = lines
+        .iter()
+        .any(|line| matches!(line, StatusLine::Violated(_)));
     let (remarks, advice) = if is_violated {
         (Vec::new(), None)
     } else {
@@ -171,6 +186,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
         lines,
         remarks,
         advice,
+        main_lines,
         kind,
         vocabulary: Vocabulary {
             leader: info.leader_name,
@@ -197,11 +213,21 @@ impl Status {
         self.kind
     }
 
-    /// Returns what may be shown before a question about the run is answered. A failure is hidden
-    /// even before the question is asked, because it would answer most questions.
+    /// Returns the severity of the worst line.
+    pub fn severity(&self) -> Severity {
+        let severities = self.lines.iter().map(StatusLine::severity);
+        severities.max().expect("a status has a line")
+    }
+
+    /// Returns what may be shown before a question about the run is answered. A failure or a side's
+    /// condition is hidden even before the question is asked, because it would answer most questions.
     #[must_use]
     pub fn before_answer(self, is_asked: bool) -> Status {
-        if is_asked || self.lines.iter().any(StatusLine::is_failure) {
+        let has_condition = self
+            .lines
+            .iter()
+            .any(|line| matches!(line, StatusLine::Condition(_)));
+        if is_asked || has_condition || self.severity() >= Severity::Failure {
             self.replaced_by(StatusLine::Quiz)
         } else {
             Status {
@@ -212,11 +238,12 @@ impl Status {
         }
     }
 
-    /// Returns a status that consists of `line` alone.
+    /// Returns a status that consists of a stand-in `line` alone.
     #[must_use]
     pub fn replaced_by(self, line: StatusLine) -> Status {
         Status {
-            kind: line.kind(),
+            kind: StatusKind::Idle,
+            main_lines: vec![line.clone()],
             lines: vec![line],
             remarks: Vec::new(),
             advice: None,
@@ -226,27 +253,26 @@ impl Status {
 }
 
 impl StatusLine {
-    pub fn kind(&self) -> StatusKind {
+    pub fn severity(&self) -> Severity {
         match self {
             StatusLine::Ready { .. } | StatusLine::Quiz | StatusLine::YourMove(_) => {
-                StatusKind::Idle
+                Severity::Neutral
             }
-            StatusLine::AllDown | StatusLine::Unavailable | StatusLine::PartlyAvailable(_) => {
-                StatusKind::Blocked
-            }
+            StatusLine::AllDown
+            | StatusLine::NoQuorumAnywhere
+            | StatusLine::Unavailable
+            | StatusLine::PartlyAvailable(_)
+            | StatusLine::Request {
+                caveat: Some(Caveat::Stale(_)),
+                ..
+            } => Severity::Failure,
             StatusLine::UnderLoad { .. }
             | StatusLine::NoLeader
             | StatusLine::Vote(_)
-            | StatusLine::Dissent(_) => StatusKind::Working,
-            StatusLine::Request { progress, .. } => progress.kind(),
-            StatusLine::Violated(_) => StatusKind::Violated,
+            | StatusLine::Dissent(_) => Severity::Pending,
+            StatusLine::Condition(condition) => condition.severity(),
+            StatusLine::Request { progress, .. } => progress.severity(),
+            StatusLine::Violated(_) => Severity::Violation,
         }
-    }
-
-    fn is_failure(&self) -> bool {
-        matches!(
-            self.kind(),
-            StatusKind::Blocked | StatusKind::Violated | StatusKind::Lost
-        )
     }
 }

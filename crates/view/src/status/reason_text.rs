@@ -54,6 +54,10 @@ pub(super) fn describe_discard(
                 reason = reason
             )
         }
+        (None, DiscardCause::CollectorCrashed(node)) => sentences(
+            msg!("status.discarded.crashed", node = node, request = request),
+            msg!("status.discarded.uncounted"),
+        ),
         (None, DiscardCause::NeverStored) => {
             msg!("status.discarded.never_stored", request = request)
         }
@@ -99,7 +103,9 @@ fn ending(cause: DiscardCause, vocabulary: &Vocabulary) -> Option<LocalizedMsg> 
         DiscardCause::Displaced => msg!("status.ending.displaced"),
         DiscardCause::PassedOver => msg!("status.ending.passed_over", role = role),
         DiscardCause::Aborted => msg!("status.ending.aborted", role = role),
-        DiscardCause::Refused(_) | DiscardCause::Other => return None,
+        DiscardCause::Refused(_) | DiscardCause::CollectorCrashed(_) | DiscardCause::Other => {
+            return None;
+        }
     })
 }
 

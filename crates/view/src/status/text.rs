@@ -11,10 +11,12 @@ use quorate_protocol_api::view_model::blocktree::Confirmation;
 use quorate_run::properties::violations::describe_value;
 use quorate_run::prospect::Obstacle;
 
+use super::brief_text::describe_briefly;
+use super::condition_text::describe_condition;
 use super::load_text::{describe_load, describe_outage};
 use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
-use super::{Dissent, Remark, Status, StatusKind, StatusLine, Vocabulary};
-use crate::spotlight::{Caveat, Commit, Progress, Succession};
+use super::{Dissent, Remark, Status, StatusLine, Vocabulary};
+use crate::spotlight::{Caveat, Commit, Progress, Severity, Succession};
 
 /// A status in one language.
 #[derive(Clone, PartialEq, Debug)]
@@ -27,7 +29,7 @@ pub struct StatusText {
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct LineText {
-    pub kind: StatusKind,
+    pub severity: Severity,
     /// A few words, such as "Blocked."
     pub headline: String,
     /// The sentences that explain the headline.
@@ -39,8 +41,8 @@ impl Status {
         let lines = self.lines.iter().map(|line| {
             let (headline, body) = describe_line(line, &self.vocabulary);
             LineText {
-                kind: line.kind(),
-                headline: render(&headline, lang),
+                severity: line.severity(),
+                headline: render_capitalized(&headline, lang),
                 body: render_capitalized(&body, lang),
             }
         });
@@ -49,6 +51,23 @@ impl Status {
             lines: lines.collect(),
             remarks: self.remarks_message().map(|remarks| render(&remarks, lang)),
             advice: advice.map(|advice| render(&advice.to_message(&self.vocabulary), lang)),
+        }
+    }
+
+    /// Returns at most one short sentence for each side, without reasons or advice.
+    pub fn brief_text(&self, lang: Lang) -> StatusText {
+        let lines = self.main_lines.iter().map(|line| {
+            let (headline, body) = describe_briefly(line, &self.vocabulary);
+            LineText {
+                severity: line.severity(),
+                headline: render_capitalized(&headline, lang),
+                body: body.map_or_else(String::new, |body| render_capitalized(&body, lang)),
+            }
+        });
+        StatusText {
+            lines: lines.collect(),
+            remarks: None,
+            advice: None,
         }
     }
 
@@ -82,9 +101,9 @@ impl Status {
 }
 
 /// A headline and its body.
-type Wording = (LocalizedMsg, LocalizedMsg);
+pub(super) type Wording = (LocalizedMsg, LocalizedMsg);
 
-fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
+pub(super) fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
     let role = vocabulary.leader;
     match line {
         StatusLine::Ready { leader: None } => (msg!("status.idle"), msg!("status.idle.body")),
@@ -92,6 +111,8 @@ fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wording {
             msg!("status.idle"),
             msg!("status.idle.with_leader", node = *node, role = role),
         ),
+        StatusLine::Condition(condition) => describe_condition(condition, vocabulary),
+        StatusLine::NoQuorumAnywhere => (msg!("status.blocked"), msg!("status.no_side")),
         StatusLine::AllDown => (msg!("status.blocked"), msg!("status.all_down")),
         StatusLine::Unavailable => (msg!("status.blocked"), msg!("status.unavailable")),
         StatusLine::PartlyAvailable(lost) => (
@@ -270,6 +291,10 @@ fn describe_commit(
             decided,
             msg!("status.stored", holders = holders, request = request),
         ),
+        Commit::NotSwapped => (
+            msg!("status.not_swapped"),
+            msg!("status.not_swapped.body", request = request),
+        ),
         Commit::AfterTimeout => (
             decided,
             msg!("status.after_timeout", client = client, request = request),
@@ -371,7 +396,7 @@ fn describe_quorum(tally: &Tally, request: LocalizedMsg, vocabulary: &Vocabulary
     );
     if vocabulary.names_collector {
         msg!(
-            "status.quorum.first",
+            "status.quorum.at_node",
             node = tally.collector,
             request = request,
             count = count,

@@ -8,9 +8,10 @@ use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, open_scenario, scenario_with};
 use quorate_view::cluster_sizes::ClusterSizes;
+use quorate_view::cluster_view;
+use quorate_view::flow::ChartFocus;
 use quorate_view::spotlight::{Caveat, Verdict};
 use quorate_view::status::{Remark, diagnosed_status};
-use quorate_view::{UnappliedWrite, cluster_view};
 
 use crate::write_status::{A, B, Setup, act, cluster, cut_off_leader, lines, wait, write};
 
@@ -132,7 +133,7 @@ fn late_broadcast_with_a_lower_slot_is_second_and_replaces_nothing() {
 }
 
 #[test]
-fn both_failed_writes_are_reported_however_long_the_pause() {
+fn both_failed_writes_are_reported_until_the_heal() {
     for setup in [VOTE, ("register", &[])] {
         for pause_ms in [0, 300, 5_000] {
             let mut run = cluster(setup, 7);
@@ -142,27 +143,38 @@ fn both_failed_writes_are_reported_however_long_the_pause() {
             wait(&mut run, pause_ms);
             write(&mut run, B, 3);
             wait(&mut run, 5_000);
-            act(&mut run, Action::HealAll);
-            wait(&mut run, 5_000);
             let lines = lines(&run);
             let case = format!("{setup:?}, {pause_ms} ms: {lines:?}");
             assert_eq!(lines.len(), 2, "{case}");
-            assert!(lines[0].starts_with("Will never commit. x = 2 "), "{case}");
-            assert!(lines[1].starts_with("Will never commit. x = 3 "), "{case}");
+            for start in ["Will never commit. x = 2 ", "Will never commit. x = 3 "] {
+                assert!(lines.iter().any(|line| line.starts_with(start)), "{case}");
+            }
             assert_eq!(cards(&run).len(), 2, "{case}");
             assert_eq!(
                 lines[1].contains("its coordinator gave up"),
                 setup == VOTE,
                 "{case}"
             );
-            // The register stores neither write.
-            let nodes = cluster_view(&run).nodes.into_iter();
-            let struck_out =
-                nodes.filter(|node| matches!(node.labels.write, Some(UnappliedWrite::Lost(_))));
+
+            act(&mut run, Action::HealAll);
+            wait(&mut run, 5_000);
+            let chart = cluster_view(&run)
+                .chart(0, ChartFocus::default())
+                .expect("it has a chart");
             assert_eq!(
-                struck_out.count(),
-                if setup == VOTE { 6 } else { 0 },
-                "{case}"
+                render(&chart.result.text[0], Lang::En),
+                "6 of 7 up: a majority"
+            );
+            let mut chips: Vec<String> = chart
+                .chips
+                .iter()
+                .map(|chip| render(&chip.text[0], Lang::En))
+                .collect();
+            chips.sort();
+            assert!(
+                chips[0].starts_with("Earlier: x = 2 was")
+                    && chips[1].starts_with("Earlier: x = 3 was"),
+                "{chips:?}"
             );
         }
     }
@@ -178,8 +190,7 @@ fn discarded_writes_are_not_shown_as_undecided() {
     let verdicts = cluster.spotlight.tallies.iter().map(|shown| shown.verdict);
     assert_eq!(verdicts.collect::<Vec<_>>(), [Verdict::Discarded; 2]);
     for node in &cluster.nodes[..4] {
-        let write = &node.labels.write;
-        assert!(matches!(write, Some(UnappliedWrite::Lost(_))), "{write:?}");
+        assert_eq!(node.labels.write, None);
     }
 }
 

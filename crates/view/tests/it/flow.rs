@@ -56,6 +56,21 @@ fn chart_of(run: &Run, side: usize) -> Chart {
     chart.expect("the protocol has a flowchart")
 }
 
+/// Returns the chart of the first attempt that has a chip, as after a click on it.
+fn earlier_chart(run: &Run) -> Chart {
+    let (cluster, attempt) = (cluster_view(run), chart_of(run, 0).chips[0].attempt);
+    let choice = cluster.flow.as_ref().and_then(|flow| flow.choose(attempt));
+    cluster
+        .chart(
+            0,
+            ChartFocus {
+                choice,
+                selected: None,
+            },
+        )
+        .expect("the protocol has a flowchart")
+}
+
 /// Advances the run until its chart meets a condition, and returns that chart.
 fn play_until(run: &mut Run, condition: impl Fn(&Chart) -> bool) -> Chart {
     let found = (0..2_000).find_map(|_| {
@@ -177,24 +192,27 @@ fn cross_of_a_lost_message_goes_once_its_cause_is_repaired() {
     write(&mut run, 0, NodeId(0), 7);
     wait(&mut run, 500);
     act(&mut run, Action::Restart(NodeId(4)));
-    let voter = &chart_of(&run, 0).voters[4];
+    let voter = &earlier_chart(&run).voters[4];
     assert_eq!(voter.ask, Some(Passage::Moot));
     assert_eq!(english(&voter.remark), "was down");
 }
 
 #[test]
-fn chart_outlives_its_collector_until_an_election_replaces_it() {
+fn crash_of_the_leader_shows_the_vacancy_and_then_the_election() {
     let mut run = settled_run("raft", &[("nodes", "5")]);
     let leader = cluster_view(&run).coordinator.expect("there is a leader");
     write(&mut run, 0, leader, 7);
     wait(&mut run, 500);
     act(&mut run, Action::Kill(leader));
     let chart = chart_of(&run, 0);
-    assert_eq!(chart.collector.node, Some(leader));
-    assert_eq!(english(&chart.collector.detail), "down");
-    assert_eq!(english(&chart.result.text), "x = 7 is committed");
+    assert!(chart.collector.is_vacant);
+    assert_eq!(english(&chart.result.text), "4 of 5 up: no leader yet");
+    assert_eq!(
+        english(&chart.chips[0].text),
+        "Earlier: x = 7 was committed"
+    );
 
-    let election = play_until(&mut run, |chart| chart.collector.node != Some(leader));
+    let election = play_until(&mut run, |chart| chart.collector.node.is_some());
     assert!(english(&election.collector.title).starts_with("candidate: "));
     assert_eq!(election.steps.last(), Some(&StepState::Active));
     wait(&mut run, 3_000);
@@ -258,7 +276,7 @@ fn primary_is_the_collector_throughout_unless_a_node_is_selected() {
         }
         act(&mut run, Action::Kill(primary));
         assert_eq!(
-            chart_of(&run, 0).collector.node,
+            earlier_chart(&run).collector.node,
             Some(primary),
             "{protocol}"
         );
@@ -335,7 +353,8 @@ fn refusal_of_a_stale_leader_is_drawn_however_long_the_partition_lasted() {
         let follower = others.next().expect("the majority has a follower").id;
         let (from, to, both) = (stale.into(), follower.into(), true);
         act(&mut run, Action::Heal { from, to, both });
-        let chart = play_until(&mut run, |chart| count_votes(chart, Vote::Refused) > 0);
+        wait(&mut run, 500);
+        let chart = earlier_chart(&run);
         assert_eq!(chart.collector.node, Some(stale));
         let voter = &chart.voters[follower.index()];
         assert_eq!(

@@ -5,6 +5,7 @@ mod asymmetric_partitions;
 mod availability_status;
 mod claims;
 mod flow;
+mod last_action;
 mod load;
 mod rules;
 mod spacetime;

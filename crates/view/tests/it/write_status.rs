@@ -10,6 +10,7 @@ use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_view::cluster_view;
+use quorate_view::spotlight::Severity;
 use quorate_view::status::{Advice, StatusKind, StatusLine, Tolerance, diagnosed_status, status};
 
 pub const A: ClientId = ClientId(0);
@@ -123,7 +124,10 @@ fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
         act(&mut run, Action::HealAll);
         wait(&mut run, 20_000);
         let after = lines(&run);
-        assert_eq!(after[0], during[0], "{setup:?}");
+        assert!(
+            after[0].starts_with("Healed. All 7 have x = 2."),
+            "{setup:?}: {after:?}"
+        );
         assert!(
             after[1].starts_with("Will never commit. x = 3"),
             "{setup:?}: {after:?}"
@@ -132,17 +136,17 @@ fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
 }
 
 #[test]
-fn read_is_reported_next_to_the_write_only_if_it_has_missed_it() {
+fn read_is_reported_and_called_stale_if_it_has_missed_a_write() {
     let mut run = cluster(("raft", &[("reads", "stale")]), 5);
     cut_off_leader(&mut run, 2);
     wait(&mut run, 8_000);
     write(&mut run, A, 2);
     wait(&mut run, 2_000);
     for (client, expected) in [
-        (A, None),
+        (A, "Answered. Client A read x = 2."),
         (
             B,
-            Some("Stale read. Client B read x = 1, although x = 2 had been acknowledged."),
+            "Stale read. Client B read x = 1, although x = 2 had been acknowledged.",
         ),
     ] {
         let (node, command) = (None, Command::Read { key: Key(0) });
@@ -154,8 +158,7 @@ fn read_is_reported_next_to_the_write_only_if_it_has_missed_it() {
         act(&mut run, read);
         wait(&mut run, 1_000);
         let lines = lines(&run);
-        assert!(lines[0].starts_with("Committed. x = 2"), "{lines:?}");
-        assert_eq!(lines.get(1).map(String::as_str), expected);
+        assert!(lines.iter().any(|line| line == expected), "{lines:?}");
     }
 }
 
@@ -226,7 +229,7 @@ fn write_that_found_no_leader_keeps_its_reason_after_healing() {
         act(&mut run, Action::HealAll);
         wait(&mut run, 5_000);
         assert_eq!(
-            lines(&run),
+            lines(&run)[1..],
             [
                 "Will never commit. x = 3 had only 3 nodes within reach: no majority (4 needed), \
                  and no node stored it. Client A doesn't know this."
@@ -259,13 +262,12 @@ fn write_on_the_minority_side_says_why_it_will_never_commit() {
     }
 }
 
-/// The flowchart may show another node's count, with other voters.
 #[test]
 fn quorum_names_its_collector_where_every_node_counts() {
     let run = cluster(("vote", &[("mode", "peer")]), 5);
     let line = &lines(&run)[0];
     assert!(
-        line.contains("was the first to count 3 of 5 votes for x = 1"),
+        line.contains("Node 1 counted 3 of 5 votes for x = 1"),
         "{line}"
     );
 }
@@ -286,7 +288,7 @@ fn read_at_an_isolated_raft_leader_counts_its_heartbeat_replies() {
     );
     wait(&mut run, 500);
     assert_eq!(
-        lines(&run),
+        lines(&run)[..1],
         ["Blocked. “read x” got only 2 of 5 replies: no majority."]
     );
 }
@@ -456,9 +458,6 @@ fn leader_is_called_by_the_name_that_the_stage_uses() {
 #[test]
 fn failure_on_either_side_is_hidden_before_a_question() {
     let mut run = cluster(("raft", &[]), 5);
-    cut_off_leader(&mut run, 3);
-    write(&mut run, B, 2);
-    wait(&mut run, 500);
     let committed = diagnosed_status(&run);
     assert_eq!(
         committed.clone().before_answer(false).lines,
@@ -466,10 +465,17 @@ fn failure_on_either_side_is_hidden_before_a_question() {
     );
     assert_eq!(committed.before_answer(true).lines, [StatusLine::Quiz]);
 
+    cut_off_leader(&mut run, 3);
+    assert_eq!(
+        diagnosed_status(&run).before_answer(false).lines,
+        [StatusLine::Quiz]
+    );
+    write(&mut run, B, 2);
+    wait(&mut run, 500);
     write(&mut run, A, 3);
     wait(&mut run, 100);
     let status = diagnosed_status(&run);
-    assert_eq!(status.lines[1].kind(), StatusKind::Blocked, "{status:?}");
+    assert_eq!(status.lines[1].severity(), Severity::Failure, "{status:?}");
     let hidden = status.before_answer(false);
     assert_eq!(
         (hidden.lines, hidden.advice),

@@ -4,7 +4,7 @@
 //! labels, so the messages need none.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
-use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::view_model::{MessageKind, SemanticColor};
 use quorate_run::{MessageId, Run};
 use quorate_view::InFlightMessage;
 use quorate_view::flow::message_phase;
@@ -80,7 +80,11 @@ fn draw_detailed(picture: &mut Picture, routed: &[RoutedMessage], reduced_motion
 fn draw_plain(picture: &mut Picture, routed: &[RoutedMessage]) {
     let mut batches: Vec<((SemanticColor, ColorToken, bool), Vec<Point>)> = Vec::new();
     for RoutedMessage { message, trail } in routed {
-        let look = (message.color, message_color(message), message.background);
+        let look = (
+            message.kind.color(),
+            message_color(message),
+            message.background,
+        );
         match batches.iter_mut().find(|(known, _)| *known == look) {
             Some((_, positions)) => positions.push(trail.end()),
             None => batches.push((look, vec![trail.end()])),
@@ -165,7 +169,7 @@ impl Router<'_> {
         }
         // A rejection can end the current round, whichever phase it names.
         chart.past_phase.is_some_and(|past| {
-            message.color != SemanticColor::Danger
+            message.kind != MessageKind::Rejection
                 && message_phase(self.run, message.message).is_some_and(|phase| phase <= past)
         })
     }
@@ -177,10 +181,10 @@ impl Router<'_> {
         {
             return None;
         }
-        let is_vote = match message.color {
-            SemanticColor::Success | SemanticColor::Danger => true,
+        let is_vote = match message.kind {
+            MessageKind::Ack | MessageKind::Rejection => true,
             // Where every node counts, the messages of the first round are votes as well.
-            SemanticColor::Pending => chart.is_count_shared,
+            MessageKind::Poll => chart.is_count_shared,
             _ => false,
         };
         if to == collector && is_vote {

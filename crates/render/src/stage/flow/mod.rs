@@ -8,7 +8,7 @@ mod edge_labels;
 mod edges;
 pub(super) mod messages;
 mod steps;
-mod text;
+pub(super) mod text;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeSet;

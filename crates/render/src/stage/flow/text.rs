@@ -18,7 +18,7 @@ pub(super) fn phrases(wordings: &[LocalizedMsg], lang: Lang) -> impl Iterator<It
 }
 
 /// Returns the longest wording that fits, capitalized and centered in `area`.
-pub(super) fn line(
+pub(in crate::stage) fn line(
     wordings: &[LocalizedMsg],
     lang: Lang,
     area: Rect,

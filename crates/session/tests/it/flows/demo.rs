@@ -10,7 +10,8 @@ use quorate_run::{PropertyStatus, Run};
 use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, PendingTool, Selection, Session, View};
 use quorate_sim::action::Action;
-use quorate_view::status::StatusKind;
+use quorate_view::spotlight::Progress;
+use quorate_view::status::StatusLine;
 use quorate_view::{ClientDetail, ClusterView};
 
 use super::user::{Launch, TestUser, open_with_query};
@@ -216,7 +217,15 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
     presenter.heal();
     presenter.watch("the fate of the blocked write", |session| {
         let lines = session.active_run().status().lines;
-        lines.iter().all(|line| line.kind() != StatusKind::TimedOut)
+        lines.iter().all(|line| {
+            !matches!(
+                line,
+                StatusLine::Request {
+                    progress: Progress::TimedOut { .. },
+                    ..
+                }
+            )
+        })
     });
     // In the register protocol, the coordinating node keeps trying briefly after its client has
     // timed out, so the write can still succeed. In the other protocols, a write that is not in the

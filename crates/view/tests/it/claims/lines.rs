@@ -9,6 +9,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::{ClientOp, Fate, PropertyState, Run};
+use quorate_sim::action::Action;
 use quorate_view::spotlight::{Commit, DiscardCause, Progress};
 use quorate_view::status::StatusLine;
 use quorate_view::{ClusterView, retained_event};
@@ -16,6 +17,7 @@ use quorate_view::{ClusterView, retained_event};
 use super::disk_history::{DiskHistory, greatest_depth};
 use super::obstacles::check_obstacle;
 use super::random_run::{all_nodes, nodes_with_status};
+use super::scenes::check_condition;
 use super::tallies::{check_leading_candidate, check_stage_agrees, check_tally};
 
 /// What the claims are checked against.
@@ -56,6 +58,16 @@ impl Evidence<'_> {
         match line {
             StatusLine::Ready { leader } => {
                 ensure!(leader.is_none_or(is_leader), "the node does not lead");
+            }
+            StatusLine::Condition(condition) => check_condition(self.run, self.cluster, condition)?,
+            StatusLine::NoQuorumAnywhere => {
+                let monitor = &self.run.cursor().monitor;
+                let mut sides = self.cluster.sides.iter();
+                ensure!(
+                    !sides.any(|side| monitor
+                        .can_serve(self.run.protocol(), side.nodes.intersection(running))),
+                    "a side has a quorum"
+                );
             }
             StatusLine::AllDown => {
                 ensure!(running.is_empty(), "a node is running");
@@ -186,6 +198,15 @@ impl Evidence<'_> {
                         let holders = self.disks.holders(self.run, write);
                         ensure!(holders != all_nodes(self.run), "every node stores it");
                     }
+                    DiscardCause::CollectorCrashed(node) => {
+                        let crashes = [Action::Kill(*node), Action::LoseDisk(*node)];
+                        let mut schedule = self.run.schedule().iter();
+                        ensure!(
+                            schedule.any(|entry| entry.at >= request.invoked_at
+                                && crashes.contains(&entry.action)),
+                            "{node:?} has not crashed"
+                        );
+                    }
                     DiscardCause::Other => {}
                 }
             }
@@ -240,6 +261,12 @@ impl Evidence<'_> {
                 ensure!(
                     rival.is_some_and(|rival| rival.write_fate() == Some(Fate::Pending)),
                     "{other:?} is not pending"
+                );
+            }
+            Commit::NotSwapped => {
+                ensure!(
+                    response == Some(Response::Swapped { succeeded: false }),
+                    "the client was told {response:?}"
                 );
             }
             Commit::AfterTimeout => {

@@ -18,6 +18,7 @@ mod lines;
 mod obstacles;
 mod random_run;
 mod read_back;
+mod scenes;
 mod sequence;
 mod status;
 mod story;

@@ -1,0 +1,299 @@
+//! The present condition of one side of the network, whatever its requests have come to.
+
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::{Command, Key};
+use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::view_model::{Counting, ProtocolInfo};
+use quorate_run::fault_history::{Change, ChangeKind};
+use quorate_run::probe::Diagnosis;
+use quorate_run::{Fate, RequestState, Run};
+
+use super::Severity;
+use crate::{LinkFault, Side};
+
+/// What a fault or repair has left of one side.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Condition {
+    pub cause: Change,
+    pub standing: Standing,
+    /// The voters that are running on this side.
+    pub running: NodeSet,
+    /// The number of voters in the whole cluster.
+    pub voters: u8,
+    /// Some nodes have no vote.
+    pub has_non_voters: bool,
+    /// A quorum is a plain majority of the voters.
+    pub needs_majority: bool,
+    /// There are other sides.
+    pub is_partitioned: bool,
+    /// The number of links within the side that are cut in at least one direction.
+    pub cut_links: u32,
+    /// The node that acts as leader here.
+    pub leader: Option<NodeId>,
+}
+
+/// What a side is capable of.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Standing {
+    /// The guarantee with this name has been violated, which no repair undoes.
+    Violated(TextKey),
+    NoQuorum,
+    /// A probe has found that no write commits, for another reason than the number of nodes.
+    Blocked,
+    /// The side has a quorum, but has yet to elect a leader.
+    NoLeader,
+    /// The side has a quorum, but these of its nodes have too few links to collect one.
+    PartlyConnected(NodeSet),
+    Quorum,
+    /// No fault is left. There is no value before the first write.
+    Recovered(Option<Spread>),
+    /// Counting the nodes does not tell, for example because it depends on the key.
+    Unknown,
+}
+
+/// How many replicas have the latest value of a key.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Spread {
+    pub value: Command,
+    pub holders: u8,
+    pub replicas: u8,
+}
+
+/// Determines the conditions of the sides at a run's cursor.
+pub(crate) struct Assessor<'a> {
+    pub run: &'a Run,
+    pub info: &'a ProtocolInfo,
+    pub sides: &'a [Side],
+    pub faults: &'a [LinkFault],
+    /// The recent requests, newest first.
+    pub recent: &'a [RequestState],
+    pub diagnosis: Option<&'a Diagnosis>,
+}
+
+impl Assessor<'_> {
+    /// Returns `None` before the first fault, and for a protocol whose quorums are not known.
+    pub(super) fn condition(&self, side: &Side) -> Option<Condition> {
+        let (run, cursor) = (self.run, self.run.cursor());
+        let cause = cursor.faults.last_change?;
+        self.info
+            .counting
+            .filter(|counting| *counting != Counting::Replies)?;
+        let members = self.members();
+        let voters = cursor.monitor.voters(run.protocol()).intersection(members);
+        let running = side.nodes.intersection(run.running_nodes());
+        let leader = run
+            .newest_leader_among(running)
+            .filter(|_| self.info.has_leader);
+        let cut_links = self.cut_links(side);
+        Some(Condition {
+            cause,
+            standing: self.standing(running, leader, cut_links),
+            running: running.intersection(voters),
+            voters: voters.len(),
+            has_non_voters: voters != members,
+            needs_majority: cursor.is_decided_by_majority(running),
+            is_partitioned: self.sides.len() > 1,
+            cut_links,
+            leader,
+        })
+    }
+
+    /// Returns the nodes that are no external service.
+    fn members(&self) -> NodeSet {
+        let protocol = self.run.protocol();
+        NodeSet::all(protocol.size())
+            .iter()
+            .filter(|node| !protocol.is_external_service(*node))
+            .collect()
+    }
+
+    fn standing(&self, running: NodeSet, leader: Option<NodeId>, cut_links: u32) -> Standing {
+        let (cursor, protocol) = (self.run.cursor(), self.run.protocol());
+        let mut invariants = self.info.properties.iter().filter(|it| it.is_invariant());
+        if let Some(property) = invariants.find(|it| cursor.monitor.violation(it.id).is_some()) {
+            return Standing::Violated(property.name);
+        }
+        let can_serve = cursor.monitor.can_serve(protocol, running);
+        let is_whole = running.len() == protocol.size() && cut_links == 0;
+        if running.is_empty() {
+            Standing::NoQuorum
+        } else if protocol.capabilities().is_sharded && !can_serve {
+            Standing::Unknown
+        } else if cursor.shortage_in(running).is_some() {
+            Standing::NoQuorum
+        } else if self.diagnosis.is_some_and(|diagnosis| diagnosis.blocked) {
+            Standing::Blocked
+        } else if !can_serve {
+            Standing::Unknown
+        } else if self.info.has_leader && leader.is_none() {
+            Standing::NoLeader
+        } else if is_whole {
+            Standing::Recovered(self.spread(running))
+        } else if self.members().len() < protocol.size() {
+            // The service decides who may write, and no quorum does.
+            Standing::Unknown
+        } else if cut_links > 0
+            && let Some(nodes) = self.poorly_connected(running)
+        {
+            Standing::PartlyConnected(nodes)
+        } else {
+            Standing::Quorum
+        }
+    }
+
+    fn cut_links(&self, side: &Side) -> u32 {
+        let cuts = self.faults.iter().filter(|fault| fault.cut);
+        let inside = cuts.filter(|fault| side.contains(fault.from) && side.contains(fault.to));
+        let mut links: Vec<(Endpoint, Endpoint)> = inside
+            .map(|fault| (fault.from.min(fault.to), fault.from.max(fault.to)))
+            .collect();
+        links.sort_unstable();
+        links.dedup();
+        links.len() as u32
+    }
+
+    /// Returns the nodes whose neighbors are no quorum, if there are any.
+    fn poorly_connected(&self, running: NodeSet) -> Option<NodeSet> {
+        let cursor = self.run.cursor();
+        let lacks_quorum = |node: &NodeId| {
+            let neighbors = running.iter().filter(|other| {
+                other == node
+                    || cursor
+                        .world
+                        .network
+                        .is_connected((*node).into(), (*other).into())
+            });
+            !cursor
+                .monitor
+                .can_serve(self.run.protocol(), neighbors.collect())
+        };
+        let nodes: NodeSet = running.iter().filter(lacks_quorum).collect();
+        (!nodes.is_empty()).then_some(nodes)
+    }
+
+    /// Returns the spread of the key that was last asked for.
+    fn spread(&self, running: NodeSet) -> Option<Spread> {
+        let (run, key) = (self.run, self.recent.first()?.command.key()?);
+        let replicas = running.iter().filter(|node| {
+            let durable = &run.cursor().world.nodes[node.index()].durable;
+            run.protocol().is_replica(*node, durable, key)
+        });
+        let values: Vec<Option<u32>> = replicas.map(|node| run.local_value(node, key)).collect();
+        let holders = |value: u32| values.iter().filter(|it| **it == Some(value)).count();
+        let committed = self.last_committed_value(key);
+        let candidates = values.iter().flatten().copied();
+        let value = candidates.max_by_key(|value| (Some(*value) == committed, holders(*value)))?;
+        Some(Spread {
+            value: Command::Write { key, value },
+            holders: holders(value) as u8,
+            replicas: values.len() as u8,
+        })
+    }
+
+    fn last_committed_value(&self, key: Key) -> Option<u32> {
+        let committed = self.recent.iter().filter(|request| {
+            request.command.key() == Some(key) && request.write_fate() == Some(Fate::Committed)
+        });
+        let last = committed.max_by_key(|request| request.fate.and_then(|write| write.position))?;
+        match last.command {
+            Command::Write { value, .. } => Some(value),
+            _ => None,
+        }
+    }
+}
+
+impl Condition {
+    /// Returns whether the side is known to commit nothing until it is repaired.
+    pub fn is_blocked(&self) -> bool {
+        matches!(self.standing, Standing::NoQuorum | Standing::Blocked)
+    }
+
+    pub fn severity(&self) -> Severity {
+        match self.standing {
+            Standing::Violated(_) => Severity::Violation,
+            Standing::NoQuorum | Standing::Blocked => Severity::Failure,
+            Standing::NoLeader | Standing::PartlyConnected(_) => Severity::Pending,
+            Standing::Recovered(Some(spread)) if spread.holders < spread.replicas => {
+                Severity::Neutral
+            }
+            Standing::Recovered(_) => Severity::Success,
+            Standing::Quorum | Standing::Unknown => Severity::Neutral,
+        }
+    }
+
+    /// Says what has happened to the side, such as "2 of 5 up" or "healed".
+    pub fn title(&self) -> LocalizedMsg {
+        let count = self.count();
+        match self.standing {
+            Standing::Violated(_) => msg!("condition.violated"),
+            Standing::Recovered(_) if self.cause.kind == ChangeKind::Heal => {
+                msg!("condition.healed")
+            }
+            Standing::Recovered(_) => msg!("condition.recovered"),
+            _ if self.cut_links > 0 && self.running.len() == self.voters => {
+                msg!("condition.cut", count = self.cut_links)
+            }
+            _ if self.is_partitioned => msg!("condition.up_here", count = count),
+            _ => msg!("condition.up", count = count),
+        }
+    }
+
+    /// Says what that amounts to, such as "no majority". `role` is the protocol's word for its leader.
+    pub fn verdict(&self, role: TextKey) -> Option<LocalizedMsg> {
+        let (quorum, lack) = if self.needs_majority {
+            (
+                msg!("condition.majority"),
+                msg!("stage.verdict.no_majority"),
+            )
+        } else {
+            (msg!("condition.quorum"), msg!("stage.verdict.no_quorum"))
+        };
+        Some(match self.standing {
+            Standing::Violated(property) => property.into(),
+            Standing::NoQuorum => lack,
+            Standing::Blocked => msg!("condition.blocked"),
+            Standing::NoLeader => msg!("condition.no_leader", role = role),
+            Standing::PartlyConnected(nodes) => {
+                msg!("condition.partly_connected", nodes = nodes, lack = lack)
+            }
+            Standing::Quorum if self.cause.is_repair() => quorum,
+            Standing::Quorum => msg!("condition.still", quorum = quorum),
+            Standing::Recovered(None) => msg!("condition.up", count = self.count()),
+            Standing::Recovered(Some(Spread {
+                value,
+                holders,
+                replicas,
+            })) if holders < replicas => {
+                msg!(
+                    "condition.some_have",
+                    count = holders,
+                    total = replicas,
+                    value = value
+                )
+            }
+            Standing::Recovered(Some(Spread {
+                value, replicas, ..
+            })) => {
+                msg!("condition.all_have", count = replicas, value = value)
+            }
+            Standing::Unknown => return None,
+        })
+    }
+
+    /// Counts the running voters, such as "2 of 5".
+    fn count(&self) -> LocalizedMsg {
+        let count = msg!(
+            "area.count",
+            count = self.running.len(),
+            total = self.voters
+        );
+        if self.has_non_voters {
+            msg!("condition.voters", count = count)
+        } else {
+            count
+        }
+    }
+}

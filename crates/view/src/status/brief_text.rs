@@ -1,0 +1,110 @@
+//! Words a status for an audience: one short sentence for each side, without the reasons.
+
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_run::prospect::Obstacle;
+
+use super::condition_text::describe_condition;
+use super::reason_text::vote_unit;
+use super::text::{describe_line, request_name};
+use super::{StatusLine, Vocabulary};
+use crate::spotlight::{Commit, Condition, DiscardCause, Progress};
+
+/// Returns a line's headline, and a short body if there is one.
+pub(super) fn describe_briefly(
+    line: &StatusLine,
+    vocabulary: &Vocabulary,
+) -> (LocalizedMsg, Option<LocalizedMsg>) {
+    let (headline, body) = match line {
+        StatusLine::Condition(condition) => {
+            let leader = None;
+            describe_condition(
+                &Condition {
+                    leader,
+                    ..*condition
+                },
+                vocabulary,
+            )
+        }
+        _ => describe_line(line, vocabulary),
+    };
+    let body = match line {
+        StatusLine::Request {
+            command, progress, ..
+        } => shorten(progress, request_name(*command)).or(Some(body)),
+        StatusLine::Vote(view) => {
+            let (title, count) = (view.title.clone(), view.tally.count_label());
+            Some(msg!("status.tally", title = title, count = count))
+        }
+        StatusLine::UnderLoad { load, .. } => {
+            load.rate.map(|rate| msg!("status.load.rate", rate = rate))
+        }
+        StatusLine::Violated(_) | StatusLine::PartlyAvailable(_) => None,
+        _ => Some(body),
+    };
+    (headline, body)
+}
+
+/// Returns `None` if the full body is short enough.
+fn shorten(progress: &Progress, request: LocalizedMsg) -> Option<LocalizedMsg> {
+    let obstacle = match progress {
+        Progress::Voting(view) => {
+            let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
+            return Some(msg!(
+                "status.brief.has",
+                request = request,
+                count = count,
+                unit = unit
+            ));
+        }
+        Progress::Committed(Commit::Quorum(view)) => {
+            let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
+            return Some(msg!(
+                "status.brief.got",
+                request = request,
+                count = count,
+                unit = unit
+            ));
+        }
+        Progress::Committed(Commit::Provisional { .. }) => {
+            return Some(msg!("status.provisional.old", request = request));
+        }
+        Progress::Discarded {
+            cause: DiscardCause::CollectorCrashed(node),
+            ..
+        } => {
+            return Some(msg!(
+                "status.discarded.crashed",
+                node = *node,
+                request = request
+            ));
+        }
+        Progress::Blocked(obstacle)
+        | Progress::TimedOut { obstacle, .. }
+        | Progress::Discarded { obstacle, .. } => obstacle,
+        _ => return None,
+    };
+    Some(match (obstacle, progress) {
+        (Some(Obstacle::TooFewVotes(view) | Obstacle::StaleLeader { view, .. }), _) => {
+            let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
+            msg!(
+                "status.brief.got_only",
+                request = request,
+                count = count,
+                unit = unit
+            )
+        }
+        (Some(Obstacle::TooFewNodes(shortage)), _) => {
+            let (count, total) = (shortage.reachable.len(), shortage.voters.len());
+            msg!(
+                "status.brief.too_few_nodes",
+                request = request,
+                count = count,
+                total = total
+            )
+        }
+        (_, Progress::Discarded { .. }) => msg!("status.discarded.body", request = request),
+        (Some(Obstacle::Rejected(_)), _) => msg!("status.blocked.body", request = request),
+        (Some(Obstacle::NoLeader) | None, _) => return None,
+    })
+}

@@ -1,0 +1,57 @@
+//! Words the condition of a side as a line of the status.
+
+use quorate_core::msg;
+
+use super::Vocabulary;
+use super::text::{Wording, sentences};
+use crate::spotlight::{Condition, Standing};
+
+pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary) -> Wording {
+    let (role, nodes) = (vocabulary.leader, condition.running);
+    let (count, total) = (
+        nodes.len(),
+        if condition.has_non_voters {
+            msg!("status.reachable.voters", count = condition.voters)
+        } else {
+            msg!("status.reachable.nodes", count = condition.voters)
+        },
+    );
+    let sentence = |text| msg!("status.phase", name = text);
+    let mut census = match (condition.is_partitioned, nodes.is_empty()) {
+        (true, true) => msg!("status.census.side_down"),
+        (true, false) => msg!(
+            "status.census.side",
+            nodes = nodes,
+            count = count,
+            total = total
+        ),
+        (false, _) => msg!("status.census", count = count, total = total),
+    };
+    if condition.cut_links > 0 {
+        census = msg!(
+            "status.census.cuts",
+            census = census,
+            count = condition.cut_links
+        );
+    }
+    let (headline, body) = match (condition.standing, condition.verdict(role)) {
+        (Standing::Recovered(_) | Standing::Violated(_), Some(verdict)) => {
+            (condition.title(), verdict)
+        }
+        (_, Some(verdict)) => (verdict, census),
+        (_, None) => (msg!("status.degraded"), census),
+    };
+    let leader = condition.leader.map(|node| {
+        if condition.is_blocked()
+            || condition.is_partitioned && condition.standing == Standing::Unknown
+        {
+            msg!("status.stale_leader.short", node = node, role = role)
+        } else {
+            msg!("status.idle.with_leader", node = node, role = role)
+        }
+    });
+    (
+        sentence(headline),
+        leader.into_iter().fold(sentence(body), sentences),
+    )
+}

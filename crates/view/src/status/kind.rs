@@ -1,0 +1,73 @@
+//! The kind of a status, which scenario files assert and embedding pages receive.
+//!
+//! Its rule is documented and stable. It describes the latest requests whether or not the screen
+//! still shows them, and nothing on the screen depends on it.
+
+use std::cmp::Reverse;
+
+use super::{StatusKind, StatusLine};
+use crate::ClusterView;
+use crate::spotlight::{Commit, Progress, RequestAccount};
+
+/// Returns the kind of a status without a violation or a new loss. `obstruction` is what keeps the
+/// cluster from serving requests.
+pub(super) fn derive(cluster: &ClusterView, obstruction: Option<&StatusLine>) -> StatusKind {
+    let of_cluster = obstruction.map(|line| match line {
+        StatusLine::AllDown | StatusLine::Unavailable => StatusKind::Blocked,
+        _ => StatusKind::Working,
+    });
+    if cluster.load.is_some() {
+        return of_cluster.unwrap_or(StatusKind::Working);
+    }
+    let requests = &cluster.spotlight.requests;
+    let Some(request) = requests.iter().min_by_key(|request| rank(request)) else {
+        let outage = super::derive::lost_keys(cluster).map(|_| StatusKind::Blocked);
+        return of_cluster.or(outage).unwrap_or(StatusKind::Idle);
+    };
+    let own = of_progress(&request.progress);
+    let is_overridden = match (&request.progress, obstruction) {
+        _ if requests.len() > 1 => {
+            own == StatusKind::Committed && of_cluster == Some(StatusKind::Blocked)
+        }
+        (
+            Progress::Committed(Commit::Exposed(_)),
+            Some(StatusLine::Vote(_) | StatusLine::Dissent(_)),
+        ) => false,
+        (Progress::Sent | Progress::Waiting { .. } | Progress::Read(_), _) => true,
+        _ => own == StatusKind::Committed,
+    };
+    of_cluster.filter(|_| is_overridden).unwrap_or(own)
+}
+
+/// Prefers the larger side, then a success, the first client and the latest request.
+fn rank(request: &RequestAccount) -> impl Ord + use<> {
+    (
+        request.component,
+        of_progress(&request.progress) != StatusKind::Committed,
+        request.state.id.client,
+        Reverse(request.state.invoke_step),
+    )
+}
+
+fn of_progress(progress: &Progress) -> StatusKind {
+    match progress {
+        Progress::Sent
+        | Progress::Waiting { .. }
+        | Progress::Voting(_)
+        | Progress::Confirming(_)
+        | Progress::Acknowledged { has_fate: true } => StatusKind::Working,
+        Progress::Blocked(_)
+        | Progress::Discarded {
+            lacks_quorum: true, ..
+        } => StatusKind::Blocked,
+        Progress::TimedOut { .. } => StatusKind::TimedOut,
+        Progress::Read(_)
+        | Progress::Failed
+        | Progress::Discarded { .. }
+        | Progress::Committed(Commit::MissingFromLeader(_)) => StatusKind::Idle,
+        Progress::Committed(_) | Progress::Acknowledged { has_fate: false } => {
+            StatusKind::Committed
+        }
+        Progress::Lost { .. } => StatusKind::Lost,
+    }
+}

@@ -1,0 +1,329 @@
+//! Checks the charts and the kind of the status in random runs with every sort of request and link
+//! fault, with and without generated load.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{ClientId, Endpoint, NodeSet};
+use quorate_core::op::{Command, Key, Response};
+use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_run::{Fate, Run};
+use quorate_sim::action::Action;
+use quorate_test_support::{millis, tier};
+use quorate_view::flow::{Chart, ChartFocus, Tone, Vote};
+use quorate_view::spotlight::{Commit, Condition, Progress, Severity, Standing};
+use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status, status};
+use quorate_view::{ClusterView, cluster_view};
+use serde_json::json;
+
+use super::random_run::{
+    RandomRun, all_nodes, check_all, nodes_with_status, settling_scenario, wait,
+};
+
+const ACTION_COUNT: u32 = 16;
+
+#[test]
+fn charts_answer_the_last_action() {
+    let seen = check_all(tier::seed_range(16, 600), |protocol, seed| {
+        let mut scenario = settling_scenario(protocol, seed, &[]);
+        scenario.clients.request_interval = seed.is_multiple_of(4).then_some(millis(300));
+        let mut random = RandomRun::new(scenario);
+        play(&mut random).map_err(|error| {
+            let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+            format!("at {at:?}: {error}\n  {scenario}")
+        })
+    });
+    let seen = seen.concat();
+    assert!(seen.contains(&Standing::NoQuorum) && seen.contains(&Standing::Quorum));
+    assert!(
+        seen.iter()
+            .any(|it| matches!(it, Standing::Recovered(Some(_))))
+    );
+}
+
+#[test]
+fn restoring_the_only_cut_link_is_like_healing_all() {
+    check_all(tier::seed_range(8, 200), |protocol, seed| {
+        let [restored, healed] = [false, true].map(|heals_all| {
+            let mut random = cut_and_restored(protocol, seed, heals_all);
+            let statuses = (3..9).map(|value| {
+                let node = random.random_node();
+                if value % 3 != 0 || random.run.act(Action::Kill(node)).is_err() {
+                    random_request(&mut random, value);
+                }
+                let delay = random.random_delay();
+                wait(&mut random.run, delay);
+                status(&random.run, &cluster_view(&random.run), &[])
+            });
+            statuses.collect::<Vec<Status>>()
+        });
+        let difference = restored.iter().zip(&healed).find(|(a, b)| a != b);
+        ensure!(difference.is_none(), "{difference:?}");
+        Ok(())
+    });
+}
+
+#[test]
+fn write_without_a_majority_is_never_called_committed() {
+    let checked = check_all(tier::seed_range(8, 200), |protocol, seed| {
+        let mut random = cut_and_restored(protocol, seed, false);
+        random_request(&mut random, 3);
+        let delay = random.random_delay();
+        wait(&mut random.run, delay);
+        let nodes = all_nodes(&random.run);
+        for node in nodes.iter().skip(usize::from(nodes.len() - 1) / 2) {
+            if !random.run.protocol().is_external_service(node) {
+                random.act(Action::Kill(node));
+            }
+        }
+        wait(&mut random.run, millis(5_000));
+        let write = Command::Write {
+            key: Key(0),
+            value: 99,
+        };
+        random.request(write);
+        wait(&mut random.run, millis(3_000));
+        // Some configurations need no majority, and a busy client has only queued the write.
+        let run = &random.run;
+        let latest = run.requests().next_back().filter(|it| it.command == write);
+        if latest.is_none_or(|it| it.write_fate() == Some(Fate::Committed)) {
+            return Ok(false);
+        }
+        let status = diagnosed_status(run);
+        ensure!(
+            status.kind() != StatusKind::Committed,
+            "{}",
+            status.to_plain_text(Lang::En)
+        );
+        Ok(true)
+    });
+    assert!(checked.contains(&true));
+}
+
+/// Returns a run in which one link was cut for the time of two requests.
+fn cut_and_restored(protocol: &str, seed: u64, heals_all: bool) -> RandomRun {
+    let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
+    wait(&mut random.run, millis(1_500));
+    let ((from, to), both) = (random_link(&mut random), true);
+    random.act(Action::Cut { from, to, both });
+    for value in [1, 2] {
+        random_request(&mut random, value);
+        let delay = random.random_delay();
+        wait(&mut random.run, delay);
+    }
+    random.act(if heals_all {
+        Action::HealAll
+    } else {
+        Action::Heal { from, to, both }
+    });
+    random
+}
+
+fn random_link(random: &mut RandomRun) -> (Endpoint, Endpoint) {
+    let (node, other) = (random.random_node(), random.random_node());
+    if node == other {
+        (ClientId(0).into(), node.into())
+    } else {
+        (node.into(), other.into())
+    }
+}
+
+fn random_request(random: &mut RandomRun, value: u32) {
+    let (info, key) = (random.run.protocol_info(), Key(0));
+    let command = match random.rng.between(0, 5) {
+        0 if info.supports_read => Command::Read { key },
+        1 if info.supports_swap => Command::CompareAndSwap {
+            key,
+            from: Some(value - 1),
+            to: value,
+        },
+        2 if info.supports_append => Command::Append {
+            key,
+            digit: 1 + value % 9,
+        },
+        _ => Command::Write { key, value },
+    };
+    random.request(command);
+}
+
+/// Returns the standings that the charts have shown.
+fn play(random: &mut RandomRun) -> Result<Vec<Standing>, String> {
+    let state = |run: &Run| {
+        (
+            nodes_with_status(run, NodeStatus::Up),
+            run.cursor().world.network.faults(),
+        )
+    };
+    let (mut seen, mut changed_at) = (Vec::new(), None);
+    wait(&mut random.run, millis(1_500));
+    for value in 1..=ACTION_COUNT {
+        let before = state(&random.run);
+        match (random.rng.between(0, 6), before.1.first()) {
+            (0..=2, _) => random_request(random, value),
+            (3 | 4, Some(fault)) => {
+                let (from, to, both) = (fault.from, fault.to, true);
+                random.act(Action::Heal { from, to, both });
+            }
+            (3, None) => {
+                let ((from, to), both) = (random_link(random), true);
+                random.act(Action::Cut { from, to, both });
+            }
+            _ => random.random_fault(),
+        }
+        if state(&random.run) != before {
+            changed_at = Some(random.run.position().step);
+        }
+        for delay in [millis(0), random.random_delay()] {
+            wait(&mut random.run, delay);
+            let cluster = cluster_view(&random.run);
+            check_screen(&random.run, &cluster, changed_at)?;
+            let scenes = cluster.spotlight.scenes.iter();
+            seen.extend(scenes.filter_map(|scene| Some(scene.shown_condition()?.standing)));
+        }
+    }
+    Ok(seen)
+}
+
+/// `changed_at` is the number of events up to and including the last fault or repair.
+fn check_screen(run: &Run, cluster: &ClusterView, changed_at: Option<u64>) -> Result<(), String> {
+    let status = status(run, cluster, &[]);
+    for (side, scene) in cluster.spotlight.scenes.iter().enumerate() {
+        if let Some(condition) = &scene.condition {
+            check_condition(run, cluster, condition)?;
+        }
+        if let Some(chart) = cluster.chart(side, ChartFocus::default()) {
+            check_chart(run, &chart, &status, changed_at).map_err(|error| {
+                format!("{error}, in “{}”", render(&chart.result.text[0], Lang::En))
+            })?;
+        }
+    }
+    for line in &status.lines {
+        if let StatusLine::Request { id, .. } = line {
+            let response = run.request(*id).and_then(|request| request.answered);
+            let has_failed = matches!(
+                response,
+                Some((_, Response::Failed | Response::Swapped { succeeded: false }))
+            );
+            ensure!(
+                !has_failed || line.severity() != Severity::Success,
+                "a failure is green: {line:?}"
+            );
+        }
+    }
+    let brief = status.brief_text(Lang::En).lines;
+    ensure!(
+        brief.len() <= cluster.sides.len(),
+        "a side has two brief lines: {brief:?}"
+    );
+    Ok(())
+}
+
+fn check_chart(
+    run: &Run,
+    chart: &Chart,
+    status: &Status,
+    changed_at: Option<u64>,
+) -> Result<(), String> {
+    let Some(shown) = chart.count.tally() else {
+        let mut tones = chart.voters.iter().map(|voter| voter.tone);
+        ensure!(
+            tones.all(|tone| tone == Tone::Neutral),
+            "a voter is colored without a vote"
+        );
+        return Ok(());
+    };
+    for voter in &chart.voters {
+        let is_counted = shown
+            .tally
+            .yes
+            .intersection(shown.tally.voters)
+            .contains(voter.node);
+        ensure!(
+            (voter.vote == Some(Vote::Yes)) == is_counted,
+            "{voter:?} has another vote"
+        );
+    }
+    if chart.result.tone != Tone::Decided {
+        return Ok(());
+    }
+    let request = shown.tally.request.and_then(|id| run.request(id));
+    // A read takes effect with its reply.
+    if request.is_none_or(|request| request.command.is_write()) {
+        ensure!(
+            Some(shown.step + 1) >= changed_at,
+            "it was decided before the last fault or repair"
+        );
+    }
+    let response = request.and_then(|request| request.answered);
+    ensure!(
+        !matches!(response, Some((_, Response::Swapped { succeeded: false }))),
+        "the comparison failed"
+    );
+    for line in &status.lines {
+        if let StatusLine::Request {
+            progress: Progress::Committed(Commit::Quorum(quoted)),
+            ..
+        } = line
+            && quoted.tally.subject == shown.tally.subject
+            && run.components().len() == 1
+        {
+            ensure!(
+                quoted.tally == shown.tally,
+                "the status quotes {:?}",
+                quoted.tally
+            );
+        }
+    }
+    Ok(())
+}
+
+pub fn check_condition(
+    run: &Run,
+    cluster: &ClusterView,
+    condition: &Condition,
+) -> Result<(), String> {
+    let up = nodes_with_status(run, NodeStatus::Up);
+    let voters = run.cursor().monitor.voters(run.protocol()).iter();
+    let voters: NodeSet = voters
+        .filter(|node| !run.protocol().is_external_service(*node))
+        .collect();
+    let mut sides = cluster
+        .sides
+        .iter()
+        .map(|side| side.nodes.intersection(up).intersection(voters));
+    ensure!(
+        sides.any(|side| side == condition.running),
+        "no side has {:?}",
+        condition.running
+    );
+    let is_majority = 2 * condition.running.len() > voters.len();
+    match condition.standing {
+        Standing::NoQuorum if condition.needs_majority => {
+            ensure!(!is_majority, "they are a majority");
+        }
+        Standing::Quorum if condition.needs_majority => {
+            ensure!(is_majority, "they are no majority");
+        }
+        Standing::Recovered(spread) => {
+            ensure!(
+                up == all_nodes(run) && cluster.faults.is_empty(),
+                "a fault is left"
+            );
+            if let Some(spread) = spread
+                && let Command::Write { key, value } = spread.value
+            {
+                let holders: NodeSet = up
+                    .iter()
+                    .filter(|node| run.local_value(*node, key) == Some(value))
+                    .collect();
+                // A node that is no replica of the key may have it too.
+                let others = run.protocol().size() - spread.replicas;
+                ensure!(
+                    (spread.holders..=spread.holders + others).contains(&holders.len()),
+                    "{holders:?} have {spread:?}"
+                );
+            }
+        }
+        _ => {}
+    }
+    Ok(())
+}

@@ -1,0 +1,226 @@
+//! Tests of what the chart and the status answer to a fault, a repair or a request after them.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::op::{Command, Key};
+use quorate_run::Run;
+use quorate_sim::action::Action;
+use quorate_view::cluster_view;
+use quorate_view::flow::{ChartFocus, StepState, Tone};
+use quorate_view::sequence::{Detail, sequence};
+use quorate_view::status::{StatusKind, diagnosed_status};
+
+use crate::write_status::{A, B, Setup, act, cluster, lines, wait, write};
+
+const VOTE: Setup = ("vote", &[("mode", "leaderless")]);
+const PEERS: Setup = ("vote", &[("mode", "peer")]);
+
+#[track_caller]
+fn assert_result(run: &Run, side: usize, text: &str, tone: Tone) {
+    let chart = cluster_view(run).chart(side, ChartFocus::default());
+    let result = chart.expect("the side has a chart").result;
+    assert_eq!(
+        (render(&result.text[0], Lang::En).as_str(), result.tone),
+        (text, tone)
+    );
+}
+
+fn request_at(run: &mut Run, client: ClientId, node: u8, command: Command) {
+    let node = Some(NodeId(node));
+    act(
+        run,
+        Action::RequestOnce {
+            client,
+            node,
+            command,
+        },
+    );
+}
+
+fn assign(value: u32) -> Command {
+    Command::Write { key: Key(0), value }
+}
+
+fn diagram(run: &Run) -> Vec<String> {
+    let rows = sequence(
+        run,
+        run.earliest_position().at,
+        run.position().at,
+        Detail::EveryMessage,
+    )
+    .rows;
+    rows.iter()
+        .map(|shown| render(&shown.row.text(), Lang::En))
+        .collect()
+}
+
+#[test]
+fn each_crash_and_restart_shows_the_cluster_as_it_is() {
+    let mut run = cluster(VOTE, 5);
+    for (action, text, tone, kind) in [
+        (
+            Action::Kill(NodeId(4)),
+            "4 of 5 up: still a majority",
+            Tone::Neutral,
+            StatusKind::Committed,
+        ),
+        (
+            Action::Kill(NodeId(3)),
+            "3 of 5 up: still a majority",
+            Tone::Neutral,
+            StatusKind::Committed,
+        ),
+        (
+            Action::Kill(NodeId(2)),
+            "2 of 5 up: no majority",
+            Tone::Failed,
+            StatusKind::Blocked,
+        ),
+    ] {
+        act(&mut run, action);
+        assert_result(&run, 0, text, tone);
+        assert_eq!(diagnosed_status(&run).kind(), kind);
+    }
+    write(&mut run, A, 2);
+    wait(&mut run, 500);
+    assert_result(&run, 0, "no majority for x = 2", Tone::Failed);
+    for (node, text, tone) in [
+        (2, "x = 2 is committed", Tone::Decided),
+        (3, "4 of 5 up: a majority", Tone::Neutral),
+        (4, "recovered: all 5 have x = 2", Tone::Decided),
+    ] {
+        act(&mut run, Action::Restart(NodeId(node)));
+        wait(&mut run, 5_000);
+        assert_result(&run, 0, text, tone);
+        let chart = cluster_view(&run).chart(0, ChartFocus::default());
+        assert_eq!(
+            chart.and_then(|mut chart| chart.steps.pop()),
+            Some(StepState::Active)
+        );
+    }
+}
+
+#[test]
+fn second_partition_that_leaves_no_majority_is_reported() {
+    let mut run = cluster(VOTE, 5);
+    act(&mut run, Action::Partition(NodeSet::all(3)));
+    write(&mut run, A, 2);
+    wait(&mut run, 1_000);
+    assert_result(&run, 0, "x = 2 is committed", Tone::Decided);
+    act(&mut run, Action::Isolate(NodeId(2)));
+    assert_result(&run, 0, "2 of 5 up here: no majority", Tone::Failed);
+    assert_eq!(
+        lines(&run),
+        ["Blocked. No side of the partition has a quorum."]
+    );
+}
+
+#[test]
+fn votes_that_a_crashed_coordinator_has_not_counted_decide_nothing() {
+    for (setup, result, tone, line) in [
+        (
+            VOTE,
+            "Node 1 crashed while counting",
+            Tone::Failed,
+            "Node 1 crashed before it had counted",
+        ),
+        (
+            PEERS,
+            "x = 2 is committed",
+            Tone::Decided,
+            "counted 4 of 6 votes",
+        ),
+    ] {
+        let mut run = cluster(setup, 6);
+        request_at(&mut run, A, 0, assign(2));
+        while cluster_view(&run).nodes[0].tally.is_none() {
+            run.step_forward();
+        }
+        act(&mut run, Action::Kill(NodeId(0)));
+        wait(&mut run, 1_000);
+        assert_result(&run, 0, result, tone);
+        assert!(lines(&run)[0].contains(line), "{:?}", lines(&run));
+    }
+}
+
+#[test]
+fn two_quorums_for_one_slot_are_a_conflict_that_no_fault_displaces() {
+    let mut run = cluster(
+        (
+            "vote",
+            &[
+                ("mode", "leaderless"),
+                ("threshold", "number"),
+                ("votes", "2"),
+            ],
+        ),
+        5,
+    );
+    request_at(&mut run, A, 0, assign(2));
+    request_at(&mut run, B, 4, assign(3));
+    act(&mut run, Action::Partition(NodeSet::all(2)));
+    wait(&mut run, 500);
+    for action in [Action::HealAll, Action::Kill(NodeId(2))] {
+        act(&mut run, action);
+        assert_result(
+            &run,
+            0,
+            "conflict: x = 3 and x = 2 both committed",
+            Tone::Failed,
+        );
+    }
+}
+
+#[test]
+fn failed_comparison_is_no_success() {
+    let mut run = cluster(("raft", &[]), 3);
+    let swap = Command::CompareAndSwap {
+        key: Key(0),
+        from: Some(7),
+        to: 8,
+    };
+    request_at(&mut run, A, 0, swap);
+    wait(&mut run, 1_000);
+    assert_result(&run, 0, "the comparison failed: not swapped", Tone::Neutral);
+    assert!(lines(&run)[0].starts_with("Not swapped."));
+}
+
+#[test]
+fn peer_that_loses_a_slot_retries_its_own_write() {
+    let mut retries = 0;
+    for pause_ms in [0, 5, 10, 20, 30] {
+        let mut run = cluster(PEERS, 5);
+        request_at(&mut run, A, 0, assign(2));
+        wait(&mut run, pause_ms);
+        request_at(&mut run, B, 4, assign(3));
+        wait(&mut run, 2_000);
+        for note in diagram(&run)
+            .iter()
+            .filter(|row| row.contains("will retry"))
+        {
+            assert!(
+                ["Node 1 will retry x = 2", "Node 5 will retry x = 3"].contains(&note.as_str()),
+                "{note}"
+            );
+            retries += 1;
+        }
+    }
+    assert!(retries > 0);
+}
+
+#[test]
+fn reply_that_arrives_after_its_sender_crashed_says_so() {
+    let mut run = cluster(VOTE, 5);
+    request_at(&mut run, A, 0, assign(2));
+    while run.local_value(NodeId(0), Key(0)) != Some(2) {
+        run.step_forward();
+    }
+    act(&mut run, Action::Kill(NodeId(0)));
+    wait(&mut run, 200);
+    let rows = diagram(&run);
+    let reply = rows.iter().rfind(|row| row.starts_with("ok"));
+    assert!(
+        reply.is_some_and(|reply| reply.contains("sent earlier")),
+        "{rows:?}"
+    );
+}
