@@ -103,7 +103,7 @@ impl StepContext<'_, Raft> {
             self.advance_term(term);
         }
         if !is_term_current {
-            return self.reject_append(leader, snapshot.end, snapshot.end, round);
+            return self.reject_stale_leader(leader, snapshot.end);
         }
         if !self.try_follow(leader, term) {
             return;

@@ -113,7 +113,8 @@ pub enum VoteReason {
 /// The Raft RPCs and their responses.
 ///
 /// The `round` fields carry the leader's heartbeat round. Followers echo it, which confirms
-/// leadership for ReadIndex and lease reads.
+/// leadership for ReadIndex and lease reads. Each term counts its rounds from 1, and round 0
+/// confirms nothing.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     RequestVote {

@@ -188,7 +188,7 @@ impl StepContext<'_, Raft> {
             self.advance_term(term);
         }
         if !is_term_current {
-            return self.reject_append(leader, prev.index, prev.index, round);
+            return self.reject_stale_leader(leader, prev.index);
         }
         if !self.try_follow(leader, term) {
             return;
@@ -222,7 +222,14 @@ impl StepContext<'_, Raft> {
         self.out.send(leader, response);
     }
 
-    pub(super) fn reject_append(
+    /// Rejects a message from an earlier term, without echoing its round. The sender may lead the
+    /// current term by now, and would take that round for one of its new ones.
+    pub(super) fn reject_stale_leader(&mut self, leader: NodeId, prev_log_index: Slot) {
+        let no_round = 0;
+        self.reject_append(leader, prev_log_index, prev_log_index, no_round);
+    }
+
+    fn reject_append(
         &mut self,
         leader: NodeId,
         prev_log_index: Slot,

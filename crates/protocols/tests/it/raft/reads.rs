@@ -109,6 +109,35 @@ fn read_waits_for_commit_in_current_term() {
     }
 }
 
+/// §6.4: only replies to messages that were sent after the read began confirm the leadership.
+#[test]
+fn reply_to_message_from_earlier_term_confirms_no_read() {
+    for is_snapshot in [false, true] {
+        let mut cluster = TestCluster::new(Config {
+            read_mode: ReadMode::ReadIndex,
+            ..Config::with_nodes(3)
+        });
+        cluster.elect(0, &[0, 1, 2]);
+        cluster.submit(0, 1, READ);
+        let (from, to, mut message) = cluster.in_flight[0].clone();
+        if is_snapshot {
+            message = Message::InstallSnapshot {
+                term: cluster.term(0),
+                snapshot: Box::new(cluster.nodes[0].durable.log.snapshot().clone()),
+                round: 1,
+            };
+        }
+        cluster.restart(0);
+        cluster.elect(0, &[0, 1, 2]);
+        cluster.in_flight.push_back((from, to, message));
+        cluster.deliver(&[0, 1, 2]);
+        cluster.submit(0, 2, READ);
+        assert!(!take_answered(&mut cluster), "snapshot: {is_snapshot}");
+        cluster.deliver(&[0, 1, 2]);
+        assert!(take_answered(&mut cluster), "snapshot: {is_snapshot}");
+    }
+}
+
 /// §6.4.1 and §3.10: the target of a transfer may take over at any time, so the leader stops using
 /// leases even if the transfer is aborted.
 #[test]
