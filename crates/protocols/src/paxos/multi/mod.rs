@@ -240,6 +240,9 @@ impl StepContext<'_, MultiPaxos> {
                 applied_end,
             } => self.on_heartbeat(from, ballot, applied_end),
             Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
+            // A late reply may report what a higher ballot chose. If a leader applied that, its
+            // heartbeats would make followers decide its own proposal for the same slot.
+            Message::Decided { .. } if matches!(self.volatile, Volatile::Leader { .. }) => {}
             Message::Decided { snapshot, entries } => {
                 self.learn(from, snapshot.as_deref(), &entries);
             }

@@ -142,15 +142,13 @@ impl StepContext<'_, MultiPaxos> {
         proposal.accepted_by.insert(acceptor);
         let config = &self.config.0;
         let has_quorum = rules::has_accept_quorum(self.out, config, proposal.accepted_by);
-        self.out.report_tallies(|| {
+        self.out.report_tally(|| {
             let (value, votes) = (
                 (ballot, proposal.log_command),
                 (proposal.accepted_by, NodeSet::EMPTY),
             );
             let outcome = Outcome::Committed.when(has_quorum);
-            // The leader may have learned the slot's value by catching up.
-            let is_open = self.durable.log.is_open(slot);
-            is_open.then(|| config.accept_tally(value, slot, votes, outcome))
+            config.accept_tally(value, slot, votes, outcome)
         });
         if !has_quorum {
             return;
@@ -186,8 +184,6 @@ impl StepContext<'_, MultiPaxos> {
         else {
             return;
         };
-        // Drop proposals for slots that were decided by catching up.
-        proposals.retain(|slot, _| !self.durable.log.is_decided(*slot));
         if proposals.is_empty() {
             return;
         }
