@@ -238,6 +238,9 @@ impl StepContext<'_, CoordinatorVote> {
             Message::Commit { term, slot } => self.on_commit(from, term, slot),
             Message::Heartbeat { term, applied_end } => self.on_heartbeat(from, term, applied_end),
             Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
+            // A late reply may report what a later term decided. If a coordinator applied that, its
+            // heartbeats would make backups decide its own proposal for the same slot.
+            Message::Decided { .. } if matches!(self.volatile, Volatile::Coordinator { .. }) => {}
             Message::Decided { snapshot, entries } => {
                 self.learn(from, snapshot.as_deref(), &entries);
             }

@@ -130,8 +130,6 @@ impl StepContext<'_, CoordinatorVote> {
         let Volatile::Coordinator { proposals } = self.volatile else {
             return;
         };
-        // Drop proposals for slots that were decided by catching up.
-        proposals.retain(|proposal| self.durable.log.is_open(proposal.slot));
         if proposals.is_empty() {
             return;
         }
