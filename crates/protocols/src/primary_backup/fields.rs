@@ -70,6 +70,7 @@ impl ListFields for PrimaryBackup {
                 first_slot,
                 entries,
                 commit_index,
+                ..
             } => fields! {
                 "entries[]": "field.entries" => entry_items(first_slot + 1, entries, term_label),
                 "commitIndex": "field.sender_commit_index" => *commit_index,

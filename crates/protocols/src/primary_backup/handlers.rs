@@ -46,10 +46,11 @@ impl StepContext<'_, PrimaryBackup> {
             _ if !self.try_follow(from) => {}
             MessageBody::Heartbeat => self.fetch(),
             MessageBody::Entries {
+                generation,
                 first_slot,
                 entries,
                 commit_index,
-            } => self.on_entries(first_slot, entries, commit_index),
+            } => self.on_entries(from, generation, first_slot, entries, commit_index),
             MessageBody::FullResync(position, log) => self.on_full_resync(from, position, *log),
         }
     }

@@ -180,10 +180,12 @@ pub enum MessageBody {
     /// Requests the entries after the end of the replica's log.
     Fetch {
         last_position: LogPosition,
-        generation: u32,
+        /// `None` asks for the entire log.
+        generation: Option<u32>,
     },
     /// The reply to a fetch.
     Entries {
+        generation: u32,
         first_slot: Slot,
         entries: Vec<Entry>,
         commit_index: Slot,

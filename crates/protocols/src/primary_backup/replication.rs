@@ -22,7 +22,7 @@ impl StepContext<'_, PrimaryBackup> {
     pub(super) fn fetch(&mut self) {
         match self.durable.primary {
             Some(primary) if self.config.is_data_node(self.me) => {
-                let generation = self.durable.log.snapshot().extra;
+                let generation = Some(self.durable.log.snapshot().extra);
                 self.send(
                     primary,
                     MessageBody::Fetch {
@@ -38,7 +38,12 @@ impl StepContext<'_, PrimaryBackup> {
         }
     }
 
-    pub(super) fn on_fetch(&mut self, from: NodeId, position: LogPosition, generation: u32) {
+    pub(super) fn on_fetch(
+        &mut self,
+        from: NodeId,
+        position: LogPosition,
+        generation: Option<u32>,
+    ) {
         let log = &self.durable.log;
         let Role::Primary {
             replicas, degraded, ..
@@ -47,7 +52,7 @@ impl StepContext<'_, PrimaryBackup> {
             return;
         };
         let (replica, (last_term, end)) = (&mut replicas[from.index()], position);
-        if log.term_before(end) == Some(last_term) && log.snapshot().extra == generation {
+        if log.term_before(end) == Some(last_term) && generation == Some(log.snapshot().extra) {
             replica.end = replica.end.max(end);
             replica.fetch_pending = true;
             *degraded &= end < log.end();
@@ -73,6 +78,7 @@ impl StepContext<'_, PrimaryBackup> {
                 replica.fetch_pending = false;
                 let entries = log.entries_from(from).take(MAX_BATCH).cloned().collect();
                 let body = MessageBody::Entries {
+                    generation: log.snapshot().extra,
                     first_slot: from,
                     entries,
                     commit_index,
@@ -154,9 +160,25 @@ impl StepContext<'_, PrimaryBackup> {
             .maybe_compact(commit_index, DEFAULT_COMPACTION_THRESHOLD, self.out);
     }
 
-    pub(super) fn on_entries(&mut self, from: Slot, entries: Vec<Entry>, commit_index: Slot) {
-        if from != self.durable.log.end() {
+    pub(super) fn on_entries(
+        &mut self,
+        primary: NodeId,
+        generation: u32,
+        first_slot: Slot,
+        entries: Vec<Entry>,
+        commit_index: Slot,
+    ) {
+        let log = &self.durable.log;
+        if generation != log.snapshot().extra || first_slot < log.end() {
             return; // Stale or duplicate message.
+        }
+        if first_slot > log.end() {
+            // This node has lost entries that it acknowledged, and the primary does not resend those.
+            let fetch = MessageBody::Fetch {
+                last_position: self.last_position(),
+                generation: None,
+            };
+            return self.send(primary, fetch);
         }
         if self.durable.disk_lost && entries.len() < MAX_BATCH {
             self.durable.disk_lost = false; // A partial batch means that the replica has caught up.
