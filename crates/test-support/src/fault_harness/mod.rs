@@ -1,5 +1,6 @@
 //! Randomized fault injection. No trace is recorded, so tests can afford millions of actions.
 
+mod old_messages;
 mod random_action;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -45,6 +46,12 @@ pub struct FaultHarness<P: Protocol> {
     pub subject_of: fn(&P::Message) -> Option<MessageSubject>,
     /// The first equivocation by a non-Byzantine node.
     pub equivocation: Option<(NodeId, [P::Message; 2])>,
+    /// Describes how a state breaks an invariant of the protocol. Called after every event.
+    pub find_broken_invariant: fn(&World<P>) -> Option<String>,
+    /// The first such description.
+    pub broken_invariant: Option<String>,
+    /// The number of a leader's messages that were replayed after it had been elected again.
+    pub replays_after_reelection: u64,
     /// The first message that each node sent on each subject.
     first_messages: BTreeMap<(NodeId, MessageSubject), P::Message>,
     /// The first request that was both decided and reported to its client as definitely failed.
@@ -159,6 +166,9 @@ impl<P: Inspect> FaultHarness<P> {
             key_count: 1,
             subject_of,
             equivocation: None,
+            find_broken_invariant: |_| None,
+            broken_invariant: None,
+            replays_after_reelection: 0,
             first_messages: BTreeMap::new(),
             rejected_but_decided: None,
             decided: BTreeSet::new(),
@@ -193,6 +203,9 @@ impl<P: Inspect> FaultHarness<P> {
                 self.rejected.insert(id);
                 self.check_outcome(id);
             }
+        }
+        if self.broken_invariant.is_none() {
+            self.broken_invariant = (self.find_broken_invariant)(&self.world);
         }
         let byzantine = self.world.byzantine_nodes();
         for (from, subject, message) in observed.messages {

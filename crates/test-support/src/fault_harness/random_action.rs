@@ -11,7 +11,7 @@ use quorate_sim::action::{Action, LinkOverride};
 use super::{CLIENT_COUNT, FaultHarness};
 
 impl<P: Inspect> FaultHarness<P> {
-    fn random_node(&mut self) -> NodeId {
+    pub(super) fn random_node(&mut self) -> NodeId {
         NodeId(
             self.rng
                 .between(0, u64::from(self.world.protocol.size()) - 1) as u8,
@@ -109,7 +109,7 @@ impl<P: Inspect> FaultHarness<P> {
         }
     }
 
-    fn random_command(&mut self) -> Command {
+    pub(super) fn random_command(&mut self) -> Command {
         let key = match self.key_count {
             1 => Key(0), // Leaves the RNG untouched, which pinned seeds rely on.
             keys => Key(self.rng.between(0, u64::from(keys) - 1) as u8),

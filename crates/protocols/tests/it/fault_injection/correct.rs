@@ -1,7 +1,9 @@
 //! With all rules enabled, no fault sequence violates a property.
 
 use quorate_check::consistency::Consistency;
+use quorate_core::op::Key;
 use quorate_protocols::paxos;
+use quorate_protocols::raft::Raft;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{all_protocols, par_map, scenario_with, tier};
 
@@ -97,6 +99,7 @@ impl Target {
     fn check_outcome(&self, outcome: &Outcome) {
         let run = format!("{}, {}", self.protocol, outcome.description);
         assert!(outcome.violated.is_empty(), "{:?}: {run}", outcome.violated);
+        assert_eq!(outcome.broken_invariant, None, "{run}");
         assert!(!outcome.equivocated, "an honest node equivocated: {run}");
         assert!(
             !outcome.committed_failed_request,
@@ -273,4 +276,81 @@ fn targets() -> Vec<Target> {
 fn correct_protocols_survive_random_faults() {
     let base_seed = tier::base_seed();
     par_map(targets(), |target| target.check(base_seed));
+}
+
+/// The length of a run of the old-message adversary.
+const EPISODES: u32 = 16;
+
+/// The variants in which a node can lead more than once. With five nodes, a deposed leader can keep
+/// a follower.
+#[rustfmt::skip]
+const LEADER_VARIANTS: &[(&str, &[(&str, &str)])] = &[
+    ("raft", &[("nodes", "3"), ("reads", "index")]),
+    ("raft", &[("nodes", "3"), ("reads", "lease")]),
+    ("paxos", &[("nodes", "5"), ("mode", "multi")]),
+    ("vote", &[("nodes", "5"), ("mode", "coordinator")]),
+    ("zab", &[("nodes", "5"), ("reads", "log")]),
+    ("kafka_isr", &[("min_insync_replicas", "2")]),
+    ("primary_backup", &[("required_acks", "1"), ("persistence", "no")]),
+];
+
+fn old_message_targets() -> Vec<Target> {
+    let runs = |quick| Runs {
+        quick,
+        soak: 40 * quick,
+    };
+    let variant = |(protocol, params): (&'static str, &[(&str, &str)]), quick| {
+        let scenario = scenario_with(protocol, params);
+        Target::new(protocol, runs(quick), move |seed| {
+            FaultRun::from_scenario(&scenario, seed).run_with_old_messages(EPISODES)
+        })
+    };
+    let mut targets = vec![
+        Target::new("raft", runs(4), |seed| {
+            let config = any_raft(seed);
+            FaultRun::with_invariants(Raft::new(config), config, seed)
+                .run_with_old_messages(EPISODES)
+        }),
+        Target::new("register", runs(4), |seed| {
+            let register = any_atomic_register(seed);
+            FaultRun::new(register, register, seed)
+                .keys(Key::COUNT)
+                .run_with_old_messages(EPISODES)
+        }),
+        // Each key is decided once, so the runs are short.
+        Target::new("paxos", runs(10), |seed| {
+            single_paxos_run(any_paxos(seed), seed).run_with_old_messages(3)
+        }),
+        variant(("vote", &[("mode", "peer")]), 1),
+        variant(("vote", &[("mode", "leaderless")]), 1),
+    ];
+    targets.extend(LEADER_VARIANTS.iter().map(|&listed| variant(listed, 6)));
+    targets.extend(VARIANTS.iter().map(|&listed| variant(listed, 1)));
+    for protocol in all_protocols().iter().map(|protocol| protocol.id) {
+        if protocol != "python" && targets.iter().all(|target| target.protocol != protocol) {
+            targets.push(variant((protocol, &[]), 1));
+        }
+    }
+    targets
+}
+
+#[test]
+fn correct_protocols_survive_old_messages() {
+    let base_seed = tier::base_seed();
+    par_map(old_message_targets(), |target| {
+        let target = target.progress(|average| average.commits + average.writes > 0.5);
+        target.check(base_seed);
+    });
+}
+
+#[test]
+fn old_messages_arrive_after_their_sender_is_elected_again() {
+    for &(protocol, params) in LEADER_VARIANTS {
+        let scenario = scenario_with(protocol, params);
+        let run = |seed| FaultRun::from_scenario(&scenario, seed).run_with_old_messages(EPISODES);
+        assert!(
+            (0..5).any(|seed| run(seed).replays_after_reelection > 0),
+            "{protocol}"
+        );
+    }
 }

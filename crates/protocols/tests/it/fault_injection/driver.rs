@@ -15,6 +15,8 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::fault_harness::{self, FaultHarness, MessageSubject};
 
+use super::invariants::find_false_acknowledgment;
+
 /// A protocol-specific sequence of faults that makes a rare interleaving likely.
 pub type FaultSequence<P> = fn(&mut FaultHarness<P>, &mut KeyedRng);
 
@@ -50,6 +52,9 @@ pub struct Outcome {
     pub equivocated: bool,
     /// Whether a request was committed although its client received a failure response.
     pub committed_failed_request: bool,
+    pub broken_invariant: Option<String>,
+    /// The number of a leader's messages that were replayed after it had been elected again.
+    pub replays_after_reelection: u64,
     pub consistency: Consistency,
     pub commits: u64,
     pub writes: u64,
@@ -107,6 +112,13 @@ impl<P: Inspect> FaultRun<P> {
                 fault_sequence(&mut self.harness, &mut rng);
             }
         }
+        self.recover()
+    }
+
+    /// Runs episodes of the old-message adversary, and waits for the cluster to recover.
+    pub fn run_with_old_messages(mut self, episodes: u32) -> Outcome {
+        self.assign_byzantine_nodes();
+        self.harness.inject_old_messages(episodes);
         self.recover()
     }
 
@@ -178,6 +190,8 @@ impl<P: Inspect> FaultRun<P> {
             converged,
             equivocated: harness.equivocation.is_some(),
             committed_failed_request: harness.rejected_but_decided.is_some(),
+            broken_invariant: harness.broken_invariant,
+            replays_after_reelection: harness.replays_after_reelection,
             consistency: consistency.verdict(),
             commits: monitor.commits,
             writes: monitor.writes,
@@ -190,7 +204,17 @@ impl FaultRun<AnyProtocol> {
     /// Creates a run of the protocol, parameters and disabled rules of `scenario`.
     pub fn from_scenario(scenario: &Scenario, seed: u64) -> Self {
         let protocol = build_protocol(scenario).expect("the scenario is valid");
-        let mut run = FaultRun::new(protocol, (&scenario.protocol, &scenario.params), seed);
+        FaultRun::with_invariants(protocol, (&scenario.protocol, &scenario.params), seed)
+    }
+
+    /// Creates a run that also checks the protocol's messages and internal state.
+    pub fn with_invariants(
+        protocol: impl Into<AnyProtocol>,
+        config: impl Debug,
+        seed: u64,
+    ) -> Self {
+        let mut run = FaultRun::new(protocol.into(), config, seed);
+        run.harness.find_broken_invariant = find_false_acknowledgment;
         run.harness.subject_of = message_subject;
         run
     }
