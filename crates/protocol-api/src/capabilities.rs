@@ -19,7 +19,8 @@ pub struct Capabilities {
     /// The duration of one clock tick in the model checker, or `None` if safety does not depend on
     /// clocks.
     pub time_unit: Option<Micros>,
-    /// A generous bound on response time if progress is probabilistic or backs off, otherwise zero.
+    /// A generous bound on response time if progress is probabilistic, backs off, or can wait for
+    /// queues and timers that an idle cluster does not have. Otherwise zero.
     pub max_response_time: Micros,
     /// The number of blocks that confirm a request, if the protocol counts blocks instead of votes.
     pub confirmation_depth: Option<u8>,

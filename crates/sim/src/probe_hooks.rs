@@ -37,12 +37,26 @@ impl<P: Protocol> World<P> {
             key: Key(0),
             value: 0,
         };
+        let response_time = self.protocol.capabilities().max_response_time;
         self.client_settings.timeout = if self.protocol.is_retryable(write) {
             self.client_settings.timeout.min(MAX_RETRY_TIMEOUT)
+        } else if response_time > Micros::ZERO {
+            response_time.max(MIN_GIVE_UP_TIMEOUT)
         } else {
             self.client_settings.timeout.max(MIN_GIVE_UP_TIMEOUT)
         };
         self.discard_or_requeue_stale_events();
+    }
+
+    /// Makes every client but `except` forget its requests, whose retries could keep the nodes
+    /// overloaded forever.
+    pub fn shed_load(&mut self, except: Option<ClientId>) {
+        for sim_client in &mut self.clients {
+            if Some(sim_client.client.id) != except {
+                sim_client.client.pending = None;
+                sim_client.client.queued.clear();
+            }
+        }
     }
 
     /// Restricts a client's retries to `nodes`. A pending request is retried at once if that is

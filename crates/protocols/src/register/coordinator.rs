@@ -13,7 +13,7 @@ use super::{
 };
 
 /// The coordinator gives up on an operation after this many timeouts.
-const MAX_ATTEMPTS: u8 = 4;
+pub(super) const MAX_ATTEMPTS: u8 = 4;
 /// The delay before a speculative retry, as a percentage of the timeout.
 const SPECULATION_PERCENT: u64 = 40;
 /// How long late replies can still trigger read repair, as a percentage of the timeout.

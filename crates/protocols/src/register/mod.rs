@@ -45,7 +45,7 @@ mod writes;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
@@ -184,7 +184,12 @@ impl Protocol for Register {
     }
 
     fn capabilities(&self) -> Capabilities {
+        // An attempt can time out, and queue behind every client at the slowest replica. The second
+        // phase restarts the timer, which adds up to one more.
+        let queueing = self.service_time.0 * u64::from(self.slow_factor) * u64::from(MAX_CLIENTS);
+        let attempts = u64::from(coordinator::MAX_ATTEMPTS) + 1;
         Capabilities {
+            max_response_time: Micros(attempts * (self.timeout.0 + queueing)),
             has_service_times: self.service_time > Micros::ZERO,
             is_sharded: self.placement == Placement::Ring && self.replicas < self.nodes,
             ..Capabilities::default()

@@ -19,6 +19,8 @@ use crate::any::AnyProtocol;
 const MIN_TIMEOUT: Micros = Micros::from_millis(12_000);
 /// The wait is at least this multiple of the longest pending timer.
 const TIMEOUT_FACTOR: u64 = 10;
+/// If a lost message costs a whole write, the wait allows for this many writes.
+const WRITE_ATTEMPTS: u64 = 4;
 
 /// Nodes are assumed to have detected failures after this multiple of the longest pending timer.
 const DETECTION_FACTOR: u64 = 4;
@@ -44,8 +46,12 @@ impl TimeScale {
         let remaining = timers.map(|timer| timer.due.saturating_sub(after.now()).0);
         let longest = remaining.max().unwrap_or_default();
         let timeout = MIN_TIMEOUT.max(Micros(longest * TIMEOUT_FACTOR));
+        let mut response_time = before.protocol.capabilities().max_response_time;
+        if !before.protocol.is_retryable(write(Key(0))) {
+            response_time.0 *= WRITE_ATTEMPTS;
+        }
         TimeScale {
-            timeout: timeout.max(before.protocol.capabilities().max_response_time),
+            timeout: timeout.max(response_time),
             detection: Micros(longest * DETECTION_FACTOR),
         }
     }
@@ -126,7 +132,17 @@ impl Rollout {
             // Inapplicable actions are skipped, as in a schedule.
             let _ = world.apply_action(*action, &mut NoopObserver);
         }
-        let TimeScale { timeout, detection } = TimeScale::of(initial, &world);
+        let TimeScale {
+            timeout,
+            mut detection,
+        } = TimeScale::of(initial, &world);
+        let capabilities = world.protocol.capabilities();
+        if capabilities.has_service_times {
+            // A request that times out in a queue has not shown that a quorum is lost, so let the
+            // queues drain first.
+            world.shed_load(what_if.client);
+            detection = detection.max(capabilities.max_response_time);
+        }
         let mut rollout = Rollout {
             deadline: world.now().saturating_add(timeout),
             client: what_if.client.unwrap_or_else(|| world.add_client()),

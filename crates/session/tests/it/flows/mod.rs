@@ -11,5 +11,6 @@ mod rules_tab;
 mod sandbox;
 mod search;
 mod search_worker;
+mod tolerance;
 #[expect(dead_code, reason = "the classroom's tests use the rest")]
 pub mod user;
