@@ -294,7 +294,7 @@ impl Run {
 
     /// Returns the liveness deadline, measured from the last fault. It grows with the client
     /// timeout and the number of nodes that a client may have to try.
-    fn liveness_timeout(&self) -> Micros {
+    pub(crate) fn liveness_timeout(&self) -> Micros {
         const MIN_ATTEMPTS: u64 = 20;
         let attempts = MIN_ATTEMPTS.max(2 * u64::from(self.protocol.size()));
         let client_timeout = self.scenario.clients.timeout;

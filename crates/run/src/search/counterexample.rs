@@ -21,10 +21,11 @@ use super::workload::Case;
 use crate::any::AnyProtocol;
 use crate::{PropertyState, PropertyStatus, Run, open};
 
-/// A response still missing this long after the last step counts as a liveness violation.
-const LIVENESS_TIMEOUT: Micros = Micros::from_millis(90_000);
-/// Interval between checks while waiting for a liveness violation.
-const LIVENESS_POLL_INTERVAL: Micros = Micros::from_millis(1_000);
+/// A replay waits this many of the run's liveness timeouts for a violation, since the request that
+/// goes unanswered may be queued behind others.
+const MAX_LIVENESS_TIMEOUTS: u64 = 3;
+/// The number of checks during that wait.
+const LIVENESS_POLLS: u64 = 90;
 
 /// A sequence of steps that violates a property.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -271,7 +272,7 @@ impl ReplayContext<'_> {
         let mut run = open(scenario).ok()?;
         let mut until = last.saturating_add(Micros(1));
         let timeout = if self.is_liveness {
-            LIVENESS_TIMEOUT
+            Micros(run.liveness_timeout().0 * MAX_LIVENESS_TIMEOUTS)
         } else {
             Micros::ZERO
         };
@@ -292,7 +293,7 @@ impl ReplayContext<'_> {
             if until >= last.saturating_add(timeout) {
                 return None;
             }
-            until = until.saturating_add(LIVENESS_POLL_INTERVAL);
+            until = until.saturating_add(Micros(timeout.0 / LIVENESS_POLLS));
         }
     }
 }

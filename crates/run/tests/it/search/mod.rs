@@ -142,6 +142,27 @@ fn search_finds_majority_of_replies_bug() {
 }
 
 #[test]
+fn liveness_counterexamples_replay_with_any_client_timeout() {
+    for id in ["python-empty-vote", "python-wait-for-all"] {
+        for timeout_ms in [1_500, 9_000, 60_000] {
+            println!("{id}, {timeout_ms} ms");
+            let mut scenario = from_catalog(id);
+            scenario.clients.timeout = millis(timeout_ms);
+            // A client that gives up is never left waiting.
+            scenario
+                .params
+                .insert("retry_writes".to_owned(), ParamValue::switch(true));
+            let (counterexamples, _) = run_search(&SearchJob {
+                max_states: 2_000,
+                ..job(&scenario, Micros::ZERO)
+            });
+            let found = counterexamples.iter().find(|found| found.is_liveness);
+            assert_replays(&scenario, Micros::ZERO, found.expect("a request hangs"));
+        }
+    }
+}
+
+#[test]
 fn search_finds_forgotten_raft_vote() {
     let rule = &["forget_vote"];
     let buggy = two_writers("raft", 3, &[("timers", "staggered")], rule);
