@@ -16,7 +16,8 @@ const OVERFLOW_DURATION: Micros = Micros::from_millis(200);
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct LoadView {
-    /// Requests per second during the last simulated second. `None` at the start of the run.
+    /// Requests per second during the last simulated second, or zero while every client is held up.
+    /// `None` at the start of the run.
     pub rate: Option<u32>,
     /// The rate that would saturate the busiest node, judging by the whole run, but at least `rate`.
     pub capacity: Option<u32>,
@@ -61,12 +62,17 @@ impl LoadView {
                 .last_overflow
                 .is_some_and(|at| load.elapsed.saturating_sub(at) < OVERFLOW_DURATION),
         };
-        let rate = load.recent_throughput.map(round);
+        let stalled = StalledClients::count(clients, sides, shards);
+        let rate = if stalled.total() == clients.len() {
+            Some(0)
+        } else {
+            load.recent_throughput.map(round)
+        };
         let capacity = load.capacity().map(round);
         Some(LoadView {
             rate,
             capacity: capacity.map(|capacity| capacity.max(rate.unwrap_or_default())),
-            stalled: StalledClients::count(clients, sides, shards),
+            stalled,
             nodes: load.nodes.iter().map(node).collect(),
         })
     }

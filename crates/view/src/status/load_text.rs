@@ -24,7 +24,8 @@ pub(super) fn describe_load(load: &LoadView, running: NodeSet) -> LocalizedMsg {
     let details = [
         (on_key > 0).then(|| msg!("status.load.stalled_on_key", count = on_key as u32)),
         (on_node > 0).then(|| msg!("status.load.stalled_on_node", count = on_node as u32)),
-        describe_saturation(load, running),
+        // The percentages cover the last second, so they outlast a fault that stops all requests.
+        describe_saturation(load, running).filter(|_| rate > 0 || on_key + on_node == 0),
         describe_slow_node(load, running),
         overflow,
     ];

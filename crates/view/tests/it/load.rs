@@ -156,9 +156,18 @@ fn rate_falls_to_zero_on_screen_while_every_client_is_held_up() {
         if run.revision() != revision || shown.is_animating() {
             shown = cluster_view(&run);
         }
+        let load = shown.load.as_ref().expect("this is a load test");
+        if load.stalled.total() == shown.clients.len() {
+            assert_eq!(load.rate, Some(0), "at {:?}", run.position().at);
+        }
     }
     assert!(!shown.is_animating());
-    assert_eq!(shown.load.and_then(|load| load.rate), Some(0));
+    let load = shown.load.expect("this is a load test");
+    assert_eq!(
+        (load.rate, load.stalled.total()),
+        (Some(0), shown.clients.len())
+    );
+    assert!(load.nodes.iter().all(|node| node.busy_percent == Some(0)));
 }
 
 #[test]
