@@ -111,6 +111,19 @@ fn vote_from_earlier_term_is_ignored() {
 }
 
 #[test]
+fn rejection_from_earlier_term_is_not_counted() {
+    let mut node = node(1);
+    node.step(Input::Timeout(Timer::Election));
+    node.step(Input::Timeout(Timer::Election));
+    node.receive(2, Message::Reject { term: 2 });
+    node.receive(3, Message::Reject { term: 3 });
+    let Volatile::Candidate { rejected_by, .. } = node.volatile else {
+        panic!("the election is still open");
+    };
+    assert_eq!(rejected_by.len(), 1);
+}
+
+#[test]
 fn node_votes_for_one_candidate_per_term() {
     let mut voter = node(4);
     let request = Message::RequestVote {

@@ -136,7 +136,9 @@ impl StepContext<'_, CoordinatorVote> {
     pub(super) fn on_reject(&mut self, from: NodeId, term: u32) {
         if term > self.durable.current_term {
             self.advance_term(term);
-        } else if let Volatile::Candidate { rejected_by, .. } = self.volatile {
+        } else if term == self.durable.current_term
+            && let Volatile::Candidate { rejected_by, .. } = self.volatile
+        {
             rejected_by.insert(from);
             self.report_election(Outcome::Open);
         }
