@@ -2,6 +2,7 @@
 
 mod cluster_controls;
 mod controls;
+mod hold_notice;
 pub(crate) mod intro;
 mod logo;
 mod menu;
@@ -15,6 +16,7 @@ mod top_bar;
 
 pub(crate) use cluster_controls::ClusterControls;
 pub(crate) use controls::{PlaybackControls, clock_text};
+pub(crate) use hold_notice::HoldNotice;
 pub use logo::{logo, mini_gauge};
 pub(crate) use menu::Menu;
 pub use menu::menu_item;

@@ -6,15 +6,22 @@ use std::time::Duration;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::dom::{
-    expect_node, expect_verdict, find, find_text, locate, run_state, text_of, wait_for_run,
+    expect_node, expect_none, expect_verdict, find, find_text, locate, run_state, text_of,
+    wait_for_frames, wait_for_run,
 };
-use crate::input::{choose, click, click_element, click_node, set_max_speed, write};
+use crate::input::{
+    choose, click, click_element, click_node, set_max_speed, write, write_and_time_out,
+};
 use crate::page::{HEIGHT_PX, Page};
 
-/// Waits until the run has advanced by this much simulated time.
+/// Waits until the run has advanced by this much simulated time, resuming it if it holds.
 async fn play_for(duration: Duration) {
     let end_us = run_state().time_us + duration.as_micros() as u64;
-    wait_for_run("time to pass", |run| run.time_us >= end_us).await;
+    wait_for_run("time to pass", |run| {
+        locate("hold-resume").iter().for_each(click_element);
+        run.time_us >= end_us
+    })
+    .await;
 }
 
 /// Returns the text of the sequence diagram's rows that are entirely in view.
@@ -77,7 +84,7 @@ async fn play_partition_demo(tallies: &[&str]) {
     }
     click("partition-confirm").await;
     write('A', 2, "ok").await;
-    write('B', 3, "failed").await;
+    write_and_time_out('B', 3).await;
     find_text("status-body", "4 of 7").await;
     find_text("second-body", "3 of 7 votes: no majority").await;
     expect_tallies(tallies).await;
@@ -92,7 +99,7 @@ async fn play_partition_demo(tallies: &[&str]) {
 }
 
 #[wasm_bindgen_test]
-async fn write_blocks_in_flow_once_a_majority_is_killed() {
+async fn held_write_fails_if_it_times_out_and_commits_after_a_restart() {
     let _page = Page::open_explore().await;
     click("tool-kill").await;
     for node in [5, 4] {
@@ -103,7 +110,7 @@ async fn write_blocks_in_flow_once_a_majority_is_killed() {
 
     click_node(3).await;
     expect_node(3, "down").await;
-    write('A', 2, "failed").await;
+    write_and_time_out('A', 2).await;
     find_text("status-body", "2 of 5 votes: no majority").await;
     expect_tallies(&["No majority for x = 2"]).await;
     find_text("status-detail", "then write again").await;
@@ -112,9 +119,14 @@ async fn write_blocks_in_flow_once_a_majority_is_killed() {
     click("write-A").await;
     find_text("client-A", "x = 3").await;
     expect_verdict("blocked").await;
+    find_text("hold", "before the timeout").await;
+    let held_at_us = run_state().time_us;
+    wait_for_frames(30).await;
+    assert_eq!(run_state().time_us, held_at_us);
     find_text("status-detail", "To commit x = 3, restart node").await;
     click_node(3).await;
     find_text("client-A", "ok").await;
+    expect_none("hold").await;
 }
 
 #[wasm_bindgen_test]
@@ -139,6 +151,7 @@ async fn partition_and_both_verdicts_stay_in_view() {
         click("partition-confirm").await;
         write('A', 2, "ok").await;
         click("write-B").await;
+        click("hold-time-out").await;
         play_for(Duration::from_secs(30)).await;
 
         find("stage[data-components='1 2 3 4|5 6 7']").await;

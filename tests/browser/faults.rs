@@ -9,6 +9,7 @@ use crate::dom::{
 };
 use crate::input::{
     click, click_node, pause, play_at_max_speed, press, resting_stage, set_max_speed, write,
+    write_and_time_out,
 };
 use crate::page::Page;
 
@@ -130,7 +131,7 @@ async fn drawn_line_partitions_the_cluster_and_only_the_majority_commits(layout:
     }
     expect_components("1 2 3|4 5").await;
     write('A', 2, "ok").await;
-    write('B', 3, "failed").await;
+    write_and_time_out('B', 3).await;
     find("node-3[aria-label*='x = 2']").await;
     find("node-4[aria-label*='x = 1']").await;
 

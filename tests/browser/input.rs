@@ -94,6 +94,13 @@ pub async fn write(client: char, value: u32, outcome: &str) {
     find_text(&card, outcome).await;
 }
 
+/// Makes a write of the leaderless vote that is held, and lets it fail.
+pub async fn write_and_time_out(client: char, value: u32) {
+    write(client, value, "waiting").await;
+    click("hold-time-out").await;
+    find_text(&format!("client-{client}"), "failed").await;
+}
+
 /// Waits until the nodes have stopped sliding, so that their positions can be measured.
 pub async fn resting_stage() -> Stage {
     Stage(find("stage:not([data-sliding])").await)

@@ -176,6 +176,7 @@ impl Controller<'_> {
         // A sandbox is live, so it continues when the page that paused it is closed.
         if self.classroom.page.is_some()
             && self.player.is_idle_sandbox()
+            && self.player.active_run.hold().is_none()
             && self.classroom.figure().is_none()
         {
             self.player.active_run.playing = !self.player.reduced_motion();

@@ -11,9 +11,9 @@ use crate::any::AnyProtocol;
 use crate::tree::Run;
 
 /// How far a forecast looks ahead.
-const HORIZON: Micros = Micros::from_millis(20_000);
+pub(crate) const HORIZON: Micros = Micros::from_millis(20_000);
 /// Limit on the events simulated.
-const MAX_EVENTS: u32 = 20_000;
+pub(crate) const MAX_EVENTS: u32 = 20_000;
 
 /// The next results that a run will produce if no further action is applied.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -24,8 +24,6 @@ pub struct Forecast {
     pub results: Vec<Micros>,
     /// The time of the last result or client timeout, if there is any.
     pub end: Option<Micros>,
-    /// Whether a node gives up on a request that a repair could still rescue.
-    pub gives_up: bool,
 }
 
 /// Collects what happened during one event.
@@ -33,7 +31,6 @@ pub struct Forecast {
 struct ResultObserver {
     response: Option<Response>,
     has_new_leader: bool,
-    has_given_up: bool,
 }
 
 impl Observer<AnyProtocol> for ResultObserver {
@@ -43,7 +40,6 @@ impl Observer<AnyProtocol> for ResultObserver {
 
     fn on_protocol_event(&mut self, _: NodeId, event: ProtocolEvent) {
         self.has_new_leader |= matches!(event, ProtocolEvent::BecameLeader { .. });
-        self.has_given_up |= matches!(event, ProtocolEvent::GaveUp { .. });
     }
 }
 
@@ -66,7 +62,6 @@ impl Run {
             world.step(&mut observer);
             let now = world.now();
             if awaits_responses {
-                forecast.gives_up |= observer.has_given_up;
                 let Some(response) = observer.response else {
                     continue;
                 };
@@ -92,7 +87,6 @@ impl Run {
                 return Forecast {
                     results: vec![now],
                     end: Some(now),
-                    gives_up: false,
                 };
             }
         }

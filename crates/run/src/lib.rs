@@ -11,6 +11,7 @@
 //! - `prospect` says whether a request can still succeed.
 //! - `probe` diagnoses availability by simulating what-if continuations.
 //! - `search` drives the model checker to find replayable counterexamples.
+//! - `standstill` finds the moment from which requests only wait for their timeouts.
 //! - `sweep` runs a scenario with many seeds and aggregates the results.
 //!
 //! What is derived for display is in `quorate-view`, which reads a run and its [`record::Trace`].
@@ -37,6 +38,7 @@ pub mod registry;
 mod replay;
 mod requests;
 pub mod search;
+pub mod standstill;
 pub mod sweep;
 pub mod tallies;
 mod tree;

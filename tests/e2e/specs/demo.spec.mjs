@@ -58,7 +58,7 @@ async function playDemo(page, { activate, addNode, selectNode }) {
   await activate("write-A");
   await activate("write-B");
   await expectBothVerdicts(page);
-  for (const testId of ["status-detail", "step-back", "step-forward", "timeline"]) {
+  for (const testId of ["hold-time-out", "status-detail", "step-back", "step-forward", "timeline"]) {
     await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
   }
 
@@ -121,7 +121,7 @@ test("a live presentation is large, shows its tools on demand and survives a ref
   await page.getByTestId("write-A").click();
   await page.getByTestId("write-B").click();
   await expectBothVerdicts(page);
-  await press(page, " ");
+  await expect(page.getByTestId("hold")).toBeVisible();
 
   const widthShare = async (testId) => (await page.getByTestId(testId).boundingBox()).width / PROJECTOR.width;
   expect(await widthShare("stage")).toBeCloseTo(0.6, 1);
@@ -154,6 +154,7 @@ test("a presentation shows the longest lines of the status in full", async ({ pa
   await press(page, "f", "1", "k", "Escape", "s", "4", "5", "Enter");
   await page.getByTestId("write-A").click();
   await page.getByTestId("write-B").click();
+  await page.getByTestId("hold-time-out").click();
   await expectText(page.getByTestId("status-line"), /(no majority.* (gave up|doesn't know this).*){2}/);
   for (const viewport of [PROJECTOR, LAPTOP, { width: 1024, height: 768 }]) {
     await page.setViewportSize(viewport);

@@ -28,7 +28,7 @@ test.describe("on a phone", () => {
 
       await tap("tool-partition", "node-5", "node-6", "node-7", "partition-confirm");
       await expectPartitions(page, "1 2 3 4|5 6 7");
-      await tap("write-A", "write-B");
+      await tap("write-A", "write-B", "hold-time-out");
       await tap("panel-open", "tab-check");
       const operations = (status) => page.locator(`[data-testid=history-row][data-status=${status}]`);
       await expect(operations(protocol === "vote" ? "failed" : "indeterminate")).toHaveCount(1);
@@ -80,7 +80,9 @@ for (const [protocol, typed] of [["vote", "Majority vote: L"], ["raft", "Raft"],
     await press(page, "5", "6", "7", "Enter");
     await expectPartitions(page, "1 2 3 4|5 6 7");
     await write("A", /x\s=\s2.*ok/);
-    await write("B", protocol === "vote" ? /failed/ : /unknown/);
+    await write("B", /waiting/);
+    await activate(page.getByTestId("hold-time-out"));
+    await expectText(page.getByTestId("client-B"), protocol === "vote" ? /failed/ : /unknown/);
 
     await activate(page.getByTestId("heal"));
     const values = async () => {

@@ -32,6 +32,7 @@ use crate::extension::{Constraints, ScenarioKind};
 use crate::files::OpenedScenario;
 use crate::intro::Intro;
 use crate::playback::Stop;
+use crate::playback::hold::HoldState;
 use crate::playback::narration::CaptionCache;
 use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
@@ -87,6 +88,7 @@ pub struct ActiveRun {
     /// Lower bounds on the playback speed, so that the result of the user's last action appears
     /// soon.
     pub pacing: Pacing,
+    pub(crate) hold_state: HoldState,
     pub(crate) caption_cache: CaptionCache,
     step_rules_cache: StepRulesCache,
     pub panels: PanelData,
@@ -94,7 +96,7 @@ pub struct ActiveRun {
     pub inspector_time: Micros,
     /// Messages in flight.
     pub in_flight: Vec<InFlightMessage>,
-    probe_driver: ProbeDriver,
+    pub(crate) probe_driver: ProbeDriver,
     replay: Option<PendingReplay>,
 
     pub layout: LayoutName,
@@ -128,6 +130,7 @@ impl ActiveRun {
             playing: false,
             requested_stop: None,
             pacing: Pacing::default(),
+            hold_state: HoldState::default(),
             caption_cache: CaptionCache::default(),
             step_rules_cache: StepRulesCache::default(),
             inspector_time: panels.position.at,
@@ -367,6 +370,7 @@ impl ActiveRun {
     /// Undoes the last action in the run.
     pub(crate) fn undo(&mut self) -> Result<(), LocalizedMsg> {
         self.run.undo()?;
+        self.reset_hold();
         self.pacing = Pacing::default();
         // Undo can create a branch. Update the branch list now, so that the next refresh does not
         // announce the branch with a toast.

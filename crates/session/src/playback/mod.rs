@@ -1,5 +1,6 @@
 //! Advances the run in real time.
 
+pub mod hold;
 pub mod narration;
 pub mod pacing;
 pub mod presentation;
@@ -69,6 +70,7 @@ impl Playback {
         let stop = active.next_stop();
         let wait_duration = stop.map_or(Micros::ZERO, |stop| stop.wait);
         let stop = stop.map(|stop| stop.at);
+        let stop = stop.into_iter().chain(active.hold_limit()).min();
         let min_step =
             Micros((wait_duration.0 as f64 * frame_ms.min(SLOW_FRAME_MS) / MAX_WAIT_MS) as u64);
         let factor = active
@@ -82,9 +84,6 @@ impl Playback {
         let has_traffic = !active.in_flight.is_empty();
         let paced_ms = self.speed_control.paced_frame_ms(frame_ms);
         let paced_time = active.pacing.min_time(active.now(), paced_ms);
-        let is_pace_exact = self.speed_control.automatic
-            && self.speed_control.speed != Speed::Max
-            && active.pacing.is_exact(active.now());
         let run = &mut active.run;
         for _ in 0..MAX_SPEED_STEPS {
             let activity = NetworkActivity {
@@ -96,11 +95,7 @@ impl Playback {
             };
             let target = self.speed_control.next_time(frame_ms * factor, activity);
             let target = target.max(run.position().at.saturating_add(min_step));
-            let target = if is_pace_exact {
-                paced_time
-            } else {
-                target.max(paced_time)
-            };
+            let target = target.max(paced_time);
             let target = stop.map_or(target, |stop| target.min(stop));
             let is_reached = run.advance_until(target, deadline);
             if !is_reached || self.speed_control.speed != Speed::Max || deadline.has_passed() {

@@ -1,9 +1,7 @@
 //! Paces playback after an action, so that its result appears within a few seconds.
 //!
 //! The messages right after the action and right before each result are played slowly enough to
-//! follow. The time in between is spent waiting for timeouts, and is played fast. The exception is
-//! the wait before a node gives up on a write. It passes in real time, so that the user can repair
-//! the cluster before the deadline.
+//! follow. The time in between is spent waiting for timeouts, and is played fast.
 
 use quorate_core::ids::Micros;
 use quorate_run::Forecast;
@@ -17,8 +15,6 @@ const LEAD_UP: Micros = Micros::from_millis(300);
 const WATCH_MS: f64 = 2_900.0;
 /// The total real time that the intervals in between take at normal speed.
 const WAIT_MS: f64 = 1_600.0;
-/// The rate at which simulated time passes in real time.
-const REAL_TIME_RATE: f64 = 1_000.0;
 
 /// Lower bounds on the playback speed, for consecutive intervals of simulated time.
 #[derive(Default)]
@@ -31,8 +27,6 @@ struct PacedInterval {
     to: Micros,
     /// Simulated microseconds per real millisecond.
     rate: f64,
-    /// Whether `rate` is also an upper bound.
-    is_exact: bool,
 }
 
 impl Pacing {
@@ -50,29 +44,27 @@ impl Pacing {
         }
         let length = |from: Micros, to: Micros| to.saturating_sub(from).0 as f64;
         let watched_length: f64 = watched.iter().map(|&(from, to)| length(from, to)).sum();
-        let wait_rate = if forecast.gives_up {
-            REAL_TIME_RATE
-        } else {
-            (length(now, end) - watched_length) / WAIT_MS
-        };
+        let wait_rate = (length(now, end) - watched_length) / WAIT_MS;
         let mut intervals = Vec::new();
         for (index, &(from, to)) in watched.iter().enumerate() {
             let rate = length(from, to) / WATCH_MS;
             let next = watched.get(index + 1).map_or(end, |(next, _)| *next);
-            intervals.push(PacedInterval {
-                from,
-                to,
-                rate,
-                is_exact: false,
-            });
+            intervals.push(PacedInterval { from, to, rate });
             intervals.push(PacedInterval {
                 from: to,
                 to: next,
                 rate: wait_rate,
-                is_exact: forecast.gives_up,
             });
         }
         Pacing { intervals }
+    }
+
+    /// Returns the pacing of an interval in which there is nothing to watch.
+    pub(crate) fn waiting(from: Micros, to: Micros) -> Pacing {
+        let rate = to.saturating_sub(from).0 as f64 / WAIT_MS;
+        Pacing {
+            intervals: vec![PacedInterval { from, to, rate }],
+        }
     }
 
     /// Returns the time that playback must at least reach after `frame_ms` real milliseconds.
@@ -81,12 +73,6 @@ impl Pacing {
             let step = Micros((interval.rate * frame_ms).ceil() as u64);
             now.saturating_add(step).min(interval.to)
         })
-    }
-
-    /// Returns whether playback must not pass [`Self::min_time`] either.
-    pub(crate) fn is_exact(&self, now: Micros) -> bool {
-        self.interval_at(now)
-            .is_some_and(|interval| interval.is_exact)
     }
 
     fn interval_at(&self, now: Micros) -> Option<&PacedInterval> {
@@ -115,7 +101,6 @@ mod tests {
             let forecast = Forecast {
                 results: Vec::new(),
                 end: Some(timeout),
-                gives_up: false,
             };
             let elapsed_ms = playback_ms(&Pacing::new(Micros::ZERO, &forecast), timeout);
             assert!((4_400..4_600).contains(&elapsed_ms), "{elapsed_ms}");
@@ -128,7 +113,6 @@ mod tests {
         let forecast = Forecast {
             results: vec![result],
             end: Some(result),
-            gives_up: false,
         };
         let pacing = Pacing::new(Micros::ZERO, &forecast);
         let lead_up_ms =

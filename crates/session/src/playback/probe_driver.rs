@@ -32,6 +32,12 @@ impl ProbeDriver {
         self.probe.is_some() || self.cache_key != Some(run.probe_cache_key())
     }
 
+    /// Probes the state at the cursor, even if the latest result could be reused.
+    pub(crate) fn restart(&mut self, run: &Run) {
+        self.cache_key = Some(run.probe_cache_key());
+        self.probe = Some(run.probe());
+    }
+
     /// Runs the probe for one time slice and returns the latest result.
     pub(crate) fn poll(&mut self, run: &Run, clock: Clock) -> Option<Rc<Diagnosis>> {
         let current_key = run.probe_cache_key();
@@ -44,8 +50,7 @@ impl ProbeDriver {
         }
         // Requests can arrive faster than probes complete, so finish the current probe first.
         if self.probe.is_none() && self.cache_key != Some(current_key) {
-            self.cache_key = Some(current_key);
-            self.probe = Some(run.probe());
+            self.restart(run);
         }
         let slice_len = if run.runs_program() {
             PROGRAM_EVENTS_PER_SLICE

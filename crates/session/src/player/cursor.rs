@@ -13,6 +13,7 @@ impl Player {
     /// Pauses and moves the cursor.
     pub fn seek(&mut self, seek: impl FnOnce(&mut Run)) {
         let active = &mut self.active_run;
+        active.reset_hold();
         active.playing = false;
         seek(&mut active.run);
         active.inspector_time = active.now();

@@ -3,6 +3,7 @@
 use quorate_core::{key, msg};
 
 use super::Player;
+use crate::playback::hold::HoldState;
 use crate::{Intent, ToastKind, playback};
 
 impl Player {
@@ -15,6 +16,13 @@ impl Player {
         }
         if self.playback.advance_slide(frame_ms) {
             return true;
+        }
+        if self.active_run.playing && self.active_run.may_hold() {
+            if self.waits_for_user() {
+                self.active_run.update_hold(self.clock);
+            } else {
+                self.active_run.hold_state = HoldState::Clear;
+            }
         }
         let active = &mut self.active_run;
         if active.playing {

@@ -57,6 +57,7 @@ impl Player {
 
     pub fn redo(&mut self) -> Result<(), LocalizedMsg> {
         if !self.history.redo_switches_run() && self.active_run.run.redo() {
+            self.active_run.reset_hold();
             self.history.record_redo();
             let announcement = Announcement::Text(key!("playback.redo"));
             self.effects.push(BrowserEffect::Announce(announcement));

@@ -23,6 +23,19 @@ impl Player {
         sandbox::is_idle(scenario) && !is_prepared
     }
 
+    /// Returns `true` if playback holds at a blocked request. An embedded page has no tools for a
+    /// repair, and the second run of a comparison may not be blocked.
+    pub(super) fn waits_for_user(&self) -> bool {
+        let active = &self.active_run;
+        self.view != View::Guided
+            && self.embedded().is_none()
+            && active.comparison.second().is_none()
+            && active.constraints.stop.is_none()
+            && !active.is_under_load()
+            && !active.constraints.acts_in_place
+            && (active.what_if.is_some() || self.is_idle_sandbox())
+    }
+
     /// Starts over with another scenario.
     pub fn open_scenario(&mut self, scenario: Rc<Scenario>) {
         let was_untouched = self.is_idle_sandbox() && !self.active_run.is_modified();

@@ -96,7 +96,6 @@ impl Controller<'_> {
             let forecast = Forecast {
                 results: vec![replay.at],
                 end: Some(replay.at),
-                gives_up: false,
             };
             self.player.active_run.pacing = Pacing::new(Micros::ZERO, &forecast);
             self.player.active_run.requested_stop = Some(Stop::at(replay.at));

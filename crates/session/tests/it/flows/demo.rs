@@ -22,9 +22,8 @@ const MAX_INPUTS: u32 = 14;
 const MAX_DEMO_MS: f64 = 40_000.0;
 const MAX_OUTCOME_MS: f64 = 5_000.0;
 const MAX_OUTCOME_WITH_ELECTION_MS: f64 = 8_000.0;
-/// The majority vote gives up on a write, but only after the presenter has had time to rescue it.
-const MAX_GIVE_UP_MS: f64 = 16_000.0;
-const RESCUE_AFTER_MS: f64 = 10_000.0;
+/// Covers an election on the other side, the hold and the timeout.
+const MAX_TIMEOUT_MS: f64 = MAX_OUTCOME_WITH_ELECTION_MS + 2_000.0;
 /// The height of the sequence diagram's rows in a window of 1366 × 650, without header and footer.
 const LAPTOP_DIAGRAM_HEIGHT: f64 = 390.0;
 const OK: Response = Response::Done { value: None };
@@ -77,8 +76,17 @@ impl Presenter {
         self.user.dispatch(intent);
     }
 
+    /// Watches until `condition` holds, and lets blocked requests time out on the way.
     fn watch(&mut self, description: &str, condition: impl Fn(&Session) -> bool) -> f64 {
-        let elapsed_ms = self.user.wait_for(description, condition);
+        let mut elapsed_ms = 0.0;
+        while !condition(&self.user.session) {
+            if self.user.session.active_run().hold().is_some() {
+                self.click(Intent::Play(true));
+            }
+            elapsed_ms += self.user.wait_for(description, |session| {
+                condition(session) || session.active_run().hold().is_some()
+            });
+        }
         self.playback_ms += elapsed_ms;
         elapsed_ms
     }
@@ -119,8 +127,8 @@ impl Presenter {
     /// Returns what a client without a majority sees, and within how many milliseconds.
     fn blocked_outcome(&self) -> (Response, f64) {
         match self.user.session.active_run().panels.protocol.id {
-            "vote" => (Response::Failed, MAX_GIVE_UP_MS),
-            _ => (Response::Indeterminate, MAX_OUTCOME_MS),
+            "vote" => (Response::Failed, MAX_TIMEOUT_MS),
+            _ => (Response::Indeterminate, MAX_TIMEOUT_MS),
         }
     }
 
@@ -275,6 +283,12 @@ fn diagram_keeps_the_partition_and_both_verdicts_in_view() {
                 presenter.click(Intent::Write(presenter.client_on(nodes)));
                 presenter.user.wait_ms(5_000.0);
             }
+            presenter.watch("both outcomes", |session| {
+                cluster(session)
+                    .clients
+                    .iter()
+                    .all(|client| client.pending.is_none())
+            });
             presenter.user.wait_ms(25_000.0);
             let rows = rows_in_view(presenter.user.session.active_run().run());
             // A write that finds no leader gets no votes to count.
@@ -324,10 +338,7 @@ fn concurrent_writes_stay_on_their_sides() {
             cluster(session).clients.iter().all(is_idle)
         });
         let (blocked, limit_ms) = presenter.blocked_outcome();
-        assert!(
-            elapsed_ms <= limit_ms.max(MAX_OUTCOME_WITH_ELECTION_MS),
-            "{protocol}: {elapsed_ms} ms"
-        );
+        assert!(elapsed_ms <= limit_ms, "{protocol}: {elapsed_ms} ms");
         let responses =
             clients.map(|client| Some(presenter.cluster().clients[client.index()].last_result?.1));
         assert_eq!(responses, [Some(blocked), Some(OK)], "{protocol}");
@@ -386,21 +397,6 @@ fn write_blocks_once_a_majority_is_killed() {
             assert!(!status_text(&presenter.user.session).contains("gave up"));
         }
     }
-}
-
-#[test]
-fn presenter_has_time_to_rescue_a_blocked_vote() {
-    let mut presenter = Presenter::open("vote");
-    for node in [2, 3, 4].map(NodeId) {
-        presenter.click(Intent::ApplyAction(Action::Kill(node)));
-    }
-    presenter.click(Intent::Write(ClientId(0)));
-    presenter.user.wait_ms(RESCUE_AFTER_MS);
-    presenter.click(Intent::ApplyAction(Action::Restart(NodeId(2))));
-    let result = |session: &Session| cluster(session).clients[0].last_result;
-    presenter.watch("the outcome", |session| result(session).is_some());
-    let response = result(&presenter.user.session).map(|(_, response)| response);
-    assert_eq!(response, Some(OK), "{}", presenter.context());
 }
 
 /// The minority's votes for its failed writes occupy the slots that the next writes try first.

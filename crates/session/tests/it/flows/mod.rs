@@ -12,5 +12,6 @@ mod sandbox;
 mod search;
 mod search_worker;
 mod tolerance;
+mod unscripted;
 #[expect(dead_code, reason = "the classroom's tests use the rest")]
 pub mod user;

@@ -1,0 +1,223 @@
+//! Finds the moment after which a run has nothing left but retries and timeouts, by simulating a
+//! copy of the world.
+//!
+//! A *result* is a new request, a quorum, an answer or the first election. The standstill comes after
+//! all results. A *detail*, such as one more vote or a replica catching up, precedes it only if that
+//! leaves most of the time until the next timeout, which a repair may need.
+
+use std::collections::BTreeMap;
+
+use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::tally::{Tally, TallyReport};
+use quorate_protocol_api::{MessageBody, ProtocolEvent};
+use quorate_sim::observer::{Observer, SentMessage, SimEvent};
+use quorate_sim::world::World;
+
+use crate::any::AnyProtocol;
+use crate::forecast::{HORIZON, MAX_EVENTS};
+use crate::{Deadline, Fate, Run};
+
+/// The time in which a request reaches a node and gets a round of votes, on the default network.
+const FIRST_ROUND: Micros = Micros::from_millis(240);
+/// How long after a result its consequences are expected.
+const MAX_AFTERMATH: Micros = Micros::from_millis(3_000);
+/// Details may take one part in this many of the time until the next timeout.
+const DETAIL_SHARE: u64 = 3;
+
+/// The moment from which the remaining requests only wait.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Standstill {
+    pub at: Micros,
+    /// When a client or a node gives up on each request, in ascending order.
+    pub timeouts: Vec<(RequestId, Micros)>,
+}
+
+/// A search for the next [`Standstill`], which can be run in slices.
+pub struct StandstillSearch {
+    world: World<AnyProtocol>,
+    progress: Progress,
+    horizon: Micros,
+    events: u32,
+    /// A write can still take effect although its client has given up.
+    has_abandoned_write: bool,
+}
+
+impl StandstillSearch {
+    /// Starts at the cursor, and ignores scheduled actions. The standstill is no earlier than
+    /// `not_before`.
+    pub fn new(run: &Run, not_before: Micros) -> StandstillSearch {
+        let mut progress = Progress {
+            last_result: not_before,
+            ..Progress::default()
+        };
+        for view in run
+            .running_nodes()
+            .iter()
+            .flat_map(|node| run.tallies_of(node))
+        {
+            progress.add_voters(&view.tally);
+        }
+        let latest = run.requests().next_back();
+        let first_round = latest.map(|request| request.invoked_at.saturating_add(FIRST_ROUND));
+        progress.details.extend(first_round);
+        StandstillSearch {
+            world: run.cursor.world.clone(),
+            progress,
+            horizon: not_before.saturating_add(HORIZON),
+            events: 0,
+            has_abandoned_write: run.reported_requests().iter().any(|request| {
+                request.answered.is_some() && request.write_fate() == Some(Fate::Pending)
+            }),
+        }
+    }
+
+    /// Simulates until the search is complete, or returns `false` if `deadline` passes first.
+    pub fn run_until(&mut self, deadline: Deadline) -> bool {
+        while self.needs_next_event() {
+            self.world.step(&mut self.progress);
+            self.events += 1;
+            if deadline.has_passed() {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Returns the result of a complete search, or `None` if every request gets its answer.
+    pub fn standstill(&self) -> Option<Standstill> {
+        let Progress {
+            last_result,
+            details,
+            timeouts,
+            ..
+        } = &self.progress;
+        let next_timeout = timeouts.iter().find(|(_, at)| at > last_result);
+        let share = next_timeout.map(|(_, at)| Micros((at.0 - last_result.0) / DETAIL_SHARE));
+        let limit = last_result.saturating_add(share.unwrap_or(MAX_AFTERMATH));
+        let shown = details.iter().copied().filter(|at| *at <= limit);
+        self.has_unanswered_request().then(|| Standstill {
+            at: shown.fold(*last_result, Micros::max),
+            timeouts: timeouts.clone(),
+        })
+    }
+
+    fn needs_next_event(&self) -> bool {
+        let end = if self.is_client_waiting() {
+            self.horizon
+        } else {
+            self.progress.last_result.saturating_add(MAX_AFTERMATH)
+        };
+        self.has_unanswered_request()
+            && self.events < MAX_EVENTS
+            && self.world.next_event_time().is_some_and(|next| next <= end)
+    }
+
+    fn has_unanswered_request(&self) -> bool {
+        self.has_abandoned_write || !self.progress.timeouts.is_empty() || self.is_client_waiting()
+    }
+
+    fn is_client_waiting(&self) -> bool {
+        let mut clients = self.world.clients.iter();
+        clients.any(|sim_client| sim_client.client.pending.is_some())
+    }
+}
+
+/// Sorts the simulated events into results, details and timeouts.
+#[derive(Default)]
+struct Progress {
+    now: Micros,
+    /// The current event is the expiry of a timer.
+    is_timer: bool,
+    has_elected: bool,
+    /// The voters heard so far, by request, collector and phase. A retry adds none.
+    voters: BTreeMap<(RequestId, NodeId, usize), NodeSet>,
+    last_result: Micros,
+    details: Vec<Micros>,
+    timeouts: Vec<(RequestId, Micros)>,
+}
+
+impl Progress {
+    fn add_result(&mut self) {
+        self.last_result = self.last_result.max(self.now);
+    }
+
+    /// Returns `true` if the tally belongs to a request and has a new voter.
+    fn add_voters(&mut self, tally: &Tally) -> bool {
+        let Some(request) = tally.request else {
+            return false;
+        };
+        let key = (request, tally.collector, tally.phase);
+        let known = self.voters.entry(key).or_insert(NodeSet::EMPTY);
+        let all = known.union(tally.yes).union(tally.no);
+        std::mem::replace(known, all) != all
+    }
+
+    /// Records a timeout if a timer has caused a failure. Returns whether the request has timed out.
+    fn check_timeout(&mut self, id: RequestId, response: Response) -> bool {
+        let is_known = self.timeouts.iter().any(|(other, _)| *other == id);
+        let is_failure = matches!(response, Response::Failed | Response::Indeterminate);
+        let is_new = !is_known && self.is_timer && is_failure;
+        self.timeouts.extend(is_new.then_some((id, self.now)));
+        is_known || is_new
+    }
+}
+
+impl Observer<AnyProtocol> for Progress {
+    fn on_event(&mut self, at: Micros, event: SimEvent<AnyProtocol>) {
+        self.now = at;
+        self.is_timer = matches!(
+            event,
+            SimEvent::TimerFired(..) | SimEvent::ClientTimerFired(_)
+        );
+    }
+
+    fn on_send(&mut self, message: SentMessage<'_, AnyProtocol>) {
+        if let MessageBody::Response { id, response } = *message.body {
+            self.check_timeout(id, response);
+        }
+    }
+
+    fn wants_tallies(&self) -> bool {
+        true
+    }
+
+    fn on_tally(&mut self, _: NodeId, report: TallyReport) {
+        if let TallyReport::Counted(tally) = report
+            && self.add_voters(&tally)
+        {
+            if tally.outcome.is_success() {
+                self.add_result();
+            } else {
+                self.details.push(self.now);
+            }
+        }
+    }
+
+    fn on_protocol_event(&mut self, _: NodeId, event: ProtocolEvent) {
+        match event {
+            // With cut links, leaders can depose each other forever.
+            ProtocolEvent::BecameLeader { .. } if !self.has_elected => {
+                self.has_elected = true;
+                self.add_result();
+            }
+            ProtocolEvent::Decided { .. } | ProtocolEvent::VersionStored { .. } => {
+                self.details.push(self.now);
+            }
+            _ => {}
+        }
+    }
+
+    fn on_request(&mut self, _: RequestId, _: Command) {
+        self.add_result();
+        self.details.push(self.now.saturating_add(FIRST_ROUND));
+    }
+
+    fn on_response(&mut self, id: RequestId, response: Response) {
+        if self.check_timeout(id, response) {
+            self.details.push(self.now);
+        } else {
+            self.add_result();
+        }
+    }
+}

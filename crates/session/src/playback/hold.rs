@@ -1,0 +1,169 @@
+//! Pauses a sandbox while a request is blocked, so that its ending depends on what the user does and
+//! not on how long that takes.
+//!
+//! Playback runs up to the next [`Standstill`] and probes the cluster there, so the advice on screen
+//! is about the very state in which it will be followed.
+
+use quorate_core::ids::Micros;
+use quorate_run::Deadline;
+use quorate_run::probe::Remedy;
+use quorate_run::prospect::prospect;
+use quorate_run::standstill::{Standstill, StandstillSearch};
+use quorate_sim::action::Action;
+use quorate_view::status::Advice;
+
+use super::FRAME_BUDGET_MS;
+use super::pacing::Pacing;
+use crate::{ActiveRun, Clock};
+
+/// A pause that lasts until the user acts or resumes playback.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Hold {
+    /// The simulated time until a blocked request times out. `None` if none will, but a repair can
+    /// still commit a write.
+    pub time_left: Option<Micros>,
+}
+
+#[derive(Default)]
+pub(crate) enum HoldState {
+    /// The user has changed the run or moved its cursor.
+    #[default]
+    Unplanned,
+    Searching(Box<StandstillSearch>),
+    Approaching(Standstill),
+    Probing(Standstill),
+    Holding(Standstill, Hold),
+    /// There is no hold until the user acts again.
+    Clear,
+}
+
+impl ActiveRun {
+    pub fn hold(&self) -> Option<Hold> {
+        match self.hold_state {
+            HoldState::Holding(_, hold) if !self.playing => Some(hold),
+            _ => None,
+        }
+    }
+
+    /// Returns `true` until it is known that playback will not hold before the user's next action.
+    pub fn may_hold(&self) -> bool {
+        !matches!(self.hold_state, HoldState::Clear)
+    }
+
+    /// Forgets the planned hold after the run has changed, and resumes playback if it was held.
+    pub(crate) fn reset_hold(&mut self) {
+        self.playing |= self.hold().is_some();
+        self.hold_state = HoldState::Unplanned;
+    }
+
+    /// Like [`Self::reset_hold`], but keeps time still between the steps of the advice on screen. An
+    /// election in between could discard the write that they are meant to rescue.
+    pub(crate) fn reset_hold_after(&mut self, actions: &[Action]) {
+        let unfinished = match (&self.hold_state, actions) {
+            (HoldState::Holding(standstill, _), [action])
+                if self.panels.cluster.has_leader && self.is_part_of_rescue(*action) =>
+            {
+                Some(standstill.clone())
+            }
+            _ => None,
+        };
+        self.reset_hold();
+        if let Some(standstill) = unfinished {
+            self.hold_state = HoldState::Approaching(standstill);
+        }
+    }
+
+    fn is_part_of_rescue(&self, action: Action) -> bool {
+        let Some(Advice::Rescue {
+            remedy: Remedy::Combined(repair),
+            ..
+        }) = self.panels.status.advice
+        else {
+            return false;
+        };
+        match action {
+            Action::Restart(node) | Action::Resume(node) => repair.candidates.contains(node),
+            Action::HealAll => repair.heal,
+            _ => false,
+        }
+    }
+
+    /// Returns the time that playback must not pass on account of a hold.
+    pub(super) fn hold_limit(&self) -> Option<Micros> {
+        match &self.hold_state {
+            HoldState::Unplanned | HoldState::Clear => None,
+            HoldState::Approaching(standstill) => Some(standstill.at),
+            HoldState::Searching(_) | HoldState::Probing(_) | HoldState::Holding(..) => {
+                Some(self.now())
+            }
+        }
+    }
+
+    /// Moves towards the next hold, or away from the current one. Called in each frame of playback.
+    pub(crate) fn update_hold(&mut self, clock: Clock) {
+        let has_actions_ahead = self.run.cursor().next_action_index < self.run.schedule().len();
+        self.hold_state = match std::mem::take(&mut self.hold_state) {
+            // A clicker has stops of its own.
+            _ if self.requested_stop.is_some() => HoldState::Unplanned,
+            HoldState::Unplanned if !has_actions_ahead => self.start_search(self.now(), clock),
+            HoldState::Searching(search) => continue_search(search, clock),
+            HoldState::Approaching(standstill) if self.now() >= standstill.at => {
+                self.probe_driver.restart(&self.run);
+                HoldState::Probing(standstill)
+            }
+            HoldState::Probing(standstill) if !self.is_probing() => match self.hold_at(&standstill)
+            {
+                Some(hold) => {
+                    self.playing = false;
+                    HoldState::Holding(standstill, hold)
+                }
+                None => self.pass_timeouts(&standstill, clock),
+            },
+            HoldState::Holding(standstill, _) => self.pass_timeouts(&standstill, clock),
+            state => state,
+        };
+    }
+
+    fn start_search(&self, not_before: Micros, clock: Clock) -> HoldState {
+        continue_search(
+            Box::new(StandstillSearch::new(&self.run, not_before)),
+            clock,
+        )
+    }
+
+    fn pass_timeouts(&mut self, standstill: &Standstill, clock: Clock) -> HoldState {
+        match standstill.timeouts.last() {
+            Some(&(_, last)) if last > self.now() => {
+                self.pacing = Pacing::waiting(self.now(), last);
+                self.start_search(last, clock)
+            }
+            _ => HoldState::Clear,
+        }
+    }
+
+    fn hold_at(&self, standstill: &Standstill) -> Option<Hold> {
+        let (run, diagnosis) = (&self.run, self.panels.diagnosis.as_deref()?);
+        let is_blocked = |id| {
+            let waiting = run.request(id).filter(|request| request.answered.is_none());
+            waiting.is_some_and(|request| prospect(run, &request, Some(diagnosis)).is_stuck())
+        };
+        let mut timeouts = standstill.timeouts.iter();
+        let timeout = timeouts.find(|(id, at)| *at > self.now() && is_blocked(*id));
+        let time_left = timeout.map(|(_, at)| at.saturating_sub(self.now()));
+        let has_rescue = diagnosis
+            .outlooks
+            .iter()
+            .any(|outlook| outlook.rescue.is_some());
+        (time_left.is_some() || has_rescue).then_some(Hold { time_left })
+    }
+}
+
+fn continue_search(mut search: Box<StandstillSearch>, clock: Clock) -> HoldState {
+    if search.run_until(Deadline::after(FRAME_BUDGET_MS, clock)) {
+        search
+            .standstill()
+            .map_or(HoldState::Clear, HoldState::Approaching)
+    } else {
+        HoldState::Searching(search)
+    }
+}

@@ -1,0 +1,325 @@
+//! Random demos, as a lecturer who takes suggestions from the room would give them.
+
+use quorate_core::i18n::Lang;
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::op::{RequestId, Response};
+use quorate_run::probe::{Remedy, Repair};
+use quorate_run::{Fate, Run};
+use quorate_session::input::commands::heal_all;
+use quorate_session::playback::speed::Speed;
+use quorate_session::{ActiveRun, Intent, PendingTool, Selection, Session};
+use quorate_sim::action::Action;
+use quorate_sim::rng::{KeyedRng, RngPurpose};
+use quorate_test_support::tier;
+use quorate_view::status::Advice;
+
+use super::user::{TestUser, open_with_query};
+
+const ACTIONS_PER_DEMO: usize = 14;
+/// The simulated time after which a cluster without requests has reacted to an action.
+const SETTLING_TIME: Micros = Micros::from_millis(3_000);
+
+#[derive(Clone, Copy, Debug)]
+enum Sandbox {
+    /// The majority vote with this preset.
+    Vote(&'static str),
+    Protocol(&'static str),
+}
+
+/// The hash of the run and the status at each stop.
+type Transcript = Vec<(u64, String)>;
+
+struct Lecturer {
+    user: TestUser,
+    rng: KeyedRng,
+    /// How long the lecturer talks at each hold.
+    talk_ms: f64,
+    transcript: Transcript,
+}
+
+impl Lecturer {
+    fn open(sandbox: Sandbox, seed: u64, talk_ms: f64) -> Lecturer {
+        let mut user = open_with_query(&[("view", "explore")]);
+        // A clock that has only just started would delay the first update of the panels.
+        user.dispatch(Intent::Play(false));
+        user.wait_ms(1_000.0);
+        user.dispatch(match sandbox {
+            Sandbox::Vote(preset) => Intent::OpenPreset(preset),
+            Sandbox::Protocol(protocol) => Intent::OpenSandbox(protocol),
+        });
+        assert!(user.session.is_idle_sandbox());
+        Lecturer {
+            user,
+            rng: KeyedRng::new(seed, RngPurpose::Command, 0, 0),
+            talk_ms,
+            transcript: Transcript::default(),
+        }
+    }
+
+    /// Checks the screen once playback has settled. Every stop of every demo passes through here.
+    fn check_stop(&self) {
+        let is_held = self.active().hold().is_some();
+        assert!(is_held || self.active().playing, "{}", self.context());
+        if let Some(Advice::Rescue { .. }) = self.active().status().advice {
+            assert!(is_held, "the advice can expire: {}", self.context());
+        }
+    }
+
+    fn improvise(mut self) -> Transcript {
+        let nodes = self.rng.between(3, 6) as u32;
+        self.user.dispatch(Intent::SetParam("nodes", nodes));
+        let speed = self.draw(&mut vec![Speed::Four, Speed::Max, Speed::Max]);
+        self.user.dispatch(Intent::Speed(speed));
+        for _ in 0..ACTIONS_PER_DEMO {
+            match (self.rng.between(0, 5), self.active().status().advice) {
+                (0, _) if self.time_left().is_some() => self.let_time_out(),
+                (1 | 2, Some(Advice::Rescue { id, remedy, .. })) => self.rescue(id, &remedy),
+                (1, Some(Advice::Restore { remedy, .. })) => self.restore(&remedy),
+                _ => self.take_suggestion(),
+            }
+        }
+        self.transcript
+    }
+
+    fn take_suggestion(&mut self) {
+        let cluster = self.active().panels.cluster.clone();
+        let mut nodes: Vec<NodeId> = cluster.nodes.iter().map(|node| node.id).collect();
+        let (node, other) = (self.draw(&mut nodes), self.draw(&mut nodes));
+        let client = self.draw(&mut cluster.clients.iter().map(|client| client.id).collect());
+        match self.rng.between(0, 11) {
+            0..=2 => self.use_tool(PendingTool::Kill, Selection::Node(node)),
+            3 => self.use_tool(PendingTool::Cut, Selection::Link(node.into(), other.into())),
+            4 | 5 => self.act(Action::Partition(NodeSet::EMPTY.with(node).with(other))),
+            6 => self.user.dispatch(Intent::ApplyActions(heal_all(&cluster))),
+            7 if self.active().panels.protocol.supports_read => {
+                self.user.dispatch(Intent::Read(client))
+            }
+            8 => {
+                self.user.dispatch(Intent::Write(client));
+                for _ in 0..self.rng.between(0, 8) {
+                    self.user.dispatch(Intent::StepForward);
+                }
+                self.use_tool(PendingTool::Kill, Selection::Node(node));
+            }
+            _ => self.user.dispatch(Intent::Write(client)),
+        }
+        self.settle();
+    }
+
+    fn let_time_out(&mut self) {
+        let due = self
+            .user
+            .now()
+            .saturating_add(self.time_left().expect("a request is held"));
+        let waiting = self
+            .run()
+            .requests()
+            .filter(|request| request.answered.is_none());
+        let waiting: Vec<RequestId> = waiting.map(|request| request.id).collect();
+        self.user.dispatch(Intent::Play(true));
+        self.settle();
+        let mut answers = waiting
+            .iter()
+            .filter_map(|id| self.run().request(*id)?.answered);
+        let has_timed_out = answers.any(|(at, response)| {
+            at >= due && matches!(response, Response::Failed | Response::Indeterminate)
+        });
+        assert!(has_timed_out, "nothing timed out: {}", self.context());
+    }
+
+    fn rescue(&mut self, id: RequestId, remedy: &Remedy) {
+        self.follow(remedy);
+        let fate_in = |session: &Session| Some(session.active_run().run().fate(id)?.fate);
+        // With cut links, it can take many elections.
+        self.user.wait_for(&self.context(), |session| {
+            fate_in(session) != Some(Fate::Pending) || !session.active_run().playing
+        });
+        let fate = fate_in(&self.user.session);
+        assert_eq!(
+            fate,
+            Some(Fate::Committed),
+            "{remedy:?}: {}",
+            self.context()
+        );
+    }
+
+    fn restore(&mut self, remedy: &Remedy) {
+        self.follow(remedy);
+        let diagnosis = self.active().panels.diagnosis.as_ref();
+        let is_available = diagnosis.is_some_and(|diagnosis| !diagnosis.blocked);
+        assert!(is_available, "{remedy:?}: {}", self.context());
+    }
+
+    /// Follows advice in one of the ways that it allows, with a stop after each click.
+    fn follow(&mut self, remedy: &Remedy) {
+        let repairs = match remedy {
+            Remedy::AnyOf(repairs) => vec![self.draw(&mut repairs.clone())],
+            Remedy::Combined(combined) => {
+                let mut nodes = combined.candidates.iter().collect();
+                let restarts = (0..combined.count).map(|_| Repair::Restart(self.draw(&mut nodes)));
+                let heal = combined.heal.then_some(Repair::HealAll);
+                heal.into_iter().chain(restarts).collect()
+            }
+        };
+        for repair in repairs {
+            match repair {
+                Repair::Restart(node) => self.act(Action::Restart(node)),
+                Repair::Resume(node) => self.act(Action::Resume(node)),
+                Repair::Kill(node) => self.act(Action::Kill(node)),
+                Repair::HealAll => self.act(Action::HealAll),
+                Repair::Heal(endpoint) => self.heal_links_of(endpoint),
+            }
+            self.settle();
+        }
+    }
+
+    fn heal_links_of(&mut self, endpoint: Endpoint) {
+        for link in self.run().cursor().world.network.faults() {
+            let (from, to, both) = (link.from, link.to, false);
+            if [from, to].contains(&endpoint) {
+                self.act(Action::Heal { from, to, both });
+            }
+        }
+    }
+
+    /// Watches until playback holds or the cluster is at rest, and checks that stop.
+    fn settle(&mut self) {
+        let start = self.user.now();
+        self.user
+            .wait_for(&self.context(), |session| has_settled(session, start));
+        if self.active().hold().is_some() {
+            self.user.wait_ms(self.talk_ms);
+        }
+        let status = self.active().status().to_plain_text(Lang::En);
+        self.transcript.push((self.user.hash(), status));
+        self.check_stop();
+    }
+
+    fn act(&mut self, action: Action) {
+        self.user.dispatch(Intent::ApplyAction(action));
+    }
+
+    fn use_tool(&mut self, tool: PendingTool, target: Selection) {
+        for intent in [
+            Intent::ArmTool(tool),
+            Intent::Select(target),
+            Intent::DisarmTool,
+        ] {
+            self.user.dispatch(intent);
+        }
+    }
+
+    /// Removes a random item.
+    fn draw<T>(&mut self, items: &mut Vec<T>) -> T {
+        items.remove(self.rng.between(0, items.len() as u64 - 1) as usize)
+    }
+
+    fn active(&self) -> &ActiveRun {
+        self.user.session.active_run()
+    }
+
+    fn run(&self) -> &Run {
+        self.active().run()
+    }
+
+    fn time_left(&self) -> Option<Micros> {
+        self.active().hold()?.time_left
+    }
+
+    /// Describes the demo for a failure message.
+    fn context(&self) -> String {
+        let (now, schedule) = (self.user.now(), self.run().schedule());
+        let stops = Vec::from_iter(
+            self.transcript
+                .iter()
+                .rev()
+                .take(3)
+                .rev()
+                .map(|(_, status)| status),
+        );
+        format!("at {now:?} after {schedule:?}, with the last stops {stops:#?}")
+    }
+}
+
+fn has_settled(session: &Session, start: Micros) -> bool {
+    let (active, run) = (session.active_run(), session.active_run().run());
+    let last_answer = run
+        .requests()
+        .try_fold(start, |last, request| Some(last.max(request.answered?.0)));
+    let is_at_rest = last_answer.is_some_and(|last| {
+        run.next_event_at().is_none() || active.now() > last.saturating_add(SETTLING_TIME)
+    });
+    let is_shown = active.panels.revision == run.revision() && !active.is_probing();
+    is_shown && (!active.playing || is_at_rest && !active.may_hold())
+}
+
+fn check_demos(sandbox: Sandbox) {
+    for seed in tier::seeds(6, 60) {
+        let [brief, long] =
+            [1_000.0, 120_000.0].map(|talk_ms| Lecturer::open(sandbox, seed, talk_ms).improvise());
+        for (brief, long) in brief.iter().zip(&long) {
+            assert_eq!(brief, long);
+        }
+    }
+    check_both_endings(sandbox);
+}
+
+/// Blocks a write, and applies many faults that change nothing about it before either ending.
+fn check_both_endings(sandbox: Sandbox) {
+    let mut lecturer = Lecturer::open(sandbox, 0, 120_000.0);
+    let leader = lecturer.run().newest_leader().unwrap_or(NodeId(0));
+    let victims = Vec::from_iter(NodeSet::all(5).without(leader).iter().skip(1));
+    for node in &victims {
+        lecturer.act(Action::Kill(*node));
+    }
+    lecturer.user.dispatch(Intent::Write(ClientId(0)));
+    lecturer.settle();
+    let time_left = lecturer.time_left().expect("the write is held");
+    for _ in 0..20 {
+        lecturer.use_tool(
+            PendingTool::Cut,
+            Selection::Link(victims[0].into(), victims[1].into()),
+        );
+        assert!(lecturer.active().playing);
+        lecturer.settle();
+    }
+    assert_eq!(lecturer.time_left(), Some(time_left));
+    let Some(Advice::Rescue { id, remedy, .. }) = lecturer.active().status().advice else {
+        panic!("no advice: {}", lecturer.context());
+    };
+    lecturer.rescue(id, &remedy);
+    lecturer.user.dispatch(Intent::Undo);
+    lecturer.settle();
+    assert_eq!(lecturer.time_left(), Some(time_left));
+    lecturer.let_time_out();
+}
+
+#[test]
+fn leaderless_vote_waits_for_the_lecturer() {
+    check_demos(Sandbox::Vote("leaderless"));
+}
+
+#[test]
+fn coordinator_vote_waits_for_the_lecturer() {
+    check_demos(Sandbox::Vote("coordinator"));
+}
+
+#[test]
+fn peer_vote_waits_for_the_lecturer() {
+    check_demos(Sandbox::Vote("peer"));
+}
+
+#[test]
+fn raft_waits_for_the_lecturer() {
+    check_demos(Sandbox::Protocol("raft"));
+}
+
+#[test]
+fn paxos_waits_for_the_lecturer() {
+    check_demos(Sandbox::Protocol("paxos"));
+}
+
+#[test]
+fn register_waits_for_the_lecturer() {
+    check_demos(Sandbox::Protocol("register"));
+}
