@@ -81,15 +81,14 @@ fn partition_prompt(selected: NodeSet, node_count: usize, lang: Lang) -> Html {
 }
 
 fn tool_prompt(tool: PendingTool, lang: Lang) -> Html {
-    // The kill tool stays armed after each use, and putting it away undoes nothing.
-    let (prompt, dismiss) = match tool {
-        PendingTool::Kill => (key!("tools.choose_node"), key!("tools.done")),
-        PendingTool::Cut => (key!("tools.choose_link"), key!("tools.cancel")),
+    let prompt = match tool {
+        PendingTool::Kill => key!("tools.choose_node"),
+        PendingTool::Cut => key!("tools.choose_link"),
     };
     html! {
         <div class="prompt" data-testid="tool-prompt">
             <span>{ t(lang, prompt) }</span>
-            <Button id="tool-cancel" class="quiet" intent={Intent::DisarmTool}>{ t(lang, dismiss) }</Button>
+            <Button id="tool-cancel" class="quiet" intent={Intent::DisarmTool}>{ t(lang, key!("tools.done")) }</Button>
         </div>
     }
 }

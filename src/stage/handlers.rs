@@ -35,6 +35,8 @@ pub(crate) struct StageHandlers {
     /// Whether dragging draws a lasso. Like every prop, this can be one render old, so the session
     /// decides what a click means.
     pub partitioning: bool,
+    /// A tool is armed, so a click passes through messages.
+    pub has_tool: bool,
     pub drag: Rc<RefCell<Drag>>,
     pub on_intent: Callback<Intent>,
 }
@@ -51,6 +53,7 @@ impl StageHandlers {
 
     fn hit_test(&self, p: Point, tolerance: HitTolerance) -> Option<HitTarget> {
         self.handle.with_message_positions(|positions| {
+            let positions = if self.has_tool { &[] } else { positions };
             hit_test(&self.layout, positions, &self.links, p, tolerance)
         })
     }

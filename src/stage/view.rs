@@ -54,6 +54,9 @@ pub struct StageViewProps {
     pub is_intro: bool,
     /// The user is selecting nodes for a partition.
     pub partitioning: bool,
+    /// The kill or cut tool is armed.
+    #[prop_or_default]
+    pub has_tool: bool,
     /// The progress from 0 to 1 while the nodes slide to new places.
     #[prop_or_default]
     pub slide: Option<f64>,
@@ -123,6 +126,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
         links,
         handle: props.handle.clone(),
         partitioning: props.partitioning,
+        has_tool: props.has_tool,
         drag,
         on_intent: context.on_intent,
     };

@@ -76,7 +76,7 @@ async fn write_blocks_without_a_majority_and_commits_once_it_is_back(layout: Lay
 }
 
 async fn cut_tool_heals_a_link_that_is_cut(layout: LayoutName) {
-    let _page = open_committed_write(layout).await;
+    let _page = open_with_cut_tool(layout).await;
     use_cut_tool(layout, 5).await;
     expect_link_faults(2).await;
     expect_components("1 2 3 4 5").await;
@@ -87,7 +87,7 @@ async fn cut_tool_heals_a_link_that_is_cut(layout: LayoutName) {
 async fn write_behind_cut_links_lacks_votes_until_the_client_tries_another_node(
     layout: LayoutName,
 ) {
-    let _page = open_committed_write(layout).await;
+    let _page = open_with_cut_tool(layout).await;
     for (node, faults) in [(3, 2), (4, 4), (5, 6)] {
         use_cut_tool(layout, node).await;
         expect_link_faults(faults).await;
@@ -159,27 +159,18 @@ async fn heal_repairs_a_partition_and_a_crashed_node_at_once(layout: LayoutName)
     expect_link_faults(0).await;
 }
 
-/// Plays a write, and pauses where no message can be in the way of a click.
-async fn open_committed_write(layout: LayoutName) -> Page {
+/// Plays a write, pauses, and arms the cut tool.
+async fn open_with_cut_tool(layout: LayoutName) -> Page {
     let page = Page::open_single_write(layout).await;
     play_at_max_speed().await;
     expect_verdict("committed").await;
     pause().await;
-    loop {
-        let state = run_state();
-        if state.in_flight == 0 {
-            return page;
-        }
-        press(&["ArrowRight"]);
-        wait_for_run("the next step", |run| run.step > state.step).await;
-    }
+    click("tool-cut").await;
+    page
 }
 
 /// Cuts or heals the link between node 1 and `node`. In Flow, that is the edge into its diamond.
 async fn use_cut_tool(layout: LayoutName, node: u8) {
-    // With a link selected, the tool would apply to that link at once.
-    press(&["Escape"]);
-    click("tool-cut").await;
     find("tool-prompt").await;
     let stage = resting_stage().await;
     if layout == LayoutName::Chart {

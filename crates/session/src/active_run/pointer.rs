@@ -9,7 +9,7 @@ pub enum PointerMode {
     Select,
     /// Adds nodes to one side of a network partition.
     Partition,
-    /// Applies a tool to the node or link that is clicked next.
+    /// Applies a tool to each node or link that is clicked.
     Armed(PendingTool),
 }
 

@@ -7,7 +7,20 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::action::Action;
 use quorate_view::ClusterView;
 
-use crate::Selection;
+use crate::{PendingTool, Selection};
+
+/// Returns what a tool does to `target`, if it applies to it.
+pub(crate) fn tool_action(
+    cluster: &ClusterView,
+    tool: PendingTool,
+    target: Selection,
+) -> Option<Action> {
+    match (tool, target) {
+        (PendingTool::Kill, Selection::Node(node)) => toggle_crash(cluster, node),
+        (PendingTool::Cut, Selection::Link(from, to)) => Some(toggle_link(cluster, from, to)),
+        _ => None,
+    }
+}
 
 /// Kills a node, or restarts it if it is down.
 pub(crate) fn toggle_crash(cluster: &ClusterView, node: NodeId) -> Option<Action> {
@@ -26,7 +39,7 @@ pub(crate) fn toggle_pause(cluster: &ClusterView, node: NodeId) -> Option<Action
 }
 
 /// Cuts a link, or restores it if both directions are cut.
-pub(crate) fn toggle_link(cluster: &ClusterView, from: Endpoint, to: Endpoint) -> Action {
+fn toggle_link(cluster: &ClusterView, from: Endpoint, to: Endpoint) -> Action {
     let is_cut = |a, b| {
         let mut faults = cluster.faults.iter();
         faults.any(|fault| fault.from == a && fault.to == b && fault.cut)

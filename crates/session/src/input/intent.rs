@@ -139,12 +139,12 @@ pub enum Panel {
     Extension(&'static str, usize),
 }
 
-/// A tool that is applied to the nodes or the link that the user selects next.
+/// A tool that is applied to each node or link that the user clicks, until it is dismissed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PendingTool {
-    /// Kills or restarts each node that is clicked. The tool stays active after a click.
+    /// Kills or restarts a node.
     Kill,
-    /// Cuts or heals one link.
+    /// Cuts or heals a link.
     Cut,
 }
 
@@ -200,8 +200,7 @@ pub enum Intent {
     ShowAttempt(AttemptId),
     /// Enters or leaves the mode in which nodes are selected for a partition.
     PartitionMode(bool),
-    /// Activates a tool for the next click, or deactivates it if it is active. If a link is
-    /// selected, the cut tool applies to that link immediately.
+    /// Activates a tool, or deactivates it if it is active.
     ArmTool(PendingTool),
     DisarmTool,
     /// Partitions the selected nodes from the others.

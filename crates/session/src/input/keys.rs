@@ -70,6 +70,10 @@ pub(crate) fn default_binding(
         Selection::Node(node) => Some(node),
         _ => None,
     };
+    let apply_or_arm = |tool| {
+        let action = commands::tool_action(cluster, tool, active.selection);
+        action.map_or(Intent::ArmTool(tool), Intent::ApplyAction)
+    };
     Some(match key {
         " " => Intent::TogglePlay,
         "arrowright" | "pagedown" => Intent::StepForward,
@@ -81,15 +85,12 @@ pub(crate) fn default_binding(
         "a" => Intent::AutoSpeed(!speed_control.automatic),
         "z" if shift => Intent::Redo,
         "z" => Intent::Undo,
-        "k" if node.is_some() => {
-            act_on_node(node.and_then(|node| commands::toggle_crash(cluster, node)))
-        }
-        "k" => Intent::ArmTool(PendingTool::Kill),
+        "k" => apply_or_arm(PendingTool::Kill),
         "p" => act_on_node(node.and_then(|node| commands::toggle_pause(cluster, node))),
         "i" => act_on_node(node.map(Action::Isolate)),
         "s" => Intent::PartitionMode(!is_partitioning),
         "enter" if is_partitioning => Intent::PartitionSelection,
-        "x" => Intent::ArmTool(PendingTool::Cut),
+        "x" => apply_or_arm(PendingTool::Cut),
         "j" => Intent::NextLink { backwards: shift },
         "m" => Intent::NextMessage { backwards: shift },
         "h" => Intent::ApplyActions(commands::heal_all(cluster)),

@@ -20,10 +20,10 @@ impl Player {
     /// partition, a node joins or leaves that side.
     pub fn select(&mut self, selection: Selection) {
         let active = &mut self.active_run;
-        let tool = active.pointer.armed();
-        if let (Some(PendingTool::Kill), Selection::Node(node)) = (tool, selection) {
-            let action = commands::toggle_crash(&active.panels.cluster, node);
-            return self.apply_actions(action.as_slice());
+        let (tool, cluster) = (active.pointer.armed(), &active.panels.cluster);
+        if let Some(action) = tool.and_then(|tool| commands::tool_action(cluster, tool, selection))
+        {
+            return self.apply_actions(&[action]);
         }
         active.selection = match selection {
             _ if !active.pointer.is_partitioning() => selection,
@@ -42,38 +42,20 @@ impl Player {
         self.side_panel.follow_selection(is_inspecting);
         self.effects
             .push(BrowserEffect::Announce(Announcement::Selection));
-        if tool == Some(PendingTool::Cut) {
-            self.use_tool(PendingTool::Cut);
-        }
     }
 
-    /// Activates or deactivates a tool. If a link is selected, the cut tool applies to that link
-    /// immediately.
-    pub fn use_tool(&mut self, tool: PendingTool) {
+    /// Activates a tool, or deactivates it if it is active.
+    pub(crate) fn toggle_tool(&mut self, tool: PendingTool) {
         let active = &mut self.active_run;
-        let is_armed = active.pointer.armed() == Some(tool);
-        if let (PendingTool::Cut, Selection::Link(from, to)) = (tool, active.selection) {
-            let action = commands::toggle_link(&active.panels.cluster, from, to);
-            active.pointer.disarm();
-            self.apply_actions(&[action]);
-            if self.view == View::Present {
-                self.active_run.selection = Selection::Nothing;
-            }
-        } else if is_armed && (tool == PendingTool::Kill || active.selection == Selection::Nothing)
-        {
+        if active.pointer.armed() == Some(tool) {
             active.pointer.disarm();
         } else if self.view == View::Guided {
             // The guided view has no toolbar to show that a tool is active.
             active.pointer.disarm();
             self.toasts.error(msg!("toast.choose_node"));
         } else {
-            if active.pointer.is_partitioning() {
-                active.set_partitioning(false);
-            }
             active.pointer = PointerMode::Armed(tool);
-            if tool == PendingTool::Kill {
-                active.selection = Selection::Nothing;
-            }
+            active.selection = Selection::Nothing;
         }
     }
 
@@ -135,6 +117,8 @@ impl Player {
                     | Action::Restart(_)
                     | Action::Partition(_)
                     | Action::Isolate(_)
+                    | Action::Cut { .. }
+                    | Action::Heal { .. }
                     | Action::HealAll
                     | Action::Admin { .. }
             )

@@ -105,6 +105,8 @@ impl Session {
                     active.selection,
                     backwards,
                 )?;
+                // An armed tool would cut every link on the way.
+                active.pointer.disarm();
                 player.select(link);
             }
             Intent::NextMessage { backwards } => {
@@ -116,7 +118,7 @@ impl Session {
 
             Intent::ApplyAction(action) => player.apply_actions(&[action]),
             Intent::ApplyActions(actions) => player.apply_actions(&actions),
-            Intent::ArmTool(tool) => player.use_tool(tool),
+            Intent::ArmTool(tool) => player.toggle_tool(tool),
             Intent::DisarmTool => active.pointer.disarm(),
             Intent::PartitionMode(enabled) => {
                 active.set_partitioning(enabled);

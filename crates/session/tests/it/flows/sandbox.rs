@@ -140,6 +140,25 @@ fn kill_stays_armed_and_toggles_each_clicked_node() {
 }
 
 #[test]
+fn cut_stays_armed_and_its_button_changes_no_link() {
+    let mut user = open_explore();
+    let link = |node| Intent::Select(Selection::Link(NodeId(0).into(), NodeId(node).into()));
+    user.dispatch(link(4));
+    user.dispatch(Intent::ArmTool(PendingTool::Cut));
+    for node in [1, 2, 3, 2] {
+        user.dispatch(link(node));
+    }
+    user.dispatch(Intent::ArmTool(PendingTool::Cut));
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    let faults = cluster(&user)
+        .faults
+        .iter()
+        .filter(|fault| fault.from == NodeId(0).into());
+    let cut: Vec<NodeId> = faults.filter_map(|fault| fault.to.node()).collect();
+    assert_eq!(cut, [NodeId(1), NodeId(3)]);
+}
+
+#[test]
 fn request_resumes_playback_and_goes_to_selected_node() {
     let mut user = open_explore();
     user.dispatch(Intent::OpenSandbox("register"));
