@@ -119,8 +119,10 @@ pub(super) fn sync_form_controls() {
 /// focused element, the browser or the OS.
 pub fn is_app_shortcut(event: &KeyboardEvent) -> bool {
     let handled = crash::has_panicked() || event.default_prevented();
-    let has_modifier =
-        event.ctrl_key() || event.alt_key() || event.meta_key() || event.is_composing();
+    // Z undoes with or without Ctrl or Cmd.
+    let is_command =
+        (event.ctrl_key() || event.meta_key()) && !event.key().eq_ignore_ascii_case("z");
+    let has_modifier = is_command || event.alt_key() || event.is_composing();
     let target = event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok());

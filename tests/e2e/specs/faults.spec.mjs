@@ -37,6 +37,18 @@ test("nodes can be killed, partitioned and healed with the keyboard alone", asyn
   await expectVerdict(page, "committed");
 });
 
+test("Ctrl+Z and Cmd+Z undo, and redo with Shift", async ({ page }) => {
+  await openPaused(page);
+  await press(page, "2", "k");
+  await expectNodeState(page, 2, "down");
+  for (const modifier of ["Control", "Meta"]) {
+    await press(page, `${modifier}+z`);
+    await expectNodeState(page, 2, "up");
+    await press(page, `${modifier}+Shift+Z`);
+    await expectNodeState(page, 2, "down");
+  }
+});
+
 test("a drawn line cuts every link it crosses, as one undo step", SOAK, async ({ page }) => {
   await page.setViewportSize({ width: 1600, height: 1000 });
   await openPaused(page);
