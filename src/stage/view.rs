@@ -270,6 +270,7 @@ fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>, focus: Focus) ->
         let collectors = sides.map(|side| {
             (
                 cluster.chart_collector(side, focus.into()),
+                cluster.chart_hub(side, focus.into()),
                 cluster.chart_past_phase(side, focus.into()),
             )
         });

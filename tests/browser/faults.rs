@@ -35,6 +35,7 @@ macro_rules! test_in_both_layouts {
 test_in_both_layouts![
     write_commits_and_reaches_every_node,
     write_blocks_without_a_majority_and_commits_once_it_is_back,
+    cut_tool_cuts_three_links_in_a_row_before_the_first_write,
     cut_tool_heals_a_link_that_is_cut,
     write_behind_cut_links_lacks_votes_until_the_client_tries_another_node,
     drawn_line_partitions_the_cluster_and_only_the_majority_commits,
@@ -73,6 +74,24 @@ async fn write_blocks_without_a_majority_and_commits_once_it_is_back(layout: Lay
     click_node(5).await;
     expect_node(5, "up").await;
     expect_verdict("committed").await;
+}
+
+async fn cut_tool_cuts_three_links_in_a_row_before_the_first_write(layout: LayoutName) {
+    let _page = Page::open_sandbox(layout).await;
+    click("tool-cut").await;
+    for (node, faults) in [(3, 2), (4, 4), (5, 6)] {
+        use_cut_tool(layout, node).await;
+        expect_link_faults(faults).await;
+    }
+    click("tool-cut").await;
+    expect_none("tool-prompt").await;
+    expect_link_faults(6).await;
+    if layout == LayoutName::Chart {
+        find_text("stage", "cut: 1–3, 1–4, 1–5").await;
+        find_text("stage .flow-collector", "node 1").await;
+    }
+    click("write-A").await;
+    find("hold-time-out").await;
 }
 
 async fn cut_tool_heals_a_link_that_is_cut(layout: LayoutName) {

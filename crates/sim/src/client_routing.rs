@@ -86,12 +86,17 @@ impl<P: Protocol> World<P> {
         command: Command,
         observer: &mut impl Observer<P>,
     ) {
-        let preferred = self.clients[client.index()].client.preferred_node();
-        let node = node.unwrap_or_else(|| self.reachable_node(client, preferred));
+        let node = node.unwrap_or_else(|| self.next_contact(client));
         self.clients[client.index()]
             .client
             .enqueue_once(command, node);
         self.start_next_request(client, observer);
+    }
+
+    /// Returns the node to which a client sends a request that is not retried and names no node.
+    pub fn next_contact(&self, client: ClientId) -> NodeId {
+        let preferred = self.clients[client.index()].client.preferred_node();
+        self.reachable_node(client, preferred)
     }
 
     /// Returns `preferred` if the client can reach it, and otherwise another node that it can

@@ -98,6 +98,7 @@ fn client_details(run: &Run) -> Vec<ClientDetail> {
         .map(|client| ClientDetail {
             id: client.id,
             default_node: default_node(run, client.id),
+            next_contact: world.next_contact(client.id),
             pending: client
                 .pending
                 .map(|pending| (pending.command, pending.node, pending.attempts)),

@@ -147,6 +147,8 @@ pub struct ClientDetail {
     pub id: ClientId,
     /// The node that the client contacts first in this run.
     pub default_node: NodeId,
+    /// The node that gets its next request, unless there is a leader or the user chooses one.
+    pub next_contact: NodeId,
     /// The pending command, the node last contacted, and the number of attempts.
     pub pending: Option<(Command, NodeId, u32)>,
     /// The number of requests not yet sent.

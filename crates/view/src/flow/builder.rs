@@ -111,7 +111,15 @@ impl<'a> ChartBuilder<'a> {
             leaders.max_by_key(|node| self.cluster.coordinator == Some(*node))
         };
         let collector = self.tally().map(|shown| shown.tally.collector);
-        collector.or_else(contacted).or_else(leader)
+        let presumed = || {
+            self.cluster
+                .presumed_collector(self.side)
+                .filter(|_| self.attempt.is_none())
+        };
+        collector
+            .or_else(contacted)
+            .or_else(leader)
+            .or_else(presumed)
     }
 
     pub(super) fn leads(&self, node: NodeId) -> bool {

@@ -8,6 +8,7 @@
 mod attempts;
 mod builder;
 mod chart;
+mod links;
 mod result;
 mod steps;
 mod text;

@@ -92,10 +92,21 @@ impl ChartBuilder<'_> {
             tone,
             remark: if has_voted {
                 self.vote_remark(node, tally)
+            } else if ask == Passage::Lost && self.has_learned_indirectly(node, tally) {
+                vec![msg!("flow.relayed"), msg!("flow.relayed.short")]
             } else {
                 past_fault.map_or_else(Vec::new, |fault| vec![fault, msg!("flow.missed")])
             },
         }
+    }
+
+    /// Returns whether a node has the decided value although the collector cannot reach it.
+    fn has_learned_indirectly(&self, node: &NodeDetail, tally: &Tally) -> bool {
+        tally.is_decision()
+            && tally.subject.command().is_some_and(Command::is_write)
+            && self.cluster.is_cut(tally.collector.into(), node.id.into())
+            && node.labels.value.is_some()
+            && node.labels.value == self.node(tally.collector).labels.value
     }
 
     /// Names the fault that kept the collector's question from a node, if that has been repaired. A
@@ -109,10 +120,8 @@ impl ChartBuilder<'_> {
         let loss = exchange
             .loss
             .filter(|_| exchange.ask == Passage::Lost && node.status != NodeStatus::Down)?;
-        let link = (tally.collector.into(), node.id.into());
-        let mut faults = self.cluster.faults.iter();
         match loss {
-            LossReason::Cut if !faults.any(|fault| fault.cut && (fault.from, fault.to) == link) => {
+            LossReason::Cut if !self.cluster.is_cut(tally.collector.into(), node.id.into()) => {
                 Some(msg!("flow.was_cut_off"))
             }
             LossReason::ReceiverDown => Some(msg!("flow.was_down")),

@@ -100,9 +100,22 @@ impl ChartLayout {
         let end = self.request_edge(port).end();
         let is_left_of_two = self.ports.len() == 2 && end.x < self.center_x();
         let limit = self.limit(if is_left_of_two { -1.0 } else { 1.0 });
+        (end.y <= self.collector.y).then(|| LabelSlot::beside(end.x, limit, self.above_collector()))
+    }
+
+    /// Returns the place beyond the clients' edges, opposite the label of a request from `port`.
+    pub(crate) fn cuts_label(&self, port: Option<&Port>) -> LabelSlot {
+        let (outermost, direction) = match &self.ports[..] {
+            [left, right] if port == Some(left) => (Some(right), 1.0),
+            ports => (ports.first(), -1.0),
+        };
+        let x = outermost.map_or(self.center_x(), |port| self.request_edge(port).end().x);
+        LabelSlot::beside(x, self.limit(direction), self.above_collector())
+    }
+
+    fn above_collector(&self) -> f64 {
         let top = self.ports.iter().map(|port| port.bounds.bottom());
-        let y = (top.fold(self.bounds.y, f64::max) + end.y) / 2.0;
-        (end.y <= self.collector.y).then(|| LabelSlot::beside(end.x, limit, y))
+        (top.fold(self.bounds.y, f64::max) + self.collector.y) / 2.0
     }
 
     /// Returns the edge that stands for those to the voters on other sides.
@@ -216,7 +229,7 @@ impl StageLayout {
     pub(crate) fn flow_links(&self, flow: &FlowLayout) -> Vec<(Endpoint, Endpoint)> {
         let mut links = Vec::new();
         for chart in &flow.charts {
-            let Some(collector) = chart.collector_node else {
+            let Some(collector) = chart.hub else {
                 continue;
             };
             let voters = chart.nodes.without(collector).iter().map(Endpoint::from);
@@ -233,7 +246,7 @@ impl StageLayout {
     pub(crate) fn link_edges(&self, flow: &FlowLayout, a: Endpoint, b: Endpoint) -> Vec<Route> {
         let from_collector = |(hub, other): (Endpoint, Endpoint)| {
             let chart = flow.chart_of(hub.node()?)?;
-            (chart.collector_node == hub.node()).then_some(())?;
+            (chart.hub == hub.node()).then_some(())?;
             match other {
                 Endpoint::Node(node) if chart.nodes.contains(node) && chart.frame.is_none() => {
                     Some(vec![

@@ -72,6 +72,8 @@ pub struct ChartLayout {
     pub nodes: NodeSet,
     /// The node that fills the collector's box. No place depends on it.
     pub collector_node: Option<NodeId>,
+    /// The node whose links the edges stand for, even while the collector's box is empty.
+    pub(crate) hub: Option<NodeId>,
     /// The nodes without data, such as a controller. They have edges only in an election.
     pub(crate) bystanders: NodeSet,
     /// The client whose request is shown.
@@ -135,6 +137,7 @@ impl StageLayout {
         let bystanders: NodeSet = without_data.map(|node| node.id).collect();
         for chart in self.flow.iter_mut().flat_map(|flow| &mut flow.charts) {
             chart.collector_node = cluster.chart_collector(chart.side, focus);
+            chart.hub = cluster.chart_hub(chart.side, focus);
             chart.bystanders = bystanders;
             chart.client = cluster.chart_client(chart.side, focus);
             chart.past_phase = cluster.chart_past_phase(chart.side, focus);
@@ -190,6 +193,7 @@ impl StageLayout {
                 side,
                 nodes: self.sides[side].nodes,
                 collector_node: None,
+                hub: None,
                 bystanders: NodeSet::EMPTY,
                 client: None,
                 is_count_shared: false,

@@ -22,6 +22,9 @@ impl ChartPainter<'_> {
                 .iter()
                 .flat_map(|request| self.client_labels(request)),
         );
+        let cuts = self.nodes.cluster.describe_cuts(places.side);
+        let slot = places.cuts_label(self.request_port());
+        labels.extend(self.label(&cuts, slot, LABEL_SIZE, ColorToken::Danger));
         if chart.cut_off > 0 {
             let count = chart.cut_off;
             let wordings = [

@@ -175,7 +175,7 @@ impl ChartPainter<'_> {
     }
 
     fn collector(&self) -> Option<Endpoint> {
-        self.chart.collector.node.map(Endpoint::from)
+        self.places.hub.map(Endpoint::from)
     }
 
     fn add_client_edges(&self, edges: &mut Edges, port: &Port) {
@@ -187,11 +187,11 @@ impl ChartPainter<'_> {
         let used = Stroke::Used(ColorToken::Client);
         match request.map(|request| request.request) {
             _ if request.is_some_and(|request| request.other_recipient.is_some()) => {}
-            Some(Passage::Delivered) => edges.arrow(&route, used),
-            Some(Passage::Lost) => edges.lost(&route, MARK_DISTANCE, used),
             _ if fault.is_some_and(|fault| fault.cut) => {
                 edges.cut(&route, route.prefix(route.length() - MARK_DISTANCE).end());
             }
+            Some(Passage::Delivered) => edges.arrow(&route, used),
+            Some(Passage::Lost) => edges.lost(&route, MARK_DISTANCE, used),
             // The collector may never have served another client.
             None if !self.chart.is_at_rest => {}
             _ => edges.arrow(&route, Stroke::Rest),

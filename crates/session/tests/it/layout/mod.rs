@@ -135,6 +135,34 @@ fn both_verdicts_stay_on_the_stage_and_are_legible_on_a_projector() {
     }
 }
 
+#[test]
+fn flowchart_names_every_cut_and_marks_a_value_that_went_around_one() {
+    let labels = |demo: &Demo, area: DrawingArea| {
+        let cluster = cluster_view(&demo.run);
+        let layout = area.layout(&cluster, LayoutName::Chart);
+        let stage = RenderedStage::new(&demo.run, &cluster, &layout, Lang::En);
+        let labels = stage.groups.iter().flat_map(texts).map(|(text, _)| text);
+        labels.collect::<Vec<_>>().join("|").replace('\u{a0}', " ")
+    };
+    for nodes in [5, 31] {
+        let mut demo = Demo::open("vote", nodes).expect("the vote allows this size");
+        for (from, to, both) in [(0, 4, true), (1, 2, false)] {
+            let (from, to) = (NodeId(from).into(), NodeId(to).into());
+            demo.act(Action::Cut { from, to, both });
+        }
+        for area in [LAPTOP, PROJECTOR, PHONE] {
+            let labels = labels(&demo, area);
+            assert!(labels.contains("cut: 1–5, 2→3"), "{labels}");
+        }
+        demo.write(0);
+        demo.wait(3_000);
+        let labels = labels(&demo, LAPTOP);
+        assert!(labels.contains("cut: 1–5, 2→3"), "{labels}");
+        // Small diamonds have no room for remarks.
+        assert_eq!(labels.contains("told by others"), nodes == 5, "{labels}");
+    }
+}
+
 fn assert_legible(stage: &RenderedStage, scale: f64) {
     for group in &stage.groups {
         let is_card = matches!(group.kind, GroupKind::Quorum | GroupKind::Tally);
