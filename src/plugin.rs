@@ -79,8 +79,6 @@ pub struct Links {
     /// Prepared runs, offered in the Explore view.
     pub examples: Option<Link>,
     pub search: Option<Link>,
-    /// The explanation that the intro offers.
-    pub explanation: Option<Link>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -109,7 +107,6 @@ impl Default for Links {
             sections: vec![Link::explore()],
             examples: None,
             search: None,
-            explanation: None,
         }
     }
 }

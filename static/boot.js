@@ -71,7 +71,7 @@ if (self.document) {
     if (data === "slide:start") window.focus();
     if (data === "slide:stop") parent.focus();
   });
-  // The loading placeholder looks like the first-visit intro, so it does not suit links, embedded
+  // The loading placeholder looks like a first visit, so it does not suit links, embedded
   // pages or returning users.
   const hasSavedState = () => {
     try {

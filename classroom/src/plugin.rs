@@ -15,7 +15,6 @@ use crate::homework::state::progress::ProgressIntent;
 use crate::lecture::state::SlideIntent;
 use crate::lecture::state::store::LectureIntent;
 use crate::library::state::LibraryIntent;
-use crate::overlap::state::IntersectionIntent;
 use crate::practice::state::Practice;
 use crate::{
     articles, doors, editor, experiments, figure, homework, lecture, lesson, library, overlap,
@@ -42,11 +41,6 @@ pub fn links() -> Links {
             id: "library",
             label: key!("bar.search"),
             intent: LibraryIntent::Open.into(),
-        }),
-        explanation: Some(Link {
-            id: "intro-explain",
-            label: key!("intersection.why_three"),
-            intent: IntersectionIntent::OpenTutorial.into(),
         }),
     }
 }

@@ -6,12 +6,9 @@ use std::path::Path;
 use std::{env, fs};
 
 const SCENARIOS: &str = "../../static/scenarios";
-/// The scenario of the web app's first screen, which cannot wait for a download.
-const INTRO_ID: &str = "raft-basic";
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={SCENARIOS}");
-    println!("cargo::rustc-env=INTRO_SCENARIO_ID={INTRO_ID}");
     let files = fs::read_dir(SCENARIOS)?.map(|entry| Ok(entry?.path()));
     let mut paths = files.collect::<std::io::Result<Vec<_>>>()?;
     paths.retain(|path| {
@@ -29,7 +26,7 @@ fn main() -> Result<(), Box<dyn Error>> {
             serde_json::from_str(&text).map_err(|error| format!("{id}.json: {error}"))?;
         let protocol = file["protocol"].as_str();
         let protocol = protocol.ok_or_else(|| format!("{id}.json names no protocol"))?;
-        let embedded = (embeds_all || id == INTRO_ID).then_some(text);
+        let embedded = embeds_all.then_some(text);
         writeln!(
             entries,
             "BuiltInScenario {{ id: {id:?}, protocol: {protocol:?}, embedded: {embedded:?} }},"

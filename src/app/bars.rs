@@ -15,7 +15,7 @@ use super::App;
 use crate::browser::clipboard;
 use crate::context::Button;
 use crate::plugin::Slot;
-use crate::shell::{ClusterControls, Menu, Toolbar, TopBar, layout_switcher};
+use crate::shell::{ClusterControls, Menu, Toolbar, TopBar, layout_switcher, reads_button};
 use crate::stage::compare::SideScope;
 use crate::widgets::CopyMermaid;
 use crate::widgets::icons::{Icon, outline_icon};
@@ -28,10 +28,8 @@ impl App {
         }
         let active = session.active_run();
         let chrome = active.constraints.chrome;
-        let section = chrome
-            .section
-            .or(active.intro.is_none().then_some(view.id()));
-        let has_run = active.intro.is_none() && !chrome.replaces_run;
+        let section = chrome.section.unwrap_or(view.id());
+        let has_run = !chrome.replaces_run;
         let has_controls = has_run && view == View::Explore;
         let examples = self.links.examples.clone().filter(|_| has_controls);
         html! {
@@ -109,6 +107,9 @@ impl App {
         html! {
             <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()} node_count={cluster.nodes.len()}>
                 <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
+                if is_exploring && !active.panels.protocol.supports_read && active.program().is_none() && session.is_idle_sandbox() {
+                    { reads_button("try-reads", &self.context()) }
+                }
                 if is_exploring && active.layout == LayoutName::Chart && cluster.flow.is_some() {
                     <CopyMermaid id="flow-copy" on_copy={self.copy_flowchart()} />
                 }

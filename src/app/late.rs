@@ -1,4 +1,4 @@
-//! The code that neither the intro nor the stage of a run needs. A release build downloads it after
+//! The code that the stage of a run does not need. A release build downloads it after
 //! its first screen, and leaves what it renders out of the page until then.
 
 use std::error::Error;

@@ -51,9 +51,7 @@ impl App {
         if self.parent.is_some() {
             return;
         }
-        let Some(saved) = self.session.save_state(self.presentation.start_ms) else {
-            return clear_saved_state();
-        };
+        let saved = self.session.save_state(self.presentation.start_ms);
         if let (Some(storage), Ok(saved)) = (storage(), serde_json::to_string(&saved)) {
             let _ = storage.set_item(SAVED_STATE_KEY, &saved);
         }

@@ -9,7 +9,7 @@ use super::App;
 use super::compare::describe_differences;
 use crate::context::{AppContext, Button};
 use crate::plugin::Slot;
-use crate::shell::{intro, replica_bar};
+use crate::shell::{hint_bar, replica_bar};
 use crate::stage::compare::SideScope;
 use crate::stage::{ClientRequests, StageHandle, StageView};
 
@@ -54,7 +54,6 @@ impl App {
         let session = &self.session;
         let run = self.run_attributes();
         let view = session.view();
-        let intro_prompt = session.intro_prompt();
         let replaces_run = session.active_run().constraints.chrome.replaces_run;
         let class = classes!(
             "app",
@@ -63,15 +62,6 @@ impl App {
                 .then_some("pointer-active"),
             session.presentation().blacked_out.then_some("blacked-out"),
             self.plugin().map(|plugin| (plugin.classes)(session)),
-            intro_prompt.is_some().then_some("with-intro"),
-            intro_prompt
-                .as_ref()
-                .is_some_and(|prompt| prompt.shows_click_hint)
-                .then_some("click-hint"),
-            intro_prompt
-                .as_ref()
-                .is_some_and(|prompt| prompt.shows_partition_hint)
-                .then_some("partition-hint"),
         );
         html! {
             <div {class} data-view={view.id()} data-testid="run" data-has-all-content={session.has_all_content().to_string()} data-hash={run.hash} data-step={run.step}
@@ -84,12 +74,10 @@ impl App {
                     if view == View::Explore { { replica_bar(session.active_run(), &self.context()) } }
                     { self.caption_area() }
                     { self.slot(Slot::Stage, self.stages()) }
-                    if intro_prompt.is_none() { { self.late(|tools| tools.panels) } }
+                    { self.late(|tools| tools.panels) }
                 </main>
                 if replaces_run {
                     { self.slot(Slot::Page, Html::default()) }
-                } else if let Some(prompt) = intro_prompt {
-                    { intro::intro_footer(session, &prompt, self.links.explanation.as_ref(), &self.context()) }
                 } else {
                     { self.status_bar() }
                 }
@@ -183,7 +171,7 @@ impl App {
             supports_read: panels.protocol.supports_read,
         });
         html! {
-            <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout} is_intro={active.intro.is_some()}
+            <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout}
                 selection={active.selection} partitioning={active.pointer.is_partitioning()} {requests} has_action_bar={self.parent.is_some()}
                 shown_attempt={active.shown_attempt} selected_key={active.selected_key} has_tool={active.pointer.armed().is_some()}
                 played_node={chrome.played_node} incoming_message={chrome.incoming_message}
@@ -199,6 +187,10 @@ impl App {
             Slot::Captions,
             html! { <>{ self.file_caption() }{ self.search_caption() }</> },
         );
-        html! { <div class="captions" role="group" tabindex="0" aria-label={label}>{ captions }</div> }
+        let hint = self
+            .session
+            .hint()
+            .map(|hint| hint_bar(hint, &self.context()));
+        html! { <div class="captions" role="group" tabindex="0" aria-label={label}>{ captions }{ hint }</div> }
     }
 }

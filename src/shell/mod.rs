@@ -2,8 +2,8 @@
 
 mod cluster_controls;
 mod controls;
+mod hint_bar;
 mod hold_notice;
-pub(crate) mod intro;
 mod logo;
 mod menu;
 mod replay_progress;
@@ -16,6 +16,7 @@ mod top_bar;
 
 pub(crate) use cluster_controls::ClusterControls;
 pub(crate) use controls::{PlaybackControls, clock_text};
+pub(crate) use hint_bar::{hint_bar, reads_button};
 pub(crate) use hold_notice::HoldNotice;
 pub use logo::{logo, mini_gauge};
 pub(crate) use menu::Menu;

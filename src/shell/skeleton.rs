@@ -2,7 +2,8 @@
 //! renders it without text, so that it suits every language, and fails if `index.html` is out of
 //! date.
 
-use quorate_session::{ActiveRun, Selection, intro};
+use quorate_session::active_run::sandbox::{self, DEFAULT_LAYOUT, DEFAULT_PROTOCOL};
+use quorate_session::{ActiveRun, Selection};
 use yew::prelude::*;
 
 use super::logo;
@@ -10,14 +11,17 @@ use crate::stage::{StageHandle, StageView};
 
 #[component]
 pub fn Skeleton() -> Html {
-    let ActiveRun { panels, layout, .. } = intro::open();
+    let ActiveRun { panels, .. } = ActiveRun::open(sandbox::scenario(DEFAULT_PROTOCOL));
     html! {
-        <div class="app skeleton with-intro" data-view="learn" aria-hidden="true">
+        <div class="app skeleton" data-view="explore" aria-hidden="true">
             <header class="top-bar"><h1 class="brand">{ logo() }<span>{ "Quorate" }</span></h1></header>
             <main class="workspace">
-                <StageView handle={StageHandle::default()} cluster={panels.cluster} selection={Selection::Nothing} {layout}
-                    is_intro=true partitioning=false reduced_motion=true />
+                <div class="tools" />
+                <div class="captions"><div class="hint-bar" /></div>
+                <StageView handle={StageHandle::default()} cluster={panels.cluster} selection={Selection::Nothing} layout={DEFAULT_LAYOUT}
+                    partitioning=false reduced_motion=true />
             </main>
+            <div class="status-bar"><div class="status-line" /><div class="timeline-bar" /></div>
         </div>
     }
 }

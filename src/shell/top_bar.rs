@@ -16,10 +16,10 @@ use crate::widgets::icons::{Icon, outline_icon};
 pub(crate) struct TopBarProps {
     pub links: Links,
     /// The id of the link to the section that the user is in.
-    pub section: Option<&'static str>,
+    pub section: &'static str,
     /// The link to prepared runs, where it is offered.
     pub examples: Option<Link>,
-    /// The user's run is on screen, as opposed to the intro or a page of text.
+    /// The user's run is on screen, as opposed to a page of text.
     pub has_run: bool,
     pub badge: Option<Badge>,
     pub menu: Html,
@@ -32,7 +32,7 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
     let context = use_app_context();
     let section = |link: &Link| {
         html! {
-            <Button key={link.id} id={link.id} intent={link.intent.clone()} pressed={props.section == Some(link.id)}>{ context.t(link.label) }</Button>
+            <Button key={link.id} id={link.id} intent={link.intent.clone()} pressed={props.section == link.id}>{ context.t(link.label) }</Button>
         }
     };
     html! {
@@ -40,7 +40,7 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
             <a class="skip-link" href="#stage-area">{ context.t(key!("header.skip")) }</a>
             // The label remains when a narrow screen hides the button.
             <h1 class="brand" aria-label="Quorate">
-                <Button id="home" class="quiet" intent={Intent::ShowIntro} hint={context.t(key!("bar.home"))}>{ logo() }<span>{ "Quorate" }</span></Button>
+                <Button id="home" class="quiet" intent={Intent::GoHome} hint={context.t(key!("bar.home"))}>{ logo() }<span>{ "Quorate" }</span></Button>
             </h1>
             <nav class="segmented-control sections" aria-label={context.t(key!("bar.views"))}>
                 { for props.links.sections.iter().map(section) }

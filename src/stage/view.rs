@@ -32,10 +32,8 @@ use super::svg::ShapeGroups;
 use crate::browser::canvas::{Palette, Surface};
 use crate::context::use_app_context;
 
-/// The assumed size of the intro stage before it is measured, based on a small laptop.
-const DEFAULT_INTRO_SIZE: (f64, f64) = (1366.0, 650.0);
-/// The assumed size of the stage beside a card.
-const DEFAULT_SIZE: (f64, f64) = (1020.0, 541.0);
+/// The assumed size of the stage before it is measured: that of a first visit on a small laptop.
+const DEFAULT_SIZE: (f64, f64) = (888.0, 431.0);
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct StageViewProps {
@@ -49,9 +47,6 @@ pub struct StageViewProps {
     /// The key whose replicas are outlined.
     #[prop_or_default]
     pub selected_key: Option<Key>,
-    /// Show only each node's value, as in the intro.
-    #[prop_or_default]
-    pub is_intro: bool,
     /// The user is selecting nodes for a partition.
     pub partitioning: bool,
     /// The kill or cut tool is armed.
@@ -241,17 +236,10 @@ pub fn StageView(props: &StageViewProps) -> Html {
 #[hook]
 fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>, focus: Focus) -> Rc<StageLayout> {
     let cluster = &props.cluster;
-    let (arrangement, default_size) = if props.is_intro {
-        (Arrangement::Intro, DEFAULT_INTRO_SIZE)
-    } else {
-        (
-            Arrangement::from_layout(props.layout, cluster.coordinator),
-            DEFAULT_SIZE,
-        )
-    };
+    let arrangement = Arrangement::from_layout(props.layout, cluster.coordinator);
     // An iframe on an upcoming slide has zero size, and browsers may report its real size late.
     let size = size.filter(|(width, height)| *width > 0.0 && *height > 0.0);
-    let (width, height) = size.unwrap_or(default_size);
+    let (width, height) = size.unwrap_or(DEFAULT_SIZE);
     let has_buttons = props.requests.is_some();
     let settled = props.reduced_motion || props.paused;
     let members = (

@@ -56,6 +56,21 @@ async fn expect_tallies(labels: &[&str]) {
 }
 
 #[wasm_bindgen_test]
+async fn first_visit_plays_a_write_in_flow_with_one_hint_at_a_time() {
+    let _page = Page::open("").await;
+    find("stage .flow-collector").await;
+    expect_tallies(&["x = 1 is committed"]).await;
+    find_text("hint", "Press Write").await;
+    write('A', 2, "ok").await;
+    find_text("hint", "Kill a node").await;
+    assert_eq!(locate("hint").len(), 1);
+    click("hint-dismiss").await;
+    expect_none("hint").await;
+    click("try-reads").await;
+    find("read-A").await;
+}
+
+#[wasm_bindgen_test]
 async fn majority_commits_minority_blocks_and_nodes_converge_in_flow() {
     let _page = Page::open_explore().await;
     find("layout-chart[aria-pressed=true]").await;

@@ -33,7 +33,6 @@ const STYLES: &str = concat!(
     include_str!("../../static/styles/stage.css"),
     include_str!("../../static/styles/timeline.css"),
     include_str!("../../static/styles/dialogs.css"),
-    include_str!("../../static/styles/intro.css"),
 );
 
 pub const HEIGHT_PX: f64 = 650.0;
@@ -61,10 +60,9 @@ pub fn mount(root: &Element) -> AppHandle<App> {
 pub struct Page;
 
 impl Page {
-    /// Goes from the intro to the sandbox, an idle majority vote of five nodes.
+    /// Opens the sandbox, an idle majority vote of five nodes.
     pub async fn open_explore() -> Page {
-        let page = Page::open("").await;
-        click("explore").await;
+        let page = Page::open("?view=explore").await;
         find("write-A").await;
         page
     }

@@ -57,9 +57,9 @@ const systemScene = (id) =>
   });
 
 const VIEW_SCENES = {
-  intro: async (page, capture) => {
+  home: async (page, capture) => {
     await page.goto("./");
-    await page.getByTestId("intro-caption").waitFor();
+    await page.getByTestId("hint").waitFor();
     await capture();
   },
   vote: runScene(),

@@ -71,16 +71,16 @@ pub const WASM_OPT_LEVEL_3: &[Metric] = &[
 /// The release build, as measured by `tests/e2e/measure.mjs`.
 #[rustfmt::skip]
 pub const PAGE: &[Metric] = &[
-    metric("transfer_intro_laptop", "Transfer before the first screen, introduction, kB", TRANSFER_KB),
-    metric("transfer_chinese_laptop", "Transfer before the first screen, introduction in Chinese, kB", TRANSFER_KB),
+    metric("transfer_home_laptop", "Transfer before the first screen, home screen, kB", TRANSFER_KB),
+    metric("transfer_chinese_laptop", "Transfer before the first screen, home screen in Chinese, kB", TRANSFER_KB),
     metric("transfer_link_laptop", "Transfer before the first screen, link, kB", TRANSFER_KB),
-    metric("first_paint_intro_laptop", "First paint, laptop, s", Some(AtMost(0.5))),
-    metric("first_paint_intro_phone", "First paint, slow phone, s", None),
-    metric("interactive_intro_laptop", "Time to interactive, laptop, introduction, s", None),
-    metric("interactive_chinese_laptop", "Time to interactive, laptop, introduction in Chinese, s", None),
+    metric("first_paint_home_laptop", "First paint, laptop, s", Some(AtMost(0.5))),
+    metric("first_paint_home_phone", "First paint, slow phone, s", None),
+    metric("interactive_home_laptop", "Time to interactive, laptop, home screen, s", None),
+    metric("interactive_chinese_laptop", "Time to interactive, laptop, home screen in Chinese, s", None),
     metric("interactive_link_laptop", "Time to interactive, laptop, link, s", None),
-    metric("interactive_intro_phone", "Time to interactive, slow phone, introduction, s", None),
-    metric("interactive_chinese_phone", "Time to interactive, slow phone, introduction in Chinese, s", None),
+    metric("interactive_home_phone", "Time to interactive, slow phone, home screen, s", None),
+    metric("interactive_chinese_phone", "Time to interactive, slow phone, home screen in Chinese, s", None),
     metric("interactive_link_phone", "Time to interactive, slow phone, link, s", None),
     metric("stall_links", "Longest main-thread stall, links, ms", STALL_MS),
     metric("stall_files", "Longest main-thread stall, files, ms", STALL_MS),
@@ -107,11 +107,11 @@ pub const PAGE: &[Metric] = &[
 /// The values that `tests/e2e/measure.mjs` adds when it is given a baseline build.
 #[rustfmt::skip]
 pub const PAGE_BASELINE: &[Metric] = &[
-    metric("interactive_ratio_intro_laptop", "Time to interactive, laptop, introduction, relative to the baseline", BASELINE_RATIO),
-    metric("interactive_ratio_chinese_laptop", "Time to interactive, laptop, introduction in Chinese, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_home_laptop", "Time to interactive, laptop, home screen, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_chinese_laptop", "Time to interactive, laptop, home screen in Chinese, relative to the baseline", BASELINE_RATIO),
     metric("interactive_ratio_link_laptop", "Time to interactive, laptop, link, relative to the baseline", BASELINE_RATIO),
-    metric("interactive_ratio_intro_phone", "Time to interactive, slow phone, introduction, relative to the baseline", BASELINE_RATIO),
-    metric("interactive_ratio_chinese_phone", "Time to interactive, slow phone, introduction in Chinese, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_home_phone", "Time to interactive, slow phone, home screen, relative to the baseline", BASELINE_RATIO),
+    metric("interactive_ratio_chinese_phone", "Time to interactive, slow phone, home screen in Chinese, relative to the baseline", BASELINE_RATIO),
     metric("interactive_ratio_link_phone", "Time to interactive, slow phone, link, relative to the baseline", BASELINE_RATIO),
     metric("baseline_frame_ms_5", "Main-thread time per frame, 5 nodes, baseline, ms", None),
     metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", FRAME_RATIO),

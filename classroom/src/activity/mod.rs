@@ -79,7 +79,7 @@ pub struct Scene<'a> {
 /// because they combine with several activities.
 #[derive(Default)]
 pub enum Activity {
-    /// Whatever the player does by itself: the intro, a sandbox or a prepared scenario.
+    /// Whatever the player does by itself: a sandbox or a prepared scenario.
     #[default]
     Sandbox,
     /// Following a lesson or a lecture, whose slides are also lesson steps. The step and its answer
@@ -159,7 +159,6 @@ impl Controller<'_> {
         if let Activity::Sandbox | Activity::Lesson = state.activity {
             let step = state.position.step();
             let is_in_course = self.player.view() != View::Explore
-                && active.intro.is_none()
                 && (state.position.lecture().is_some()
                     || step.is_none_or(|step| step.scenario == *active.initial_scenario));
             state.activity = if is_in_course {

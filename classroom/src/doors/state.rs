@@ -124,14 +124,12 @@ impl From<Page> for Intent {
 }
 
 impl Classroom {
-    /// Returns the door behind which the user is, or `None` in the intro.
-    pub fn door(&self, player: &Player) -> Option<Door> {
+    /// Returns the door behind which the user is.
+    pub fn door(&self, player: &Player) -> Door {
         if let Some(open) = self.page {
-            return Some(open.page.door());
+            return open.page.door();
         }
-        let active = player.active_run();
-        Some(match &self.run.activity {
-            _ if active.intro.is_some() => return None,
+        match &self.run.activity {
             _ if player.view() == View::Guided || self.article_row.is_some() => Door::Learn,
             Activity::Lesson | Activity::Challenge(_) => Door::Learn,
             Activity::Practice(practice) if practice.round().is_none() => Door::Explore,
@@ -140,7 +138,7 @@ impl Classroom {
                 Door::Practice
             }
             Activity::Sandbox => Door::Explore,
-        })
+        }
     }
 }
 
@@ -150,10 +148,7 @@ impl Controller<'_> {
         if self.classroom.run.intersection.is_some() {
             self.on_intersection(IntersectionIntent::Close);
         }
-        if self.player.active_run.intro.is_some() {
-            self.player.leave_intro();
-            self.follow_run();
-        } else if self.player.view() != View::Explore {
+        if self.player.view() != View::Explore {
             self.switch_view(View::Explore);
         }
         self.close_navigation();
@@ -184,11 +179,10 @@ impl Controller<'_> {
         self.close_navigation();
         self.classroom.article_row = None;
         match self.classroom.door(self.player) {
-            None => self.player.leave_intro(),
-            Some(Door::Learn | Door::Practice) if self.player.view() == View::Explore => {
+            Door::Learn | Door::Practice if self.player.view() == View::Explore => {
                 self.player.open_default_sandbox();
             }
-            Some(_) => self.switch_view(View::Explore),
+            _ => self.switch_view(View::Explore),
         }
     }
 }

@@ -56,11 +56,8 @@ impl Classroom {
         {
             return Some(intent.into());
         }
-        let is_intro = scene.active.intro.is_some();
         match key {
             "/" => Some(LibraryIntent::Open.into()),
-            "o" if is_intro => Some(IntersectionIntent::OpenTutorial.into()),
-            _ if is_intro => None,
             "o" => Some(IntersectionIntent::OpenForRun(0).into()),
             "w" if shift => Some(LectureIntent::Open(true).into()),
             "w" => Some(LectureIntent::AddSlide.into()),

@@ -78,7 +78,7 @@ fn hosted_lesson_query(scene: Scene<'_>, names: &ContentNames) -> Option<String>
     }
     scene.shown_step()?;
     let location = Location {
-        view: Some(View::Guided),
+        view: View::Guided,
         content: Some(names.lesson(&position.lesson)?),
         step: Some(position.step_index),
     };

@@ -34,7 +34,6 @@ impl Classroom {
         let present = |query: Option<String>| query.map(|query| query + "&view=present");
         let (content, step, title) =
             match (scene.activity, player.view(), &position.lecture_position) {
-                _ if scene.active.intro.is_some() => (None, None, None),
                 (_, View::Guided, _) => {
                     let lesson = &position.lesson;
                     (

@@ -173,12 +173,17 @@ impl Extension for Classroom {
         let looks = (player.active_run.layout, player.active_run.selection);
         let mut controller = self.control(player);
         match source {
-            Source::Start { query, link, saved } => {
+            Source::Start {
+                query,
+                link,
+                saved,
+                is_home,
+            } => {
                 let active = &mut controller.player.active_run;
                 if saved.is_some() {
                     (active.layout, active.selection) = looks;
                 }
-                return Ok(controller.start(query, link, saved));
+                return Ok(controller.start(query, link, saved, is_home));
             }
             Source::Query(query) => return Ok(controller.open_query(query, None)),
             Source::File { name, bytes } => return controller.open_file(name, bytes),

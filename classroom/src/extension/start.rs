@@ -15,7 +15,15 @@ impl Controller<'_> {
         query: &Query,
         link: Option<OpenedLink<'_>>,
         saved: Option<&SavedFields>,
+        is_home: bool,
     ) -> bool {
+        if is_home && !query::names_content(query) && query::page(query).is_none() {
+            let is_returning = progress::saved_step(&*self.player.storage).is_some();
+            if is_returning {
+                self.start_at_saved_step(query);
+            }
+            return is_returning;
+        }
         let question = match link {
             Some(link) => self.open_link(link, saved.is_none()),
             None => {
@@ -31,20 +39,17 @@ impl Controller<'_> {
         // A link to one question of a lesson file also names the file, which has the whole lesson.
         let opens_query =
             link.is_none_or(|link| !link.is_modified && query::names_lesson_file(query));
-        opens_query && self.open_query(query, None)
+        // If the named content does not exist, the saved step has taken the place of the home screen.
+        (opens_query && self.open_query(query, None)) || is_home
     }
 
-    /// Shows the step at which the user left off, unless this is a first visit or the URL asks for
-    /// a sandbox.
+    /// Shows the step at which the user left off, unless the URL asks for a sandbox.
     fn start_at_saved_step(&mut self, query: &Query) {
         let view = self.player.view();
-        let keeps_intro = self.player.active_run.intro.is_some()
-            && progress::saved_step(&*self.player.storage).is_none()
-            && !query::names_content(query);
         let wants_sandbox = view == View::Explore
             || query::page(query).is_some()
             || (view == View::Present && query.contains_key("sandbox"));
-        if keeps_intro || wants_sandbox {
+        if wants_sandbox {
             return;
         }
         let paused = view == View::Present || self.player.reduced_motion();

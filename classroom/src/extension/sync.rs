@@ -9,8 +9,6 @@ use quorate_sim::scenario::Scenario;
 
 use super::{Controller, dialogs};
 use crate::activity::{Activity, NewRun, RunState};
-use crate::doors::state::Door;
-use crate::homework::state::progress;
 use crate::lecture::state::SlideControls;
 
 impl Controller<'_> {
@@ -51,7 +49,7 @@ impl Controller<'_> {
         }
         let mut constraints = self.scene().constraints(self.player);
         let chrome = &mut constraints.chrome;
-        chrome.section = self.classroom.door(self.player).map(Door::id);
+        chrome.section = Some(self.classroom.door(self.player).id());
         chrome.replaces_run = self.classroom.page.is_some();
         chrome.covers_stage |= chrome.replaces_run;
         self.player.active_run.constraints = constraints;
@@ -121,9 +119,6 @@ impl Controller<'_> {
         }
         let challenge = self.classroom.run.activity.challenge();
         let state = match challenge.filter(|_| active.what_if.is_some()) {
-            _ if active.intro.is_some() => {
-                RunState::new(progress::resume(&*self.player.storage), Activity::Sandbox)
-            }
             Some(attempt) => self.new_state(Activity::Challenge(attempt.ungraded())),
             None => self.new_state(Activity::Sandbox),
         };

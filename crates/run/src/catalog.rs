@@ -1,6 +1,6 @@
 //! The built-in scenarios: defaults for each protocol and the files in `static/scenarios`.
 //!
-//! The files are normally embedded. With the `external-content` feature, most become available only
+//! The files are normally embedded. With the `external-content` feature, they become available only
 //! once the web app has downloaded them and called [`install`]. A file is also hidden until its
 //! protocol is in the [`registry`].
 
@@ -150,11 +150,6 @@ pub fn by_id(id: &str) -> Option<Scenario> {
     available()
         .find(|entry| entry.id == id)
         .map(BuiltInScenario::scenario)
-}
-
-/// Returns the scenario of the web app's first screen, which is always embedded.
-pub fn intro_scenario() -> Scenario {
-    by_id(env!("INTRO_SCENARIO_ID")).expect("the build script embeds the intro scenario")
 }
 
 impl BuiltInScenario {

@@ -36,7 +36,7 @@ pub(crate) struct ContentDownload {
 }
 
 impl ContentDownload {
-    /// Returns `true` if the download is incomplete and `intent` needs more than the intro and the
+    /// Returns `true` if the download is incomplete and `intent` needs more than the
     /// sandbox of a built-in protocol in the current language.
     pub(crate) fn must_wait(&self, intent: &Intent) -> bool {
         self.status != DownloadStatus::Complete

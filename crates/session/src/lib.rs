@@ -9,7 +9,7 @@
 //!
 //! A *run* is a recorded simulation of a scenario. Its *cursor* is the position on screen, and the *stage*
 //! shows the cluster there. A *preset* is a built-in scenario, and a *sandbox* is a run
-//! for free experimentation. The *intro* is the interactive page shown on a first visit. A *clicker* is a
+//! for free experimentation. A *clicker* is a
 //! presenter's remote control, which sends the Page Down and Page Up keys.
 
 pub mod active_run;
@@ -18,8 +18,8 @@ pub mod download;
 mod effect;
 pub mod extension;
 pub mod files;
+pub mod hints;
 pub mod input;
-pub mod intro;
 pub mod jobs;
 mod modal;
 pub mod navigation;

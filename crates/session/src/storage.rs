@@ -14,3 +14,5 @@ pub(crate) const PUBLIC_URL_KEY: &str = "quorate-public-url";
 /// Key of the layout that the user last chose in a sandbox.
 pub(crate) const LAYOUT_KEY: &str = "quorate-layout";
 pub const THEME_KEY: &str = "quorate-theme";
+/// Key that is present once the user has dismissed the hints.
+pub(crate) const HINTS_DISMISSED_KEY: &str = "quorate-hints-dismissed";

@@ -11,7 +11,7 @@ const DEVICES = {
 };
 
 const VISITS = {
-  intro: { url: "./", locale: "en-GB" },
+  home: { url: "./", locale: "en-GB" },
   chinese: { url: "./", locale: "zh-CN" },
   link: { url: SINGLE_WRITE, locale: "en-GB" },
 };

@@ -7,7 +7,7 @@ import { LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { findObscuredContent } from "../support/layout.mjs";
 
-const MAX_ACTIVATIONS = 12;
+const MAX_ACTIVATIONS = 11;
 
 /** Returns the actions of a pointing device. `method` is "click" or "tap". */
 const pointerInput = (method) => (page) => ({
@@ -43,7 +43,6 @@ async function expectBothVerdicts(page) {
 }
 
 async function playDemo(page, { activate, addNode, selectNode }) {
-  await activate("explore");
   for (const node of [6, 7]) {
     await addNode();
     await expectNodeState(page, node, "up");

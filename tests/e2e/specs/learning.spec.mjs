@@ -1,5 +1,6 @@
-// The introduction on a first visit, and the flow of a lesson.
+// The hints on a first visit, and the flow of a lesson.
 
+import { expectAccessible } from "../support/accessibility.mjs";
 import {
   continueLesson, expectLessonStep, expectNodeState, expectPaused, expectText, expectVerdict, openExample, press, readRun, readText,
   setMaxSpeed, skipAnimation,
@@ -7,34 +8,31 @@ import {
 import { LAPTOP, PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
-test("the introduction leads from crashes and a partition to the first lesson", async ({ page }) => {
+test("a first visit leads through crashes and a partition to reads", async ({ page }) => {
   await page.goto("./");
-  const prompt = page.getByTestId("intro-caption");
-  await expectText(prompt, "Switch one off.");
-  for (const [node, text] of [[1, "Another one?"], [2, "One more?"], [3, "Now it's stuck."], [1, "Nothing was lost."]]) {
-    await page.getByTestId(`node-${node}`).click();
-    await expectText(prompt, text);
+  const hint = page.getByTestId("hint");
+  await expectVerdict(page, "committed");
+  for (const [text, ...testIds] of [
+    ["Press Write", "write-A"],
+    ["Kill a node", "tool-kill", "node-3", "node-4", "node-5", "write-A"],
+    ["The write is blocked", "heal"],
+    ["split the network", "tool-partition", "node-4", "node-5", "partition-confirm"],
+    ["Write on each side", "heal"],
+    ["Reads need a quorum", "hint-reads"],
+  ]) {
+    await expectText(hint, text);
+    await expectAccessible(page);
+    for (const testId of testIds) await page.getByTestId(testId).click();
   }
-  for (const node of [2, 3]) await page.getByTestId(`node-${node}`).click();
-  await expectText(prompt, /draw a line/i);
-
-  const { x, y, width, height } = await page.getByTestId("stage").boundingBox();
-  await page.mouse.move(x + width * 0.42, y + height * 0.3);
-  await page.mouse.down();
-  await page.mouse.move(x + width * 0.55, y + height * 0.8, { steps: 5 });
-  await page.mouse.up();
-  await expectText(prompt, "3 keep counting.");
-  await page.getByTestId("intro-explain").click();
-  await page.getByTestId("intersection-two").click();
-  await press(page, "1", "2", "4", "5");
-  await page.getByTestId("intersection-lesson").click();
+  await expect(page.getByTestId("read-A")).toBeVisible();
+  await continueLesson(page);
   await expectText(page.getByTestId("lesson-title"), "Replication");
 
-  // The next visit resumes the lesson, and the logo leads back to the introduction.
+  // The next visit resumes the lesson, and the logo leads back to the home screen.
   await page.goto("./");
   await expect(page.getByTestId("lesson-title")).toBeVisible();
   await page.getByTestId("home").click();
-  await expectText(prompt, "Five computers keep one number.");
+  await expectText(hint, "Press Write");
 });
 
 test("a lesson waits at each question, reveals the answer and records completion", async ({ page }) => {

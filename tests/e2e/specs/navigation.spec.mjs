@@ -10,7 +10,6 @@ const expectQuery = (page, query) => expect(page).toHaveURL((url) => url.search 
 
 test("Back and Forward move between views and dialogs without losing the run", async ({ page }) => {
   await openApp(page, "./");
-  await page.getByTestId("explore").click();
   await expectQuery(page, "?view=explore");
   await press(page, "2", "k");
   await expectNodeState(page, 2, "down");

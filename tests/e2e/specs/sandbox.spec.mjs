@@ -15,7 +15,6 @@ test.describe("on a phone", () => {
         for (const testId of testIds) await page.getByTestId(testId).tap();
       };
       await openApp(page, "./");
-      await tap("explore");
       if (protocol !== "vote") await page.getByTestId("cluster-protocol").selectOption(protocol);
       for (const node of [6, 7]) {
         await page.locator("[data-testid=cluster-nodes] ~ button").tap();
@@ -63,7 +62,6 @@ for (const [protocol, typed] of [["vote", "Majority vote: L"], ["raft", "Raft"],
     };
     await page.setViewportSize(LAPTOP);
     await openApp(page, "./");
-    await activate(page.getByTestId("explore"));
     const picker = page.getByTestId("cluster-protocol");
     await tabTo(page, picker);
     await page.keyboard.type(typed);

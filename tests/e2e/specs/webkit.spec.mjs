@@ -44,6 +44,8 @@ async function playDemo(page, url, screenshotPath) {
   await writeFile(screenshotPath, await page.screenshot());
 
   // Healing before the minority gives up would let its write commit too.
+  await expectText("hold", "Let it time out");
+  await click("hold-time-out");
   await expectText("status-line", "Will never commit");
   await click("heal");
   for (const node of [5, 6, 7]) await expectText(`node-${node}`, "x = 2");

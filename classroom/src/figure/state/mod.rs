@@ -255,9 +255,8 @@ impl Scene<'_> {
     /// Returns the logs at the cursor, if editing them can start a figure.
     pub fn editable_logs(self) -> Option<Grid> {
         let active = self.active;
-        let is_free = matches!(self.activity, Activity::Sandbox)
-            && active.intro.is_none()
-            && active.comparison.second().is_none();
+        let is_free =
+            matches!(self.activity, Activity::Sandbox) && active.comparison.second().is_none();
         if !is_free || active.panels.protocol.id != RAFT {
             return None;
         }

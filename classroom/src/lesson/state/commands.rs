@@ -13,13 +13,11 @@ use crate::homework::state::progress;
 use crate::lecture::state::SlideControls;
 
 impl Controller<'_> {
-    /// Switches to the view that the user asks for. From the intro, it opens what that view starts with.
+    /// Switches to the view that the user asks for.
     pub(crate) fn request_view(&mut self, view: View) {
         match view {
             View::Explore => self.explore(),
-            _ if self.player.active_run.intro.is_none() => self.switch_view(view),
-            View::Guided => self.go_to_step(progress::resume(&*self.player.storage)),
-            View::Present => self.start_built_in_lecture(None),
+            View::Guided | View::Present => self.switch_view(view),
         }
     }
 

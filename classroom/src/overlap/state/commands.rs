@@ -45,9 +45,7 @@ impl Controller<'_> {
                 }
             }
         }
-        // The overlay pauses the run. The intro resumes by itself afterwards.
-        let active = &mut self.player.active_run;
-        active.playing =
-            self.classroom.run.intersection.is_none() && (active.playing || active.intro.is_some());
+        // The overlay pauses the run.
+        self.player.active_run.playing &= self.classroom.run.intersection.is_none();
     }
 }

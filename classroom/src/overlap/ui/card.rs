@@ -7,7 +7,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::{key, msg};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_render::geometry::{Point, point};
-use quorate_session::{Intent, View};
+use quorate_session::Intent;
 use yew::prelude::*;
 
 use super::rules::rules;
@@ -20,7 +20,7 @@ pub(crate) fn card(
     picker: &QuorumPicker,
     run_rules: &[QuorumIntersection],
     card_text: &CardText,
-    from_intro: bool,
+
     context: &AppContext,
 ) -> Html {
     let lang = context.lang;
@@ -52,7 +52,7 @@ pub(crate) fn card(
             if picker.step == TutorialStep::Read && picker.is_revealed() {
                 <Button id="intersection-watch" class="outline" intent={Intent::from(IntersectionIntent::OpenRun)}>{ context.t(key!("intersection.watch")) }</Button>
             }
-            { next_button(picker, from_intro, context) }
+            { next_button(picker, context) }
         </section>
     }
 }
@@ -130,7 +130,7 @@ fn pigeonhole_figure() -> Html {
 }
 
 /// Renders the button for the next step, once that is available.
-fn next_button(picker: &QuorumPicker, from_intro: bool, context: &AppContext) -> Html {
+fn next_button(picker: &QuorumPicker, context: &AppContext) -> Html {
     let button = |id, class, label, intent| context.button(id, class, label, Intent::from(intent));
     let next = |label, intent| button("intersection-next", "primary large", label, intent);
     let go_to = IntersectionIntent::GoTo;
@@ -153,13 +153,6 @@ fn next_button(picker: &QuorumPicker, from_intro: bool, context: &AppContext) ->
                 IntersectionIntent::TryRemaining,
             )
         }
-        // The intro ends here, so offer the course.
-        TutorialStep::TwoOfFive if is_disjoint && from_intro => html! {
-            <>
-                { context.button("intersection-lesson", "primary large", key!("intersection.lesson"), Intent::View(View::Guided)) }
-                { button("intersection-next", "outline large", key!("intersection.two.next"), go_to(TutorialStep::CustomRule)) }
-            </>
-        },
         TutorialStep::TwoOfFive if is_disjoint => next(
             key!("intersection.two.next"),
             go_to(TutorialStep::CustomRule),

@@ -30,7 +30,7 @@ pub(crate) fn overlay(app: &App) -> Option<Html> {
     let picker = scene.intersection?.picker().clone();
     let run_rules = scene.active.focused().panels.protocol.intersections.clone();
     Some(html! {
-        <IntersectionView {picker} {run_rules} reduced_motion={session.reduced_motion()} from_intro={scene.active.intro.is_some()} />
+        <IntersectionView {picker} {run_rules} reduced_motion={session.reduced_motion()} />
     })
 }
 
@@ -40,9 +40,6 @@ pub(crate) struct IntersectionViewProps {
     /// The quorum rules of the current run.
     pub run_rules: Vec<QuorumIntersection>,
     pub reduced_motion: bool,
-    /// Opened from the first-visit intro, before any lesson.
-    #[prop_or_default]
-    pub from_intro: bool,
 }
 
 #[component]
@@ -73,7 +70,7 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
     html! {
         <section class={classes!("intersection", step)} ref={root} tabindex="-1" aria-label={context.t(key!("intersection.title"))}
             data-testid="intersection" data-step={step} data-shared={picker.is_revealed().then(|| picker.shared().len().to_string())}>
-            { card::card(picker, &props.run_rules, &text, props.from_intro, &context) }
+            { card::card(picker, &props.run_rules, &text, &context) }
             <div class="intersection-diagram" ref={container}>
                 <IntersectionPicture pair={picker.render_data()} viewport={Viewport::from_pixels(w, h)} reduced_motion={props.reduced_motion} context={context.clone()} />
             </div>

@@ -17,7 +17,7 @@ fn page(user: &TestUser) -> Option<Page> {
     Some(user.session.classroom().page?.page)
 }
 
-fn door(user: &TestUser) -> Option<Door> {
+fn door(user: &TestUser) -> Door {
     user.session.classroom().door(&user.session)
 }
 
@@ -31,7 +31,7 @@ fn each_page_has_a_url_that_opens_it_and_survives_a_reload() {
         let mut user = user.reload();
         assert_eq!(page(&user), Some(expected));
         user.go_back();
-        assert!(page(&user).is_none() && user.session.intro_prompt().is_some());
+        assert!(page(&user).is_none() && user.session.is_idle_sandbox());
     }
 }
 
@@ -76,9 +76,9 @@ fn top_bar_marks_the_door_of_each_activity_and_explore_opens_a_cluster() {
         (Intent::OpenPreset("python-abd"), Door::Explore),
     ] {
         let mut user = open_with_query(&[]);
-        assert_eq!(door(&user), None);
+        assert_eq!(door(&user), Door::Explore);
         user.dispatch(intent.clone());
-        assert_eq!(door(&user), Some(expected), "{intent:?}");
+        assert_eq!(door(&user), expected, "{intent:?}");
         user.dispatch(Intent::View(View::Explore));
         assert_eq!(
             (door(&user), page(&user)),

@@ -13,7 +13,7 @@ use quorate_sim::scenario::permalink;
 
 use super::user::{Launch, TestUser};
 
-/// Opens the intro with the download in progress.
+/// Opens the home screen with the download in progress.
 fn first_visit() -> TestUser {
     let mut user = Launch::default().open();
     user.dispatch(Intent::Download(DownloadIntent::Start));
@@ -93,7 +93,7 @@ fn dropped_file_is_opened_after_the_download() {
         file[..].into(),
     )));
     user.dispatch(Intent::Files(FilesIntent::Dragging(false)));
-    assert!(user.session.active_run().intro.is_some());
+    assert_eq!(user.session.active_run().initial_scenario.protocol, "vote");
 
     user.dispatch(Intent::Download(DownloadIntent::Finished));
     assert_eq!(user.session.active_run().initial_scenario.protocol, "zab");

@@ -141,7 +141,7 @@ fn reload_keeps_the_question_of_an_opened_file_when_the_url_names_a_built_in_les
         "file.json".into(),
         file.as_slice().into(),
     )));
-    let saved = user.session.save_state(0.0).unwrap();
+    let saved = user.session.save_state(0.0);
     let link = saved.link.clone();
     let reloaded = Launch {
         query,

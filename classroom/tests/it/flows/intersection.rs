@@ -107,18 +107,3 @@ fn overlay_uses_quorum_sizes_of_run() {
     user.dispatch(Intent::from(IntersectionIntent::OpenForRun(0)));
     assert_eq!(user.toast_key(), Some(key!("intersection.no_quorums")));
 }
-
-#[test]
-fn intro_resumes_after_intersection_overlay() {
-    let mut user = open_with_query(&[]);
-    user.dispatch(Intent::from(IntersectionIntent::OpenTutorial));
-    let active = user.session.active_run();
-    assert!(
-        active.intro.is_some() && user.session.scene().intersection.is_some() && !active.playing
-    );
-    user.press_keys(&["Escape"]);
-    let active = user.session.active_run();
-    assert!(
-        active.intro.is_some() && user.session.scene().intersection.is_none() && active.playing
-    );
-}

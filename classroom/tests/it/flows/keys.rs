@@ -86,20 +86,6 @@ fn escape_clears_the_selection_and_leaves_the_panel_open() {
 }
 
 #[test]
-fn intro_has_its_own_keys() {
-    let user = open_with_query(&[]);
-    assert_bindings(
-        &user,
-        &[
-            ("2", Intent::Select(Selection::Node(NodeId(1)))),
-            ("s", Intent::PartitionMode(true)),
-            ("o", Intent::from(IntersectionIntent::OpenTutorial)),
-        ],
-    );
-    assert_eq!(user.session.intent_for_key("k", false), None);
-}
-
-#[test]
 fn digit_answers_the_question_of_a_lesson() {
     let mut user = open_with_query(&[]);
     user.dispatch(Intent::View(View::Guided));

@@ -69,17 +69,10 @@ fn pinned_links_open_the_same_runs() {
 #[test]
 fn reload_restores_session() {
     let mut user = Launch::default().open();
-    assert!(
-        user.session.save_state(0.0).is_none(),
-        "the intro is not saved"
-    );
     user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 3, step: 1 }));
     user.wait_for("the question", |session| session.active_run().is_asking());
     user.dispatch(Intent::Layout(LayoutName::Chart));
-    let saved = user
-        .session
-        .save_state(17.0)
-        .expect("a lesson in progress is saved");
+    let saved = user.session.save_state(17.0);
     let link = saved.link.clone();
     let reopened = Launch {
         link: Some(&link),

@@ -11,7 +11,6 @@ mod figures;
 mod files;
 mod grading;
 mod intersection;
-mod intro;
 mod keys;
 mod lectures;
 mod lessons;

@@ -32,7 +32,7 @@ fn go_to_step(name: &str) -> Intent {
     ))
 }
 
-/// Opens the Explore view from the intro and kills the second node.
+/// Opens the home screen and kills the second node.
 fn explore_and_kill_node() -> TestUser {
     let mut user = open_url(PAGE);
     user.dispatch(Intent::View(View::Explore));
@@ -74,7 +74,7 @@ fn every_location_has_a_url_that_opens_it_in_a_fresh_profile() {
             Intent::from(SlideIntent::GoToSlide(2)),
             "?lecture=quorums&minutes=10&step=3",
         ),
-        (Intent::ShowIntro, ""),
+        (Intent::GoHome, "?view=explore"),
     ] {
         user.dispatch(intent);
         assert_eq!(address(&user), expected);
@@ -89,6 +89,14 @@ fn every_location_has_a_url_that_opens_it_in_a_fresh_profile() {
             user.session.document_title()
         );
     }
+}
+
+#[test]
+fn plain_url_resumes_the_course_once_it_has_been_started() {
+    let mut user = open_url(PAGE);
+    assert!(user.session.hint().is_some());
+    user.dispatch(go_to_step("partitions/2"));
+    assert_eq!(address(&user.open_tab(&[])), "?lesson=partitions&step=2");
 }
 
 #[test]
@@ -112,10 +120,6 @@ fn learn_opens_a_lesson_and_back_returns_to_the_run() {
     user.dispatch_learn(LearnIntent::Guess(0));
 
     user.go_back();
-    assert_shows_killed_node(&user, hash);
-    user.go_back();
-    assert!(user.session.intro_prompt().is_some());
-    user.go_forward();
     assert_shows_killed_node(&user, hash);
     user.go_forward();
     assert_eq!(user.session.view(), View::Guided);

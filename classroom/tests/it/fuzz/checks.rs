@@ -34,12 +34,7 @@ pub fn after_step(session: &Session) {
         run_classroom_queries(session);
         activity_matches_view(session);
     } else {
-        let is_intro = session.active_run().intro.is_some();
-        assert_eq!(
-            session.view() == View::Guided,
-            is_intro,
-            "the guided view is empty"
-        );
+        assert_ne!(session.view(), View::Guided, "the guided view is empty");
     }
     if let Some(toast) = session.toasts().latest() {
         check_message(session, &toast.text);
@@ -73,7 +68,6 @@ fn activity_matches_view(session: &Session) {
         );
     }
     match activity {
-        Activity::Sandbox if active.intro.is_some() => assert_eq!(view, View::Guided),
         Activity::Sandbox => assert!(
             view == View::Explore || !is_in_course,
             "the lesson is inactive"
@@ -129,7 +123,7 @@ pub fn address_matches_view(session: &Session, url: &str) {
         None => View::Guided.id(),
     };
     assert_eq!(view, session.view().id(), "{url}");
-    assert_eq!(query.is_empty(), session.intro_prompt().is_some(), "{url}");
+    assert!(!query.is_empty(), "{url}");
 }
 
 pub fn after_frame(session: &Session) {
@@ -151,14 +145,13 @@ fn run_queries(session: &Session) {
     black_box((
         session.run_name(),
         session.caption(),
+        session.hint(),
+        active.hold(),
         active.hidden(),
         session.is_busy(),
         active.comparison.differences(&active.panels.cluster),
         active.next_value(),
     ));
-    if let Some(intro) = session.intro_prompt() {
-        check_message(session, &intro.headline);
-    }
     if let Some(replay) = active.counterexample() {
         check_message(session, &replay.caption(active.panels.position.at).0);
     }

@@ -187,7 +187,7 @@ impl Driver {
         finish_replay(&mut self.session);
         // An embedded page saves no state before a reload.
         let saved = self.session.save_state(0.0);
-        let saved = saved
+        let saved = Some(saved)
             .filter(|_| self.start.embedded.is_none())
             .map(|saved| {
                 let json = serde_json::to_string(&saved).expect("saved state serializes");

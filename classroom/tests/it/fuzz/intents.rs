@@ -127,7 +127,8 @@ impl Generator<'_> {
             14 => Present(any_variant!(self, PresentIntent { 8 => Forward, 2 => Back, 2 => DiscardChanges, 2 => ShowExitHint, })),
             12 => Search(self.search_intent(session)),
             64 => Extension(Opaque::new(self.classroom_intent(session))),
-            1 => ShowIntro,
+            1 => GoHome,
+            1 => DismissHints,
         })
     }
 

@@ -1,6 +1,5 @@
 //! 2D geometry primitives. The y axis points down, so angles increase clockwise.
 
-pub(crate) mod hull;
 pub mod outline;
 pub mod route;
 

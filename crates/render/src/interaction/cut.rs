@@ -4,7 +4,7 @@ use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 
 use crate::geometry::route::Route;
 use crate::geometry::{Point, polygon_contains, segments_intersect};
-use crate::layout::{Arrangement, StageLayout};
+use crate::layout::StageLayout;
 
 /// The effect of a cut gesture.
 #[derive(Clone, PartialEq, Debug)]
@@ -39,7 +39,7 @@ pub fn cut_effect(
         segments.any(|(from, to)| segments_intersect(from, to, line[0], line[1]))
     };
     let crossed: Vec<_> = links.iter().copied().filter(is_crossed).collect();
-    if crossed.is_empty() || layout.arrangement == Arrangement::Intro {
+    if crossed.is_empty() {
         CutEffect::Nothing
     } else {
         CutEffect::Links(crossed)
@@ -47,7 +47,7 @@ pub fn cut_effect(
 }
 
 /// Returns the smaller of the two parts into which a line divides `nodes`, or none if it does not
-/// reach far enough. In the intro, it only has to be longer than a node.
+/// reach far enough.
 fn split_off(layout: &StageLayout, nodes: NodeSet, [from, to]: [Point; 2]) -> NodeSet {
     let center = |node: NodeId| layout.nodes[node.index()].center;
     let is_left = |node: &NodeId| (to - from).cross(center(*node) - from) > 0.0;
@@ -56,12 +56,7 @@ fn split_off(layout: &StageLayout, nodes: NodeSet, [from, to]: [Point; 2]) -> No
     let pairs = left.iter().flat_map(|a| right.iter().map(move |b| (a, b)));
     let crossed = pairs.filter(|(a, b)| segments_intersect(center(*a), center(*b), from, to));
     let total = f64::from(left.len()) * f64::from(right.len());
-    let is_partition = match layout.arrangement {
-        Arrangement::Intro if layout.sides.len() == 1 => {
-            from.distance(to) > 2.0 * layout.node_radius()
-        }
-        _ => crossed.count() as f64 > PARTITION_FRACTION * total,
-    };
+    let is_partition = crossed.count() as f64 > PARTITION_FRACTION * total;
     match is_partition {
         true if left.len() < right.len() => left,
         true => right,
@@ -138,32 +133,6 @@ mod tests {
         assert_eq!(
             nodes_in_lasso(&layout, &lasso),
             NodeSet::EMPTY.with(NodeId(2))
-        );
-    }
-
-    #[test]
-    fn any_long_line_partitions_intro_scene() {
-        let layout = StageLayout::new(Viewport::from_pixels(1366., 650.), Arrangement::Intro, 5, 0);
-        let links: Vec<(Endpoint, Endpoint)> = layout
-            .links(None)
-            .into_iter()
-            .map(|(a, b)| (a.into(), b.into()))
-            .collect();
-        let center = layout.regions[0].center();
-        let ring_radius = layout.nodes[0].center.distance(center);
-        let cut = |from: Point, to: Point| cut_effect(&layout, &links, [from, to]);
-        // This line stops short of one node and passes over the center of another.
-        let line = [
-            point(-ring_radius, -0.2 * ring_radius),
-            point(0.6 * ring_radius, 0.5 * ring_radius),
-        ]
-        .map(|p| center + p);
-        assert!(matches!(cut(line[0], line[1]), CutEffect::Partition(_)));
-        assert_eq!(cut(center, center + point(4.0, 3.0)), CutEffect::Nothing);
-        let outside = center + point(-3.0 * ring_radius, 0.0);
-        assert_eq!(
-            cut(outside, outside + point(0.0, ring_radius)),
-            CutEffect::Nothing
         );
     }
 }

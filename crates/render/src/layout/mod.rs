@@ -43,8 +43,6 @@ pub enum Arrangement {
     Flow,
     /// One row per node, showing its log. Only the leader's links are drawn.
     Logs { leader: Option<NodeId> },
-    /// The layout of the first-visit intro: rings of large nodes that show only their stored value.
-    Intro,
 }
 
 impl Arrangement {
@@ -165,7 +163,6 @@ impl StageLayout {
             Arrangement::Ring => None,
             Arrangement::Flow => blank.with_flow(),
             Arrangement::Logs { .. } => blank.with_logs(),
-            Arrangement::Intro => Some(blank.with_intro()),
         };
         arranged.unwrap_or_else(|| {
             self.place_regions();

@@ -24,7 +24,7 @@ use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, mess
 use super::{Foreground, Ripple, flow, keys};
 use crate::geometry::outline::{CircularArc, MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
-use crate::layout::{Arrangement, Disc, StageLayout};
+use crate::layout::{Disc, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, Picture, TextStyle};
 use crate::text_metrics::text_width;
 
@@ -101,18 +101,13 @@ impl MessageLayer {
         self.picture.shapes.clear();
         self.positions.clear();
         in_flight_messages(run, &mut self.messages);
-        let is_intro = context.layout.arrangement == Arrangement::Intro;
-        if is_intro {
-            self.messages
-                .retain(|message| !message.background && message.lost.is_none());
-        }
         if let Some(id) = self.only_message {
             self.messages.retain(|message| message.message == id);
         }
         for ripple in context.ripples.iter().filter(|_| !context.reduced_motion) {
             ripple.draw(run.position().at, &mut self.picture);
         }
-        if !is_intro && self.only_message.is_none() {
+        if self.only_message.is_none() {
             self.draw_timers(run, context);
         }
         // In a load test, a bar stands for the queued messages. A flowchart has no place for those
@@ -145,7 +140,7 @@ impl MessageLayer {
             self.draw_batched(&placed);
         } else {
             self.draw_detailed(&placed, context);
-            if !is_intro && !is_load_test {
+            if !is_load_test {
                 self.refresh_labels(&run.labels(), context.lang);
                 self.draw_labels(&mut placed, context);
             }

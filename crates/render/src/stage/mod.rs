@@ -11,7 +11,6 @@ mod client;
 pub(crate) mod flow;
 mod foreground;
 mod frame;
-pub mod intro;
 mod keys;
 mod links;
 mod load;
@@ -31,7 +30,7 @@ use quorate_view::ClusterView;
 use quorate_view::flow::{AttemptChoice, AttemptId, ChartFocus};
 
 use crate::geometry::outline::Outline;
-use crate::layout::{Arrangement, StageLayout};
+use crate::layout::StageLayout;
 use crate::picture::{Paint, Shape, TextStyle};
 pub use badge::Badge;
 pub use foreground::Foreground;
@@ -136,10 +135,6 @@ pub enum GroupKind {
     PlayerLabel,
     /// The number of a client's queued requests.
     Queue,
-    /// The committed value in the intro shown on a first visit.
-    CommittedValue,
-    /// The outline around the voters in the intro.
-    QuorumOutline,
 }
 
 impl GroupKind {
@@ -155,7 +150,6 @@ impl GroupKind {
                 | GroupKind::BlockEdges
                 | GroupKind::MinerGroup
                 | GroupKind::PrivateArea
-                | GroupKind::QuorumOutline
         )
     }
 
@@ -200,8 +194,6 @@ impl GroupKind {
             GroupKind::Caption => "caption",
             GroupKind::PlayerLabel => "player-label",
             GroupKind::Queue => "queue",
-            GroupKind::CommittedValue => "committed-value",
-            GroupKind::QuorumOutline => "quorum-outline",
         }
     }
 }
@@ -276,9 +268,6 @@ pub fn draw_cluster(
     focus: Focus,
     lang: Lang,
 ) -> Vec<ShapeGroup> {
-    if layout.arrangement == Arrangement::Intro {
-        return intro::draw(cluster, layout, lang);
-    }
     let painter = NodePainter {
         cluster,
         layout,

@@ -14,7 +14,7 @@ use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
 use crate::layout::flow::DiamondSize;
-use crate::layout::{Arrangement, Disc, StageLayout, TallyArea};
+use crate::layout::{Disc, StageLayout, TallyArea};
 use crate::picture::{ColorToken, Paint, Picture};
 
 /// The simulated time that a ripple lasts. Playback slows down for it.
@@ -120,7 +120,7 @@ fn succeeds(later: &ShownTally, earlier: &ShownTally) -> bool {
 }
 
 /// Returns the counted voters that are on the collector's side and have not crashed.
-pub(super) fn present_voters(shown: &ShownTally, cluster: &ClusterView) -> NodeSet {
+fn present_voters(shown: &ShownTally, cluster: &ClusterView) -> NodeSet {
     let mut sides = cluster.sides.iter().map(|side| side.nodes);
     let side = sides.find(|side| side.contains(shown.tally.collector));
     let voters = shown
@@ -183,7 +183,7 @@ pub struct Ripple {
     voters: Vec<Disc>,
     /// The size of the voters, if they are diamonds.
     diamond: Option<DiamondSize>,
-    card: Option<Rect>,
+    card: Rect,
 }
 
 impl Ripple {
@@ -199,7 +199,7 @@ impl Ripple {
             color,
             voters,
             diamond: Some(size),
-            card: Some(card),
+            card,
         }
     }
 
@@ -222,15 +222,9 @@ impl Ripple {
                 card,
             })
         };
-        if layout.arrangement == Arrangement::Intro {
-            let tallies = cluster.spotlight.tallies.iter();
-            return tallies
-                .filter_map(|shown| ripple(shown, present_voters(shown, cluster), None))
-                .collect();
-        }
         let placed = place(cluster, layout, None).into_iter();
         placed
-            .filter_map(|placed| ripple(&placed.shown, placed.voters, Some(placed.bounds)))
+            .filter_map(|placed| ripple(&placed.shown, placed.voters, placed.bounds))
             .collect()
     }
 
@@ -251,10 +245,8 @@ impl Ripple {
             };
             picture.draw(ring, paint(r * (0.3 - 0.2 * spread)));
         }
-        if let Some(card) = self.card {
-            let distance = 3.0 + 22.0 * spread;
-            let ring = Outline::Rect(card.inflate(distance), 11.0 + distance);
-            picture.draw(ring, paint(8.0 - 5.0 * spread));
-        }
+        let distance = 3.0 + 22.0 * spread;
+        let ring = Outline::Rect(self.card.inflate(distance), 11.0 + distance);
+        picture.draw(ring, paint(8.0 - 5.0 * spread));
     }
 }

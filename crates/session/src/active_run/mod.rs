@@ -30,7 +30,6 @@ use quorate_view::{InFlightMessage, in_flight_messages, message_detail};
 
 use crate::extension::{Constraints, ScenarioKind};
 use crate::files::OpenedScenario;
-use crate::intro::Intro;
 use crate::playback::Stop;
 use crate::playback::hold::HoldState;
 use crate::playback::narration::CaptionCache;
@@ -76,8 +75,6 @@ pub struct ActiveRun {
     pub initial_scenario: Rc<Scenario>,
     /// The file the run was opened from.
     pub source_file: Option<OpenedScenario>,
-    /// Set in the simplified run of a first visit.
-    pub intro: Option<Intro>,
     pub constraints: Constraints,
     /// Set in a scratch copy of the presented run, for answering a question from the audience.
     pub what_if: Option<WhatIf>,
@@ -124,7 +121,6 @@ impl ActiveRun {
             run,
             initial_scenario,
             source_file: None,
-            intro: None,
             constraints: Constraints::default(),
             what_if: None,
             playing: false,
@@ -281,7 +277,7 @@ impl ActiveRun {
 
     /// Returns `true` if the user's actions must be applied exactly as they are.
     pub(crate) fn has_fixed_scenario(&self) -> bool {
-        self.intro.is_some() || self.constraints.scenario == ScenarioKind::Fixed
+        self.constraints.scenario == ScenarioKind::Fixed
     }
 
     /// Returns the counterexample being replayed, if its branch is the current one.

@@ -77,12 +77,15 @@ pub enum Event<'a> {
 /// Something to open.
 #[derive(Clone, Copy)]
 pub enum Source<'a> {
-    /// The page has just been loaded. The player shows the link's run, the intro or a sandbox.
+    /// The page has just been loaded. The player shows the link's run or a sandbox.
     Start {
         query: &'a Query,
         link: Option<OpenedLink<'a>>,
         /// What [`Extension::save`] returned, if the page was reloaded.
         saved: Option<&'a SavedFields>,
+        /// The player finds no request in the URL, and shows its home screen unless the extension
+        /// opens something.
+        is_home: bool,
     },
     /// A link whose run the player has just opened.
     Link(OpenedLink<'a>),

@@ -23,7 +23,7 @@ pub(crate) fn tool_action(
 }
 
 /// Kills a node, or restarts it if it is down.
-pub(crate) fn toggle_crash(cluster: &ClusterView, node: NodeId) -> Option<Action> {
+fn toggle_crash(cluster: &ClusterView, node: NodeId) -> Option<Action> {
     Some(match cluster.nodes.get(node.index())?.status {
         NodeStatus::Down => Action::Restart(node),
         NodeStatus::Up | NodeStatus::Paused => Action::Kill(node),

@@ -94,7 +94,7 @@ impl Theme {
 /// The top-level views of the app.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum View {
-    /// The cluster without tools, beside the intro's prompt or an extension's card. URLs and saved
+    /// The cluster without tools, beside an extension's card. URLs and saved
     /// states call it "learn".
     #[default]
     #[serde(rename = "Learn")]
@@ -270,8 +270,10 @@ pub enum Intent {
     ShowError(LocalizedMsg),
     Present(PresentIntent),
     Search(SearchIntent),
-    /// Returns to the intro.
-    ShowIntro,
+    /// Opens the screen of a first visit, with its hints.
+    GoHome,
+    /// Hides the hints, also on later visits.
+    DismissHints,
     /// A command for the extension.
     Extension(Opaque),
 }

@@ -2,18 +2,18 @@
 //!
 //! URLs differ only in their query, so they work on any static host and in the single-file build.
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::View;
 
 /// The query parameters that select what is shown, apart from those of the extension.
 pub(crate) const LOCATION_PARAMS: [&str; 4] = ["view", "open", "step", "sandbox"];
 
-/// Where the user is in the app. The default is the intro.
+/// Where the user is in the app.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Location {
-    /// `None` in the intro.
-    pub view: Option<View>,
+    #[serde(deserialize_with = "view_or_home")]
+    pub view: View,
     /// The parameters that name the extension's content. Content that exists
     /// only on the user's device has no name.
     pub content: Option<String>,
@@ -25,7 +25,7 @@ impl Location {
     /// Returns `true` if moving to `other` needs no new history entry. All steps of a presentation share
     /// one entry.
     pub(crate) fn shares_entry_with(&self, other: &Location) -> bool {
-        let is_presenting = self.view == Some(View::Present);
+        let is_presenting = self.view == View::Present;
         (self.view, &self.content) == (other.view, &other.content)
             && (self.step == other.step
                 || (is_presenting && self.step.is_some() == other.step.is_some()))
@@ -34,12 +34,16 @@ impl Location {
     /// Returns the query that opens this location, without its `?`.
     pub fn query(&self) -> String {
         match (self.view, &self.content, self.step) {
-            (None, ..) => String::new(),
             // Without `sandbox=1`, `view=present` would present the extension's current content.
-            (Some(View::Present), None, None) => "view=present&sandbox=1".to_owned(),
-            (Some(view), None, _) => format!("view={}", view.id()),
+            (View::Present, None, None) => "view=present&sandbox=1".to_owned(),
+            (view, None, _) => format!("view={}", view.id()),
             (_, Some(content), None | Some(0)) => content.clone(),
             (_, Some(content), Some(step)) => format!("{content}&step={}", step + 1),
         }
     }
+}
+
+/// Versions up to 1.1 saved the home screen without a view.
+fn view_or_home<'de, D: Deserializer<'de>>(deserializer: D) -> Result<View, D::Error> {
+    Ok(Option::deserialize(deserializer)?.unwrap_or(View::Explore))
 }

@@ -30,7 +30,7 @@ impl Player {
             active.pause_at_requested_stop();
             active.comparison.sync(&active.run, self.clock);
         }
-        self.tick_intro(frame_ms) || has_changed
+        has_changed
     }
 
     /// Ends a frame by updating the panel data, if that is due. Returns `true` if anything changed.
@@ -77,22 +77,6 @@ impl Player {
         self.active_run.is_probing() || second.is_some_and(|second| second.active_run.is_probing())
     }
 
-    /// Advances the intro's demonstration. Returns `true` if its prompt changes.
-    fn tick_intro(&mut self, frame_ms: f64) -> bool {
-        let active = &mut self.active_run;
-        let Some(intro) = &mut active.intro else {
-            return false;
-        };
-        let (cluster, reduced_motion) = (&active.panels.cluster, self.preferences.reduced_motion);
-        let before = intro.prompt(cluster, active.playing);
-        let action = intro.tick(frame_ms, cluster, active.playing, reduced_motion);
-        if let Some(action) = action {
-            self.apply_actions(&[action]);
-            self.refresh();
-        }
-        action.is_some() || self.intro_prompt() != Some(before)
-    }
-
     /// Updates the panel data and reacts to what is new in it, for example by pausing at a violation.
     /// Returns `true` if anything changed.
     pub(crate) fn refresh(&mut self) -> bool {
@@ -104,7 +88,11 @@ impl Player {
             .active_run
             .comparison
             .refresh(&self.active_run.run, self.clock);
-        let Some(before) = self.active_run.refresh(self.clock) else {
+        let before = self.active_run.refresh(self.clock);
+        if let Some(hint) = self.hint() {
+            self.hint = hint.advance(&self.active_run);
+        }
+        let Some(before) = before else {
             return second_changed || has_paused;
         };
         if !self.reduced_motion() {

@@ -2,7 +2,7 @@
 
 use super::Player;
 use crate::input::keys;
-use crate::{Intent, Panel, View, intro};
+use crate::{Intent, Panel, View};
 
 impl Player {
     /// Maps a lower-case key to an intent that concerns the whole page.
@@ -22,8 +22,6 @@ impl Player {
     pub fn run_binding(&self, key: &str, shift: bool) -> Option<Intent> {
         if self.active_run.constraints.chrome.covers_stage {
             None
-        } else if self.active_run.intro.is_some() {
-            intro::key_binding(key)
         } else if key == "d" {
             // Only the Explore view has tabs. Elsewhere, the key also closes the diagram.
             let closes = self.view != View::Explore && self.panel() == Some(Panel::Sequence);

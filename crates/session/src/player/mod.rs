@@ -23,6 +23,7 @@ use crate::active_run::history::RunHistory;
 use crate::active_run::presets::Presets;
 use crate::extension::PanelPlace;
 use crate::files::FileState;
+use crate::hints::Hint;
 use crate::jobs::JobIds;
 use crate::playback::Playback;
 use crate::playback::narration::Narration;
@@ -36,7 +37,7 @@ use crate::side_panel::{PanelView, SidePanel};
 use crate::toast::Toasts;
 use crate::{
     ActiveRun, BrowserEffect, Clock, DecodeGbk, Modal, Panel, RunId, StartupParams, Storage, Theme,
-    View, intro,
+    View,
 };
 
 /// Plays runs, applies the user's actions to them, and holds the state of the panels and dialogs.
@@ -51,6 +52,7 @@ pub struct Player {
     pub(crate) is_menu_open: bool,
     pub modal: Modal,
     pub toasts: Toasts,
+    hint: Option<Hint>,
 
     pub(crate) playback: Playback,
     pub(crate) presentation: Presentation,
@@ -86,6 +88,7 @@ impl Player {
             is_menu_open: false,
             modal: Modal::None,
             toasts: Toasts::default(),
+            hint: None,
             playback: Playback::default(),
             presentation: Presentation::default(),
             preferences: Preferences::new(params.lang, params.theme, params.reduced_motion),
@@ -135,11 +138,14 @@ impl Player {
         self.active_run.name(&self.presets, self.lang())
     }
 
-    /// Returns the intro's current prompt, or `None` outside the intro.
-    pub fn intro_prompt(&self) -> Option<intro::IntroPrompt> {
-        let active = &self.active_run;
-        let intro = active.intro.as_ref()?;
-        Some(intro.prompt(&active.panels.cluster, active.playing))
+    /// Returns the hint to show. Hints wait while the user is anywhere but in a plain sandbox.
+    pub fn hint(&self) -> Option<Hint> {
+        self.hint.filter(|_| {
+            self.view == View::Explore
+                && self.waits_for_user()
+                && self.active_run.initial_scenario.initial_state.is_none()
+                && self.active_run.program().is_none()
+        })
     }
 
     /// Returns the URL at which other devices can reach the page.

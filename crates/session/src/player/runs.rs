@@ -22,10 +22,6 @@ use crate::{ActiveRun, Announcement, BrowserEffect, Intent, Panel, Selection, Si
 impl Player {
     /// Replaces the run. Undo returns to the old one.
     pub fn load(&mut self, next: ActiveRun) {
-        // Undo can bring back the intro, which the other views cannot show.
-        if next.intro.is_some() && self.view != View::Guided {
-            self.return_to_view(View::Guided);
-        }
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
         self.search.end_verification(&mut self.effects);

@@ -2,13 +2,18 @@
 
 use std::rc::Rc;
 
+use quorate_core::ids::{ClientId, Micros};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 
 use super::Player;
 use crate::active_run::sandbox;
 use crate::extension::ScenarioKind;
-use crate::{BrowserEffect, View};
+use crate::hints::Hint;
+use crate::{BrowserEffect, View, storage};
+
+/// The time in which a write reaches every node of the default sandbox.
+const FIRST_WRITE_DURATION: Micros = Micros::from_millis(320);
 
 impl Player {
     /// Returns `true` if the run started as an idle cluster, without prepared actions or captions.
@@ -18,7 +23,6 @@ impl Player {
         let preset = self.presets.find_by_scenario(scenario);
         let is_prepared = preset.is_some_and(|preset| preset.narration_end.is_some())
             || active.source_file.is_some()
-            || active.intro.is_some()
             || active.constraints.scenario != ScenarioKind::Free;
         sandbox::is_idle(scenario) && !is_prepared
     }
@@ -67,6 +71,28 @@ impl Player {
         self.load(sandbox::open_default(&*self.storage));
         self.switch_view(View::Explore);
         self.active_run.playing = !self.reduced_motion();
+    }
+
+    pub(crate) fn go_home(&mut self) {
+        self.open_default_sandbox();
+        self.start_home_screen();
+        self.hint = Some(Hint::Write);
+    }
+
+    /// Plays a write in a new default sandbox. With reduced motion, only its result is shown.
+    pub(crate) fn start_home_screen(&mut self) {
+        self.view = View::Explore;
+        self.write(ClientId(0));
+        if self.reduced_motion() {
+            self.seek(|run| run.advance_to(FIRST_WRITE_DURATION));
+        }
+        let is_dismissed = self.storage.get(storage::HINTS_DISMISSED_KEY).is_some();
+        self.hint = (!is_dismissed).then_some(Hint::Write);
+    }
+
+    pub(crate) fn dismiss_hints(&mut self) {
+        self.hint = None;
+        self.storage.set(storage::HINTS_DISMISSED_KEY, "true");
     }
 
     pub fn open_sandbox(&mut self, protocol: &str) {

@@ -1,10 +1,10 @@
-//! Switches between the views and the intro.
+//! Switches between the views.
 
 use quorate_core::i18n::Lang;
 
 use super::Player;
 use crate::playback::presentation::Presentation;
-use crate::{BrowserEffect, Modal, View, intro};
+use crate::{BrowserEffect, Modal, View};
 
 impl Player {
     /// Switches the view at the user's request.
@@ -37,23 +37,9 @@ impl Player {
     /// Changes the view and cancels whatever was waiting for input in the old one.
     pub fn enter_view(&mut self, view: View) {
         self.view = view;
-        self.active_run.intro = None;
         self.active_run.pointer.disarm();
         self.presentation = Presentation::default();
         self.effects.push(BrowserEffect::ViewChanged);
-    }
-
-    pub(crate) fn show_intro(&mut self) {
-        self.enter_view(View::Guided);
-        self.side_panel.reset();
-        self.load(intro::open());
-        self.active_run.playing = true;
-    }
-
-    /// Leaves the intro for the default sandbox.
-    pub fn leave_intro(&mut self) {
-        self.open_default_sandbox();
-        self.history.clear_undo();
     }
 
     pub(crate) fn override_lang(&mut self, lang: Lang) {

@@ -30,7 +30,7 @@ pub struct Session {
     opening_url: Option<String>,
 }
 
-/// The parts of a session that the intro and the sandbox do without. A release build downloads their
+/// The parts of a session that the sandbox does without. A release build downloads their
 /// code after its first screen.
 pub struct LateParts {
     pub tools: ToolRouter,
@@ -122,10 +122,9 @@ impl Session {
         self.player.refresh();
     }
 
-    /// Without an extension, the guided view has nothing to show but the intro.
+    /// Without an extension, the guided view has nothing to show.
     fn leave_empty_guided_view(&mut self) {
-        let is_empty = self.extension.is_none() && self.active_run.intro.is_none();
-        if is_empty && self.view == View::Guided {
+        if self.extension.is_none() && self.view == View::Guided {
             self.player.enter_view(View::Explore);
         }
     }

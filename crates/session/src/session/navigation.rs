@@ -73,11 +73,8 @@ impl Session {
         })
     }
 
-    /// Returns the state to restore after a reload, or `None` during the intro, which starts over.
-    pub fn save_state(&self, presentation_start_ms: f64) -> Option<SavedState> {
-        if self.active_run.intro.is_some() {
-            return None;
-        }
+    /// Returns the state to restore after a reload.
+    pub fn save_state(&self, presentation_start_ms: f64) -> SavedState {
         let parts = self.link_parts(&self.active_run, LinkPurpose::Recovery);
         let fragment = UrlFragment {
             lang: self.preferences.lang_override(),
@@ -89,13 +86,13 @@ impl Session {
             .extension
             .as_ref()
             .map(|extension| extension.save(self));
-        Some(SavedState::capture(
+        SavedState::capture(
             link,
             self,
             presentation_start_ms,
             self.history_to_save(),
             fields.unwrap_or_default(),
-        ))
+        )
     }
 
     /// Returns the title of the browser tab and of its history entry.
@@ -106,7 +103,6 @@ impl Session {
         };
         match self.place().title {
             Some(title) => format!("{title} · {APP_NAME}"),
-            None if self.active_run.intro.is_some() => APP_NAME.to_owned(),
             None => format!(
                 "{} · {} · {APP_NAME}",
                 self.run_name(),
@@ -130,9 +126,8 @@ impl Session {
 
     fn location(&self) -> Location {
         let Place { content, step, .. } = self.place();
-        let view = Some(self.view).filter(|_| self.active_run.intro.is_none());
         Location {
-            view,
+            view: self.view,
             content,
             step,
         }
@@ -219,7 +214,7 @@ impl Session {
             .visits_mut()
             .filter(|visit| visit.run == Some(run.id))
         {
-            if visit.location.view.is_some() && visit.location.content.is_none() {
+            if visit.location.content.is_none() {
                 let parts = self.link_parts(run, LinkPurpose::Visit(&visit.location));
                 let page = self.urls.with_query(&visit.location.query());
                 visit.link = Some(links::fragment(run, &parts).link(&page));
@@ -268,9 +263,7 @@ impl Session {
         if is_current_run && self.location() == visit.location {
             return;
         }
-        let Some(view) = visit.location.view else {
-            return self.open_url(&visit.url);
-        };
+        let view = visit.location.view;
         let parked = visit.run.and_then(|id| self.player.history.take(id));
         let has_run = is_current_run || parked.is_some();
         if let Some(parked) = parked {
@@ -302,7 +295,7 @@ impl Session {
             return;
         }
         match view {
-            None => self.player.show_intro(),
+            None => self.player.go_home(),
             Some(View::Guided) if !self.offer_or_report(Source::Resume) => {
                 self.player.enter_view(View::Explore);
             }

@@ -71,8 +71,11 @@ impl Session {
             query,
             link,
             saved: saved_fields,
+            is_home: params.is_home(),
         });
-        if !is_opened && saved.is_none() && params.link.is_none() {
+        if !is_opened && params.is_home() {
+            self.player.start_home_screen();
+        } else if !is_opened && saved.is_none() && params.link.is_none() {
             self.fetch_named_file(query);
         }
         if let Some(layout) = link.and_then(|link| link.fragment.layout) {

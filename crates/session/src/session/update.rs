@@ -67,23 +67,18 @@ impl Session {
         self.refresh();
     }
 
-    /// Lets the extension and then the intro replace the intent, and routes what is left of it.
+    /// Lets the extension replace the intent, and routes what is left of it.
     fn offer_and_route(&mut self, intent: Intent) -> Result<(), LocalizedMsg> {
-        let mut intent = match &mut self.extension {
+        let intent = match &mut self.extension {
             Some(extension) => extension.intercept(&mut self.player, intent)?,
             None => Some(intent),
         };
-        let active = &mut self.player.active_run;
-        if let Some(intro) = &mut active.intro {
-            let (cluster, playing) = (&active.panels.cluster, &mut active.playing);
-            intent = intent.and_then(|intent| intro.interpret(intent, cluster, playing));
-        }
         let Some(intent) = intent else {
             return Ok(());
         };
         // A clicker completes the playback that it has started. Any other input takes over from it.
         if !intent.is_incidental() && !matches!(intent, Intent::Present(_)) {
-            active.requested_stop = None;
+            self.player.active_run.requested_stop = None;
         }
         self.route(intent)
     }
@@ -168,14 +163,7 @@ impl Session {
                 let flow = active.panels.cluster.flow.as_ref();
                 active.shown_attempt = flow.and_then(|flow| flow.choose(attempt));
             }
-            // An extension may have its own idea of what each view starts with, and take these over.
-            Intent::View(view) if active.intro.is_some() => {
-                player.leave_intro();
-                if view == View::Present {
-                    player.switch_view(view);
-                }
-            }
-            // Apart from the intro, only an extension has anything to show in the guided view.
+            // Only an extension has anything to show in the guided view.
             Intent::View(View::Guided) => player.switch_view(View::Explore),
             Intent::View(view) => player.switch_view(view),
             Intent::Panel(Some(tab)) => player.side_panel.open(tab),
@@ -218,7 +206,8 @@ impl Session {
                     self.apply(intent);
                 }
             }
-            Intent::ShowIntro => player.show_intro(),
+            Intent::GoHome => player.go_home(),
+            Intent::DismissHints => player.dismiss_hints(),
 
             Intent::Present(intent) => player.on_present(intent),
             Intent::OpenTool(tool) => self.open_tool(tool)?,

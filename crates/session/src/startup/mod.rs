@@ -17,7 +17,7 @@ use crate::navigation::HistoryEntry;
 use crate::navigation::history::History;
 use crate::share::embed::EmbedConfig;
 use crate::share::url::UrlFragment;
-use crate::{ActiveRun, Clock, DecodeGbk, LateParts, SavedState, Storage, Theme, View, intro};
+use crate::{ActiveRun, Clock, DecodeGbk, LateParts, SavedState, Storage, Theme, View};
 
 /// The environment in which a session starts.
 pub struct StartupParams {
@@ -64,8 +64,7 @@ impl StartupParams {
             Some(Err(error)) => (self.default_run(view), Err(error)),
             None => (self.default_run(view), Ok(false)),
         };
-        // The intro plays even with reduced motion, because it only increments a counter.
-        active.playing = active.intro.is_some() || (active.playing && !self.reduced_motion);
+        active.playing &= !self.reduced_motion;
         // A page embedded in a slide stays paused until the presenter clicks.
         let is_on_slide = self.embedded.is_some_and(|config| config.captures_keys);
         active.playing &= !is_on_slide || link.is_some_and(|link| link.play);
@@ -103,12 +102,14 @@ impl StartupParams {
         }
     }
 
-    fn default_run(&self, view: View) -> ActiveRun {
+    /// Returns `true` if the page was opened without a request for a view, a file or a run.
+    pub(crate) fn is_home(&self) -> bool {
         let has_request = self.query.contains_key("view") || self.query.contains_key("open");
         let is_fresh_visit = self.saved_state.is_none() && self.link.is_none();
-        if is_fresh_visit && !has_request && self.embedded.is_none() {
-            return intro::open();
-        }
+        is_fresh_visit && !has_request && self.embedded.is_none()
+    }
+
+    fn default_run(&self, view: View) -> ActiveRun {
         let mut active = if self.embedded.is_some() {
             // An embedded page has no controls for sending a request.
             ActiveRun::open(catalog::default_scenario())

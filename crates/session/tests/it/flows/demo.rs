@@ -8,7 +8,7 @@ use quorate_protocol_api::Protocol;
 use quorate_render::sequence::{SequenceViewport, row_top};
 use quorate_run::{PropertyStatus, Run};
 use quorate_session::input::commands::heal_all;
-use quorate_session::{Intent, PendingTool, Selection, Session, View};
+use quorate_session::{Intent, PendingTool, Selection, Session};
 use quorate_sim::action::Action;
 use quorate_view::spotlight::Progress;
 use quorate_view::status::StatusLine;
@@ -59,14 +59,13 @@ fn status_text(session: &Session) -> String {
 }
 
 impl Presenter {
-    /// Goes from the intro to a protocol's sandbox.
+    /// Goes from a first visit to a protocol's sandbox.
     fn open(protocol: &'static str) -> Presenter {
         let mut presenter = Presenter {
             user: open_with_query(&[]),
             inputs: 0,
             playback_ms: 0.0,
         };
-        presenter.click(Intent::View(View::Explore));
         presenter.click(Intent::OpenSandbox(protocol));
         presenter
     }

@@ -4,6 +4,7 @@
 #[expect(dead_code, reason = "the classroom's tests use the rest")]
 pub mod browser_history;
 mod demo;
+mod first_visit;
 mod modes;
 mod one_click_search;
 mod replay;

@@ -49,16 +49,14 @@ fn assert_ready(user: &TestUser, name: &str) {
 }
 
 #[test]
-fn explore_opens_idle_majority_vote_from_intro_and_url() {
-    let mut from_intro = open_with_query(&[]);
-    from_intro.dispatch(Intent::View(View::Explore));
-    for user in [from_intro, open_explore()] {
-        assert_eq!(user.session.view(), View::Explore);
-        assert_eq!(user.session.active_run().panels.protocol.id, "vote");
-        assert_eq!(cluster(&user).nodes.len(), 5);
-        assert!(!cluster(&user).has_leader);
-        assert_ready(&user, "vote");
-    }
+fn explore_opens_idle_majority_vote() {
+    let user = open_explore();
+    assert_eq!(user.session.view(), View::Explore);
+    assert_eq!(user.session.active_run().panels.protocol.id, "vote");
+    assert_eq!(cluster(&user).nodes.len(), 5);
+    assert!(!cluster(&user).has_leader);
+    assert_ready(&user, "vote");
+    assert_eq!(user.session.hint(), None);
 }
 
 #[test]

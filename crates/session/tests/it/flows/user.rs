@@ -249,10 +249,9 @@ impl TestUser {
     }
 
     pub fn reload(self) -> TestUser {
-        let saved_state = self.session.save_state(0.0).map(|saved| {
-            let json = serde_json::to_string(&saved).expect("saved state serializes");
-            serde_json::from_str(&json).expect("saved state deserializes")
-        });
+        let json =
+            serde_json::to_string(&self.session.save_state(0.0)).expect("saved state serializes");
+        let saved_state = Some(serde_json::from_str(&json).expect("saved state deserializes"));
         Launch {
             saved_state,
             storage: self.storage,

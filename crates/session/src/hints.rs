@@ -1,0 +1,47 @@
+//! The hints of a first visit, which suggest one thing at a time to try in the sandbox.
+
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
+
+use crate::ActiveRun;
+
+/// The hints, in the order in which they appear.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Hint {
+    Write,
+    Kill,
+    Restart,
+    Partition,
+    Heal,
+    /// Leads from the vote to a protocol with reads.
+    Read,
+}
+
+impl Hint {
+    pub fn text(self) -> TextKey {
+        match self {
+            Hint::Write => key!("hint.write"),
+            Hint::Kill => key!("hint.kill"),
+            Hint::Restart => key!("hint.restart"),
+            Hint::Partition => key!("hint.partition"),
+            Hint::Heal => key!("hint.heal"),
+            Hint::Read => key!("hint.read"),
+        }
+    }
+
+    /// Returns the hint for the state that the user has reached, or `None` after the last one.
+    pub(crate) fn advance(self, active: &ActiveRun) -> Option<Hint> {
+        let cluster = &active.panels.cluster;
+        let are_all_up = usize::from(cluster.running_nodes().len()) == cluster.nodes.len();
+        Some(match self {
+            _ if self <= Hint::Heal && cluster.is_partitioned() => Hint::Heal,
+            // The first action is the write that plays by itself.
+            Hint::Write if active.run.schedule().len() > 1 => Hint::Kill,
+            Hint::Kill if active.hold().is_some() && !are_all_up => Hint::Restart,
+            Hint::Restart if are_all_up => Hint::Partition,
+            Hint::Heal | Hint::Read if active.panels.protocol.supports_read => return None,
+            Hint::Heal => Hint::Read,
+            _ => self,
+        })
+    }
+}
