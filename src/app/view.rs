@@ -180,12 +180,29 @@ impl App {
         }
     }
 
+    /// Renders the name of a prepared run, whether it has ended, and what the user can do next.
+    fn tour_bar(&self) -> Option<Html> {
+        let (session, context) = (&self.session, self.context());
+        session.tour()?;
+        let has_ended = session.is_at_conclusion();
+        Some(html! {
+            <p class="tour-bar">
+                <b>{ session.run_name() }</b>
+                <span class={classes!("pill", has_ended.then_some("accent"))} role="status" data-testid="tour-state">
+                    { context.t(if has_ended { key!("tour.ended") } else { key!("tour.watch") }) }
+                </span>
+                { context.button("tour-replay", "link", key!("tour.replay"), Intent::ReplayTour) }
+                { context.button("tour-leave", "link", key!("tour.leave"), Intent::LeaveTour) }
+            </p>
+        })
+    }
+
     /// Renders the captions above the stage. They can scroll, so they must be focusable.
     pub(super) fn caption_area(&self) -> Html {
         let label = t(self.session.lang(), key!("panel.captions"));
         let captions = self.slot(
             Slot::Captions,
-            html! { <>{ self.file_caption() }{ self.search_caption() }</> },
+            html! { <>{ self.tour_bar() }{ self.file_caption() }{ self.search_caption() }</> },
         );
         let hint = self
             .session

@@ -9,6 +9,7 @@ mod intents;
 use quorate_core::ids::Micros;
 use quorate_session::{ActiveRun, View};
 
+use crate::doors::state::OpenPage;
 use crate::editor::state::ProgramEditor;
 use crate::extension::Controller;
 use crate::figure::state::{Figure, Origin};
@@ -25,6 +26,8 @@ pub struct RunState {
     pub activity: Activity,
     /// The figure that the run was started from.
     pub origin: Option<Origin>,
+    /// The row of an article or the card of a system from which the run was opened.
+    pub opened_from: Option<OpenPage>,
     pub editor: ProgramEditor,
     /// The run executes the user's own protocol, as opposed to a task or an example.
     pub(crate) is_own_program: bool,
@@ -40,6 +43,7 @@ impl RunState {
             position,
             activity,
             origin: None,
+            opened_from: None,
             editor: ProgramEditor::default(),
             is_own_program: false,
             intersection: None,
@@ -185,8 +189,6 @@ impl Controller<'_> {
         let is_at_stop = scene
             .stop()
             .is_some_and(|stop| scene.active.now() >= stop.at);
-        let requested_stop = scene.active.requested_stop.or(scene.evidence_stop());
-        self.player.active_run.requested_stop = requested_stop;
 
         let state = &mut self.classroom.run;
         let has_arrived = match &mut state.activity {

@@ -1,12 +1,9 @@
 //! Remembers the row of an article from which the user has opened a run.
 
-use quorate_core::localized::LocalizedMsg;
-use quorate_session::Intent;
-
 use super::{Article, Destination, Row};
 use crate::doors::state::{OpenPage, Page};
 use crate::experiments::state::{ExperimentIntent, ExperimentStart};
-use crate::extension::Controller;
+use crate::extension::{Classroom, Controller};
 use crate::lesson::state::LearnIntent;
 use crate::library::state::LibraryIntent;
 
@@ -14,7 +11,7 @@ use crate::library::state::LibraryIntent;
 #[derive(Clone, PartialEq, Debug)]
 pub struct OpenRun {
     row: OpenPage,
-    open: Box<Intent>,
+    destination: Destination,
 }
 
 impl OpenRun {
@@ -24,35 +21,44 @@ impl OpenRun {
                 page: Page::Article(article.number),
                 target: Some(&row.id),
             },
-            open: Box::new(intent(destination)),
+            destination,
         }
     }
 }
 
-impl Controller<'_> {
-    /// Returns the intent that the player must apply to open the run, if there is one.
-    pub(crate) fn open_run(&mut self, run: OpenRun) -> Result<Option<Intent>, LocalizedMsg> {
-        let rest = self.intercept(*run.open)?;
-        self.classroom.article_row = Some(run.row);
-        Ok(rest)
+impl Classroom {
+    /// Returns the row from which the run on screen was opened.
+    pub fn article_row(&self) -> Option<&'static Row> {
+        let OpenPage {
+            page: Page::Article(number),
+            target,
+        } = self.run.opened_from?
+        else {
+            return None;
+        };
+        super::by_number(number)?
+            .rows()
+            .find(|row| Some(row.id.as_str()) == target)
     }
 }
 
-/// Returns the intent that opens what a row links to.
-fn intent(destination: Destination) -> Intent {
-    match destination {
-        Destination::Scenario(scenario) => Intent::OpenPreset(scenario.id),
-        Destination::LessonStep(step) => LearnIntent::GoTo(step).into(),
-        Destination::System(system) => LibraryIntent::OpenSystem(system).into(),
-        Destination::Experiment {
-            index,
-            slider_values,
-            x,
-        } => ExperimentIntent::OpenAt(ExperimentStart {
-            index,
-            slider_values,
-            x,
-        })
-        .into(),
+impl Controller<'_> {
+    pub(crate) fn open_run(&mut self, run: OpenRun) {
+        match run.destination {
+            Destination::Scenario(scenario) => self.player.open_preset(scenario.id),
+            Destination::LessonStep(step) => self.on_learn(LearnIntent::GoTo(step)),
+            Destination::System(system) => self.on_library(LibraryIntent::OpenSystem(system)),
+            Destination::Experiment {
+                index,
+                slider_values,
+                x,
+            } => self.on_experiment(ExperimentIntent::OpenAt(ExperimentStart {
+                index,
+                slider_values,
+                x,
+            })),
+        }
+        self.follow_run();
+        self.classroom.run.opened_from = Some(run.row);
     }
 }

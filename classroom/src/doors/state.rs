@@ -124,13 +124,20 @@ impl From<Page> for Intent {
 }
 
 impl Classroom {
+    /// Returns the page that the run on screen offers to return to.
+    pub fn way_back(&self, player: &Player) -> Option<OpenPage> {
+        let is_example = player.tour().is_some() && self.run.origin.is_none();
+        let examples = is_example.then(|| Page::Examples.into());
+        self.run.opened_from.or(examples)
+    }
+
     /// Returns the door behind which the user is.
     pub fn door(&self, player: &Player) -> Door {
         if let Some(open) = self.page {
             return open.page.door();
         }
         match &self.run.activity {
-            _ if player.view() == View::Guided || self.article_row.is_some() => Door::Learn,
+            _ if player.view() == View::Guided || self.article_row().is_some() => Door::Learn,
             Activity::Lesson | Activity::Challenge(_) => Door::Learn,
             Activity::Practice(practice) if practice.round().is_none() => Door::Explore,
             Activity::Practice(_) | Activity::Figure(_) | Activity::Task(_) => Door::Practice,
@@ -156,7 +163,6 @@ impl Controller<'_> {
         self.player.active_run.cancel_tool();
         self.player.toasts.dismiss_transient();
         self.classroom.page = Some(page);
-        self.classroom.article_row = None;
     }
 
     /// Closes the page and the search, because the user has chosen something in them.
@@ -177,7 +183,7 @@ impl Controller<'_> {
             self.player.active_run.playing = !self.player.reduced_motion();
         }
         self.close_navigation();
-        self.classroom.article_row = None;
+        self.classroom.run.opened_from = None;
         match self.classroom.door(self.player) {
             Door::Learn | Door::Practice if self.player.view() == View::Explore => {
                 self.player.open_default_sandbox();

@@ -99,7 +99,7 @@ impl Controller<'_> {
         intent: ClassroomIntent,
     ) -> Result<Option<Intent>, LocalizedMsg> {
         match intent {
-            ClassroomIntent::Article(run) => return self.open_run(run),
+            ClassroomIntent::Article(run) => self.open_run(run),
             ClassroomIntent::Experiment(intent) => self.on_experiment(intent),
             ClassroomIntent::Figure(intent) => self.on_figure(intent),
             ClassroomIntent::Grading(intent) => self.on_grading(intent),

@@ -51,8 +51,6 @@ pub struct Classroom {
 
     /// The page that is shown in place of the run.
     pub page: Option<OpenPage>,
-    /// The row from which the run was opened, until the user goes elsewhere.
-    pub article_row: Option<OpenPage>,
     /// The point at which the experiments start, if a link has chosen one.
     pub experiment_start: Option<ExperimentStart>,
     pub slides: SlideControls,
@@ -74,7 +72,6 @@ impl Classroom {
             run_id: None,
             parked: Vec::new(),
             page: None,
-            article_row: None,
             experiment_start: None,
             slides: SlideControls::default(),
             lectures: LectureStore::load(storage.clone()),

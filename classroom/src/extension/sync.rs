@@ -26,7 +26,6 @@ impl Controller<'_> {
             Event::OverlayDismissed => self.dismiss_overlay(),
             Event::VisitLeft => {
                 self.classroom.page = None;
-                self.classroom.article_row = None;
                 self.dismiss_overlay();
             }
             Event::StorageChanged => self.on_storage_change(),
@@ -100,6 +99,7 @@ impl Controller<'_> {
         let state = &mut self.classroom.run;
         *state = RunState {
             is_own_program: state.is_own_program,
+            opened_from: state.opened_from,
             ..RunState::new(state.position.clone(), mem::take(&mut state.activity))
         };
         self.player.effects.push(BrowserEffect::RunReplaced);

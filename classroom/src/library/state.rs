@@ -2,8 +2,10 @@
 
 use quorate_session::files::OpenedScenario;
 use quorate_session::{ActiveRun, View};
+use quorate_sim::scenario::file::ScenarioFile;
 
-use crate::activity::Activity;
+use crate::activity::{Activity, RunState};
+use crate::doors::state::{OpenPage, Page};
 use crate::extension::{Controller, dialogs};
 use crate::lesson::state::position::CoursePosition;
 use crate::systems::{DemoRef, RealSystem};
@@ -21,22 +23,37 @@ impl Controller<'_> {
         match intent {
             LibraryIntent::Open => self.player.modal = dialogs::LIBRARY,
             LibraryIntent::Close => self.player.modal.close(dialogs::LIBRARY),
-            LibraryIntent::OpenSystem(system) => self.open_system(system),
+            LibraryIntent::OpenSystem(system) => {
+                self.open_system(system);
+                self.follow_run();
+                self.classroom.run.opened_from = Some(OpenPage {
+                    page: Page::Examples,
+                    target: Some(&system.id),
+                });
+            }
+        }
+    }
+
+    /// Loads a captioned run, which concludes where its expectations end.
+    pub(crate) fn open_tour(&mut self, file: ScenarioFile, state: RunState) {
+        let end = file.expect.as_ref().map(|expect| expect.until);
+        let mut next = ActiveRun::open(file.scenario());
+        next.layout = file.layout.unwrap_or_default();
+        next.source_file = Some(OpenedScenario::unchecked(file));
+        self.load((next, state));
+        if let Some(end) = end {
+            self.player.start_tour(end);
         }
     }
 
     fn open_system(&mut self, system: &RealSystem) {
         if let Some(file) = system.presentation_file() {
-            // A captioned run opens as if it were a scenario file.
-            let mut next = ActiveRun::open(file.scenario());
-            next.layout = file.layout.unwrap_or_default();
-            next.source_file = Some(OpenedScenario::unchecked(file));
-            next.playing = true;
-            self.load((next, self.new_state(Activity::Sandbox)));
+            self.open_tour(file, self.new_state(Activity::Sandbox));
+            self.player.active_run.playing = true;
             if self.player.view() == View::Guided {
                 self.enter_view(View::Explore);
             }
-            return self.player.show_description();
+            return;
         }
         match system.demo() {
             Some(DemoRef::Scenario(scenario)) => {

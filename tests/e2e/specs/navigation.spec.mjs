@@ -85,7 +85,7 @@ test("a search leads to a row of an article, and Back returns to that row from i
   await page.goBack();
   await expect(row).toBeInViewport();
   await row.getByRole("button").first().click();
-  await page.getByTestId("article-return").click();
+  await page.getByTestId("way-back").click();
   await expect(row).toBeInViewport();
 });
 

@@ -55,7 +55,6 @@ fn heading(section: &Section, lang: Lang) -> String {
 
 fn row_view(article: &Article, row: &'static Row, context: &AppContext) -> Html {
     let lang = context.lang;
-    let (verdict, tone) = verdict_label(row.verdict);
     let button = |(index, link): (usize, &RunLink)| {
         let run = OpenRun::new(article, row, link.destination()?);
         Some(html! {
@@ -67,7 +66,7 @@ fn row_view(article: &Article, row: &'static Row, context: &AppContext) -> Html 
     html! {
         <li key={row.id.clone()} id={row.id.clone()} class="article-row" data-testid={format!("row-{}", row.id)}>
             <p class="article-text"><span class="pill">{ context.t(kind_label(row.kind)) }</span>{ " " }{ row.text.in_lang(lang) }</p>
-            <p><span class={classes!("pill", tone)}>{ context.t(verdict) }</span>{ " " }{ row.explanation.in_lang(lang) }</p>
+            <p>{ verdict(row, context) }</p>
             if let Some(reason) = &row.no_run {
                 <p class="lead">{ render(&msg!("article.no_run", reason = reason.in_lang(lang)), lang) }</p>
             } else {
@@ -77,16 +76,41 @@ fn row_view(article: &Article, row: &'static Row, context: &AppContext) -> Html 
     }
 }
 
-/// Renders the way back to the row from which the run was opened.
+/// Renders the way back to the page from which the run was opened.
 pub(crate) fn back_link(app: &App) -> Option<Html> {
     let (session, lang) = (app.session(), app.session().lang());
-    let row = session.classroom().article_row?;
-    let label = msg!("article.back_to", article = row.page.title(lang));
+    let open = session.classroom().way_back(session)?;
+    let label = msg!("article.back_to", article = open.page.title(lang));
+    let class = classes!(
+        "way-back",
+        (open.page != Page::Examples).then_some("article-return")
+    );
     (session.view() != View::Present).then(|| html! {
-        <p class="article-return">
-            <Button id="article-return" class="link" intent={Intent::from(row)}>{ "‹ " }{ render(&label, lang) }</Button>
+        <p {class}>
+            <Button id="way-back" class="link" intent={Intent::from(open)}>{ "‹ " }{ render(&label, lang) }</Button>
         </p>
     })
+}
+
+/// Renders what the article says and our verdict, at the conclusion of a row's run.
+pub(crate) fn conclusion(app: &App) -> Option<Html> {
+    let (session, context) = (app.session(), app.context());
+    let row = session.classroom().article_row()?;
+    let claim = msg!("article.says", text = row.text.in_lang(context.lang));
+    session.is_at_conclusion().then(|| {
+        html! {
+            <p class="article-verdict" data-testid="article-verdict">
+                { render(&claim, context.lang) }{ " " }{ verdict(row, &context) }
+            </p>
+        }
+    })
+}
+
+fn verdict(row: &Row, context: &AppContext) -> Html {
+    let (label, tone) = verdict_label(row.verdict);
+    html! {
+        <><span class={classes!("pill", tone)}>{ context.t(label) }</span>{ " " }{ row.explanation.in_lang(context.lang) }</>
+    }
 }
 
 fn kind_label(kind: RowKind) -> TextKey {

@@ -60,6 +60,7 @@ pub(crate) fn panel(app: &App) -> Option<Html> {
         .task()
         .and_then(|attempt| attempt.check.as_ref());
     let replaying = active.counterexample().is_some()
+        || session.tour().is_some()
         || check.is_some_and(|check| check.watched_failure().is_some());
     Some(html! {
         <ProgramPanel {text} other_versions={scene.other_program_versions(&classroom.programs).len()} unsaved={classroom.programs.is_unsaved()}
@@ -90,7 +91,7 @@ pub(crate) struct ProgramPanelProps {
     pub verification_status: Option<LocalizedMsg>,
     /// Whether counterexample searches are running on the program.
     pub verifying: bool,
-    /// A counterexample from a search or a check is being replayed on the stage.
+    /// A prepared run, or a counterexample from a search or a check, is being played on the stage.
     pub replaying: bool,
     /// The line that the counterexample is attributed to.
     pub faulty_line: Option<u32>,
@@ -121,7 +122,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     let lang = context.lang;
     let word = use_state_eq(String::new);
     // The stage has its own tab in narrow windows, and in a task.
-    let shows_program = use_state_eq(|| true);
+    let shows_program = use_state_eq(|| !props.replaying);
     let tab = |open: bool, key: TextKey, id: &'static str| {
         let shows_program = shows_program.clone();
         let pressed = (*shows_program == open).to_string();
@@ -135,7 +136,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         let word = word.clone();
         Callback::from(move |new_word| word.set(new_word))
     };
-    // Switch to the stage for a counterexample, and back afterwards.
+    // Switch to the stage for a prepared run or a counterexample, and back afterwards.
     {
         let shows_program = shows_program.setter();
         use_effect_with(props.replaying, move |replaying| {

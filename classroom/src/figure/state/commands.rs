@@ -2,7 +2,6 @@
 
 use quorate_grader::progress::Answer;
 use quorate_session::active_run::sandbox;
-use quorate_session::files::OpenedScenario;
 use quorate_session::{ActiveRun, PresentIntent, Selection, View};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
@@ -28,7 +27,7 @@ impl Controller<'_> {
             FigureIntent::Open(question) => _ = self.update_figure(|figure| figure.open(question)),
             FigureIntent::Play(evidence) => self.play_evidence(&evidence),
             FigureIntent::Back => {
-                if let Some(Origin { mut figure, .. }) = self.classroom.run.origin.clone() {
+                if let Some(Origin { mut figure }) = self.classroom.run.origin.clone() {
                     figure.cursor = None;
                     self.open_figure(figure);
                 }
@@ -74,8 +73,8 @@ impl Controller<'_> {
         let is_unwanted = self.player.view() == View::Guided || self.player.embedded().is_some();
         let figure = self.classroom.figure();
         if let Some(figure) = figure.filter(|_| is_unwanted || self.scene().is_in_use()) {
-            let (figure, until) = (figure.clone(), None);
-            self.classroom.run.origin = Some(Origin { figure, until });
+            let figure = figure.clone();
+            self.classroom.run.origin = Some(Origin { figure });
             self.end_activity();
         }
     }
@@ -157,19 +156,13 @@ impl Controller<'_> {
         else {
             return;
         };
-        let Some(file) = evidence.to_file(&figure.exercise.solution) else {
+        let Some(mut file) = evidence.to_file(&figure.exercise.solution) else {
             return;
         };
-        let mut next = ActiveRun::open(file.scenario());
-        if figure.grid().kind() == GridKind::Logs {
-            next.layout = LayoutName::Logs;
-        }
-        let until = file.expect.as_ref().map(|expect| expect.until);
+        file.layout = (figure.grid().kind() == GridKind::Logs).then_some(LayoutName::Logs);
         let mut state = self.new_state(Activity::Sandbox);
-        state.origin = Some(Origin { figure, until });
-        next.source_file = Some(OpenedScenario::unchecked(file));
-        self.load((next, state));
-        self.player.side_panel.reset();
+        state.origin = Some(Origin { figure });
+        self.open_tour(file, state);
         // A presenter moves from one caption to the next.
         if self.player.view() == View::Present {
             self.present(PresentIntent::Forward);

@@ -11,7 +11,6 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::LogViewModel;
-use quorate_session::playback::Stop;
 use quorate_session::{ActiveRun, Intent, PointerMode, PresentIntent, Selection};
 use quorate_sim::scenario::file::LayoutName;
 
@@ -80,8 +79,6 @@ pub enum Mode {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Origin {
     pub figure: Figure,
-    /// The end of the run, if it is the evidence for an answer.
-    pub(crate) until: Option<Micros>,
 }
 
 impl Origin {
@@ -276,12 +273,6 @@ impl Scene<'_> {
             || active.selection != Selection::Nothing
             || active.pointer != PointerMode::Select
             || active.comparison.second().is_some()
-    }
-
-    /// Returns the end of the evidence, if playback is on its way there.
-    pub(crate) fn evidence_stop(self) -> Option<Stop> {
-        let (active, until) = (self.active, self.origin?.until?);
-        (active.playing && active.now() < until && !active.is_modified()).then(|| Stop::at(until))
     }
 }
 

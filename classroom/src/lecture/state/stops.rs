@@ -21,9 +21,7 @@ impl Scene<'_> {
     }
 
     fn has_file_captions(self) -> bool {
-        self.active
-            .file()
-            .is_some_and(|file| !file.captions.is_empty())
+        !self.active.file_captions().is_empty()
     }
 
     fn captions(self, presets: &Presets) -> Rc<[Caption]> {

@@ -26,6 +26,7 @@ mod search_worker;
 mod slides;
 pub mod student;
 mod task_checks;
+mod tours;
 mod two_tabs;
 #[path = "../../../../crates/session/tests/it/flows/user.rs"]
 pub mod user;

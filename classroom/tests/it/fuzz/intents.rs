@@ -110,6 +110,8 @@ impl Generator<'_> {
             12 => Files(self.files_intent()),
             12 => Share(self.share_intent(session)),
             1 => OpenPreset(self.pick(&session.presets().iter().collect::<Vec<_>>()).id),
+            1 => ReplayTour,
+            1 => LeaveTour,
             2 => OpenScenario(self.scenario(session)),
             1 => DisableRule(self.rule(session), self.bool()),
             1 => OpenSandbox(self.pick(all_protocols()).id),

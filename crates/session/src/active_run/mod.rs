@@ -35,6 +35,7 @@ use crate::playback::hold::HoldState;
 use crate::playback::narration::CaptionCache;
 use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
+use crate::playback::tour::Tour;
 use crate::search::CounterexampleReplay;
 use crate::{Clock, Selection, Side};
 use compare::Comparison;
@@ -78,6 +79,8 @@ pub struct ActiveRun {
     pub constraints: Constraints,
     /// Set in a scratch copy of the presented run, for answering a question from the audience.
     pub what_if: Option<WhatIf>,
+    /// Set in a prepared run that has a conclusion.
+    pub(crate) tour: Option<Tour>,
 
     pub playing: bool,
     /// Where the user has asked playback to pause: at the next caption, for example.
@@ -123,6 +126,7 @@ impl ActiveRun {
             source_file: None,
             constraints: Constraints::default(),
             what_if: None,
+            tour: None,
             playing: false,
             requested_stop: None,
             pacing: Pacing::default(),
@@ -197,6 +201,7 @@ impl ActiveRun {
         self.inherit_selection(old.selection);
         if self.initial_scenario == old.initial_scenario {
             self.source_file = old.source_file.clone();
+            self.tour = old.tour.map(|tour| Tour::new(tour.end));
         }
     }
 

@@ -243,6 +243,10 @@ pub enum Intent {
     OpenScenario(Rc<Scenario>),
     /// Opens the preset with this id, with its layout, captions and description.
     OpenPreset(&'static str),
+    /// Plays the [tour](crate::playback::tour) of a prepared run again.
+    ReplayTour,
+    /// Lets a prepared run continue without its tour.
+    LeaveTour,
     /// Opens the sandbox of the protocol with this id, keeping the number of nodes if possible.
     OpenSandbox(&'static str),
     /// Restarts the run with a new value for a numeric parameter, such as `nodes`, `read` or `write`.

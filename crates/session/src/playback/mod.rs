@@ -7,6 +7,7 @@ pub mod presentation;
 pub(crate) mod probe_driver;
 pub mod speed;
 mod stop;
+pub mod tour;
 
 use quorate_core::ids::Micros;
 use quorate_run::{Deadline, RunPosition, first_new_violation};
@@ -65,9 +66,14 @@ impl Playback {
         true
     }
 
-    /// Advances simulated time by one frame of `frame_ms` real milliseconds.
-    pub(crate) fn advance(&mut self, active: &mut ActiveRun, frame_ms: f64, clock: Clock) {
-        let stop = active.next_stop();
+    /// Advances simulated time by one frame of `frame_ms` real milliseconds, but not past `stop`.
+    pub(crate) fn advance(
+        &mut self,
+        active: &mut ActiveRun,
+        stop: Option<Stop>,
+        frame_ms: f64,
+        clock: Clock,
+    ) {
         let wait_duration = stop.map_or(Micros::ZERO, |stop| stop.wait);
         let stop = stop.map(|stop| stop.at);
         let stop = stop.into_iter().chain(active.hold_limit()).min();
@@ -84,12 +90,13 @@ impl Playback {
         let has_traffic = !active.in_flight.is_empty();
         let paced_ms = self.speed_control.paced_frame_ms(frame_ms);
         let paced_time = active.pacing.min_time(active.now(), paced_ms);
+        let next_caption = active.next_caption_at();
         let run = &mut active.run;
         for _ in 0..MAX_SPEED_STEPS {
             let activity = NetworkActivity {
                 now: run.position().at,
-                // Time must reach the stop even if no events are left.
-                next_event: run.next_event_at().or(stop),
+                // Time must reach the stop and the captions even if no events are left.
+                next_event: run.next_event_at().or(stop).or(next_caption),
                 has_foreground_traffic,
                 has_traffic,
             };

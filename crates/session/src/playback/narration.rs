@@ -71,6 +71,18 @@ impl fmt::Display for StepCounter {
     }
 }
 
+impl ActiveRun {
+    /// Returns the captions that the author of the run's file wrote.
+    pub fn file_captions(&self) -> &[Caption] {
+        self.file().map_or(&[], |file| &file.captions)
+    }
+
+    pub(crate) fn next_caption_at(&self) -> Option<Micros> {
+        let mut times = self.file_captions().iter().map(|caption| caption.at);
+        times.find(|at| *at > self.now())
+    }
+}
+
 /// Read-only queries about the captions of a run.
 #[derive(Clone, Copy)]
 pub struct Narration<'a> {
@@ -126,7 +138,10 @@ impl<'a> Narration<'a> {
     pub(crate) fn caption(self, view: View) -> Option<Caption> {
         let active = self.active;
         let mut now = active.now();
-        if active.file().is_none_or(|file| file.captions.is_empty()) {
+        if view != View::Present && active.tour.is_some_and(|tour| tour.is_left) {
+            return None;
+        }
+        if active.file_captions().is_empty() {
             if view != View::Present {
                 return None;
             }
@@ -193,7 +208,7 @@ impl<'a> Narration<'a> {
         target.map_or(ClickerStop::Event, ClickerStop::Caption)
     }
 
-    fn generated(self) -> Rc<[Caption]> {
+    pub(super) fn generated(self) -> Rc<[Caption]> {
         let active = self.active;
         let key = (
             active.run().current_branch_id(),
@@ -235,7 +250,7 @@ impl<'a> Narration<'a> {
 
     /// Returns the scenario's description, which serves as the last caption unless the user has
     /// changed the run.
-    fn summary(self) -> Option<&'a LocalizedString> {
+    pub(crate) fn summary(self) -> Option<&'a LocalizedString> {
         let active = self.active;
         let description = match active.file() {
             Some(file) => file.description.as_ref(),

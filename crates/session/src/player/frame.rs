@@ -10,7 +10,7 @@ impl Player {
     /// Starts a frame by advancing time. Returns `true` if more than the messages in flight must be
     /// redrawn.
     pub(crate) fn advance(&mut self, frame_ms: f64) -> bool {
-        let has_changed = self.toasts.tick(frame_ms);
+        let mut has_changed = self.toasts.tick(frame_ms);
         if self.active_run.is_replaying() {
             return self.resume_replay() || has_changed;
         }
@@ -24,13 +24,26 @@ impl Player {
                 self.active_run.hold_state = HoldState::Clear;
             }
         }
-        let active = &mut self.active_run;
-        if active.playing {
-            self.playback.advance(active, frame_ms, self.clock);
-            active.pause_at_requested_stop();
-            active.comparison.sync(&active.run, self.clock);
+        if self.active_run.playing {
+            has_changed |= self.play_frame(frame_ms);
         }
         has_changed
+    }
+
+    /// Advances the run that is playing. Returns `true` if its caption has changed.
+    fn play_frame(&mut self, frame_ms: f64) -> bool {
+        let next_caption = self.active_run.next_caption_at();
+        let mut has_changed = false;
+        if let Some(tour) = self.tour() {
+            has_changed = self.advance_tour(tour, frame_ms);
+        } else {
+            let (stop, active) = (self.active_run.next_stop(), &mut self.active_run);
+            self.playback.advance(active, stop, frame_ms, self.clock);
+        }
+        let active = &mut self.active_run;
+        active.pause_at_requested_stop();
+        active.comparison.sync(&active.run, self.clock);
+        has_changed || active.next_caption_at() != next_caption
     }
 
     /// Ends a frame by updating the panel data, if that is due. Returns `true` if anything changed.
@@ -101,7 +114,7 @@ impl Player {
         let has_branched = self.active_run.panels.branches.len() > before.branches.len();
         if self.active_run.panels.position.step > before.position.step {
             self.playback.highlight_decision(&self.active_run, &before);
-            let stop = self.active_run.next_stop();
+            let stop = self.tour_stop().or(self.active_run.next_stop());
             if self.active_run.playing && stop.is_none_or(|stop| stop.pauses_at_violation) {
                 playback::pause_at_violation(&mut self.active_run, &before);
             }

@@ -17,6 +17,8 @@ mod views;
 use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
+use quorate_core::ids::Micros;
+use quorate_core::localized::LocalizedString;
 use quorate_sim::scenario::file::Caption;
 
 use crate::active_run::history::RunHistory;
@@ -118,9 +120,14 @@ impl Player {
         Narration::new(&self.active_run, &self.presets)
     }
 
-    /// Returns the caption to show at the cursor.
+    /// Returns the caption to show at the cursor. Where a tour has none, that is its description.
     pub fn caption(&self) -> Option<Caption> {
-        self.narration().caption(self.view)
+        self.narration().caption(self.view).or_else(|| {
+            self.tour()?;
+            let LocalizedString { en, zh } = self.narration().summary()?.clone();
+            let at = Micros::ZERO;
+            Some(Caption { at, en, zh })
+        })
     }
 
     /// Returns `true` if nobody has prepared words for the run as it is now. A presentation then

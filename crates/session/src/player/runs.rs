@@ -112,7 +112,10 @@ impl Player {
         next.layout = preset.layout.unwrap_or_default();
         self.load(next);
         self.start_new_run(Some(&preset));
-        self.show_description();
+        match preset.narration_end {
+            Some(end) if !sandbox::is_snapshot(&preset.scenario) => self.start_tour(end),
+            _ => self.show_description(),
+        }
         self.skip_first_election();
         if had_actions {
             self.toasts
@@ -138,10 +141,9 @@ impl Player {
 
     /// Shows the run's description in the side panel, unless a program's source, a given state
     /// or the captions are the better introduction to the run.
-    pub fn show_description(&mut self) {
+    fn show_description(&mut self) {
         let active = &self.active_run;
-        let has_captions = active.file().is_some_and(|file| !file.captions.is_empty());
-        if has_captions
+        if !active.file_captions().is_empty()
             || active.program().is_some()
             || sandbox::is_snapshot(&active.initial_scenario)
         {
@@ -169,6 +171,8 @@ impl Player {
             self.side_panel.open(Panel::Settings);
         }
         self.active_run.source_file = Some(opened);
+        // A tour inherited from an equal scenario would not fit this file's captions.
+        self.active_run.tour = None;
         self.toasts.clear();
         self.toasts.offer_previous_run(msg!("file.opened"));
     }

@@ -196,6 +196,8 @@ impl Session {
 
             Intent::OpenScenario(scenario) => player.open_scenario(scenario),
             Intent::OpenPreset(id) => player.open_preset(id),
+            Intent::ReplayTour => player.replay_tour(),
+            Intent::LeaveTour => player.leave_tour(),
             Intent::OpenSandbox(protocol) => player.open_sandbox(protocol),
             Intent::SetParam(id, value) => player.set_param(id, value),
             Intent::DisableRule(id, disabled) => player.disable_rule(id, disabled),

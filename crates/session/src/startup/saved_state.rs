@@ -1,5 +1,6 @@
 //! State that survives a reload. The run itself is stored as a link.
 
+use quorate_core::ids::Micros;
 use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
@@ -7,6 +8,7 @@ use crate::extension::SavedFields;
 use crate::navigation::HistoryEntry;
 use crate::navigation::history::History;
 use crate::playback::speed::Speed;
+use crate::playback::tour::Tour;
 use crate::{Player, Selection, View};
 
 /// The session state to restore after a reload, stored as JSON.
@@ -19,6 +21,7 @@ pub struct SavedState {
     auto_speed: bool,
     layout: LayoutName,
     selection: Selection,
+    tour_end: Option<Micros>,
     /// When the presentation started, in milliseconds since the Unix epoch.
     pub presentation_start_ms: f64,
     pub(crate) history: Option<History>,
@@ -41,6 +44,7 @@ impl SavedState {
             auto_speed: player.speed_control().automatic,
             layout: player.active_run.layout,
             selection: player.active_run.selection,
+            tour_end: player.tour().map(|tour| tour.end),
             presentation_start_ms,
             history,
             extension,
@@ -54,12 +58,13 @@ impl SavedState {
             .is_some_and(|history| history.is_at(entry))
     }
 
-    /// Restores the view, speed, layout and selection.
+    /// Restores the view, speed, layout, tour and selection.
     pub(crate) fn restore(&self, player: &mut Player) {
         player.enter_view(self.view);
         player.playback.speed_control.speed = self.speed;
         player.playback.speed_control.automatic = self.auto_speed;
         player.active_run.layout = self.layout;
+        player.active_run.tour = self.tour_end.map(Tour::new);
         if player.active_run.contains(self.selection) {
             player.active_run.selection = self.selection;
         }

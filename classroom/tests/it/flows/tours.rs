@@ -1,0 +1,145 @@
+//! Prepared runs, played from their first caption to their conclusion.
+
+use quorate_classroom::articles::{self, state::OpenRun};
+use quorate_classroom::doors::state::Page;
+use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::library::state::LibraryIntent;
+use quorate_classroom::systems::{RealSystem, SYSTEMS};
+use quorate_core::ids::{Micros, NodeId};
+use quorate_session::active_run::sandbox;
+use quorate_session::{Intent, Session};
+use quorate_sim::action::Action;
+use quorate_sim::scenario::file::ScenarioFile;
+use quorate_test_support::{all_scenarios, par_map};
+
+use super::user::{TestUser, open_url, open_with_query};
+
+const MIN_CAPTION_MS: f64 = 1_500.0;
+const MAX_TOUR_MS: f64 = 90_000.0;
+
+fn open(intent: Intent) -> TestUser {
+    let mut user = open_with_query(&[("page", "examples")]);
+    user.dispatch(intent);
+    user
+}
+
+fn glusterfs() -> &'static RealSystem {
+    let system = SYSTEMS.iter().find(|system| system.id == "glusterfs");
+    system.expect("GlusterFS is listed")
+}
+
+fn text(session: &Session) -> Option<String> {
+    Some(session.caption()?.en)
+}
+
+/// Watches the run at normal speed, without any input.
+fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
+    let name = user.session.run_name();
+    assert_eq!(user.session.panel_view(false), None, "{name}");
+    let mut texts: Vec<&String> = file.captions.iter().map(|caption| &caption.en).collect();
+    if texts.is_empty() {
+        texts.push(&file.description.as_ref().expect("the run is described").en);
+    }
+    let mut total_ms = 0.0;
+    for expected in texts {
+        assert_eq!(text(&user.session).as_ref(), Some(expected), "{name}");
+        let shown_ms = user.wait_for(expected, |session| {
+            !session.active_run().playing || text(session).as_ref() != Some(expected)
+        });
+        let stays = text(&user.session).as_ref() == Some(expected);
+        assert!(stays || shown_ms >= MIN_CAPTION_MS, "{name}: {expected}");
+        total_ms += shown_ms;
+    }
+    eprintln!(
+        "DBG {total_ms} {name} {:?}",
+        user.session
+            .active_run()
+            .panels
+            .status
+            .text(quorate_core::i18n::Lang::En)
+            .lines
+            .iter()
+            .map(|l| format!("{} {}", l.headline, l.body))
+            .collect::<Vec<_>>()
+    );
+    let end = file.expect.as_ref().expect("the run has an end").until;
+    assert_eq!(user.now(), end, "{name}");
+    assert!(user.session.is_at_conclusion(), "{name}");
+    assert!(!user.session.active_run().playing, "{name}");
+    assert!(total_ms <= MAX_TOUR_MS, "{name} takes {total_ms} ms");
+    let way_back = user.session.classroom().way_back(&user.session);
+    assert_eq!(way_back.map(|open| open.page), Some(Page::Examples));
+}
+
+#[test]
+fn every_example_shows_each_caption_and_stops_at_its_conclusion() {
+    par_map(all_scenarios(), |entry| {
+        if !sandbox::is_snapshot(&entry.scenario()) {
+            check_tour(&mut open(Intent::OpenPreset(entry.id)), &entry.file());
+        }
+    });
+}
+
+#[test]
+fn every_system_shows_each_caption_and_stops_at_its_conclusion() {
+    par_map(SYSTEMS.iter(), |system| {
+        let mut user = open(LibraryIntent::OpenSystem(system).into());
+        let file = system.presentation_file();
+        check_tour(&mut user, &file.expect("every system is presented"));
+    });
+}
+
+#[test]
+fn replay_after_a_reload_shows_the_whole_tour_again() {
+    let mut user = open(LibraryIntent::OpenSystem(glusterfs()).into());
+    user.wait_for("the conclusion", |session| session.is_at_conclusion());
+    let mut user = user.reload();
+    assert!(user.session.is_at_conclusion());
+    user.dispatch(Intent::ReplayTour);
+    assert_eq!(user.now(), Micros::ZERO);
+    check_tour(&mut user, &glusterfs().presentation_file().unwrap());
+}
+
+#[test]
+fn link_reaches_a_caption_that_follows_the_last_event() {
+    let link = open(LibraryIntent::OpenSystem(glusterfs()).into()).link();
+    let mut user = open_url(&link);
+    user.dispatch(Intent::Play(true));
+    let last = glusterfs().presentation_file().unwrap().captions.pop();
+    let last = last.map(|caption| caption.en);
+    user.wait_for("the last caption", |session| text(session) == last);
+}
+
+#[test]
+fn continuing_plays_past_the_conclusion_without_its_caption() {
+    for intent in [Intent::LeaveTour, Intent::TogglePlay] {
+        let mut user = open(Intent::OpenPreset("raft-joint-consensus"));
+        user.wait_for("the conclusion", |session| session.is_at_conclusion());
+        let end = user.now();
+        user.dispatch(intent);
+        user.wait_ms(500.0);
+        assert!(user.now() > end && user.session.tour().is_none());
+        assert_eq!(text(&user.session), None);
+    }
+}
+
+#[test]
+fn fault_suspends_the_tour_until_it_is_undone() {
+    let mut user = open(Intent::OpenPreset("vote-three-nodes"));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
+    assert!(user.session.tour().is_none() && text(&user.session).is_none());
+    user.dispatch(Intent::Undo);
+    assert!(user.session.tour().is_some());
+}
+
+#[test]
+fn row_of_an_article_stays_with_its_run() {
+    let (article, row) = articles::rows().next().expect("there are rows");
+    let destination = row.runs[0].destination().expect("the run exists");
+    let mut user = open(OpenRun::new(article, row, destination).into());
+    assert_eq!(user.session.classroom().article_row(), Some(row));
+    user.dispatch(Intent::OpenPreset("vote-three-nodes"));
+    assert_eq!(user.session.classroom().article_row(), None);
+    user.dispatch(Intent::RestorePreviousRun);
+    assert_eq!(user.session.classroom().article_row(), Some(row));
+}

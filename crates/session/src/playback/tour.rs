@@ -1,0 +1,138 @@
+//! Plays a prepared run for someone who watches it alone.
+//!
+//! A *tour* waits at each caption for long enough to read it, does not pause at violations, and stops
+//! at the run's conclusion. It yields to a presenter's clicker and to the user's own actions.
+
+use quorate_core::i18n::with_fallback;
+use quorate_core::ids::Micros;
+use quorate_sim::scenario::file::Caption;
+
+use super::Stop;
+use super::speed::Speed;
+use crate::{Player, Selection, View};
+
+/// Real time to read one byte of UTF-8. A Chinese character has three, and says about as much as
+/// three letters.
+const READING_MS_PER_BYTE: f64 = 35.0;
+const MIN_READING_MS: f64 = 1_500.0;
+const MAX_READING_MS: f64 = 5_000.0;
+/// Speedup from the last notable event to the conclusion.
+const TAIL_FACTOR: f64 = 3.0;
+
+#[derive(Clone, Copy)]
+pub struct Tour {
+    /// The time of the conclusion.
+    pub end: Micros,
+    /// The user has chosen to continue without the tour and its captions.
+    pub(crate) is_left: bool,
+    /// Real time for which playback has waited at the cursor, scaled by the speed.
+    waited_ms: f64,
+}
+
+impl Tour {
+    pub(crate) fn new(end: Micros) -> Tour {
+        Tour {
+            end,
+            is_left: false,
+            waited_ms: 0.0,
+        }
+    }
+}
+
+impl Player {
+    /// Starts a tour of the run that was just loaded.
+    pub fn start_tour(&mut self, end: Micros) {
+        self.active_run.tour = Some(Tour::new(end));
+        self.active_run.selection = Selection::Nothing;
+        self.side_panel.reset();
+    }
+
+    /// Returns the tour, while it is in control of playback.
+    pub fn tour(&self) -> Option<Tour> {
+        let active = &self.active_run;
+        active.tour.filter(|tour| {
+            !tour.is_left
+                && self.view == View::Explore
+                && active.constraints.captions.is_none()
+                && active.counterexample().is_none()
+                && !active.is_modified()
+        })
+    }
+
+    pub fn is_at_conclusion(&self) -> bool {
+        self.tour()
+            .is_some_and(|tour| self.active_run.now() >= tour.end)
+    }
+
+    pub(crate) fn replay_tour(&mut self) {
+        if let Some(tour) = self.tour() {
+            self.seek(|run| run.seek_to_time(Micros::ZERO));
+            self.active_run.tour = Some(Tour::new(tour.end));
+            self.active_run.playing = true;
+        }
+    }
+
+    pub(crate) fn leave_tour(&mut self) {
+        if self.tour().is_some()
+            && let Some(tour) = &mut self.active_run.tour
+        {
+            tour.is_left = true;
+            self.active_run.playing = true;
+        }
+    }
+
+    /// Returns the next caption, notable event or conclusion, which one frame must not pass.
+    pub(crate) fn tour_stop(&self) -> Option<Stop> {
+        let (end, now) = (self.tour()?.end, self.active_run.now());
+        let events = self.narration().generated();
+        let captions = self.active_run.file_captions().iter().chain(&*events);
+        let times = captions.map(|caption| caption.at);
+        let from = times.clone().filter(|at| *at <= now).max();
+        let to = times.filter(|at| *at > now).fold(end, Micros::min);
+
+        let mut stop = Stop::between(from.unwrap_or_default(), to);
+        let factor = if to == end { TAIL_FACTOR } else { 1.0 };
+        let factor = self.speed_control().paced_frame_ms(factor);
+        stop.wait = Micros((stop.wait.0 as f64 * factor) as u64);
+        Some(stop)
+    }
+
+    /// Plays one frame of a tour. Returns `true` if the user has left it.
+    pub(crate) fn advance_tour(&mut self, mut tour: Tour, frame_ms: f64) -> bool {
+        // The user has pressed Play at the conclusion.
+        if self.is_at_conclusion() {
+            self.leave_tour();
+            return true;
+        }
+        let speed = self.speed_control().speed;
+        let is_reading = speed != Speed::Max && tour.waited_ms < self.reading_ms();
+        if is_reading {
+            tour.waited_ms += frame_ms * speed.factor();
+        } else {
+            let (stop, before) = (self.tour_stop(), self.active_run.now());
+            let active = &mut self.active_run;
+            self.playback.advance(active, stop, frame_ms, self.clock);
+            active.playing = active.now() < tour.end;
+            if active.now() > before {
+                tour.waited_ms = 0.0;
+            }
+        }
+        self.active_run.tour = Some(tour);
+        false
+    }
+
+    /// Returns the time needed to read the text that appears exactly at the cursor.
+    fn reading_ms(&self) -> f64 {
+        let now = self.active_run.now();
+        let mut captions = self.active_run.file_captions().iter();
+        match captions.rfind(|caption| caption.at == now) {
+            Some(Caption { en, zh, .. }) => {
+                let (text, _) = with_fallback(self.lang(), en, zh);
+                (text.len() as f64 * READING_MS_PER_BYTE).clamp(MIN_READING_MS, MAX_READING_MS)
+            }
+            // The description stays on screen, so the run need not wait until it has been read.
+            None if now == Micros::ZERO => MIN_READING_MS,
+            None => 0.0,
+        }
+    }
+}
