@@ -228,7 +228,7 @@ export const setMaxSpeed = (page) => page.getByTestId("speed").selectOption({ in
 /** Skips the animation before a lesson's question or answer, unless it has already ended. */
 export async function skipAnimation(page) {
   await expect(page.getByTestId("card")).toBeVisible();
-  // Finds and clicks in one task: when the animation ends, Yew may reuse the element for another button.
+  // Finds and clicks in one task, because the button disappears when the animation ends.
   await page.evaluate(() => document.querySelector("[data-testid=learn-skip]")?.click());
 }
 

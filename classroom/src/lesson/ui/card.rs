@@ -81,23 +81,24 @@ fn question(
     context: &AppContext,
 ) -> Html {
     let lang = context.lang;
-    let skip = |prompt| (prompt, "learn-skip", key!("learn.skip"), LearnIntent::Skip);
-    let (prompt, id, label, intent) = match answer {
-        None if awaiting_answer => (
-            key!("learn.waiting_for_guess"),
-            "learn-reveal",
-            key!("learn.reveal"),
-            LearnIntent::Reveal,
-        ),
-        None => skip(key!("learn.watch")),
-        Some(_) => skip(key!("learn.after_guess")),
+    let is_waiting = answer.is_none() && awaiting_answer;
+    let prompt = match answer {
+        None if is_waiting => key!("learn.waiting_for_guess"),
+        None => key!("learn.watch"),
+        Some(_) => key!("learn.after_guess"),
     };
     html! {
         <>
             <p data-testid="lesson-card">{ inline_markup(step.card.in_lang(lang)) }</p>
             <h2 class="question" data-testid="lesson-question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { options(step, answer, lang) }
-            <p class="aside">{ context.t(prompt) }{ " " }{ context.button(id, "link", label, Intent::from(intent)) }</p>
+            // The buttons are on opposite sides of the prompt, so that a late click on Skip cannot
+            // reveal the answer.
+            <p class="aside">
+                if !is_waiting { { context.button("learn-skip", "link", key!("learn.skip"), Intent::from(LearnIntent::Skip)) } }
+                <span>{ " " }{ context.t(prompt) }{ " " }</span>
+                if is_waiting { { context.button("learn-reveal", "link", key!("learn.reveal"), Intent::from(LearnIntent::Reveal)) } }
+            </p>
         </>
     }
 }
