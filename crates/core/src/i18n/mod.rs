@@ -212,7 +212,10 @@ pub fn format_command(command: Command, lang: Lang) -> String {
         },
         Command::Write { key, value } => format_assignment(key, value),
         Command::Read { key } => render(&msg!("op.read", key = key.letter().to_string()), lang),
-        Command::Append { key, digit } => format!("{} ‖ {digit}", key.letter()),
+        Command::Append { key, digit } => {
+            let key = key.letter().to_string();
+            render(&msg!("op.append", key = key, digit = digit), lang)
+        }
         Command::CompareAndSwap { key, from, to } => {
             let from = from.map_or("∅".to_owned(), |from| from.to_string());
             format!("{}: {from} → {to}", key.letter())
