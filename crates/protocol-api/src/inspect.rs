@@ -214,6 +214,7 @@ macro_rules! protocol_info {
             supports_swap: false,
             supports_append: false,
             intersections: Vec::new(),
+            quorum_depends_on_replies: false,
             datacenters: Vec::new(),
             handovers: Vec::new(),
             response_deadline: quorate_core::ids::Micros::from_millis(30_000),

@@ -163,6 +163,8 @@ pub struct ProtocolInfo {
     pub supports_append: bool,
     /// The quorum intersections that the protocol relies on.
     pub intersections: Vec<QuorumIntersection>,
+    /// Whether only a tally can say how many votes it needs. `intersections` then has the worst case.
+    pub quorum_depends_on_replies: bool,
     /// The nodes of each data center. Empty unless there are several.
     pub datacenters: Vec<NodeSet>,
     /// The copies that move when the spare node joins. Empty unless there is one.

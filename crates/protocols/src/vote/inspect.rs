@@ -186,6 +186,7 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
         supports_read: false,
         has_leader,
         intersections: vec![QuorumIntersection::for_votes(quorum_size, config.nodes)],
+        quorum_depends_on_replies: config.defects.count_replies_only,
         response_deadline: response_deadline(config.timeout),
         leader_name: key!("role.coordinator"),
         counting: Some(match config.mode {

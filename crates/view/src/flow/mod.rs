@@ -20,7 +20,7 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::quorum::{Quorum, majority};
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
 use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
@@ -153,18 +153,21 @@ impl ClusterView {
     }
 }
 
-/// The configured threshold no longer applies after a change of membership.
+/// Returns how many of how many voters the next write needs, if that is known before it is counted.
 fn threshold(run: &Run, info: &ProtocolInfo, spotlight: &Spotlight) -> Option<(u8, u8)> {
     let quorums = info.intersections.first()?;
     let quorum = &info.intersections.last()?.second.quorum;
     let required = QuorumSize::votes_of(quorum);
     let is_plain = *quorum == Quorum::of_size(required);
-    let membership = run.cursor().monitor.membership();
-    let is_current = membership.is_none_or(|members| {
-        members.voters.len() == quorums.nodes
-            && spotlight.quorum_sizes == [QuorumSize::Votes(required)]
-    });
-    (is_plain && is_current).then_some((required, quorums.nodes))
+    if !is_plain || info.quorum_depends_on_replies {
+        return None;
+    }
+    let Some(members) = run.cursor().monitor.membership() else {
+        return Some((required, quorums.nodes));
+    };
+    let voters = members.voters.len();
+    let is_settled = spotlight.quorum_sizes == [QuorumSize::Votes(majority(voters))];
+    is_settled.then_some((majority(voters), voters))
 }
 
 /// Returns the phase to which a message between two nodes belongs.
@@ -172,5 +175,39 @@ pub fn message_phase(run: &Run, message: MessageId) -> Option<usize> {
     match &run.trace().message(message.0)?.body {
         MessageBody::Protocol(body) => run.protocol().describe_message(body).phase,
         MessageBody::Request { .. } | MessageBody::Response { .. } => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::ids::Micros;
+    use quorate_run::{catalog, open};
+
+    use super::QuorumSize;
+    use crate::cluster_view;
+
+    #[test]
+    fn threshold_follows_a_quorum_that_changes() {
+        for (id, at_ms, threshold, size) in [
+            ("raft-shrinking-quorum", 470, Some((3, 5)), Some(3)),
+            ("raft-shrinking-quorum", 760, Some((3, 4)), Some(3)),
+            ("raft-shrinking-quorum", 1_100, Some((2, 3)), Some(2)),
+            ("raft-growing-quorum", 470, Some((2, 3)), Some(2)),
+            ("raft-growing-quorum", 970, Some((3, 4)), Some(3)),
+            ("vote-shrinking-quorum", 0, None, None),
+            ("vote-shrinking-quorum", 330, None, Some(3)),
+            ("vote-shrinking-quorum", 540, None, Some(2)),
+        ] {
+            let mut run = open(&catalog::by_id(id).unwrap()).unwrap();
+            run.advance_to(Micros::from_millis(at_ms));
+            let cluster = cluster_view(&run);
+            let sizes = Vec::from_iter(size.map(QuorumSize::Votes));
+            assert_eq!(cluster.spotlight.quorum_sizes, sizes, "{id} at {at_ms}");
+            assert_eq!(
+                cluster.flow.unwrap().threshold,
+                threshold,
+                "{id} at {at_ms}"
+            );
+        }
     }
 }

@@ -47,7 +47,8 @@ impl QuorumSize {
 }
 
 /// Returns the thresholds of the open tallies, since a node counts by the configuration in its own
-/// log. Without one, returns that of the committed configuration.
+/// log. Without one, returns that of the committed configuration. If the quorum depends on the
+/// replies, there is no such threshold, and closed tallies count too.
 pub(super) fn sizes(run: &Run, shown: &[ShownTally]) -> Vec<QuorumSize> {
     let info = run.protocol().info();
     let Some(quorums) = info.intersections.first() else {
@@ -59,13 +60,15 @@ pub(super) fn sizes(run: &Run, shown: &[ShownTally]) -> Vec<QuorumSize> {
         _ => has_one_kind && subject.is_election(),
     };
     let tallies = shown.iter().map(|shown| &shown.tally);
-    let open = tallies.filter(|tally| tally.outcome.is_open() && is_deciding(tally.subject));
+    let varies = info.quorum_depends_on_replies;
+    let open =
+        tallies.filter(|tally| (varies || tally.outcome.is_open()) && is_deciding(tally.subject));
     let mut sizes: Vec<QuorumSize> = open
         .filter_map(|tally| QuorumSize::of(&tally.requirement))
         .collect();
     sizes.sort();
     sizes.dedup();
-    if sizes.is_empty() {
+    if sizes.is_empty() && !varies {
         sizes.push(match run.cursor().monitor.membership() {
             Some(members) => QuorumSize::of_majorities(members.voters, members.new_voters),
             None => QuorumSize::Votes(QuorumSize::votes_of(&quorums.second.quorum)),
