@@ -62,7 +62,8 @@ fn needed(tally: &Tally, has_leader: bool) -> Option<LocalizedMsg> {
     let count = tally.count().required?;
     Some(match (&tally.requirement, tally.subject) {
         (Requirement::Joint { .. }, _) => msg!("flow.needed.joint"),
-        (Requirement::Quorum(Quorum::Sets(_)), _) => msg!("flow.needed.grid"),
+        (Requirement::Quorum(Quorum::Sets(_)), Subject::Promises { .. }) => msg!("flow.needed.row"),
+        (Requirement::Quorum(Quorum::Sets(_)), _) => msg!("flow.needed.column"),
         (_, Subject::Query { .. }) if !has_leader => msg!("flow.needed.read", count = count),
         (_, Subject::WriteBack { .. }) => msg!("flow.needed.write_back", count = count),
         (_, Subject::Store { .. }) => {
