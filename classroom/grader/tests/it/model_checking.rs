@@ -122,6 +122,7 @@ fn buggy_examples_violate_the_expected_property() {
         ("python-article-vote", PropertyId::Linearizable),
         ("python-count-completions", PropertyId::NoProgramFailure),
         ("python-empty-vote", PropertyId::RequestsAnswered),
+        ("python-uncounted-votes", PropertyId::Linearizable),
         ("python-wait-for-all", PropertyId::RequestsAnswered),
     ];
     let examples = all_scenarios()
