@@ -7,7 +7,9 @@ use anyhow::Result;
 use xshell::{Cmd, Shell, cmd};
 
 use crate::step::step;
-use crate::{external_content, one_file, paths, service_worker, split, stylesheets, tools};
+use crate::{
+    external_content, one_file, paths, programs, service_worker, split, stylesheets, tools,
+};
 
 /// Everything that can affect the contents of `dist/`.
 const INPUTS: [&str; 11] = [
@@ -100,7 +102,7 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
 /// `--release`, it needs the directory of wasm-opt.
 pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, wasm_opt: Option<PathBuf>) -> Result<Cmd<'a>> {
     tools::wasm_target(sh)?;
-    let trunk = tools::trunk(sh)?.join("trunk");
+    let trunk = programs::find(tools::trunk(sh)?.join("trunk"))?;
     let mut tool_dirs = vec![tools::wasm_bindgen(sh)?];
     tool_dirs.extend(wasm_opt);
     tools::fetch_crates(sh)?;
@@ -121,7 +123,7 @@ pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, wasm_opt: Option<PathBuf>) -> 
 /// checkouts that share a target directory reuse each other's compiled dependencies.
 fn rustflags() -> Result<String> {
     let mappings = [
-        (paths::cargo_home()?.join("registry/src"), "crates"),
+        (paths::cargo_home()?.join("registry").join("src"), "crates"),
         (paths::target(), "target"),
     ];
     let remappings =

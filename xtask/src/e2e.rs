@@ -8,7 +8,7 @@ use xshell::{Cmd, Shell, cmd};
 use crate::step::step;
 use crate::system::{self, Requirement};
 use crate::test_counts::{self, TestCounts};
-use crate::{build, one_file, paths};
+use crate::{browsers, build, one_file, paths, programs};
 
 pub const REQUIREMENTS: &[Requirement] = &[system::CHROMIUM, system::CHINESE_FONT, system::NODE];
 
@@ -26,7 +26,8 @@ pub fn install_packages(sh: &Shell) -> Result<()> {
         return Ok(());
     }
     step("Install npm packages", || {
-        cmd!(sh, "npm ci --ignore-scripts --no-audit --no-fund").run()?;
+        let npm = programs::find("npm")?;
+        cmd!(sh, "{npm} ci --ignore-scripts --no-audit --no-fund").run()?;
         Ok(sh.write_file(marker, lock)?)
     })
 }
@@ -41,7 +42,7 @@ pub fn prepare(sh: &Shell) -> Result<()> {
 /// Returns a command that runs one of the project's scripts. Call [`prepare`] first.
 pub fn script<'a>(sh: &'a Shell, name: &str) -> Result<Cmd<'a>> {
     let script = dir().join(name);
-    Ok(cmd!(sh, "node {script}").env("CHROMIUM", system::chromium()?))
+    Ok(cmd!(sh, "node {script}").env("CHROMIUM", browsers::chromium(sh)?.path))
 }
 
 /// Runs the Playwright tests. Call [`prepare`] first.
@@ -51,11 +52,12 @@ pub fn test(sh: &Shell, counts: &mut TestCounts) -> Result<()> {
     // Some tests compare the page with the command line. The native tests build the same binary, so this
     // normally compiles nothing.
     cmd!(sh, "cargo test --locked --workspace --no-run --quiet").run()?;
-    let cli = paths::target().join("debug/quorate");
+    let cli = programs::find(paths::target().join("debug/quorate"))?;
     let _dir = sh.push_dir(dir());
-    let playwright = cmd!(sh, "npx playwright test")
-        .env("CHROMIUM", system::chromium()?)
-        .envs(system::firefox().ok().map(|path| ("FIREFOX", path)))
+    let npx = programs::find("npx")?;
+    let playwright = cmd!(sh, "{npx} playwright test")
+        .env("CHROMIUM", browsers::chromium(sh)?.path)
+        .envs(browsers::firefox(sh).ok().map(|path| ("FIREFOX", path)))
         .env("ONE_FILE", one_file)
         .env("QUORATE_CLI", cli)
         // Color codes would hide the summary from the parser.

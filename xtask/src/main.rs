@@ -8,6 +8,7 @@
 mod bench;
 mod bench_grading;
 mod bench_targets;
+mod browsers;
 mod build;
 #[cfg(test)]
 mod dependency_rules;
@@ -20,6 +21,7 @@ mod mutants;
 mod one_file;
 mod paths;
 mod pipeline;
+mod programs;
 mod real_servers;
 mod screenshots;
 mod serve;
@@ -98,7 +100,7 @@ fn shell() -> Result<Shell> {
     Ok(sh)
 }
 
-/// Prints an error and its causes on one line, without a backtrace.
+/// Prints an error and its causes, without a backtrace.
 fn print_error(error: &anyhow::Error) {
     eprintln!("\nerror: {error:#}");
 }

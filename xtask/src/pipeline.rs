@@ -43,7 +43,10 @@ pub fn run(sh: &Shell, lanes: &[Vec<Phase>], note: Option<&str>) -> Result<ExitC
         .flat_map(|phase| phase.requirements)
         .copied()
         .collect();
-    system::check_installable(sh, &requirements)?;
+    // If the user has to install something, say so before the long build.
+    if !system::can_use_apt(sh) {
+        system::install(sh, &requirements)?;
+    }
     let is_needed = |artifact| phases.iter().any(|phase| phase.waits_for == Some(artifact));
 
     // rustup must not change the toolchain while a build is running.

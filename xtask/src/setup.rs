@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::{Context as _, Result};
 use xshell::Shell;
 
-use crate::{e2e, paths, system, tools};
+use crate::{e2e, paths, programs, system, tools};
 
 pub fn run(sh: &Shell) -> Result<()> {
     tools::wasm_target(sh)?;
@@ -30,7 +30,7 @@ pub fn run(sh: &Shell) -> Result<()> {
 
 /// Links a program into Cargo's `bin` directory, unless the user has installed their own copy.
 fn add_to_path(sh: &Shell, dir: &Path, program: &str) -> Result<()> {
-    let executable = which::which(dir.join(program))?;
+    let executable = programs::find(dir.join(program))?;
     let link = sh
         .create_dir(paths::cargo_home()?.join("bin"))?
         .join(paths::file_name(&executable));
@@ -41,7 +41,11 @@ fn add_to_path(sh: &Shell, dir: &Path, program: &str) -> Result<()> {
         // An earlier setup made this link, possibly to another version.
         fs::remove_file(&link)?;
     }
-    if !system::on_path(program) && !link.exists() {
+    // npm's `.cmd` files work only in their own directory.
+    let is_linkable = executable
+        .extension()
+        .is_none_or(|it| it.eq_ignore_ascii_case("exe"));
+    if is_linkable && !programs::exists(program) && !link.exists() {
         #[cfg(unix)]
         let result = std::os::unix::fs::symlink(&executable, &link);
         #[cfg(not(unix))]
@@ -49,7 +53,7 @@ fn add_to_path(sh: &Shell, dir: &Path, program: &str) -> Result<()> {
         result.with_context(|| format!("failed to create {}", link.display()))?;
         println!("{} -> {}", link.display(), executable.display());
     }
-    if system::version(sh, Path::new(program)) != system::version(sh, &executable) {
+    if programs::version(sh, program) != programs::version(sh, &executable) {
         eprintln!(
             "warning: to use {program} without xtask, put {} first on your PATH",
             dir.display()

@@ -12,7 +12,7 @@ use xshell::{Shell, cmd};
 
 use crate::service_worker::hashed_name;
 use crate::tools::{self, WASM_TARGET};
-use crate::{build, paths};
+use crate::{build, paths, programs};
 
 /// The binary that index.html builds.
 const BINARY: &str = "quorate-page";
@@ -28,8 +28,8 @@ const WASM_OPT_OPTIONS: [&str; 3] = ["-O1", "--low-memory-unused", "--reorder-fu
 
 /// Replaces Trunk's script and module in `dist` with a script and two modules.
 pub fn run(sh: &Shell, dist: &Path) -> Result<()> {
-    let wasm_split = tools::wasm_split(sh)?.join("wasm-split");
-    let wasm_bindgen = tools::wasm_bindgen(sh)?.join("wasm-bindgen");
+    let wasm_split = programs::find(tools::wasm_split(sh)?.join("wasm-split"))?;
+    let wasm_bindgen = programs::find(tools::wasm_bindgen(sh)?.join("wasm-bindgen"))?;
     let profile_dir = paths::target().join(WASM_TARGET).join(build::PROFILE);
     let linked = profile_dir.join(format!("{BINARY}.wasm"));
 
@@ -52,7 +52,7 @@ pub fn run(sh: &Shell, dist: &Path) -> Result<()> {
 
 /// Returns a module after wasm-opt.
 fn optimize(sh: &Shell, module: &str) -> Result<Vec<u8>> {
-    let wasm_opt = tools::wasm_opt(sh)?.join("wasm-opt");
+    let wasm_opt = programs::find(tools::wasm_opt(sh)?.join("wasm-opt"))?;
     let output = "optimized.wasm";
     cmd!(
         sh,
@@ -73,7 +73,7 @@ fn add_loader(script: &str, deferred_name: &str) -> Result<String> {
 }
 
 fn minify(sh: &Shell, script: &str) -> Result<String> {
-    let terser = tools::terser(sh)?.join("terser");
+    let terser = programs::find(tools::terser(sh)?.join("terser"))?;
     Ok(cmd!(sh, "{terser} --module --mangle")
         .stdin(script)
         .read()?)

@@ -1,201 +1,231 @@
-//! System packages. They are installed with apt-get when running as root; otherwise the error says
-//! what to install.
+//! System packages. They are installed with apt-get when running as root. Otherwise Chrome and its
+//! driver are downloaded, and the error says how to install anything else.
 
-use std::path::{Path, PathBuf};
+use std::env::consts::OS;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
 
-use crate::paths;
+use self::PackageManager::{Apt, Dnf, Homebrew, Winget};
 use crate::step::step;
+use crate::{browsers, programs};
 
 /// Software that a task expects the operating system to provide.
 #[derive(Clone, Copy)]
 pub struct Requirement {
     name: &'static str,
-    debian_packages: &'static [&'static str],
-    /// Advice for systems where the Debian packages do not help.
-    hint: Option<&'static str>,
+    /// The arguments that make each package manager install it.
+    packages: &'static [(PackageManager, &'static str)],
+    /// Installs it in the user's cache.
+    download: Option<fn(&Shell) -> Result<()>>,
     is_installed: fn(&Shell) -> bool,
 }
 
-const CHROME_HINT: &str = "where those packages only wrap a snap, as on Ubuntu, install Google \
-    Chrome and ChromeDriver and set CHROMIUM and CHROMEDRIVER to their paths";
+impl Requirement {
+    fn packages_for(&self, manager: PackageManager) -> Option<&'static str> {
+        let entry = self.packages.iter().find(|(other, _)| *other == manager);
+        entry.map(|(_, packages)| *packages)
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PackageManager {
+    Apt,
+    Dnf,
+    Homebrew,
+    Winget,
+}
+
+impl PackageManager {
+    fn detect() -> Option<PackageManager> {
+        match OS {
+            "macos" => Some(Homebrew),
+            "windows" => Some(Winget),
+            _ if programs::exists("apt-get") => Some(Apt),
+            _ => programs::exists("dnf").then_some(Dnf),
+        }
+    }
+
+    fn install_command(self) -> &'static str {
+        match self {
+            Apt => "sudo apt-get install",
+            Dnf => "sudo dnf install",
+            Homebrew => "brew install",
+            Winget => "winget install",
+        }
+    }
+}
 
 pub const NODE: Requirement = Requirement {
     name: "Node.js 18 or later with npm",
-    debian_packages: &["nodejs", "npm"],
-    hint: None,
-    is_installed: |sh| node_major_version(sh) >= Some(18) && on_path("npm"),
+    packages: &[
+        (Apt, "nodejs npm"),
+        (Dnf, "nodejs npm"),
+        (Homebrew, "node"),
+        (Winget, "OpenJS.NodeJS.LTS"),
+    ],
+    download: None,
+    is_installed: |sh| {
+        let version = programs::version(sh, "node").unwrap_or_default();
+        programs::major_version(&version) >= Some(18) && programs::exists("npm")
+    },
 };
 
 pub const CHROMIUM: Requirement = Requirement {
-    name: "Chromium or Chrome",
-    debian_packages: &["chromium"],
-    hint: Some(CHROME_HINT),
-    is_installed: |sh| chromium().is_ok_and(|path| version(sh, &path).is_some()),
+    name: "Chrome, or a Chromium that is not a snap (CHROMIUM overrides its path)",
+    packages: &[
+        (Apt, "chromium"),
+        (Dnf, "chromium"),
+        (Homebrew, "--cask google-chrome"),
+        (Winget, "Google.Chrome"),
+    ],
+    download: Some(browsers::download_chromium),
+    is_installed: |sh| browsers::chromium(sh).is_ok(),
 };
 
+/// Must be listed after [`CHROMIUM`], whose version it needs.
 pub const CHROMEDRIVER: Requirement = Requirement {
-    name: "a matching ChromeDriver",
-    debian_packages: &["chromium-driver"],
-    hint: Some(CHROME_HINT),
-    is_installed: |sh| chromedriver().is_ok_and(|path| version(sh, &path).is_some()),
+    name: "a ChromeDriver of Chrome's major version (CHROMEDRIVER overrides its path)",
+    packages: &[
+        (Apt, "chromium-driver"),
+        (Dnf, "chromedriver"),
+        (Homebrew, "--cask chromedriver"),
+        (Winget, "Chromium.ChromeDriver"),
+    ],
+    download: Some(browsers::download_chromedriver),
+    is_installed: |sh| browsers::chromedriver(sh).is_ok(),
 };
 
 pub const FIREFOX: Requirement = Requirement {
     name: "Firefox",
-    debian_packages: &["firefox-esr"],
-    hint: None,
-    is_installed: |sh| firefox().is_ok_and(|path| version(sh, &path).is_some()),
+    packages: &[
+        (Apt, "firefox-esr"),
+        (Dnf, "firefox"),
+        (Homebrew, "--cask firefox"),
+        (Winget, "Mozilla.Firefox"),
+    ],
+    download: None,
+    is_installed: |sh| browsers::firefox(sh).is_ok(),
 };
 
 pub const WEBKIT: Requirement = Requirement {
     name: "WebKitGTK's driver and Xvfb",
-    debian_packages: &["webkit2gtk-driver", "xvfb", "xauth"],
-    hint: None,
+    packages: &[(Apt, "webkit2gtk-driver xvfb xauth")],
+    download: None,
     is_installed: |_| {
         ["WebKitWebDriver", "xvfb-run", "xauth"]
             .into_iter()
-            .all(on_path)
+            .all(programs::exists)
     },
 };
 
 pub const CHINESE_FONT: Requirement = Requirement {
     name: "a Chinese font",
-    debian_packages: &["fonts-noto-cjk"],
-    hint: None,
+    packages: &[(Apt, "fonts-noto-cjk"), (Dnf, "google-noto-sans-cjk-fonts")],
+    download: None,
     is_installed: has_chinese_font,
 };
 
 pub const PYTHON: Requirement = Requirement {
     name: "Python 3",
-    debian_packages: &["python3"],
-    hint: None,
-    is_installed: |_| on_path("python3"),
+    packages: &[(Apt, "python3")],
+    download: None,
+    is_installed: |_| programs::exists("python3"),
 };
 
 pub const NAMESPACE_TOOLS: Requirement = Requirement {
     name: "`ip`, `unshare` and `nsenter`",
-    debian_packages: &["iproute2", "util-linux"],
-    hint: None,
-    is_installed: |_| ["ip", "unshare", "nsenter"].into_iter().all(on_path),
+    packages: &[(Apt, "iproute2 util-linux")],
+    download: None,
+    is_installed: |_| {
+        ["ip", "unshare", "nsenter"]
+            .into_iter()
+            .all(programs::exists)
+    },
 };
 
 pub const ZIP: Requirement = Requirement {
     name: "`zip`",
-    debian_packages: &["zip"],
-    hint: None,
-    is_installed: |_| on_path("zip"),
+    packages: &[(Apt, "zip")],
+    download: None,
+    is_installed: |_| programs::exists("zip"),
 };
 
 pub const REDIS: Requirement = Requirement {
     name: "Redis",
-    debian_packages: &["redis-server"],
-    hint: None,
-    is_installed: |_| on_path("redis-server"),
+    packages: &[(Apt, "redis-server")],
+    download: None,
+    is_installed: |_| programs::exists("redis-server"),
 };
 
 pub const ETCD: Requirement = Requirement {
     name: "etcd",
-    debian_packages: &["etcd-server"],
-    hint: None,
-    is_installed: |_| on_path("etcd"),
+    packages: &[(Apt, "etcd-server")],
+    download: None,
+    is_installed: |_| programs::exists("etcd"),
 };
 
 /// Installs the missing requirements, or fails with instructions for installing them.
 pub fn install(sh: &Shell, requirements: &[Requirement]) -> Result<()> {
-    let mut missing = check_installable(sh, requirements)?;
-    if missing.is_empty() {
-        return Ok(());
-    }
-    let name = format!("Install {}", debian_packages(&missing).join(", "));
-    step(&name, || {
-        apt_get(sh, &["update"]);
-        // One at a time, so that an unavailable package does not block the others.
-        for requirement in &missing {
-            let install = ["install", "-y", "--no-install-recommends"];
-            apt_get(sh, &[&install, requirement.debian_packages].concat());
+    let mut missing: Vec<Requirement> = Vec::new();
+    for requirement in requirements {
+        let is_listed = missing.iter().any(|other| other.name == requirement.name);
+        if !is_listed && !(requirement.is_installed)(sh) {
+            missing.push(*requirement);
         }
-        missing.retain(|requirement| !(requirement.is_installed)(sh));
-        ensure!(missing.is_empty(), instructions(&missing));
-        Ok(())
-    })
-}
-
-/// Returns the missing requirements, or fails with instructions if xtask cannot install them.
-pub fn check_installable(sh: &Shell, requirements: &[Requirement]) -> Result<Vec<Requirement>> {
-    let mut missing = requirements.to_vec();
-    missing.sort_by_key(|requirement| requirement.name);
-    missing.dedup_by_key(|requirement| requirement.name);
+    }
+    // Unlike a download, a package brings the libraries that a browser needs.
+    if !missing.is_empty() && can_use_apt(sh) {
+        install_with_apt(sh, &missing)?;
+    }
+    for requirement in &missing {
+        if let Some(download) = requirement.download
+            && !(requirement.is_installed)(sh)
+            && let Err(error) = download(sh)
+        {
+            eprintln!("warning: {error:#}");
+        }
+    }
     missing.retain(|requirement| !(requirement.is_installed)(sh));
     ensure!(
-        missing.is_empty() || can_use_apt(sh),
-        instructions(&missing)
+        missing.is_empty(),
+        instructions(&missing, PackageManager::detect())
     );
-    Ok(missing)
+    Ok(())
 }
 
-pub fn chromium() -> Result<PathBuf> {
-    let names = [
-        "chromium",
-        "chromium-browser",
-        "google-chrome",
-        "google-chrome-stable",
-        "chrome",
-    ];
-    find_program("CHROMIUM", &names)
+pub fn can_use_apt(sh: &Shell) -> bool {
+    programs::exists("apt-get") && cmd!(sh, "id -u").read().is_ok_and(|uid| uid == "0")
 }
 
-pub fn chromedriver() -> Result<PathBuf> {
-    find_program("CHROMEDRIVER", &["chromedriver"])
-}
-
-pub fn firefox() -> Result<PathBuf> {
-    find_program("FIREFOX", &["firefox-esr", "firefox"])
-}
-
-/// Returns the path in the environment variable, or else the first of `names` on the `PATH`.
-fn find_program(variable: &str, names: &[&str]) -> Result<PathBuf> {
-    paths::from_env(variable)
-        .or_else(|| names.iter().find_map(|name| which::which(name).ok()))
-        .with_context(|| format!("{} is not on the PATH and {variable} is not set", names[0]))
-}
-
-pub fn on_path(program: &str) -> bool {
-    which::which(program).is_ok()
-}
-
-/// Returns the output of `program --version`, or `None` if the program does not run.
-///
-/// Finding a program is not enough: Ubuntu's `chromium` is a stub that fails in a container.
-pub fn version(sh: &Shell, program: &Path) -> Option<String> {
-    cmd!(sh, "{program} --version").ignore_stderr().read().ok()
-}
-
-fn instructions(missing: &[Requirement]) -> String {
-    let names: Vec<_> = missing.iter().map(|requirement| requirement.name).collect();
-    let instructions = format!(
-        "please install {}; on Debian: sudo apt-get install {}",
-        names.join(", "),
-        debian_packages(missing).join(" ")
-    );
-    match missing.iter().find_map(|requirement| requirement.hint) {
-        Some(hint) => format!("{instructions}; {hint}"),
-        None => instructions,
+fn instructions(missing: &[Requirement], manager: Option<PackageManager>) -> String {
+    let mut text = "please install".to_owned();
+    for requirement in missing {
+        text += &format!("\n- {}", requirement.name);
+        if let Some(manager) = manager
+            && let Some(packages) = requirement.packages_for(manager)
+        {
+            text += &format!(": {} {packages}", manager.install_command());
+        }
     }
+    text
 }
 
-fn debian_packages(requirements: &[Requirement]) -> Vec<&'static str> {
-    requirements
+fn install_with_apt(sh: &Shell, missing: &[Requirement]) -> Result<()> {
+    let groups: Vec<_> = missing
         .iter()
-        .flat_map(|requirement| requirement.debian_packages)
-        .copied()
-        .collect()
-}
-
-fn can_use_apt(sh: &Shell) -> bool {
-    on_path("apt-get") && cmd!(sh, "id -u").read().is_ok_and(|uid| uid == "0")
+        .filter_map(|it| it.packages_for(Apt))
+        .collect();
+    step(&format!("Install {}", groups.join(", ")), || {
+        apt_get(sh, &["update"]);
+        // One at a time, so that an unavailable package does not block the others.
+        for packages in &groups {
+            let mut args = vec!["install", "-y", "--no-install-recommends"];
+            args.extend(packages.split(' '));
+            apt_get(sh, &args);
+        }
+        Ok(())
+    })
 }
 
 /// Runs apt-get. A failure is only a warning, because the caller checks what got installed.
@@ -207,11 +237,6 @@ fn apt_get(sh: &Shell, args: &[&str]) {
     if let Err(error) = result {
         eprintln!("warning: {error}");
     }
-}
-
-fn node_major_version(sh: &Shell) -> Option<u32> {
-    let version = version(sh, Path::new("node"))?;
-    version.strip_prefix('v')?.split('.').next()?.parse().ok()
 }
 
 fn has_chinese_font(sh: &Shell) -> bool {
@@ -228,12 +253,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn instructions_name_the_software_and_its_packages() {
-        assert_eq!(
-            instructions(&[NODE, CHINESE_FONT]),
-            "please install Node.js 18 or later with npm, a Chinese font; \
-             on Debian: sudo apt-get install nodejs npm fonts-noto-cjk"
-        );
-        assert!(instructions(&[CHINESE_FONT, CHROMEDRIVER]).ends_with(CHROME_HINT));
+    fn instructions_name_the_command_of_the_users_system() {
+        for (manager, command) in [
+            (Some(Apt), ": sudo apt-get install firefox-esr"),
+            (Some(Homebrew), ": brew install --cask firefox"),
+            (Some(Winget), ": winget install Mozilla.Firefox"),
+            (None, ""),
+        ] {
+            let expected = format!("please install\n- Firefox{command}");
+            assert_eq!(instructions(&[FIREFOX], manager), expected);
+        }
     }
 }

@@ -11,7 +11,7 @@ use crate::pipeline::{self, Artifact, Phase};
 use crate::system::{self, Requirement};
 use crate::test_counts::libtest;
 use crate::tools::{self, WASM_TARGET};
-use crate::{e2e, paths};
+use crate::{browsers, e2e, paths};
 
 #[derive(clap::Args)]
 pub struct Args {
@@ -114,5 +114,9 @@ pub fn wasm_cargo<'a>(sh: &'a Shell, subcommand: &str, runner_dir: &Path) -> Res
     );
     Ok(cargo
         .env("PATH", paths::search_path_with(&[runner_dir.to_owned()])?)
-        .env("CHROMEDRIVER", system::chromedriver()?))
+        .env("CHROMEDRIVER", browsers::chromedriver(sh)?)
+        .env(
+            "WASM_BINDGEN_TEST_WEBDRIVER_JSON",
+            browsers::write_webdriver_config(sh)?,
+        ))
 }

@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
 use crate::step::step;
-use crate::{paths, system};
+use crate::{paths, programs, system};
 
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
@@ -22,6 +22,8 @@ const BINARYEN_VERSION: &str = "132";
 
 /// Minifies wasm-bindgen's script, which Trunk's minifier cannot parse.
 const TERSER_VERSION: &str = "5.51.4";
+
+const BROWSER_INSTALLER_VERSION: &str = "2.10.13";
 
 /// The version of the package in `xtask/split`.
 const WASM_SPLIT_VERSION: &str = "0.2.4";
@@ -109,10 +111,10 @@ fn prebuilt_trunk_installers<'a>(sh: &'a Shell, dir: &Path) -> Vec<(&'static str
         installers.push(("cargo binstall", binstall));
     }
     for conda in ["micromamba", "mamba", "conda"] {
-        if system::on_path(conda) {
+        if let Ok(program) = programs::find(conda) {
             let create = cmd!(
                 sh,
-                "{conda} create --yes --quiet --override-channels --channel conda-forge --prefix {dir} trunk={TRUNK_VERSION}"
+                "{program} create --yes --quiet --override-channels --channel conda-forge --prefix {dir} trunk={TRUNK_VERSION}"
             );
             installers.push((conda, create));
         }
@@ -180,6 +182,15 @@ pub fn terser(sh: &Shell) -> Result<PathBuf> {
     tool.npm_install(sh, "terser")
 }
 
+/// Installs `browsers`, which downloads Chrome for Testing and ChromeDriver.
+pub fn browser_installer(sh: &Shell) -> Result<PathBuf> {
+    let tool = Tool {
+        program: "browsers",
+        version: BROWSER_INSTALLER_VERSION,
+    };
+    tool.npm_install(sh, "@puppeteer/browsers")
+}
+
 /// An executable at an exact version.
 struct Tool<'a> {
     program: &'a str,
@@ -189,7 +200,7 @@ struct Tool<'a> {
 impl Tool<'_> {
     /// Looks for the tool in the `bin` directory of each root, then on the `PATH`.
     fn find(&self, sh: &Shell, roots: &[&Path]) -> Option<PathBuf> {
-        let on_path = which::which(self.program).ok();
+        let on_path = programs::find(self.program).ok();
         roots
             .iter()
             .map(|root| root.join("bin"))
@@ -198,7 +209,7 @@ impl Tool<'_> {
     }
 
     fn is_in(&self, sh: &Shell, dir: &Path) -> bool {
-        system::version(sh, &dir.join(self.program))
+        programs::version(sh, dir.join(self.program))
             .is_some_and(|output| output.split_whitespace().any(|word| word == self.version))
     }
 
@@ -216,7 +227,7 @@ impl Tool<'_> {
     fn npm_install(&self, sh: &Shell, package: &str) -> Result<PathBuf> {
         system::install(sh, &[system::NODE])?;
         let version = self.version;
-        let root = paths::tool(package, version)?;
+        let root = paths::tool(&package.replace('/', "-"), version)?;
         let dir = root.join("node_modules/.bin");
         if self.is_in(sh, &dir) {
             return Ok(dir);
@@ -224,10 +235,11 @@ impl Tool<'_> {
         step(&format!("Install {self}"), || {
             // npm does not lock its prefix, so install elsewhere and then move the result into place.
             let staging = tempfile::tempdir_in(sh.create_dir(paths::tool_cache()?)?)?;
-            let prefix = sh.create_dir(staging.path().join(package))?;
+            let prefix = sh.create_dir(staging.path().join(self.program))?;
+            let npm = programs::find("npm")?;
             cmd!(
                 sh,
-                "npm install --no-save --no-audit --no-fund --prefix {prefix} {package}@{version}"
+                "{npm} install --no-save --no-audit --no-fund --prefix {prefix} {package}@{version}"
             )
             .run()?;
             sh.remove_path(&root)?;
