@@ -10,13 +10,24 @@ static FINISHED: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 /// Announces a step, runs it, and records its duration for [`print_summary`].
 pub fn step<T>(name: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
+    run_step(name, "FAILED", work)
+}
+
+/// Runs a step that has a fallback, so that its failure is only a warning.
+pub fn optional_step<T>(name: &str, work: impl FnOnce() -> Result<T>) -> Option<T> {
+    run_step(name, "skipped", work)
+        .inspect_err(|error| eprintln!("warning: {error:#}"))
+        .ok()
+}
+
+fn run_step<T>(name: &str, error_status: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     eprintln!("\n==> {name}");
     let start = Instant::now();
     let result = work();
     let duration = format_duration(start.elapsed());
-    let status = if result.is_ok() { "ok" } else { "FAILED" };
+    let status = if result.is_ok() { "ok" } else { error_status };
     eprintln!("==> {name}: {status} after {duration}");
-    let line = format!("{duration:>12}  {status:<6}  {name}");
+    let line = format!("{duration:>12}  {status:<7}  {name}");
     FINISHED.lock().expect("no step panicked").push(line);
     result
 }

@@ -3,19 +3,24 @@
 //! A tool counts as installed only if it runs and reports the expected version, so an interrupted
 //! installation is retried. Each function returns the directory that contains the executable.
 
+use std::env::consts::{ARCH, OS};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
-use xshell::{Cmd, Shell, cmd};
+use xshell::{Shell, cmd};
 
-use crate::step::step;
+use crate::step::{optional_step, step};
 use crate::{paths, programs, system};
 
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
 /// Later versions need a newer compiler than the one in rust-toolchain.toml.
 const TRUNK_VERSION: &str = "0.21.14";
+
+const TRUNK_RELEASES: &str = "https://github.com/trunk-rs/trunk/releases/download";
+const WASM_BINDGEN_RELEASES: &str =
+    "https://github.com/wasm-bindgen/wasm-bindgen/releases/download";
 
 /// Debian's Binaryen is too old for the compiler's output, so wasm-opt comes from npm.
 const BINARYEN_VERSION: &str = "132";
@@ -80,46 +85,19 @@ pub fn trunk(sh: &Shell) -> Result<PathBuf> {
         program: "trunk",
         version: TRUNK_VERSION,
     };
-    let compiled = paths::tool("trunk", TRUNK_VERSION)?;
+    let root = paths::tool("trunk", TRUNK_VERSION)?;
     // A separate directory, because conda wants to create its prefix itself.
-    let prebuilt = paths::tool("trunk-prebuilt", TRUNK_VERSION)?;
-    if let Some(dir) = tool.find(sh, &[&compiled, &prebuilt]) {
-        return Ok(dir);
+    let conda_prefix = paths::tool("trunk-prebuilt", TRUNK_VERSION)?;
+    let (host, format) = (release_host(), if cfg!(windows) { "zip" } else { "tar.gz" });
+    let url = format!("{TRUNK_RELEASES}/v{TRUNK_VERSION}/trunk-{host}.{format}");
+    let prebuilt = tool
+        .find(sh, &[&root, &conda_prefix])
+        .or_else(|| tool.download(sh, &root, &url))
+        .or_else(|| tool.conda_install(sh, &conda_prefix));
+    match prebuilt {
+        Some(dir) => Ok(dir),
+        None => tool.cargo_install(sh, &root, &["trunk", "--version", TRUNK_VERSION], &[]),
     }
-    for (installer, command) in prebuilt_trunk_installers(sh, &prebuilt) {
-        let result = step(&format!("Install {tool} with {installer}"), || {
-            command.run()?;
-            tool.verify(sh, prebuilt.join("bin"))
-        });
-        match result {
-            Ok(dir) => return Ok(dir),
-            Err(error) => eprintln!("warning: {error:#}"),
-        }
-    }
-    let source = ["trunk", "--version", TRUNK_VERSION];
-    tool.cargo_install(sh, &compiled, &source, &[])
-}
-
-fn prebuilt_trunk_installers<'a>(sh: &'a Shell, dir: &Path) -> Vec<(&'static str, Cmd<'a>)> {
-    let mut installers = Vec::new();
-    if cmd!(sh, "cargo binstall -V").output().is_ok() {
-        // This strategy accepts only the release that Trunk's own authors publish.
-        let binstall = cmd!(
-            sh,
-            "cargo binstall --no-confirm --strategies=crate-meta-data --root {dir} trunk@{TRUNK_VERSION}"
-        );
-        installers.push(("cargo binstall", binstall));
-    }
-    for conda in ["micromamba", "mamba", "conda"] {
-        if let Ok(program) = programs::find(conda) {
-            let create = cmd!(
-                sh,
-                "{program} create --yes --quiet --override-channels --channel conda-forge --prefix {dir} trunk={TRUNK_VERSION}"
-            );
-            installers.push((conda, create));
-        }
-    }
-    installers
 }
 
 /// Installs `wasm-bindgen` and `wasm-bindgen-test-runner`.
@@ -130,7 +108,10 @@ pub fn wasm_bindgen(sh: &Shell) -> Result<PathBuf> {
         version,
     };
     let root = paths::tool("wasm-bindgen-cli", version)?;
-    if let Some(dir) = tool.find(sh, &[&root]) {
+    let host = release_host();
+    let url = format!("{WASM_BINDGEN_RELEASES}/{version}/wasm-bindgen-{version}-{host}.tar.gz");
+    let installed = tool.find(sh, &[&root]);
+    if let Some(dir) = installed.or_else(|| tool.download(sh, &root, &url)) {
         return Ok(dir);
     }
     let source = [
@@ -191,6 +172,17 @@ pub fn browser_installer(sh: &Shell) -> Result<PathBuf> {
     tool.npm_install(sh, "@puppeteer/browsers")
 }
 
+/// Returns the name of this system in the releases of Trunk and wasm-bindgen.
+fn release_host() -> String {
+    match (OS, ARCH) {
+        // Windows on Arm runs these too.
+        ("windows", _) => "x86_64-pc-windows-msvc".to_owned(),
+        ("macos", _) => format!("{ARCH}-apple-darwin"),
+        ("linux", "x86_64") => "x86_64-unknown-linux-musl".to_owned(),
+        _ => format!("{ARCH}-unknown-{OS}-gnu"),
+    }
+}
+
 /// An executable at an exact version.
 struct Tool<'a> {
     program: &'a str,
@@ -221,6 +213,41 @@ impl Tool<'_> {
             dir.display()
         );
         Ok(dir)
+    }
+
+    /// Installs the archive that the tool's authors publish. macOS and Windows include curl and tar.
+    fn download(&self, sh: &Shell, root: &Path, url: &str) -> Option<PathBuf> {
+        optional_step(&format!("Download {self}"), || {
+            let staging = tempfile::tempdir_in(sh.create_dir(root)?)?;
+            let _dir = sh.push_dir(staging.path());
+            cmd!(sh, "curl --fail --silent --show-error --location {url}")
+                .args(["--proto", "=https", "--output", "archive"])
+                // Gives up on a network that drops or throttles the connection.
+                .args(["--connect-timeout", "10", "--speed-limit", "10000"])
+                .run()?;
+            let unpacked = sh.create_dir("unpacked")?;
+            cmd!(sh, "tar -xf archive -C unpacked").run()?;
+            let bin = sh.create_dir(root.join("bin"))?;
+            for file in paths::files_below(&unpacked, &[])? {
+                fs::rename(&file, bin.join(paths::file_name(&file)))?;
+            }
+            self.verify(sh, bin)
+        })
+    }
+
+    /// Installs the conda-forge package of the same name, if the user has a conda client.
+    fn conda_install(&self, sh: &Shell, prefix: &Path) -> Option<PathBuf> {
+        let Tool { program, version } = self;
+        ["micromamba", "mamba", "conda"].iter().find_map(|name| {
+            let conda = programs::find(name).ok()?;
+            optional_step(&format!("Install {self} with {name}"), || {
+                cmd!(sh, "{conda} create --prefix {prefix} {program}={version}")
+                    .args(["--yes", "--quiet", "--override-channels"])
+                    .args(["--channel", "conda-forge"])
+                    .run()?;
+                self.verify(sh, prefix.join("bin"))
+            })
+        })
     }
 
     /// Installs the npm package that has the tool, unless it is installed already.
@@ -262,7 +289,9 @@ impl Tool<'_> {
             let overrides = optimized_crates
                 .iter()
                 .map(|name| format!("--config=profile.release.package.{name}.opt-level=1"));
-            cmd!(sh, "cargo install --locked --root {root} {source...}")
+            // `--force` replaces a download that does not run on this system.
+            cmd!(sh, "cargo install --locked --force --root {root}")
+                .args(source)
                 .args(overrides)
                 .env("CARGO_TARGET_DIR", build_dir.path())
                 .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
