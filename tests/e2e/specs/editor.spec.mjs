@@ -2,6 +2,7 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import { expectPlaying, expectText, openApp, openEditor, press, repeat, shareLink } from "../support/app.mjs";
+import { END_OF_TEXT } from "../support/browsers.mjs";
 import { PHONE } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
@@ -16,7 +17,7 @@ test("a program is edited, checked for counterexamples and shared", async ({ pag
   // New lines are indented automatically, and a syntax error names its line.
   const typo = "retrun 1";
   await editor.click();
-  await press(page, "Control+End");
+  await press(page, END_OF_TEXT);
   await page.keyboard.type(`\n    def count(self):\n${typo}`);
   await expect(editor).toHaveValue(/\n {4}def count\(self\):\n {8}retrun 1$/);
   await expectText(status, /^Line 17: /);

@@ -1,6 +1,7 @@
 // A smoke test in Firefox.
 
 import { expectNodeState, expectVerdict, openApp, openEditor, press, waitForRun } from "../support/app.mjs";
+import { END_OF_TEXT } from "../support/browsers.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 test("Firefox plays a run, edits a program and finds a counterexample", SOAK, async ({ page }) => {
@@ -12,7 +13,7 @@ test("Firefox plays a run, edits a program and finds a counterexample", SOAK, as
 
   const editor = await openEditor(page);
   await editor.click();
-  await press(page, "Control+End");
+  await press(page, END_OF_TEXT);
   await page.keyboard.type("\n    def count(self):\nreturn 1");
   await expect(editor).toHaveValue(/\n {4}def count\(self\):\n {8}return 1$/);
   await page.getByTestId("program-verify").click();

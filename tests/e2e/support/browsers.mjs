@@ -39,3 +39,6 @@ export const chromiumOptions = () => ({
 export const firefoxOptions = () => ({
   executablePath: process.env.FIREFOX || findOnPath("firefox-esr", "firefox"),
 });
+
+/** The key that moves the caret to the end of a text area. */
+export const END_OF_TEXT = process.platform === "darwin" ? "Meta+ArrowDown" : "Control+End";

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import { extname, join, normalize } from "node:path";
+import { extname, join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 
@@ -87,7 +87,7 @@ export async function startServer({ root = DIST, csp = true, gzip = false } = {}
 function relativePath(url) {
   const { pathname } = new URL(url, "http://host");
   if (!pathname.startsWith(BASE_PATH)) return null;
-  const path = normalize(decodeURIComponent(pathname.slice(BASE_PATH.length)));
-  if (path.startsWith("..")) return null;
-  return path === "." || path.endsWith("/") ? join(path, "index.html") : path;
+  const path = posix.normalize(decodeURIComponent(pathname.slice(BASE_PATH.length)));
+  if (path.startsWith("..") || path.includes("\\")) return null;
+  return path === "." || path.endsWith("/") ? posix.join(path, "index.html") : path;
 }
