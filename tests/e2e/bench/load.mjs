@@ -1,6 +1,10 @@
-// Transfer, first paint and time to interactive of a first visit over a throttled connection.
+// Transfer, first paint and time to interactive of a first visit over a throttled connection, and
+// time to interactive of a second visit.
 
 import { SINGLE_WRITE } from "../support/app.mjs";
+import { LAPTOP } from "../support/data.mjs";
+import { prepareSecondVisit } from "../support/offline.mjs";
+import { startServer } from "../support/server.mjs";
 import { median, report, withNewPage } from "./common.mjs";
 
 const SAMPLE_COUNT = 3;
@@ -15,6 +19,8 @@ const VISITS = {
   chinese: { url: "./", locale: "zh-CN" },
   link: { url: SINGLE_WRITE, locale: "en-GB" },
 };
+
+const SECOND_VISITS = { intro: "./", lecture: "?lecture=quorums" };
 
 /** Runs in the page. `startup` resolves once the app has replaced the skeleton and drawn a frame. */
 function watchStartup() {
@@ -48,6 +54,26 @@ const sampleVisit = (browser, baseURL, { url, locale }, { bitsPerSecond, latency
     }));
   });
 
+/** Returns the time to interactive in milliseconds. Times out if the page waits for the network. */
+async function sampleSecondVisit(browser, url, { cpuSlowdown }) {
+  const server = await startServer();
+  const context = await browser.newContext({ baseURL: server.url, locale: "en-GB", viewport: LAPTOP });
+  try {
+    const firstPage = await context.newPage();
+    await firstPage.goto(url);
+    const page = await prepareSecondVisit(firstPage, server);
+    const session = await context.newCDPSession(page);
+    await session.send("Emulation.setCPUThrottlingRate", { rate: cpuSlowdown });
+    await page.addInitScript(watchStartup);
+    await page.goto(url);
+    const startup = await page.waitForFunction(() => globalThis.startup);
+    return (await startup.jsonValue()).interactive;
+  } finally {
+    await context.close();
+    await server.stop();
+  }
+}
+
 const medianOf = (samples, field) => median(samples.map((sample) => sample[field]));
 
 export async function measureLoad(browser, baseURL, baselineURL) {
@@ -68,6 +94,11 @@ export async function measureLoad(browser, baseURL, baselineURL) {
       report(`first_paint_${name}`, medianOf(samples, "firstPaint") / 1_000);
       report(`interactive_${name}`, interactive / 1_000);
       if (baselineURL) report(`interactive_ratio_${name}`, interactive / medianOf(baseline, "interactive"));
+    }
+    for (const [visitName, url] of Object.entries(SECOND_VISITS)) {
+      const samples = [];
+      while (samples.length < SAMPLE_COUNT) samples.push(await sampleSecondVisit(browser, url, device));
+      report(`second_visit_${visitName}_${deviceName}`, median(samples) / 1_000);
     }
   }
 }

@@ -4,10 +4,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expectVerdict, openApp, openExample, readRun, setMaxSpeed } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { prepareSecondVisit, waitForServiceWorker } from "../support/offline.mjs";
 import { DIST } from "../support/server.mjs";
-
-/** Waits until the service worker has cached all files and controls the page. */
-const waitForServiceWorker = (page) => page.waitForFunction(() => navigator.serviceWorker.controller !== null);
 
 test("the app works offline and leaves other pages in its directory alone", async ({ page, context, server }) => {
   server.overrides.set("course.html", '<title>My course</title><link rel="icon" href="course.ico">');
@@ -28,6 +26,14 @@ test("the app works offline and leaves other pages in its directory alone", asyn
   // The query is irrelevant for the cache.
   await page.goto("?from=course");
   await expect(page.getByTestId("run")).toBeVisible();
+});
+
+test("a second visit does not wait for the network", async ({ page, server }) => {
+  await openApp(page);
+  const tab = await prepareSecondVisit(page, server);
+  // A lecture also needs the deferred code and content.
+  await tab.goto("?lecture=quorums");
+  await expect(tab.locator("[data-testid=run]:not(.skeleton)")).toBeVisible();
 });
 
 test("an update is offered, replaces the old cache and keeps the run", SOAK, async ({ page, server }) => {

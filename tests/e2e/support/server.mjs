@@ -38,12 +38,13 @@ const CONTENT_TYPES = {
  * and `gzip: true` to compress the responses.
  *
  * Returns `url`, `stop()`, the list `requestedPaths`, and the map `overrides` from a path to the
- * body served in place of the file (`null` for a 404).
+ * body served in place of the file (`null` for a 404). After `stall()`, requests are never answered.
  */
 export async function startServer({ root = DIST, csp = true, gzip = false } = {}) {
   const overrides = new Map();
   const requestedPaths = [];
   const compressedFiles = new Map();
+  let isStalled = false;
 
   async function load(path) {
     requestedPaths.push(path);
@@ -57,6 +58,7 @@ export async function startServer({ root = DIST, csp = true, gzip = false } = {}
   }
 
   const server = createServer(async (request, response) => {
+    if (isStalled) return;
     const path = relativePath(request.url);
     const body = path === null ? null : await load(path);
     const isCompressed = gzip && body !== null;
@@ -75,6 +77,9 @@ export async function startServer({ root = DIST, csp = true, gzip = false } = {}
     url: `http://127.0.0.1:${server.address().port}${BASE_PATH}`,
     overrides,
     requestedPaths,
+    stall() {
+      isStalled = true;
+    },
     async stop() {
       const closed = once(server.close(), "close");
       server.closeAllConnections();
