@@ -13,8 +13,4 @@ runs:
     - uses: actions/cache@v4
       with:
         path: ~/.cache/quorate/tools
-        key: tools-${{ github.job }}-${{ hashFiles('xtask/src/tools.rs', 'xtask/split/**') }}
-    # xtask uses it to download Trunk instead of compiling it.
-    - uses: taiki-e/install-action@v2
-      with:
-        tool: cargo-binstall
+        key: tools-${{ runner.os }}-${{ runner.arch }}-${{ github.job }}-${{ hashFiles('xtask/src/tools.rs', 'xtask/split/**') }}
