@@ -18,10 +18,11 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
+      - uses: ./.github/actions/browsers
       - name: Install zip
         run: sudo apt-get update -q && sudo apt-get install -y -q zip
       - name: Test
-        run: cargo xtask test native
+        run: cargo xtask test
       - name: Build the site and the Linux command
         run: cargo xtask dist --tag "$GITHUB_REF_NAME"
       - name: Create the draft

@@ -19,11 +19,12 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
+      - uses: ./.github/actions/browsers
       - name: Check the course
         if: hashFiles('course/**') != ''
         run: cargo quorate check --no-mutants course
       - name: Test
-        run: cargo xtask test native
+        run: cargo xtask test
       - name: Build the app
         run: cargo xtask build
       - name: Add the course
