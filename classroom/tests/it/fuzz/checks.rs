@@ -107,12 +107,16 @@ fn activity_matches_view(session: &Session) {
 }
 
 /// Checks that the URL in the address bar opens the current view.
-pub fn address_matches_view(session: &Session, url: &str) {
+pub fn address_matches_view(session: &Session, url: &str, has_classroom: bool) {
     // Skip links and files, whose view depends on their contents.
     if url.contains('#') || url.contains(".json") {
         return;
     }
-    let query = parse_query(url);
+    let mut query = parse_query(url);
+    if !has_classroom {
+        // The visualizer keeps parameters that it does not know, without acting on them.
+        query.retain(|name, _| !["lecture", "lesson", "practice", "task"].contains(&name.as_str()));
+    }
     let has = |name: &str| query.contains_key(name);
     let view = match query.get("view") {
         Some(view) => view.as_str(),

@@ -176,10 +176,9 @@ impl Driver {
                 "an embedded page changed the history"
             );
         }
-        // The visualizer alone leaves the classroom's parameters in the URL, without acting on them.
-        let owns_url = self.start.has_classroom && self.start.embedded.is_none();
-        if owns_url && !self.history.is_going_back() {
-            checks::address_matches_view(&self.session, &self.history.current().url);
+        if self.start.embedded.is_none() && !self.history.is_going_back() {
+            let url = &self.history.current().url;
+            checks::address_matches_view(&self.session, url, self.start.has_classroom);
         }
     }
 
