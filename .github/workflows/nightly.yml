@@ -41,8 +41,9 @@ jobs:
       - uses: ./.github/actions/setup
       - name: Lint the wasm build
         run: >
-          cargo clippy --locked --package quorate-app --target wasm32-unknown-unknown
-          --lib --bins --test browser --bench wasm_throughput -- -Dwarnings
+          cargo clippy --locked --target wasm32-unknown-unknown
+          --package quorate-app --package quorate-classroom --package quorate-grader
+          --lib --test browser --test determinism --bench wasm_throughput -- -Dwarnings
       - name: Lint xtask/split
         working-directory: xtask/split
         run: cargo fmt --check && cargo clippy --locked -- -Dwarnings

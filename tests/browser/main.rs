@@ -8,8 +8,6 @@
 mod demo;
 mod dom;
 mod faults;
-#[path = "../../classroom/grader/tests/it/determinism.rs"]
-mod grading;
 mod input;
 mod inspector;
 mod page;

@@ -59,7 +59,7 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
         // Selecting the bench targets avoids an optimized build of every crate's unit tests.
         let bench = cmd!(
             sh,
-            "cargo bench --locked --workspace --exclude quorate-app --bench '*'"
+            "cargo bench --locked --workspace --exclude quorate-classroom --bench '*'"
         );
         step("Native benchmarks", || Ok(bench.run()?))?;
     }
@@ -119,6 +119,7 @@ fn wasm_throughput(sh: &Shell) -> Result<Vec<Row>> {
         ("release", bench_targets::WASM_OPT_LEVEL_3),
     ] {
         let bench = test::wasm_cargo(sh, "test", &runner)?
+            .args(["--package=quorate-classroom", "--no-default-features"])
             .args(["--profile", profile, "--bench", "wasm_throughput"])
             .args(["--", "--nocapture"]);
         let name = format!("Measure wasm with the {profile} profile");

@@ -2,13 +2,15 @@
 
 use xshell::cmd;
 
+const CLASSROOM: &[&str] = &["classroom", "content", "grader", "python"];
+
 /// Each crate, with the crates that it must not depend on, even indirectly. Its tests may.
 const FORBIDDEN: &[(&str, &[&str])] = &[
     ("sim", &["protocols"]),
     ("check", &["protocols"]),
     ("protocols", &["sim"]),
     ("run", &["view"]),
-    ("app", &["classroom", "content", "grader", "python"]),
+    ("app", CLASSROOM),
     ("grader", &["classroom", "render"]),
     ("cli", &["app", "session"]),
 ];
@@ -29,5 +31,23 @@ fn crates_do_not_cross_their_boundaries() {
                 "{name} depends on {other}"
             );
         }
+    }
+}
+
+#[test]
+fn visualizer_is_tested_without_the_classroom() {
+    let sh = crate::shell().unwrap();
+    // Like a plain `cargo test`, this selects the default members.
+    let tree = cmd!(sh, "cargo tree --locked --target all --prefix none");
+    let tree = tree.read().unwrap();
+    assert!(
+        tree.contains("quorate-test-support "),
+        "unexpected output: {tree}"
+    );
+    for name in CLASSROOM {
+        assert!(
+            !tree.contains(&format!("quorate-{name} ")),
+            "the visualizer's tests depend on {name}"
+        );
     }
 }

@@ -14,10 +14,9 @@ use crate::test_counts::{TestCounts, libtest};
 const MUTANT_LIST: &str = "tests/mutants.txt";
 
 /// The files that Cargo needs to load the workspace and build the tests.
-const WORKSPACE_FILES: [&str; 9] = [
+const WORKSPACE_FILES: [&str; 8] = [
     "Cargo.lock",
     "Cargo.toml",
-    "benches",
     "classroom",
     "crates",
     "src",

@@ -81,7 +81,10 @@ pub const E2E: Phase = Phase {
 /// compute little, so optimizing would only add build time.
 pub fn browser_tests(sh: &Shell) -> Result<Cmd<'_>> {
     let runner = tools::wasm_bindgen(sh)?;
-    Ok(wasm_cargo(sh, "test", &runner)?.args(["--profile=dev", "--test=browser"]))
+    Ok(wasm_cargo(sh, "test", &runner)?
+        .arg("--profile=dev")
+        .args(["--package=quorate-app", "--test=browser"])
+        .args(["--package=quorate-grader", "--test=determinism"]))
 }
 
 pub fn run(sh: &Shell, args: &Args) -> Result<ExitCode> {
@@ -106,12 +109,9 @@ pub fn run(sh: &Shell, args: &Args) -> Result<ExitCode> {
     pipeline::run(sh, &lanes, None)
 }
 
-/// Returns a cargo command that builds the app package for wasm and runs the result in Chromium.
+/// Returns a cargo command that builds for wasm and runs the result in Chromium.
 pub fn wasm_cargo<'a>(sh: &'a Shell, subcommand: &str, runner_dir: &Path) -> Result<Cmd<'a>> {
-    let cargo = cmd!(
-        sh,
-        "cargo {subcommand} --locked --package quorate-app --target {WASM_TARGET}"
-    );
+    let cargo = cmd!(sh, "cargo {subcommand} --locked --target {WASM_TARGET}");
     Ok(cargo
         .env("PATH", paths::search_path_with(&[runner_dir.to_owned()])?)
         .env("CHROMEDRIVER", browsers::chromedriver(sh)?)

@@ -8,9 +8,12 @@ mod layout;
 mod lectures;
 mod lessons;
 mod nakamoto;
+mod parameters;
 mod practice;
 mod presentations;
+mod python_views;
 mod real_servers;
+mod schema_generation;
 mod vote_counts;
 
 use std::rc::Rc;

@@ -1,5 +1,5 @@
 //! Generates `docs/parameters.md` from the protocols' specifications. To update it, run
-//! `UPDATE_EXPECT=1 cargo test -p quorate-run parameters`.
+//! `UPDATE_EXPECT=1 cargo test -p quorate-classroom parameters`.
 
 use std::fmt::Write as _;
 
@@ -22,7 +22,7 @@ const INTRODUCTION: &str = "\
 
 This page lists the names that a [scenario](scenario-format.md) can use in `params`, `disabled_rules` and
 [`properties`](#guarantees). It is generated from the protocols' definitions by
-`UPDATE_EXPECT=1 cargo test -p quorate-run parameters`.
+`UPDATE_EXPECT=1 cargo test -p quorate-classroom parameters`.
 
 Durations are numbers of milliseconds, or strings with a unit, such as `\"2s\"`. Booleans are `true` or
 `false`; the app saves them as `\"yes\"` or `\"no\"`. A range or default followed by a node count depends on

@@ -1,5 +1,5 @@
 //! Generates `docs/scenario.schema.json` from the scenario types. To update it, run
-//! `UPDATE_EXPECT=1 cargo test -p quorate-run schema_generation`.
+//! `UPDATE_EXPECT=1 cargo test -p quorate-classroom schema_generation`.
 
 use std::collections::BTreeSet;
 

@@ -189,8 +189,10 @@ mod tests {
 
     #[test]
     fn bundled_scenarios_have_no_warnings() {
-        crate::registry::install(&quorate_test_support::PYTHON);
-        for entry in crate::catalog::BUILT_IN_SCENARIOS {
+        for protocol in quorate_test_support::EXTRA_PROTOCOLS {
+            crate::registry::install(protocol);
+        }
+        for entry in crate::catalog::available() {
             assert_eq!(
                 find_no_ops(&entry.file(), Deadline::NEVER),
                 [],

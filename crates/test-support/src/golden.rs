@@ -9,23 +9,33 @@ use std::fmt::Write as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_run::{BranchId, Run, catalog, restore_run};
+use quorate_run::{BranchId, Run, catalog, registry, restore_run};
 use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::permalink;
 
-use crate::{all_protocols, millis as ms, open_link, open_scenario};
+use crate::{millis as ms, open_link, open_scenario};
 
-/// Returns one line for each golden run, with its name, its link and the hash of each branch, and
-/// then the results of opening corrupted copies of those links.
+/// Returns the snapshot of the built-in protocols.
 pub fn snapshot() -> String {
-    let branched = all_protocols()
-        .iter()
-        .map(|protocol| (protocol.id, branched_run(protocol.id)));
+    let ids = registry::protocols().map(|protocol| protocol.id);
+    let built_in = ids.filter(|id| registry::is_built_in(id));
+    let branched = built_in.map(|id| (id, branched_run(id)));
+    snapshot_of(fault_runs().into_iter().chain(branched))
+}
+
+/// Returns the snapshot of a protocol that the caller has installed.
+pub fn protocol_snapshot(id: &'static str) -> String {
+    snapshot_of([(id, branched_run(id))])
+}
+
+/// Returns one line for each run, with its name, its link and the hash of each branch, and then the
+/// results of opening corrupted copies of those links.
+fn snapshot_of(runs: impl IntoIterator<Item = (&'static str, Run)>) -> String {
     let mut snapshot = String::new();
     let mut links = Vec::new();
-    for (name, run) in fault_runs().into_iter().chain(branched) {
+    for (name, run) in runs {
         let link = permalink::encode_tree(&run.to_tree());
         let hashes = branch_hashes(run);
         assert_eq!(branch_hashes(open_link(&link)), hashes, "{name}");

@@ -1,4 +1,4 @@
-//! The registry and the catalog with Python installed.
+//! The registry and the catalog, with Python installed if the `python` feature is enabled.
 //!
 //! The tests of one binary share the registry. A test that listed it without installing Python
 //! would cover Python only if another test happened to run first.
@@ -6,16 +6,22 @@
 use std::sync::LazyLock;
 
 use quorate_protocol_api::definition::ProtocolDefinition;
-pub use quorate_python::DEFINITION as PYTHON;
+use quorate_protocol_api::dynamic::DynDefinition;
 use quorate_run::catalog::{self, BuiltInScenario};
 use quorate_run::registry;
 
-/// Installs Python. The helpers of this crate that build or open a scenario call it.
+/// The protocols under test that are not built in.
+pub static EXTRA_PROTOCOLS: &[&DynDefinition] = &[
+    #[cfg(feature = "python")]
+    &quorate_python::DEFINITION,
+];
+
+/// Installs Python, if it is enabled. The helpers that build or open a scenario call this.
 pub fn install_python() {
-    registry::install(&PYTHON);
+    EXTRA_PROTOCOLS.iter().copied().for_each(registry::install);
 }
 
-/// Installs Python and returns all protocols.
+/// Returns the built-in and the extra protocols.
 pub fn all_protocols() -> &'static [ProtocolDefinition] {
     static PROTOCOLS: LazyLock<Vec<ProtocolDefinition>> = LazyLock::new(|| {
         install_python();
@@ -24,7 +30,7 @@ pub fn all_protocols() -> &'static [ProtocolDefinition] {
     &PROTOCOLS
 }
 
-/// Installs Python and returns all files in `static/scenarios`.
+/// Returns the files in `static/scenarios` that use one of [`all_protocols`].
 pub fn all_scenarios() -> &'static [BuiltInScenario] {
     static SCENARIOS: LazyLock<Vec<BuiltInScenario>> = LazyLock::new(|| {
         install_python();

@@ -281,3 +281,27 @@ fn editing_the_program_cancels_its_search() {
     assert!(user.effects.contains(&BrowserEffect::CancelJob(worker.id)));
     assert_eq!(program_status(&user), None);
 }
+
+/// The example's clients retry writes, which the default workload turns off to check safety.
+#[test]
+fn counterexample_is_played_with_the_parameters_that_it_was_found_with() {
+    let mut user = open_with_query(&[]);
+    let scenario = catalog::by_id("python-majority-write").expect("the scenario is built in");
+    user.dispatch(Intent::OpenScenario(scenario.into()));
+    user.dispatch(Intent::Search(SearchIntent::Verify));
+    SearchWorker::start(&mut user).run(&mut user);
+    let found = &user.session.search().state().counterexamples[0];
+    assert!(found.link.is_some());
+    let schedule = found.schedule.clone().expect("the steps can be scheduled");
+    user.dispatch(Intent::GoToTime(schedule.until));
+    assert!(
+        !user
+            .session
+            .active_run()
+            .run()
+            .scenario()
+            .params
+            .contains_key("retry_writes")
+    );
+    assert_eq!(user.hash(), schedule.hash);
+}

@@ -12,7 +12,7 @@ use quorate_run::{MessageId, PropertyState, PropertyStatus, Run, open};
 use quorate_sim::action::Action;
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::any_scenario::random_scenario;
-use quorate_test_support::{all_protocols, tier};
+use quorate_test_support::{EXTRA_PROTOCOLS, all_protocols, tier};
 use quorate_view::{
     ClusterView, DeliveryStatus, FaultInterval, NodeDetail, cluster_view, message_detail, timeline,
 };
@@ -71,7 +71,7 @@ proptest! {
 
     #[test]
     fn views_match_the_state(
-        index in 0..all_protocols().len() - 1,
+        index in 0..all_protocols().len() - EXTRA_PROTOCOLS.len(),
         seed in 0u64..1_000,
         actions in proptest::collection::vec((any_action(), 0u64..400), 1..12),
     ) {

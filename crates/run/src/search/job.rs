@@ -216,8 +216,10 @@ mod tests {
 
     #[test]
     fn default_budgets_cover_disabled_rules() {
-        crate::registry::install(&quorate_test_support::PYTHON);
-        for entry in catalog::BUILT_IN_SCENARIOS {
+        for protocol in quorate_test_support::EXTRA_PROTOCOLS {
+            crate::registry::install(protocol);
+        }
+        for entry in catalog::available() {
             let scenario = entry.scenario();
             let job = SearchJob::for_scenario(&scenario, Micros::ZERO)
                 .expect("catalog scenarios are valid");

@@ -4,7 +4,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::params::{ParamKind, ParamValue};
-use quorate_run::{catalog, open, protocol_info};
+use quorate_run::{catalog, open, protocol_info, registry};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
@@ -42,9 +42,9 @@ fn random_faults(seed: u64, nodes: u8) -> Vec<TimedAction> {
 
 /// Returns each protocol's default scenario, and variants that change one choice or switch or
 /// disable one rule.
-fn variants() -> Vec<(String, Scenario)> {
+fn variants(protocols: &[&str]) -> Vec<(String, Scenario)> {
     let mut variants = Vec::new();
-    for protocol in all_protocols().iter().map(|protocol| protocol.id) {
+    for protocol in protocols {
         let mut base = catalog::default_for_protocol(protocol);
         base.schedule.truncate(1);
         base.clients.count = 3;
@@ -95,7 +95,16 @@ fn digest(scenario: &Scenario) -> u64 {
 
 #[test]
 fn trace_hashes_match_snapshot() {
-    let lines = par_map(variants(), |(name, scenario)| {
+    let ids = all_protocols().iter().map(|protocol| protocol.id);
+    let (built_in, installed): (Vec<_>, Vec<_>) = ids.partition(|id| registry::is_built_in(id));
+    check_snapshot("traces", &built_in);
+    for id in installed {
+        check_snapshot(&format!("{id}_traces"), &[id]);
+    }
+}
+
+fn check_snapshot(snapshot: &str, protocols: &[&str]) {
+    let lines = par_map(variants(protocols), |(name, scenario)| {
         format!("{name} {:016x}", digest(&scenario))
     });
     insta::with_settings!({
@@ -103,6 +112,6 @@ fn trace_hashes_match_snapshot() {
         prepend_module_to_snapshot => false,
         omit_expression => true,
     }, {
-        insta::assert_snapshot!("traces", lines.join("\n"));
+        insta::assert_snapshot!(snapshot, lines.join("\n"));
     });
 }

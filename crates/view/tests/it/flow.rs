@@ -292,21 +292,6 @@ fn vote_for_another_value_is_no_refusal_where_every_node_counts() {
 }
 
 #[test]
-fn python_program_shows_replies_but_no_verdict() {
-    let mut run = built_in_run("python-majority-write");
-    let chart = play_until(&mut run, |chart| {
-        let counted = chart.count.tally();
-        counted.is_some_and(|shown| shown.tally.outcome.is_success())
-    });
-    assert_eq!(english(&chart.count.text), "Node 1 got 2 of 3 replies");
-    assert_eq!(
-        (english(&chart.result.text).as_str(), chart.result.tone),
-        ("up to the program", Tone::Neutral)
-    );
-    assert!(chart.request.is_some());
-}
-
-#[test]
 fn protocols_without_tallies_have_no_flowchart() {
     for protocol in ["blockchain", "lock", "queue"] {
         let run = open_scenario(&catalog::default_for_protocol(protocol));
@@ -403,7 +388,6 @@ fn chart_at_rest_ends_in_the_protocols_own_words() {
         ("primary_backup", "Commit"),
         ("paxos", "Choose a value"),
         ("register", "Acknowledge the write"),
-        ("python", "up to the program"),
     ] {
         let chart = chart_of(&settled_run(protocol, &[]), 0);
         assert_eq!(english(&chart.result.text), result);

@@ -5,7 +5,7 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::tally::Tally;
 use quorate_run::{catalog, open, registry};
 use quorate_sim::scenario::Scenario;
-use quorate_test_support::{all_scenarios, tier};
+use quorate_test_support::{EXTRA_PROTOCOLS, all_scenarios, tier};
 use quorate_view::cluster_view;
 use quorate_view::phases::PhaseChartState;
 use quorate_view::spotlight::{Commit, Progress};
@@ -43,7 +43,8 @@ fn presets(protocol: &str) -> impl Iterator<Item = (&'static str, Scenario)> {
 #[test]
 fn count_advances_one_vote_at_a_time() {
     // In these protocols, one node collects the votes and each reply carries one.
-    for protocol in ["vote", "paxos", "raft", "zab", "python"] {
+    let extra = EXTRA_PROTOCOLS.iter().map(|extra| extra.definition.id);
+    for protocol in ["vote", "paxos", "raft", "zab"].into_iter().chain(extra) {
         for (id, scenario) in presets(protocol) {
             let (counts, _) = first_three_seconds(&scenario);
             assert!(counts.iter().any(|(_, yes)| *yes > 1), "{id}");

@@ -261,18 +261,3 @@ fn a_request_keeps_its_count_after_the_coordinator_gives_up() {
     let request = shown.tally.request.expect("the tally is for the write");
     assert_eq!(run.tally_for(request).as_ref(), Some(&shown.view));
 }
-
-#[test]
-fn a_python_program_shows_its_replies_without_a_threshold() {
-    let mut run = settled_run("python", &[]);
-    run.act(write(None, 7)).expect("the client is idle");
-    advance_ms(&mut run, 500);
-    let shown = &cluster_view(&run).spotlight.tallies[0];
-    assert!(
-        describe(shown).starts_with("Replies to "),
-        "{}",
-        describe(shown)
-    );
-    let count = shown.tally.count();
-    assert!(count.votes > 1 && count.required.is_none(), "{count:?}");
-}

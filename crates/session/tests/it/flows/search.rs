@@ -93,25 +93,3 @@ fn search_ends_when_its_worker_exceeds_the_memory_limit() {
         .expect("the search has ended");
     assert_eq!(coverage.passes[0].stop_reason, StopReason::MemoryLimit);
 }
-
-/// The example's clients retry writes, which the default workload turns off to check safety.
-#[test]
-fn counterexample_is_played_with_the_parameters_that_it_was_found_with() {
-    let mut user = open_scenario("python-majority-write");
-    send(&mut user, SearchIntent::Verify);
-    SearchWorker::start(&mut user).run(&mut user);
-    let found = &state(&user).counterexamples[0];
-    assert!(found.link.is_some());
-    let schedule = found.schedule.clone().expect("the steps can be scheduled");
-    user.dispatch(Intent::GoToTime(schedule.until));
-    assert!(
-        !user
-            .session
-            .active_run()
-            .run()
-            .scenario()
-            .params
-            .contains_key("retry_writes")
-    );
-    assert_eq!(user.hash(), schedule.hash);
-}

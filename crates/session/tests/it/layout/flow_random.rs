@@ -13,7 +13,7 @@ use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_test_support::{all_protocols, all_scenarios, par_map, tier};
+use quorate_test_support::{EXTRA_PROTOCOLS, all_protocols, all_scenarios, par_map, tier};
 use quorate_view::{ClusterView, cluster_view};
 
 use super::bounds::DrawingArea;
@@ -49,16 +49,16 @@ fn flowcharts_of_protocols_keep_their_places() {
         setups.push((protocol.id.to_owned(), sandbox));
     }
     check_setups(&setups, tier::seed_range(5, 60));
-}
 
-#[test]
-fn flowcharts_of_python_programs_keep_their_places() {
-    let entries = all_scenarios().iter();
-    let programs = entries.filter(|entry| entry.id.starts_with("python-"));
-    let setups: Vec<_> = programs
-        .map(|entry| (entry.id.to_owned(), entry.scenario()))
-        .collect();
-    check_setups(&setups, tier::seed_range(5, 15));
+    // The chart of Python depends on the program.
+    for protocol in EXTRA_PROTOCOLS {
+        let setups: Vec<_> = all_scenarios()
+            .iter()
+            .map(|entry| (entry.id.to_owned(), entry.scenario()))
+            .filter(|(_, scenario)| scenario.protocol == protocol.definition.id)
+            .collect();
+        check_setups(&setups, tier::seed_range(5, 15));
+    }
 }
 
 /// Checks a run of each named scenario for each seed.

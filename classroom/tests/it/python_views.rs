@@ -1,0 +1,74 @@
+//! What the flowchart and the tallies say about a Python program, whose threshold is unknown.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::ClientId;
+use quorate_core::op::{Command, Key};
+use quorate_run::{Run, catalog};
+use quorate_sim::action::Action;
+use quorate_test_support::{install_python, millis, open_scenario, scenario_with};
+use quorate_view::cluster_view;
+use quorate_view::flow::{Chart, ChartFocus, Tone, Wordings};
+
+fn idle_run() -> Run {
+    let mut scenario = scenario_with("python", &[]);
+    scenario.schedule.clear();
+    let mut run = open_scenario(&scenario);
+    run.advance_to(millis(3_000));
+    run
+}
+
+fn chart_of(run: &Run) -> Chart {
+    let chart = cluster_view(run).chart(0, ChartFocus::default());
+    chart.expect("a program has a flowchart")
+}
+
+fn english(wordings: &Wordings) -> String {
+    render(&wordings[0], Lang::En)
+}
+
+#[test]
+fn chart_at_rest_leaves_the_result_to_the_program() {
+    let chart = chart_of(&idle_run());
+    assert_eq!(english(&chart.result.text), "up to the program");
+}
+
+#[test]
+fn chart_shows_replies_but_no_verdict() {
+    install_python();
+    let mut run = open_scenario(&catalog::by_id("python-majority-write").unwrap());
+    let mut charts = (1..=2_000).map(|ms| {
+        run.advance_to(millis(ms));
+        chart_of(&run)
+    });
+    let chart = charts.find(|chart| {
+        let counted = chart.count.tally();
+        counted.is_some_and(|shown| shown.tally.outcome.is_success())
+    });
+    let chart = chart.expect("the replies arrive");
+    assert_eq!(english(&chart.count.text), "Node 1 got 2 of 3 replies");
+    assert_eq!(
+        (english(&chart.result.text).as_str(), chart.result.tone),
+        ("up to the program", Tone::Neutral)
+    );
+    assert!(chart.request.is_some());
+}
+
+#[test]
+fn tally_shows_replies_without_a_threshold() {
+    let mut run = idle_run();
+    let write = Action::RequestOnce {
+        client: ClientId(0),
+        node: None,
+        command: Command::Write {
+            key: Key(0),
+            value: 7,
+        },
+    };
+    run.act(write).expect("the client is idle");
+    run.advance_to(millis(3_500));
+    let shown = &cluster_view(&run).spotlight.tallies[0];
+    let title = render(&shown.title, Lang::En);
+    assert!(title.starts_with("Replies to "), "{title}");
+    let count = shown.tally.count();
+    assert!(count.votes > 1 && count.required.is_none(), "{count:?}");
+}
