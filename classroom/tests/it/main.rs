@@ -16,21 +16,7 @@ mod real_servers;
 mod schema_generation;
 mod vote_counts;
 
-use std::rc::Rc;
-
-use quorate_classroom::extension::{Classroom, jobs};
-use quorate_session::jobs::RunExtensionJob;
-use quorate_session::{LateParts, Storage, ToolRouter};
 use quorate_test_support::tier;
-
-const RUN_EXTENSION_JOB: Option<RunExtensionJob> = Some(jobs::run);
-
-fn late(storage: Rc<dyn Storage>) -> LateParts {
-    LateParts {
-        tools: ToolRouter::ALL,
-        extension: Some(Box::new(Classroom::new(storage))),
-    }
-}
 
 /// Returns all items in a soak (long-running) test run. Otherwise returns every `stride`th item,
 /// starting at an offset that depends on the test seed.

@@ -1,4 +1,4 @@
-//! Collects the layout problems of many pictures. The classroom's tests use this file too.
+//! Collects the layout problems of many pictures.
 
 use std::collections::{BTreeMap, BTreeSet};
 

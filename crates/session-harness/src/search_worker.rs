@@ -1,4 +1,4 @@
-//! A simulated search worker. The classroom's tests use this file too.
+//! A simulated search worker.
 
 use quorate_run::Deadline;
 use quorate_session::jobs::{Job, JobError, JobId, JobResult, JobRunner};

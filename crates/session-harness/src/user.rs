@@ -1,6 +1,4 @@
 //! A simulated user who drives a [`Session`] with a fake clock and in-memory storage.
-//!
-//! The classroom's tests use this file too. Each test crate says how its sessions are extended.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -11,13 +9,15 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::catalog;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
-use quorate_session::jobs::{Job, JobId, JobOutput, JobResult, JobRunner};
+use quorate_session::extension::Extension;
+use quorate_session::jobs::{Job, JobId, JobOutput, JobResult, JobRunner, RunExtensionJob};
 use quorate_session::navigation::parse_query;
 use quorate_session::share::embed::EmbedConfig;
 use quorate_session::share::url::UrlFragment;
 use quorate_session::startup::StartupParams;
 use quorate_session::{
-    BrowserEffect, Intent, PresentIntent, SavedState, Selection, Session, Storage, Theme,
+    BrowserEffect, Intent, LateParts, PresentIntent, SavedState, Selection, Session, Storage,
+    Theme, ToolRouter,
 };
 use quorate_sim::scenario::permalink;
 
@@ -61,12 +61,37 @@ impl Storage for MemoryStorage {
     }
 }
 
+type CreateExtension = fn(Rc<dyn Storage>) -> Box<dyn Extension>;
+
+/// What extends a session. The default is the visualizer alone.
+#[derive(Clone, Copy, Default)]
+pub struct TestPlugin {
+    pub create_extension: Option<CreateExtension>,
+    pub run_extension_job: Option<RunExtensionJob>,
+}
+
+impl TestPlugin {
+    pub fn late_parts(self, storage: Rc<dyn Storage>) -> LateParts {
+        LateParts {
+            tools: ToolRouter::ALL,
+            extension: self.create_extension.map(|create| create(storage)),
+        }
+    }
+
+    /// Runs a job as a worker does, with the request and the reply encoded.
+    pub fn run_job(self, job: &Job) -> JobOutput {
+        let job: Job = from_bytes(&to_bytes(job)).expect("a job can be decoded");
+        transmit(&JobRunner::new(|| 0, self.run_extension_job).start(job))
+    }
+}
+
 pub struct TestUser {
     pub session: Session,
     /// The effects returned by the session that the test has not consumed yet.
     pub effects: Vec<BrowserEffect>,
     pub history: BrowserHistory,
     pub storage: Rc<MemoryStorage>,
+    pub plugin: TestPlugin,
 }
 
 /// The conditions under which the page is opened.
@@ -78,6 +103,7 @@ pub struct Launch<'a> {
     pub embedded: Option<EmbedConfig>,
     pub saved_state: Option<SavedState>,
     pub storage: Rc<MemoryStorage>,
+    pub plugin: TestPlugin,
 }
 
 impl Launch<'_> {
@@ -98,7 +124,7 @@ impl Launch<'_> {
     }
 
     /// Loads the page from the current entry of `history`.
-    fn load(self, mut history: BrowserHistory) -> TestUser {
+    pub fn load(self, mut history: BrowserHistory) -> TestUser {
         let url = self
             .saved_state
             .as_ref()
@@ -116,7 +142,7 @@ impl Launch<'_> {
             theme: Theme::Auto,
             reduced_motion: false,
             storage: self.storage.clone(),
-            late: Some(crate::late(self.storage.clone())),
+            late: Some(self.plugin.late_parts(self.storage.clone())),
             decode_gbk,
             clock: || NOW_MS.replace(NOW_MS.get() + MS_PER_CLOCK_READING.get()),
         });
@@ -126,6 +152,7 @@ impl Launch<'_> {
             effects,
             history,
             storage: self.storage,
+            plugin: self.plugin,
         };
         user.perform(Vec::new());
         user
@@ -142,11 +169,6 @@ pub fn parse_fragment(link: &str) -> Option<UrlFragment> {
     UrlFragment::from_url(link)
 }
 
-/// Opens a URL in a fresh browser profile.
-pub fn open_url(url: &str) -> TestUser {
-    Launch::default().load(BrowserHistory::new(url.to_owned()))
-}
-
 /// Opens the page with these query parameters.
 pub fn open_with_query(query: &[(&str, &str)]) -> TestUser {
     Launch {
@@ -158,18 +180,17 @@ pub fn open_with_query(query: &[(&str, &str)]) -> TestUser {
 
 /// Opens Explore with a majority vote in which a write is scheduled.
 pub fn open_example_run() -> TestUser {
-    let scenario = permalink::encode(&catalog::default_scenario());
     Launch {
-        link: Some(&format!("#s={scenario}&play")),
+        link: Some(&example_link()),
         ..Launch::default()
     }
     .open()
 }
 
-/// Runs a job as a worker does, with the request and the reply encoded.
-pub fn run_job(job: &Job) -> JobOutput {
-    let job: Job = from_bytes(&to_bytes(job)).expect("a job can be decoded");
-    transmit(&JobRunner::new(|| 0, crate::RUN_EXTENSION_JOB).start(job))
+/// Returns the link that [`open_example_run`] opens.
+pub fn example_link() -> String {
+    let scenario = permalink::encode(&catalog::default_scenario());
+    format!("#s={scenario}&play")
 }
 
 /// Returns the output of a successful job as the page receives it.
@@ -184,6 +205,7 @@ impl TestUser {
         Launch {
             query,
             storage: self.storage.clone(),
+            plugin: self.plugin,
             ..Launch::default()
         }
         .open()
@@ -217,7 +239,8 @@ impl TestUser {
         while !jobs.is_empty() {
             for (id, job) in jobs {
                 if !self.effects.contains(&BrowserEffect::CancelJob(id)) {
-                    self.dispatch(Intent::JobEnded(id, Box::new(Ok(run_job(&job)))));
+                    let output = self.plugin.run_job(&job);
+                    self.dispatch(Intent::JobEnded(id, Box::new(Ok(output))));
                 }
             }
             jobs = self.take_jobs();
@@ -255,6 +278,7 @@ impl TestUser {
         Launch {
             saved_state,
             storage: self.storage,
+            plugin: self.plugin,
             ..Launch::default()
         }
         .load(self.history)

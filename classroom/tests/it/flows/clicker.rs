@@ -26,7 +26,8 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 
-use super::user::{Launch, MemoryStorage, TestUser, open_example_run, open_with_query};
+use super::student::Student as _;
+use super::user::{Launch, MemoryStorage, TestUser, launch, open_example_run, open_with_query};
 use crate::sample;
 
 /// Opens a scenario from the library, enters the projector view and rewinds.
@@ -265,7 +266,7 @@ fn custom_lecture_is_saved_presented_and_exported() {
     let mut user = Launch {
         query: &[("view", "explore")],
         storage: storage.clone(),
-        ..Launch::default()
+        ..launch()
     }
     .open();
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(3))));
@@ -286,7 +287,7 @@ fn custom_lecture_is_saved_presented_and_exported() {
     user.dispatch(Intent::from(LectureIntent::Edit(LectureEdit::Undo)));
     let mut next_visit = Launch {
         storage,
-        ..Launch::default()
+        ..launch()
     }
     .open();
     assert_eq!(
@@ -309,7 +310,7 @@ fn custom_lecture_is_saved_presented_and_exported() {
     });
     let (name, text) = saved.expect("a file is saved");
     assert_eq!(name, "My lecture.json");
-    let mut recipient = Launch::default().open();
+    let mut recipient = launch().open();
     recipient.dispatch(Intent::Files(FilesIntent::Read(
         "file.json".into(),
         text.into_bytes().into(),
@@ -326,7 +327,7 @@ fn appending_built_in_lecture_respects_slide_limit() {
     let visit = || {
         Launch {
             storage: storage.clone(),
-            ..Launch::default()
+            ..launch()
         }
         .open()
     };

@@ -7,6 +7,7 @@ use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use serde_json::json;
 
+use super::student::Student as _;
 use super::user::{TestUser, open_example_run, open_with_query};
 
 fn open(user: &mut TestUser, file: &str) {

@@ -11,6 +11,7 @@ use quorate_classroom::practice::Topic;
 use quorate_classroom::practice::state::PracticeIntent;
 use quorate_session::{Intent, View};
 
+use super::student::Student as _;
 use super::user::{PAGE, TestUser, open_url, open_with_query};
 
 fn page(user: &TestUser) -> Option<Page> {

@@ -11,11 +11,11 @@ use quorate_session::files::FilesIntent;
 use quorate_session::{BrowserEffect, Intent, Modal, View};
 use quorate_sim::scenario::permalink;
 
-use super::user::{Launch, TestUser};
+use super::user::{TestUser, launch};
 
 /// Opens the home screen with the download in progress.
 fn first_visit() -> TestUser {
-    let mut user = Launch::default().open();
+    let mut user = launch().open();
     user.dispatch(Intent::Download(DownloadIntent::Start));
     user
 }
@@ -65,7 +65,7 @@ fn failed_download_offers_retry_and_keeps_the_request() {
 
 #[test]
 fn back_closes_a_dialog_without_waiting() {
-    let mut user = Launch::default().open();
+    let mut user = launch().open();
     user.dispatch(Intent::View(View::Explore));
     user.dispatch(Intent::from(IntersectionIntent::OpenTutorial));
     user.dispatch(Intent::Download(DownloadIntent::Start));

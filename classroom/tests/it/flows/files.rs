@@ -10,7 +10,8 @@ use quorate_run::catalog;
 use quorate_session::files::FilesIntent;
 use quorate_session::{BrowserEffect, Intent, PresentIntent, View};
 
-use crate::flows::user::{Launch, TestUser, open_example_run, open_with_query};
+use crate::flows::student::Student as _;
+use crate::flows::user::{Launch, TestUser, launch, open_example_run, open_with_query};
 
 /// Warnings are for the author. Students, who load the lesson through a URL, do not see them.
 #[test]
@@ -87,7 +88,7 @@ fn link_to_step_loads_whole_lesson_file() {
     let mut recipient = Launch {
         query: &[lesson, ("step", "2")],
         link: Some(&link),
-        ..Launch::default()
+        ..launch()
     }
     .open();
     complete_fetch(&mut recipient);
@@ -116,7 +117,7 @@ fn scenario_file_narration_is_played_and_shared() {
     let link = user.link();
     let recipient = Launch {
         link: Some(&link),
-        ..Launch::default()
+        ..launch()
     };
     assert_eq!(recipient.open().session.run_name(), "Mine");
     // An invalid file shows an error and changes nothing.
@@ -147,7 +148,7 @@ fn reload_keeps_the_question_of_an_opened_file_when_the_url_names_a_built_in_les
         query,
         link: Some(&link),
         saved_state: Some(saved),
-        ..Launch::default()
+        ..launch()
     }
     .open();
     let question = |user: &TestUser| {

@@ -7,6 +7,7 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
 
+use super::student::Student as _;
 use super::user::{TestUser, open_with_query};
 
 /// Everything that determines what the audience sees.

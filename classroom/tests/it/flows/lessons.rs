@@ -16,7 +16,8 @@ use quorate_session::share::embed::EmbedCommand;
 use quorate_session::{Hidden, Intent, Session, View};
 use quorate_view::status::StatusKind;
 
-use crate::flows::user::{Launch, MS_PER_CLOCK_READING, MemoryStorage, open_with_query};
+use crate::flows::student::Student as _;
+use crate::flows::user::{Launch, MS_PER_CLOCK_READING, MemoryStorage, launch, open_with_query};
 
 #[test]
 fn all_lessons_play_to_completion() {
@@ -25,7 +26,7 @@ fn all_lessons_play_to_completion() {
     let mut user = Launch {
         query: &[("lesson", first)],
         storage: storage.clone(),
-        ..Launch::default()
+        ..launch()
     }
     .open();
     for (lesson_index, lesson) in lesson::all().iter().enumerate() {
@@ -63,7 +64,7 @@ fn all_lessons_play_to_completion() {
     assert_eq!(user.step_index(), 0);
     let next_visit = Launch {
         storage,
-        ..Launch::default()
+        ..launch()
     };
     let completed = next_visit
         .open()

@@ -13,7 +13,8 @@ use quorate_session::{BrowserEffect, Intent, PresentIntent, Session, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 
-use super::user::{Launch, TestUser, open_example_run, open_with_query, parse_fragment};
+use super::student::Student as _;
+use super::user::{Launch, TestUser, launch, open_example_run, open_with_query, parse_fragment};
 
 #[test]
 fn link_restores_position_branches_and_question() {
@@ -22,7 +23,7 @@ fn link_restores_position_branches_and_question() {
     let question_link = user.link();
     let recipient = Launch {
         link: Some(&question_link),
-        ..Launch::default()
+        ..launch()
     };
     let mut recipient = recipient.open();
     recipient.wait_for("the same question", |session| {
@@ -36,7 +37,7 @@ fn link_restores_position_branches_and_question() {
     let modified_link = user.link();
     let recipient = Launch {
         link: Some(&modified_link),
-        ..Launch::default()
+        ..launch()
     };
     let recipient = recipient.open();
     assert_eq!(recipient.link(), modified_link);
@@ -60,7 +61,7 @@ fn pinned_links_open_the_same_runs() {
         let (hash, link) = line.split_once(' ').expect("a line has two columns");
         let launch = Launch {
             link: Some(link),
-            ..Launch::default()
+            ..launch()
         };
         assert_eq!(format!("{:016x}", launch.open().hash()), hash, "{link}");
     }
@@ -68,7 +69,7 @@ fn pinned_links_open_the_same_runs() {
 
 #[test]
 fn reload_restores_session() {
-    let mut user = Launch::default().open();
+    let mut user = launch().open();
     user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 3, step: 1 }));
     user.wait_for("the question", |session| session.active_run().is_asking());
     user.dispatch(Intent::Layout(LayoutName::Chart));
@@ -77,7 +78,7 @@ fn reload_restores_session() {
     let reopened = Launch {
         link: Some(&link),
         saved_state: Some(saved),
-        ..Launch::default()
+        ..launch()
     };
     let reopened = reopened.open();
     let state_of = |session: &Session| {
@@ -96,7 +97,7 @@ fn reload_restores_session() {
 fn pre_release_link_is_reported() {
     let user = Launch {
         link: Some("#s=AQIEdm90ZQEFbm9kZXMABQAAAaCcAYDxBAAAAQHgxlsBoI0GAA"),
-        ..Launch::default()
+        ..launch()
     };
     let user = user.open();
     let toast = user.session.toasts().latest().expect("there is a notice");
@@ -118,7 +119,7 @@ fn embedding_page_controls_run_and_receives_clicker_keys() {
         embedded: Some(EmbedConfig {
             captures_keys: false,
         }),
-        ..Launch::default()
+        ..launch()
     };
     let mut embedded = embedded.open();
     assert!(!embedded.session.active_run().playing);

@@ -17,7 +17,8 @@ use quorate_session::share::embed::EmbedConfig;
 use quorate_session::{BrowserEffect, Intent, Modal, PendingTool, PointerMode, Tool, View};
 use quorate_sim::action::Action;
 
-use super::user::{Launch, PAGE, TestUser, open_url, open_with_query};
+use super::student::Student as _;
+use super::user::{Launch, PAGE, TestUser, launch, open_url, open_with_query};
 
 /// Returns the URL relative to the page.
 fn address(user: &TestUser) -> &str {
@@ -319,7 +320,7 @@ fn embedded_page_leaves_the_history_alone() {
     let mut user = Launch {
         query: &[("lesson", "partitions")],
         embedded,
-        ..Launch::default()
+        ..launch()
     }
     .open();
     let entry = user.history.current().clone();

@@ -20,7 +20,7 @@ use quorate_session::{Hidden, Intent, Panel, PresentIntent, Selection, Session, 
 use quorate_sim::action::Action;
 
 use crate::flows::student::classroom_job;
-use crate::flows::user::{Launch, MemoryStorage, TestUser, open_url, open_with_query};
+use crate::flows::user::{Launch, MemoryStorage, TestUser, launch, open_url, open_with_query};
 
 const ROUND: [(&str, &str); 2] = [("practice", "paxos"), ("round", "7")];
 
@@ -49,7 +49,18 @@ fn is_violated(session: &Session) -> bool {
     properties.any(|state| state.status == PropertyStatus::Violated)
 }
 
-impl TestUser {
+trait PlayNode {
+    fn practice(&self) -> &Practice;
+    fn turn(&self) -> Turn;
+    fn dispatch_practice(&mut self, intent: PracticeIntent);
+    fn choose(&mut self, verdict: Verdict);
+    fn go_to_next_question(&mut self);
+    /// Answers correctly until a question has a harmful choice, and returns that choice.
+    fn go_to_harmful_choice(&mut self) -> usize;
+    fn wait_for_feedback(&mut self);
+}
+
+impl PlayNode for TestUser {
     fn practice(&self) -> &Practice {
         self.session
             .classroom()
@@ -78,7 +89,6 @@ impl TestUser {
         self.run_jobs();
     }
 
-    /// Answers correctly until a question has a harmful choice, and returns that choice.
     fn go_to_harmful_choice(&mut self) -> usize {
         loop {
             if let Some(choice) = self.turn().harmful_choice() {
@@ -198,7 +208,7 @@ fn missed_rule_is_stored_and_requested_in_next_round() {
     let launch = || Launch {
         query: &ROUND,
         storage: storage.clone(),
-        ..Launch::default()
+        ..launch()
     };
     let mut user = launch().open();
     user.run_jobs();
@@ -221,7 +231,7 @@ fn only_correct_refusal_is_credited_to_a_rule() {
     let mut user = Launch {
         query: &ROUND,
         storage: storage.clone(),
-        ..Launch::default()
+        ..launch()
     }
     .open();
     user.run_jobs();
@@ -291,7 +301,7 @@ fn clicker_reveals_answer_then_shows_harm_and_records_nothing() {
     let mut user = Launch {
         query: &[ROUND[0], ROUND[1], ("view", "present")],
         storage: storage.clone(),
-        ..Launch::default()
+        ..launch()
     }
     .open();
     user.run_jobs();

@@ -9,7 +9,8 @@ use quorate_grader::task;
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 
-use super::user::{Launch, TestUser, open_with_query};
+use super::student::Student as _;
+use super::user::{Launch, TestUser, launch, open_with_query};
 
 const FIRST_TASK: &[(&str, &str)] = &[("task", "durability")];
 const DOWNLOAD_PROGRESS: ProgressIntent = ProgressIntent::Download;
@@ -108,7 +109,7 @@ fn editing_a_shared_program_keeps_the_own_solution() {
     let mut tab = Launch {
         link: Some(&friend.link()),
         storage: user.storage.clone(),
-        ..Launch::default()
+        ..launch()
     }
     .open();
     tab.type_line("# edited");

@@ -15,7 +15,7 @@ use quorate_session::search::SearchIntent;
 use quorate_session::{BrowserEffect, Intent};
 
 use crate::flows::search_worker::SearchWorker;
-use crate::flows::user::{Launch, MemoryStorage, TestUser, open_with_query};
+use crate::flows::user::{Launch, MemoryStorage, TestUser, launch, open_with_query};
 
 fn verification_status(user: &TestUser) -> LocalizedMsg {
     let session = &user.session;
@@ -136,7 +136,7 @@ fn task_opens_by_name_file_and_link() {
         Launch {
             link,
             storage,
-            ..Launch::default()
+            ..launch()
         }
         .open()
     };
@@ -194,7 +194,7 @@ fn program_persists_across_visits() {
         let storage = storage.clone();
         let mut user = Launch {
             storage,
-            ..Launch::default()
+            ..launch()
         }
         .open();
         user.dispatch(Intent::from(ProgramIntent::Open));
@@ -234,7 +234,7 @@ fn two_phase_preset_opens_with_comparison() {
     let link = user.link();
     let launch = Launch {
         link: Some(&link),
-        ..Launch::default()
+        ..launch()
     };
     assert_comparing(&launch.open());
 

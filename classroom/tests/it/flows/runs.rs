@@ -11,7 +11,8 @@ use quorate_session::{BranchIntent, Intent, Panel, PendingTool, Selection, Side,
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 
-use super::user::{Launch, open_example_run, open_with_query};
+use super::student::Student as _;
+use super::user::{Launch, launch, open_example_run, open_with_query};
 
 #[test]
 fn per_run_state_does_not_leak_into_next_run() {
@@ -115,7 +116,7 @@ fn compared_runs_share_faults() {
     assert!(user.session.active_run().comparison.second().is_some());
     let reopened = Launch {
         link: Some(&link),
-        ..Launch::default()
+        ..launch()
     };
     let reopened = reopened.open();
     assert_eq!(reopened.link(), link);

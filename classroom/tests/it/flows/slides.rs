@@ -13,7 +13,8 @@ use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
 use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{BrowserEffect, Intent, Tool};
 
-use crate::flows::user::{Launch, TestUser, open_with_query};
+use crate::flows::student::Student as _;
+use crate::flows::user::{Launch, TestUser, launch, open_with_query};
 
 /// Copies the embed code and opens its link as an embedded page. Returns that page and the code.
 fn embed_in_slide(author: &mut TestUser) -> (TestUser, String) {
@@ -27,7 +28,7 @@ fn embed_in_slide(author: &mut TestUser) -> (TestUser, String) {
         embedded: Some(EmbedConfig {
             captures_keys: true,
         }),
-        ..Launch::default()
+        ..launch()
     };
     (launch.open(), text)
 }

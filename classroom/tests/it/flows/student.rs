@@ -18,9 +18,18 @@ pub fn classroom_job(job: &jobs::Job) -> Option<Job> {
     }
 }
 
-impl TestUser {
+pub trait Student {
     /// Returns the caption that the audience sees.
-    pub fn caption(&self) -> Option<Caption> {
+    fn caption(&self) -> Option<Caption>;
+    fn editor_text(&self) -> &str;
+    /// Appends a line to the program in the editor, and returns the new text.
+    fn type_line(&mut self, line: &str) -> String;
+    fn dispatch_learn(&mut self, intent: LearnIntent);
+    fn step_index(&self) -> usize;
+}
+
+impl Student for TestUser {
+    fn caption(&self) -> Option<Caption> {
         let (session, scene) = (&self.session, self.session.scene());
         match scene.shown_position() {
             Some(_) if session.view() == View::Present => scene.slide_caption(session.presets()),
@@ -28,23 +37,22 @@ impl TestUser {
         }
     }
 
-    pub fn editor_text(&self) -> &str {
+    fn editor_text(&self) -> &str {
         let text = self.session.scene().editor_text();
         text.expect("the editor is open")
     }
 
-    /// Appends a line to the program in the editor, and returns the new text.
-    pub fn type_line(&mut self, line: &str) -> String {
+    fn type_line(&mut self, line: &str) -> String {
         let text = format!("{}{line}\n", self.editor_text());
         self.dispatch(Intent::from(ProgramIntent::Edit(text.as_str().into())));
         text
     }
 
-    pub fn dispatch_learn(&mut self, intent: LearnIntent) {
+    fn dispatch_learn(&mut self, intent: LearnIntent) {
         self.dispatch(Intent::from(intent));
     }
 
-    pub fn step_index(&self) -> usize {
+    fn step_index(&self) -> usize {
         self.session.scene().position.step_index
     }
 }

@@ -9,6 +9,7 @@ use quorate_session::jobs::JobError;
 use quorate_session::{BrowserEffect, Intent};
 use quorate_test_support::task_solution;
 
+use super::student::Student as _;
 use super::user::{TestUser, open_with_query, run_job};
 
 fn first_task() -> &'static Task {

@@ -9,6 +9,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::key;
 use quorate_session::Intent;
 
+use super::student::Student as _;
 use super::user::{TestUser, open_with_query};
 
 const FIRST_TASK: &[(&str, &str)] = &[("task", "durability")];

@@ -15,7 +15,7 @@ use quorate_session::{
 
 use super::checks;
 use crate::flows::browser_history::BrowserHistory;
-use crate::flows::user::{MemoryStorage, PAGE, decode_gbk, parse_fragment};
+use crate::flows::user::{CLASSROOM, MemoryStorage, PAGE, decode_gbk, parse_fragment};
 
 const FRAME_MS: f64 = 50.0;
 // How far the fake clock advances with each reading, so that work with a time budget ends
@@ -226,7 +226,7 @@ fn start_session(
         .map_or(&history.current().url, |saved| &saved.link)
         .clone();
     quorate_test_support::install_python();
-    let late = crate::late(storage.clone());
+    let late = CLASSROOM.late_parts(storage.clone());
     Session::start(StartupParams {
         page: url.split('#').next().unwrap_or_default().to_owned(),
         link: parse_fragment(&url),

@@ -1,15 +1,10 @@
 //! Layout tests for every lesson, lecture slide and real-system example, on several screens and in
 //! both languages.
 
-#[path = "../../../../crates/session/tests/it/layout/bounds.rs"]
-mod bounds;
-#[path = "../../../../crates/session/tests/it/layout/flow_bounds.rs"]
-mod flow_bounds;
-#[path = "../../../../crates/session/tests/it/layout/problems.rs"]
-mod problems;
 mod screens;
 
 use quorate_core::i18n::Lang;
+use quorate_session_harness::{bounds, problems};
 use quorate_sim::scenario::file::LayoutName;
 
 use bounds::DrawingArea;

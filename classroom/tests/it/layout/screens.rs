@@ -17,6 +17,8 @@ use quorate_session::startup::{Query, StartupParams};
 use quorate_session::{Intent, Session, Storage, Theme, View};
 use quorate_sim::scenario::Scenario;
 
+use crate::flows::user::CLASSROOM;
+
 const FRAME_MS: f64 = 16.0;
 /// Number of frames between screens while a run plays from a question to its answer.
 const FRAMES_PER_SCREEN: usize = 60;
@@ -68,7 +70,7 @@ pub fn open_with_query(query: &[(&str, &str)]) -> Session {
         storage: Rc::new(NullStorage),
         decode_gbk: |_| None,
         clock: || NOW_MS.get(),
-        late: Some(crate::late(Rc::new(NullStorage))),
+        late: Some(CLASSROOM.late_parts(Rc::new(NullStorage))),
     };
     quorate_test_support::install_python();
     Session::start(params).0

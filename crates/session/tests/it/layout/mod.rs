@@ -1,18 +1,16 @@
 //! Layout tests for every protocol in the states of the partition demo, on several screens and in
 //! both languages.
 
-mod bounds;
-mod flow_bounds;
 mod flow_random;
 mod messages;
 mod partitions;
-mod problems;
 mod states;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_render::picture::Shape;
 use quorate_render::stage::GroupKind;
+use quorate_session_harness::{bounds, problems};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{all_protocols, load_test, millis, open_scenario, scenario_with, tier};
