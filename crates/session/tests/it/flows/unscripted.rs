@@ -11,6 +11,7 @@ use quorate_session::{ActiveRun, Intent, PendingTool, Selection, Session};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::tier;
+use quorate_view::flow::{ChartFocus, Tone};
 use quorate_view::status::Advice;
 
 use super::user::{TestUser, open_with_query};
@@ -62,6 +63,33 @@ impl Lecturer {
         assert!(is_held || self.active().playing, "{}", self.context());
         if let Some(Advice::Rescue { .. }) = self.active().status().advice {
             assert!(is_held, "the advice can expire: {}", self.context());
+        }
+        let mut actions = self.run().schedule().iter().map(|entry| entry.action);
+        let last = actions.rfind(|action| !matches!(action, Action::PlaceClient { .. }));
+        if last.is_some_and(|action| action.as_request().is_none()) {
+            self.check_main_boxes();
+        }
+    }
+
+    /// After a fault or repair, the color of each side's result must describe the present.
+    fn check_main_boxes(&self) {
+        let (run, cluster) = (self.run(), &self.active().panels.cluster);
+        let (running, monitor) = (run.running_nodes(), &run.cursor().monitor);
+        let is_recovered = usize::from(running.len()) == cluster.nodes.len()
+            && cluster.faults.is_empty()
+            && run.last_lost_write().is_none()
+            && monitor.violations().is_empty();
+        for (index, side) in cluster.sides.iter().enumerate() {
+            let chart = cluster.chart(index, ChartFocus::default());
+            let result = chart.expect("the side has a chart").result;
+            let is_true = match result.tone {
+                Tone::Decided => {
+                    monitor.can_serve(run.protocol(), side.nodes.intersection(running))
+                }
+                Tone::Failed => !is_recovered,
+                _ => true,
+            };
+            assert!(is_true, "{result:?}: {}", self.context());
         }
     }
 
