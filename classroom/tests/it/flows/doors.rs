@@ -83,7 +83,7 @@ fn top_bar_marks_the_door_of_each_activity_and_explore_opens_a_cluster() {
         user.dispatch(Intent::View(View::Explore));
         assert_eq!(
             (door(&user), page(&user)),
-            (Some(Door::Explore), None),
+            (Door::Explore, None),
             "{intent:?}"
         );
     }

@@ -147,7 +147,7 @@ fn run_survives_a_reload_at_another_entry() {
     let mut user = user.reload();
     assert_eq!(
         (address(&user), user.history.back_count()),
-        ("?lesson=partitions&step=2", 2)
+        ("?lesson=partitions&step=2", 1)
     );
     user.go_back();
     assert_shows_killed_node(&user, hash);
@@ -245,7 +245,7 @@ fn actions_playback_and_slides_add_no_entries() {
     ] {
         user.dispatch(intent);
     }
-    assert_eq!(user.history.back_count(), 1);
+    assert_eq!(user.history.back_count(), 0);
 
     user.dispatch(SlideIntent::StartLecture(None).into());
     user.press_keys(&["PageDown"; 20]);
@@ -253,7 +253,7 @@ fn actions_playback_and_slides_add_no_entries() {
     user.dispatch(SlideIntent::GoToSlide(1).into());
     assert_eq!(
         (address(&user), user.history.back_count()),
-        ("?lecture=quorums&step=2", 2)
+        ("?lecture=quorums&step=2", 1)
     );
 
     user.go_back();
