@@ -21,7 +21,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::{ParamError, ParamKind, ParamValue};
 use quorate_run::Run;
-use quorate_run::probe::Diagnosis;
+use quorate_run::probe::{CombinedRepair, Diagnosis};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
@@ -89,6 +89,8 @@ pub struct ActiveRun {
     /// soon.
     pub pacing: Pacing,
     pub(crate) hold_state: HoldState,
+    /// The rest of an advised repair that the user has begun at a hold.
+    pub(crate) unfinished_repair: Option<CombinedRepair>,
     pub(crate) caption_cache: CaptionCache,
     step_rules_cache: StepRulesCache,
     pub panels: PanelData,
@@ -131,6 +133,7 @@ impl ActiveRun {
             requested_stop: None,
             pacing: Pacing::default(),
             hold_state: HoldState::default(),
+            unfinished_repair: None,
             caption_cache: CaptionCache::default(),
             step_rules_cache: StepRulesCache::default(),
             inspector_time: panels.position.at,

@@ -6,7 +6,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_run::Deadline;
-use quorate_run::probe::Remedy;
+use quorate_run::probe::{CombinedRepair, Remedy};
 use quorate_run::prospect::prospect;
 use quorate_run::standstill::{Standstill, StandstillSearch};
 use quorate_sim::action::Action;
@@ -54,37 +54,34 @@ impl ActiveRun {
     pub(crate) fn reset_hold(&mut self) {
         self.playing |= self.hold().is_some();
         self.hold_state = HoldState::Unplanned;
+        self.unfinished_repair = None;
     }
 
     /// Like [`Self::reset_hold`], but keeps time still between the steps of the advice on screen. An
     /// election in between could discard the write that they are meant to rescue.
     pub(crate) fn reset_hold_after(&mut self, actions: &[Action]) {
         let unfinished = match (&self.hold_state, actions) {
-            (HoldState::Holding(standstill, _), [action])
-                if self.panels.cluster.has_leader && self.is_part_of_rescue(*action) =>
-            {
-                Some(standstill.clone())
+            (HoldState::Holding(standstill, _), [action]) if self.panels.cluster.has_leader => {
+                let repair = self.unfinished_repair.or_else(|| self.advised_repair());
+                let rest = repair.and_then(|repair| remaining_steps(repair, *action));
+                rest.map(|rest| (standstill.clone(), rest))
             }
             _ => None,
         };
         self.reset_hold();
-        if let Some(standstill) = unfinished {
+        if let Some((standstill, rest)) = unfinished {
             self.hold_state = HoldState::Approaching(standstill);
+            self.unfinished_repair = Some(rest);
         }
     }
 
-    fn is_part_of_rescue(&self, action: Action) -> bool {
-        let Some(Advice::Rescue {
-            remedy: Remedy::Combined(repair),
-            ..
-        }) = self.panels.status.advice
-        else {
-            return false;
-        };
-        match action {
-            Action::Restart(node) | Action::Resume(node) => repair.candidates.contains(node),
-            Action::HealAll => repair.heal,
-            _ => false,
+    fn advised_repair(&self) -> Option<CombinedRepair> {
+        match self.panels.status.advice {
+            Some(Advice::Rescue {
+                remedy: Remedy::Combined(repair),
+                ..
+            }) => Some(repair),
+            _ => None,
         }
     }
 
@@ -132,6 +129,7 @@ impl ActiveRun {
     }
 
     fn pass_timeouts(&mut self, standstill: &Standstill, clock: Clock) -> HoldState {
+        self.unfinished_repair = None;
         match standstill.timeouts.last() {
             Some(&(_, last)) if last > self.now() => {
                 self.pacing = Pacing::waiting(self.now(), last);
@@ -166,4 +164,16 @@ fn continue_search(mut search: Box<StandstillSearch>, clock: Clock) -> HoldState
     } else {
         HoldState::Searching(search)
     }
+}
+
+/// Returns what is left of `repair` if `action` is one of its steps, but not the last.
+fn remaining_steps(mut repair: CombinedRepair, action: Action) -> Option<CombinedRepair> {
+    match action {
+        Action::Restart(node) | Action::Resume(node) if repair.candidates.contains(node) => {
+            repair.count = repair.count.saturating_sub(1);
+        }
+        Action::HealAll if repair.heal => repair.heal = false,
+        _ => return None,
+    }
+    (repair.heal || repair.count > 0).then_some(repair)
 }

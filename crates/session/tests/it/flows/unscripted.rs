@@ -351,3 +351,9 @@ fn paxos_waits_for_the_lecturer() {
 fn register_waits_for_the_lecturer() {
     check_demos(Sandbox::Protocol("register"));
 }
+
+/// Two of the three nodes to restart can elect a leader that has never heard of the write.
+#[test]
+fn no_election_comes_between_the_steps_of_a_rescue() {
+    Lecturer::open(Sandbox::Protocol("paxos"), 103, 1_000.0).improvise();
+}
