@@ -16,6 +16,8 @@ pub mod malformed_files;
 mod registry;
 #[cfg(feature = "engine")]
 mod scenarios;
+#[cfg(feature = "engine")]
+pub mod search;
 pub mod tier;
 
 use std::path::{Path, PathBuf};

@@ -1,13 +1,16 @@
 //! Tests of model checking user-written Python protocols. The search must find the bug in each
 //! buggy example, and nothing in the correct examples.
 
+use quorate_core::ids::Micros;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::catalog::by_id;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
 use quorate_sim::scenario::Scenario;
+use quorate_test_support::search::{assert_replays, run_search};
 use quorate_test_support::{
-    all_scenarios, install_python, list_repo_dir, par_map, read_repo_file, scenario_with, tier,
+    all_scenarios, install_python, list_repo_dir, millis, par_map, read_repo_file, scenario_with,
+    tier,
 };
 
 /// Returns the first property that is found to be violated in a bundled example.
@@ -136,4 +139,26 @@ fn buggy_examples_violate_the_expected_property() {
     par_map(selected, |(id, property)| {
         assert_eq!(first_violation(id), Some(property), "{id}");
     });
+}
+
+#[test]
+fn liveness_counterexamples_replay_with_any_client_timeout() {
+    install_python();
+    for id in ["python-empty-vote", "python-wait-for-all"] {
+        for timeout_ms in [1_500, 9_000, 60_000] {
+            println!("{id}, {timeout_ms} ms");
+            let mut scenario = by_id(id).expect("the scenario is built in");
+            scenario.clients.timeout = millis(timeout_ms);
+            // A client that gives up is never left waiting.
+            scenario
+                .params
+                .insert("retry_writes".to_owned(), ParamValue::switch(true));
+            let (counterexamples, _) = run_search(&SearchJob {
+                max_states: 2_000,
+                ..SearchJob::for_scenario(&scenario, Micros::ZERO).expect("the scenario is valid")
+            });
+            let found = counterexamples.iter().find(|found| found.is_liveness);
+            assert_replays(&scenario, Micros::ZERO, found.expect("a request hangs"));
+        }
+    }
 }

@@ -8,12 +8,12 @@ use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::{
-    Counterexample, CounterexampleSearch, Coverage, PassStrategy, PropertyGroup, SearchJob,
-    StopReason, TraceStep, Workload,
+    CounterexampleSearch, PassStrategy, PropertyGroup, SearchJob, StopReason, TraceStep, Workload,
 };
-use quorate_run::{BranchId, PropertyStatus, Run, catalog, open};
+use quorate_run::{BranchId, catalog, open};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::{Scenario, permalink};
+use quorate_sim::scenario::Scenario;
+use quorate_test_support::search::{assert_replays, run_search};
 use quorate_test_support::{all_scenarios, millis};
 
 /// Returns a scenario in which two clients write at 500 ms, one at the first node and one at the
@@ -51,61 +51,8 @@ fn job(scenario: &Scenario, from: Micros) -> SearchJob {
     }
 }
 
-/// Runs a search to completion.
-fn run_search(job: &SearchJob) -> (Vec<Counterexample>, Coverage) {
-    let mut search = CounterexampleSearch::new(job.clone()).expect("the job is valid");
-    let mut counterexamples = Vec::new();
-    while !search.is_done() {
-        counterexamples.extend(search.run_for(1_000));
-    }
-    (counterexamples, search.coverage())
-}
-
 fn branch_name() -> String {
     "Counterexample".to_owned()
-}
-
-/// Asserts that the counterexample replays as a branch of the searched run, survives a permalink,
-/// and can be undone.
-fn assert_replays(scenario: &Scenario, from: Micros, counterexample: &Counterexample) {
-    let schedule = counterexample
-        .schedule
-        .as_ref()
-        .expect("the counterexample has a schedule");
-    assert_eq!(schedule.times.len(), counterexample.steps.len());
-    assert!(schedule.times.is_sorted());
-    let mut run = open(scenario).expect("the scenario is valid");
-    run.advance_to(from.saturating_add(millis(40)));
-    run.graft((from, schedule.until), &schedule.actions, branch_name())
-        .expect("the branch limit is not reached");
-    assert_eq!(
-        run.position().at,
-        from,
-        "the cursor is at the start of the branch"
-    );
-    assert!(!is_violated(&run, counterexample.property));
-    run.advance_to(schedule.until);
-    assert!(is_violated(&run, counterexample.property));
-    assert_eq!(run.hash(), schedule.hash);
-
-    let link = permalink::encode(&run.scenario());
-    let reopened = permalink::decode(&link).expect("the link decodes");
-    let mut reopened = open(&reopened).expect("the scenario is valid");
-    reopened.advance_to(schedule.until);
-    assert_eq!(reopened.hash(), schedule.hash);
-
-    assert!(
-        run.undo().is_ok(),
-        "one undo removes the whole counterexample"
-    );
-    assert_eq!(run.current_branch_id(), BranchId(0));
-    assert!(!is_violated(&run, counterexample.property));
-    assert_eq!(run.scenario().schedule, scenario.schedule);
-}
-
-fn is_violated(run: &Run, property: PropertyId) -> bool {
-    let mut states = run.properties().into_iter();
-    states.any(|state| state.property.id == property && state.status == PropertyStatus::Violated)
 }
 
 /// Asserts that the search finds a replayable counterexample of `steps` steps, and none with all
@@ -139,27 +86,6 @@ fn search_finds_majority_of_replies_bug() {
     let buggy = two_writers("vote", 4, &[("mode", "leaderless")], rule);
     assert_counterexample(&buggy, Micros::ZERO, PropertyId::DecisionDurability, 3);
     assert_counterexample(&buggy, millis(520), PropertyId::DecisionDurability, 2);
-}
-
-#[test]
-fn liveness_counterexamples_replay_with_any_client_timeout() {
-    for id in ["python-empty-vote", "python-wait-for-all"] {
-        for timeout_ms in [1_500, 9_000, 60_000] {
-            println!("{id}, {timeout_ms} ms");
-            let mut scenario = from_catalog(id);
-            scenario.clients.timeout = millis(timeout_ms);
-            // A client that gives up is never left waiting.
-            scenario
-                .params
-                .insert("retry_writes".to_owned(), ParamValue::switch(true));
-            let (counterexamples, _) = run_search(&SearchJob {
-                max_states: 2_000,
-                ..job(&scenario, Micros::ZERO)
-            });
-            let found = counterexamples.iter().find(|found| found.is_liveness);
-            assert_replays(&scenario, Micros::ZERO, found.expect("a request hangs"));
-        }
-    }
 }
 
 #[test]
