@@ -96,3 +96,16 @@ test("D opens the sequence diagram in a lesson", async ({ page }) => {
   const { height } = await page.getByTestId("sequence-list").boundingBox();
   expect(height).toBeGreaterThan(200);
 });
+
+test("on a phone, an article's Python run plays on the stage and ends with the row's verdict", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto("?page=article-1");
+  await page.getByTestId("run-state-sync-code-1").click();
+  await expect(page.getByTestId("stage")).toBeInViewport();
+  await expect(page.getByTestId("article-verdict")).toBeInViewport({ ratio: 0.9 });
+  await page.getByTestId("tour-replay").click();
+  await expect(page.getByTestId("article-verdict")).toHaveCount(0);
+  await page.getByTestId("tour-leave").click();
+  await expect(page.getByTestId("caption")).toHaveCount(0);
+  await expect(page.getByTestId("stage")).toBeInViewport();
+});

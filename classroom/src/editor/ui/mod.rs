@@ -60,7 +60,7 @@ pub(crate) fn panel(app: &App) -> Option<Html> {
         .task()
         .and_then(|attempt| attempt.check.as_ref());
     let replaying = active.counterexample().is_some()
-        || session.tour().is_some()
+        || active.tour.is_some()
         || check.is_some_and(|check| check.watched_failure().is_some());
     Some(html! {
         <ProgramPanel {text} other_versions={scene.other_program_versions(&classroom.programs).len()} unsaved={classroom.programs.is_unsaved()}

@@ -50,18 +50,6 @@ fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
         assert!(stays || shown_ms >= MIN_CAPTION_MS, "{name}: {expected}");
         total_ms += shown_ms;
     }
-    eprintln!(
-        "DBG {total_ms} {name} {:?}",
-        user.session
-            .active_run()
-            .panels
-            .status
-            .text(quorate_core::i18n::Lang::En)
-            .lines
-            .iter()
-            .map(|l| format!("{} {}", l.headline, l.body))
-            .collect::<Vec<_>>()
-    );
     let end = file.expect.as_ref().expect("the run has an end").until;
     assert_eq!(user.now(), end, "{name}");
     assert!(user.session.is_at_conclusion(), "{name}");

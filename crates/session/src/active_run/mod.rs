@@ -80,7 +80,7 @@ pub struct ActiveRun {
     /// Set in a scratch copy of the presented run, for answering a question from the audience.
     pub what_if: Option<WhatIf>,
     /// Set in a prepared run that has a conclusion.
-    pub(crate) tour: Option<Tour>,
+    pub tour: Option<Tour>,
 
     pub playing: bool,
     /// Where the user has asked playback to pause: at the next caption, for example.

@@ -16,8 +16,8 @@ use crate::{Player, Selection, View};
 const READING_MS_PER_BYTE: f64 = 35.0;
 const MIN_READING_MS: f64 = 1_500.0;
 const MAX_READING_MS: f64 = 5_000.0;
-/// Speedup from the last notable event to the conclusion.
-const TAIL_FACTOR: f64 = 3.0;
+/// Speedup of a long wait while at most heartbeats are in flight.
+const QUIET_FACTOR: f64 = 4.0;
 
 #[derive(Clone, Copy)]
 pub struct Tour {
@@ -91,7 +91,9 @@ impl Player {
         let to = times.filter(|at| *at > now).fold(end, Micros::min);
 
         let mut stop = Stop::between(from.unwrap_or_default(), to);
-        let factor = if to == end { TAIL_FACTOR } else { 1.0 };
+        let mut in_flight = self.active_run.in_flight.iter();
+        let is_quiet = in_flight.all(|message| message.background || message.lost.is_some());
+        let factor = if is_quiet { QUIET_FACTOR } else { 1.0 };
         let factor = self.speed_control().paced_frame_ms(factor);
         stop.wait = Micros((stop.wait.0 as f64 * factor) as u64);
         Some(stop)
