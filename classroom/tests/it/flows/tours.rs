@@ -12,7 +12,7 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_test_support::{all_scenarios, par_map};
 
-use super::user::{TestUser, open_url, open_with_query};
+use super::user::{MS_PER_CLOCK_READING, TestUser, open_url, open_with_query};
 
 const MIN_CAPTION_MS: f64 = 1_500.0;
 const MAX_TOUR_MS: f64 = 90_000.0;
@@ -40,6 +40,8 @@ fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
     if texts.is_empty() {
         texts.push(&file.description.as_ref().expect("the run is described").en);
     }
+    // As in the app, the probe must not finish in one frame. For a blockchain, that would take seconds.
+    MS_PER_CLOCK_READING.set(4.0);
     let mut total_ms = 0.0;
     for expected in texts {
         assert_eq!(text(&user.session).as_ref(), Some(expected), "{name}");
@@ -50,6 +52,7 @@ fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
         assert!(stays || shown_ms >= MIN_CAPTION_MS, "{name}: {expected}");
         total_ms += shown_ms;
     }
+    MS_PER_CLOCK_READING.set(0.0);
     let end = file.expect.as_ref().expect("the run has an end").until;
     assert_eq!(user.now(), end, "{name}");
     assert!(user.session.is_at_conclusion(), "{name}");
