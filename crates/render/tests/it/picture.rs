@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_core::i18n::{Lang, format_command, render, render_capitalized};
+use quorate_core::i18n::{Lang, format_command, render_capitalized};
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::host::NodeStatus;
