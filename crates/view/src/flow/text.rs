@@ -95,10 +95,11 @@ fn unit(subject: Subject) -> TextKey {
             key!("flow.unit.votes")
         }
         Subject::Value { kind, .. } => kind.plural_name(),
-        Subject::History { .. } => VoteKind::Copy.plural_name(),
+        // A write-back also counts the replicas that had the value already.
+        Subject::History { .. } | Subject::WriteBack { .. } => VoteKind::Copy.plural_name(),
         Subject::Promises { .. } => key!("flow.unit.promises"),
         Subject::Query { .. } | Subject::Replies { .. } => key!("flow.unit.replies"),
-        Subject::Epoch { .. } | Subject::Store { .. } | Subject::WriteBack { .. } => {
+        Subject::Epoch { .. } | Subject::Store { .. } => {
             key!("flow.unit.acks")
         }
     }
