@@ -224,7 +224,11 @@ impl<'a> ChartBuilder<'a> {
             Some(shown) if shown.tally.subject.is_election() => return self.election_role(shown),
             Some(shown) if self.flow.counting != Counting::EveryNode => {
                 if shown.is_collector_deposed {
-                    return Some(msg!("flow.role.former", role = role));
+                    return Some(if self.leads(node) {
+                        msg!("flow.role.stale", role = role)
+                    } else {
+                        msg!("flow.role.former", role = role)
+                    });
                 }
                 !has_leader || self.leads(node) || self.node(node).status == NodeStatus::Down
             }
