@@ -139,7 +139,10 @@ fn has_recovered(shown: &ShownTally, traffic: &VoteTraffic) -> bool {
             ..
         })
     );
-    let was_asked_again = |node| traffic.exchange(node).loss.is_some();
+    let was_asked_again = |node| {
+        let exchange = traffic.exchange(node);
+        exchange.loss.is_some() && exchange.ask == Passage::Delivered
+    };
     tally.outcome.is_success() && (is_failover || is_retry || tally.yes.iter().any(was_asked_again))
 }
 
