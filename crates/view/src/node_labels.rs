@@ -102,11 +102,12 @@ impl NodeLabeler<'_> {
     /// While a lack of nodes explains a discarded write, its card may still speak of that instead.
     fn is_called_discarded(&self, request: &RequestState) -> bool {
         let mut cards = self.spotlight.tallies.iter();
-        let has_card = cards.any(|shown| {
-            shown.tally.request == Some(request.id) && shown.verdict == Verdict::Discarded
+        let has_other_verdict = cards.any(|shown| {
+            shown.tally.request == Some(request.id)
+                && !shown.is_past
+                && shown.verdict != Verdict::Discarded
         });
-        request.write_fate() == Some(Fate::Discarded)
-            && (has_card || self.run.shortage_around(request).is_none())
+        request.write_fate() == Some(Fate::Discarded) && !has_other_verdict
     }
 
     /// Returns a write that the node has stored in vain, as long as that is news.

@@ -257,10 +257,20 @@ impl StoryBuilder {
         }
     }
 
-    /// Reports that a request could reach too few nodes, unless a tally has given its verdict.
+    /// Reports that a request could reach too few nodes, unless its votes tell its story.
     fn report_shortage(&mut self, context: EventContext<'_>, operation: &Operation) {
         let has_verdict = self.any_story_of(operation.id, |story| story.verdict.is_some());
-        let Some(shortage) = operation.shortage.filter(|_| !has_verdict) else {
+        let was_counted = || {
+            let mut attempts = context
+                .trace()
+                .tallies
+                .attempts_since(operation.invoke_step, context.step);
+            attempts.any(|record| record.tally.request == Some(operation.id))
+        };
+        let Some(shortage) = operation
+            .shortage
+            .filter(|_| !has_verdict && !was_counted())
+        else {
             return;
         };
         let (count, total) = (shortage.reachable.len(), shortage.voters.len());
