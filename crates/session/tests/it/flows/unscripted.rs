@@ -120,7 +120,7 @@ impl Lecturer {
             4 | 5 => self.act(Action::Partition(NodeSet::EMPTY.with(node).with(other))),
             6 => self.user.dispatch(Intent::ApplyActions(heal_all(&cluster))),
             7 if self.active().panels.protocol.supports_read => {
-                self.user.dispatch(Intent::Read(client))
+                self.user.dispatch(Intent::Read(client));
             }
             8 => {
                 self.user.dispatch(Intent::Write(client));
