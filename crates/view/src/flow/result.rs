@@ -189,6 +189,16 @@ impl ChartBuilder<'_> {
             Verdict::NotSwapped => {
                 vec![msg!("flow.result.not_swapped"), msg!("message.not_swapped")]
             }
+            Verdict::Abandoned | Verdict::NoQuorum if traffic.is_chosen => about(
+                &|command| {
+                    msg!(
+                        "flow.result.chosen_unnoticed",
+                        command = command,
+                        node = node
+                    )
+                },
+                msg!("flow.result.already_decided.short", decided = decided),
+            ),
             Verdict::Abandoned | Verdict::Discarded
                 if shown.has_collector_crashed && !shown.is_past =>
             {
