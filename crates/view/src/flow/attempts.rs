@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::op::{RequestId, Response};
-use quorate_protocol_api::tally::{Subject, Tally};
+use quorate_protocol_api::tally::{Outcome, Subject, Tally};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::prospect::{Obstacle, Prospect};
 use quorate_run::{RequestState, Run};
@@ -31,6 +31,8 @@ pub(super) struct Request {
     pub is_stuck: bool,
     pub lacks_leader: bool,
     pub is_stale_read: bool,
+    /// An election was won between the request and the start of its count.
+    pub has_outlasted_election: bool,
     /// The protocol's reason for telling the client that the request has failed.
     pub refusal: Option<TextKey>,
 }
@@ -156,6 +158,13 @@ impl Request {
             traffic: ClientTraffic::new(run, &state, counted),
             is_stuck: prospect.is_some_and(Prospect::is_stuck) && !is_on_first_trip(run, state.id),
             lacks_leader: prospect.and_then(Prospect::obstacle) == Some(&Obstacle::NoLeader),
+            has_outlasted_election: counted.is_some_and(|(first_step, _)| {
+                let mut attempts = run
+                    .trace()
+                    .tallies
+                    .attempts_since(state.invoke_step, first_step + 1);
+                attempts.any(|record| record.tally.outcome == Outcome::Elected)
+            }),
             is_stale_read: account
                 .is_some_and(|account| matches!(account.caveat, Some(Caveat::Stale(_)))),
             refusal: account.and_then(|account| match account.progress {

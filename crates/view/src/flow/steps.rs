@@ -26,7 +26,9 @@ impl ChartBuilder<'_> {
             (Some((shown, traffic)), request) => {
                 light_vote(phases, shown);
                 // The leader may have been there from the start, and a write may skip its read.
-                phases[..start].fill(StepState::NotReached);
+                if !request.is_some_and(|request| request.has_outlasted_election) {
+                    phases[..start].fill(StepState::NotReached);
+                }
                 if matches!(shown.tally.subject, Subject::Store { .. })
                     && traffic.earlier_rounds.is_empty()
                 {
