@@ -9,13 +9,14 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::view_model::Counting;
 use quorate_run::record::{MarkerEvent, Operation, TraceMarker};
 use quorate_sim::observer::SimEvent;
 
 use super::builder::{Cause, StoryBuilder};
 use super::event::EventContext;
 use super::story::Topic;
-use super::{Note, NoteKind};
+use super::{Detail, Note, NoteKind};
 use crate::cluster::recorded_message_view;
 use crate::status::shortfall_reason;
 
@@ -152,7 +153,8 @@ impl StoryBuilder {
         self.add_verdict(context, topic, cause, node, note);
     }
 
-    /// Adds a note if the marker at `index` is a decision that is news. Returns whether it is.
+    /// Adds a note if the marker at `index` is a decision that is news. Returns whether its quorum
+    /// needs no other note.
     fn add_decision(
         &mut self,
         context: EventContext<'_>,
@@ -185,6 +187,18 @@ impl StoryBuilder {
         // Other nodes learn of a decision through messages that the diagram shows.
         if tally.is_none() && was_decided_before(context, index) {
             return false;
+        }
+        // Where every node counts, a second bar below other rows would look like a second commit.
+        let is_continued = self
+            .stories
+            .last()
+            .is_some_and(|story| story.topic.request() == request && story.has_succeeded());
+        if self.detail == Detail::Summary
+            && !is_continued
+            && protocol.info().counting == Some(Counting::EveryNode)
+            && was_decided_before(context, index)
+        {
+            return true;
         }
         let verb = LocalizedMsg::from(protocol.info().decision_verb);
         // A count would mislead if the collector needed no vote but its own.

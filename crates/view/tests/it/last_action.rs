@@ -224,3 +224,25 @@ fn reply_that_arrives_after_its_sender_crashed_says_so() {
         "{rows:?}"
     );
 }
+
+#[test]
+fn interleaved_counts_of_peers_give_each_write_one_commit_bar() {
+    let mut run = cluster(PEERS, 5);
+    act(&mut run, Action::Isolate(NodeId(0)));
+    request_at(&mut run, A, 0, assign(2));
+    request_at(&mut run, B, 0, assign(3));
+    wait(&mut run, 500);
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 2_000);
+    let rows = sequence(
+        &run,
+        run.earliest_position().at,
+        run.position().at,
+        Detail::Summary,
+    )
+    .rows;
+    let notes = rows.iter().filter_map(|shown| shown.row.note());
+    let mut bars: Vec<Command> = notes.filter_map(|note| Some(note.write?.1)).collect();
+    bars.dedup();
+    assert_eq!(bars.len(), 3, "{bars:?}");
+}
