@@ -26,7 +26,7 @@ use quorate_core::ids::{Endpoint, EndpointSet, Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, RequestId};
-use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::tally::{Subject, Tally};
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::Run;
 
@@ -221,7 +221,15 @@ impl CountedVotes {
     /// such as "3/5", or "2/3, 1/3" in a joint configuration.
     fn text(&self) -> LocalizedMsg {
         let (voters, collector) = (self.voters, self.tally.collector);
-        if voters.len() > 1 && self.tally.yes == voters.without(collector).with(collector) {
+        // The collector's own answer to a query may differ from the one in the label.
+        let is_query = matches!(
+            self.tally.subject,
+            Subject::Query { .. } | Subject::Promises { .. } | Subject::Replies { .. }
+        );
+        if !is_query
+            && voters.len() > 1
+            && self.tally.yes == voters.without(collector).with(collector)
+        {
             return msg!("sequence.own_vote", count = voters.without(collector).len());
         }
         let counts = self.tally.counts().into_iter();
