@@ -40,6 +40,8 @@ pub enum Obstacle {
     StaleLeader { view: TallyView, successor: NodeId },
     /// The shortage at the cursor, or at the moment when the request's client stopped waiting.
     TooFewNodes(QuorumShortage),
+    /// A quorum stores the write, but too few nodes are left to find that out.
+    Unconfirmed(QuorumShortage),
     /// No leader is running on the request's side.
     NoLeader,
     /// Too many voters have voted against it, for the reason that the protocol gives.
@@ -64,7 +66,10 @@ impl Obstacle {
     pub fn tally(&self) -> Option<&TallyView> {
         match self {
             Obstacle::TooFewVotes(view) | Obstacle::StaleLeader { view, .. } => Some(view),
-            Obstacle::TooFewNodes(_) | Obstacle::NoLeader | Obstacle::Rejected(_) => None,
+            Obstacle::TooFewNodes(_)
+            | Obstacle::Unconfirmed(_)
+            | Obstacle::NoLeader
+            | Obstacle::Rejected(_) => None,
         }
     }
 }
@@ -158,7 +163,7 @@ impl<'a> Situation<'a> {
         self.rejection()
             .map(Obstacle::Rejected)
             .or_else(|| short.map(|view| self.too_few_votes(view)))
-            .or(self.shortage.map(Obstacle::TooFewNodes))
+            .or(self.shortage.map(|shortage| self.too_few_nodes(shortage)))
             .or_else(|| self.lacks_leader().then_some(Obstacle::NoLeader))
     }
 
@@ -179,7 +184,7 @@ impl<'a> Situation<'a> {
         };
         short
             .map(|view| self.too_few_votes(view))
-            .or(shortage.map(Obstacle::TooFewNodes))
+            .or(shortage.map(|shortage| self.too_few_nodes(shortage)))
     }
 
     fn open_tally(&self) -> Option<&TallyView> {
@@ -203,6 +208,15 @@ impl<'a> Situation<'a> {
     fn lacks_leader(&self) -> bool {
         let has_leader = self.side.iter().any(|node| self.run.acts_as_leader(node));
         self.run.protocol.info().has_leader && !has_leader
+    }
+
+    fn too_few_nodes(&self, shortage: QuorumShortage) -> Obstacle {
+        let stored = self.tally.as_ref().zip(self.request.fate);
+        if stored.is_some_and(|(view, write)| view.tally.is_quorum(write.holders)) {
+            Obstacle::Unconfirmed(shortage)
+        } else {
+            Obstacle::TooFewNodes(shortage)
+        }
     }
 
     fn too_few_votes(&self, view: &TallyView) -> Obstacle {

@@ -103,6 +103,7 @@ fn shorten(progress: &Progress, request: LocalizedMsg) -> Option<LocalizedMsg> {
                 total = total
             )
         }
+        (Some(Obstacle::Unconfirmed(_)), _) => msg!("status.unconfirmed", request = request),
         (_, Progress::Discarded { .. }) => msg!("status.discarded.body", request = request),
         (Some(Obstacle::Rejected(_)), _) => msg!("status.blocked.body", request = request),
         (Some(Obstacle::NoLeader) | None, _) => return None,

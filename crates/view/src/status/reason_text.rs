@@ -131,6 +131,7 @@ pub(super) fn describe_obstacle(
         Obstacle::TooFewNodes(shortage) => {
             describe_shortage(*shortage, request, shortage_reason(*shortage), tense)
         }
+        Obstacle::Unconfirmed(_) => msg!("status.unconfirmed", request = request),
         Obstacle::NoLeader => {
             msg!(
                 "status.blocked.no_leader",

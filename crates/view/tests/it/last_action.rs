@@ -246,3 +246,22 @@ fn interleaved_counts_of_peers_give_each_write_one_commit_bar() {
     bars.dedup();
     assert_eq!(bars.len(), 3, "{bars:?}");
 }
+
+#[test]
+fn value_that_a_quorum_has_accepted_is_not_said_to_lack_one() {
+    let mut run = cluster(("paxos", &[("mode", "multi")]), 3);
+    let leader = run.newest_leader().expect("there is a leader");
+    act(&mut run, Action::Kill(NodeId((leader.0 + 1) % 3)));
+    request_at(&mut run, A, leader.0, assign(2));
+    while cluster_view(&run).nodes[leader.index()].tally.is_none() {
+        run.step_forward();
+    }
+    act(&mut run, Action::Kill(leader));
+    wait(&mut run, 200);
+    let result = format!(
+        "x = 2 is chosen, unknown to node {}",
+        leader.display_number()
+    );
+    assert_result(&run, 0, &result, Tone::Pending);
+    assert!(lines(&run)[0].starts_with("Blocked. A quorum stored x = 2"));
+}

@@ -38,7 +38,7 @@ pub fn check_obstacle(
             let is_ordered = stale < newer || stale == Some(None);
             ensure!(is_ordered, "the terms are {stale:?} and {newer:?}");
         }
-        Obstacle::TooFewNodes(shortage) => {
+        Obstacle::TooFewNodes(shortage) | Obstacle::Unconfirmed(shortage) => {
             let past = rewound_to_answer(run, id);
             check_shortage(past.as_ref().unwrap_or(run), *shortage)?;
         }
