@@ -1,6 +1,7 @@
 //! Derives the status from the spotlight and the violations.
 
 use quorate_core::ids::NodeId;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::{PropertyId, Protocol};
@@ -9,11 +10,11 @@ use quorate_run::prospect::Obstacle;
 use quorate_run::{Fate, PropertyState, PropertyStatus, Run};
 
 use super::{Advice, Dissent, Remark, StatusKind, StatusLine, Tolerance, kind};
-use crate::ClusterView;
 use crate::shards::KeyReach;
 use crate::spotlight::{
     Commit, Progress, RequestAccount, Scene, Severity, ShownTally, Topic, Verdict, compare_outcomes,
 };
+use crate::{ClusterView, UnappliedWrite};
 
 const MAX_LINES: usize = 2;
 
@@ -246,6 +247,7 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
     convergence(run, reported_requests(cluster))
         .filter(|_| lines.iter().all(|line| is_in_focus(cluster, line)))
         .into_iter()
+        .chain(unnoticed_commit(cluster))
         .chain(dissent.map(Remark::Dissent))
         .chain(lost_keys.map(Remark::LostKeys))
         .collect()
@@ -257,6 +259,30 @@ fn reported_requests(cluster: &ClusterView) -> &[RequestAccount] {
         Some(_) => &[],
         None => &cluster.spotlight.requests,
     }
+}
+
+/// Without a quorum, a node that has restarted or missed a commit cannot learn of it.
+fn unnoticed_commit(cluster: &ClusterView) -> Option<Remark> {
+    let mut requests = reported_requests(cluster).iter();
+    let command = requests
+        .rfind(|request| request.progress.severity() == Severity::Success)?
+        .state
+        .command;
+    let undecided = Some(UnappliedWrite::Undecided(msg!(
+        "value.command",
+        command = command
+    )));
+    let conditions = cluster
+        .spotlight
+        .scenes
+        .iter()
+        .filter_map(Scene::shown_condition);
+    let mut blocked = conditions
+        .filter(|it| it.is_blocked())
+        .flat_map(|it| it.running.iter());
+    blocked
+        .any(|node| cluster.nodes[node.index()].labels.write == undecided)
+        .then_some(Remark::StillCommitted(command))
 }
 
 /// Says which of two competing writes has prevailed, once every running node has its value.

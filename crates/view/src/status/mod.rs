@@ -118,6 +118,8 @@ pub enum Remark {
         all_up: bool,
     },
     Dissent(Dissent),
+    /// This write is committed, although a node on a blocked side shows it as undecided.
+    StillCommitted(Command),
     /// As [`StatusLine::PartlyAvailable`].
     LostKeys(Vec<KeyReach>),
 }

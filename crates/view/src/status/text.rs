@@ -86,6 +86,9 @@ impl Status {
                 all_up: true,
             } => msg!("status.converged", value = write),
             Remark::Converged { write, .. } => msg!("status.converged.running", value = write),
+            Remark::StillCommitted(write) => {
+                msg!("status.still_committed", request = request_name(write))
+            }
             Remark::Dissent(dissent) => describe_dissent(dissent),
             Remark::LostKeys(ref lost) => describe_outage(lost),
         });

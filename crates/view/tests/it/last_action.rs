@@ -8,7 +8,7 @@ use quorate_sim::action::Action;
 use quorate_view::cluster_view;
 use quorate_view::flow::{ChartFocus, StepState, Tone};
 use quorate_view::sequence::{Detail, sequence};
-use quorate_view::status::{StatusKind, diagnosed_status};
+use quorate_view::status::{Remark, StatusKind, diagnosed_status};
 
 use crate::write_status::{A, B, Setup, act, cluster, lines, wait, write};
 
@@ -264,4 +264,17 @@ fn value_that_a_quorum_has_accepted_is_not_said_to_lack_one() {
     );
     assert_result(&run, 0, &result, Tone::Pending);
     assert!(lines(&run)[0].starts_with("Blocked. A quorum stored x = 2"));
+}
+
+#[test]
+fn commit_that_a_restarted_node_has_forgotten_is_said_to_stand() {
+    let mut run = cluster(("raft", &[]), 3);
+    for node in NodeSet::all(3).iter() {
+        act(&mut run, Action::Kill(node));
+    }
+    act(&mut run, Action::Restart(NodeId(0)));
+    assert_eq!(
+        diagnosed_status(&run).remarks,
+        [Remark::StillCommitted(assign(1))]
+    );
 }
