@@ -13,7 +13,7 @@ use quorate_run::{Fate, RequestState, Run};
 
 use super::choice::SideTallies;
 use super::order::{compare_positions, effect_step};
-use super::{Caveat, Condition, ShownTally, caveat};
+use super::{Caveat, Condition, ShownTally, Standing, caveat};
 
 /// The number of tallies that one side can show.
 const MAX_TALLIES_PER_SIDE: usize = 2;
@@ -185,8 +185,8 @@ impl<'a> SceneBuilder<'a> {
         if tally.subject.is_election() && (condition.is_blocked() || is_harmless) {
             return false;
         }
-        // After a repair, an election is only a step of the recovery.
-        let is_outcome = !condition.cause.is_repair()
+        // Once every fault is repaired, an election was only a step of the recovery.
+        let is_outcome = !matches!(condition.standing, Standing::Recovered(_))
             || matches!(tally.subject.command(), Some(Command::Reconfigure { .. }));
         self.tallies.is_under_way(vote) || (vote.step > condition.cause.step && is_outcome)
     }
