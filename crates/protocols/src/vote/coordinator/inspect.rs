@@ -59,7 +59,9 @@ impl Inspect for CoordinatorVote {
                 command = log_command.command
             ),
             Message::Vote { .. } => message_report!(Ack, COLLECT, "vote.message.yes"),
-            Message::Reject { .. } => message_report!(Rejection, COLLECT, "vote.message.no"),
+            Message::Reject { term } => {
+                message_report!(Rejection, COLLECT, "vote.message.no", term = *term)
+            }
             Message::Commit { .. } => message_report!(Notice, COMMIT, "vote.message.commit"),
             Message::Heartbeat { .. } => message_report!(Notice, BACKGROUND, "message.heartbeat"),
             Message::CatchUp { .. } => message_report!(Notice, BACKGROUND, "message.catch_up"),
