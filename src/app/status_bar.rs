@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_session::{Intent, PanelData, Tool, View};
+use quorate_session::{Intent, Tool, View};
 use yew::prelude::*;
 
 use super::App;
@@ -49,14 +49,14 @@ impl App {
                 key!("presentation.quiz_prompt")
             }
         });
-        let line = |panels: &PanelData, toast| {
-            let status = hidden.conceal(&panels.status, active.run().position().at);
-            html! { <StatusLineView {status} {audience_prompt} {toast} /> }
-        };
+        let second = active
+            .comparison
+            .second()
+            .map(|second| hidden.conceal(&second.active_run.panels.status, active.now()));
         html! {
             <>
-                { line(&active.panels, session.toasts().latest().cloned()) }
-                { active.comparison.second().map(|second| line(&second.active_run.panels, None)) }
+                <StatusLineView status={active.status()} {audience_prompt} toast={session.toasts().latest().cloned()} />
+                if let Some(status) = second { <StatusLineView {status} {audience_prompt} /> }
             </>
         }
     }

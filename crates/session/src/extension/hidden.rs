@@ -67,7 +67,11 @@ impl Hidden {
 impl ActiveRun {
     /// Returns the status, without what is hidden.
     pub fn status(&self) -> Status {
-        self.hidden().conceal(&self.panels.status, self.now())
+        let mut status = self.hidden().conceal(&self.panels.status, self.now());
+        status
+            .advice
+            .take_if(|advice| matches!(advice, Advice::Rescue { .. }) && self.is_past_last_hold());
+        status
     }
 
     pub fn hidden(&self) -> Hidden {

@@ -35,6 +35,8 @@ pub(crate) enum HoldState {
     Holding(Standstill, Hold),
     /// There is no hold until the user acts again.
     Clear,
+    /// The run does not wait for its user.
+    Disabled,
 }
 
 impl ActiveRun {
@@ -47,7 +49,13 @@ impl ActiveRun {
 
     /// Returns `true` until it is known that playback will not hold before the user's next action.
     pub fn may_hold(&self) -> bool {
-        !matches!(self.hold_state, HoldState::Clear)
+        !matches!(self.hold_state, HoldState::Clear | HoldState::Disabled)
+    }
+
+    /// Returns `true` if a sandbox plays on with no hold ahead, so that a rescue could expire while
+    /// the user reads it.
+    pub(crate) fn is_past_last_hold(&self) -> bool {
+        self.playing && matches!(self.hold_state, HoldState::Clear)
     }
 
     /// Forgets the planned hold after the run has changed, and resumes playback if it was held.
@@ -88,7 +96,7 @@ impl ActiveRun {
     /// Returns the time that playback must not pass on account of a hold.
     pub(super) fn hold_limit(&self) -> Option<Micros> {
         match &self.hold_state {
-            HoldState::Unplanned | HoldState::Clear => None,
+            HoldState::Unplanned | HoldState::Clear | HoldState::Disabled => None,
             HoldState::Approaching(standstill) => Some(standstill.at),
             HoldState::Searching(_) | HoldState::Probing(_) | HoldState::Holding(..) => {
                 Some(self.now())

@@ -21,7 +21,7 @@ impl Player {
             if self.waits_for_user() {
                 self.active_run.update_hold(self.clock);
             } else {
-                self.active_run.hold_state = HoldState::Clear;
+                self.active_run.hold_state = HoldState::Disabled;
             }
         }
         if self.active_run.playing {
