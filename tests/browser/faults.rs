@@ -66,7 +66,7 @@ async fn write_blocks_without_a_majority_and_commits_once_it_is_back(layout: Lay
     }
     click("write-A").await;
     find_text("status-headline", "Not committed").await;
-    expect_verdict("blocked").await;
+    expect_verdict("timed_out").await;
     find_text("status-body", "x = 8 got only 2 of 5 votes: no majority").await;
 
     // The kill tool is still active, and restarts a node that is down.

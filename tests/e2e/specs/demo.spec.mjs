@@ -154,7 +154,11 @@ test("a presentation shows the longest lines of the status in full", async ({ pa
   await page.getByTestId("write-A").click();
   await page.getByTestId("write-B").click();
   await page.getByTestId("hold-time-out").click();
-  await expectText(page.getByTestId("status-line"), /(no majority.* (gave up|doesn't know this).*){2}/);
+  await page.getByTestId("status-why").click();
+  await expectText(page.getByTestId("status-reasons"), /(no majority.* (gave up|doesn't know this).*){2}/);
+  await expectAccessible(page);
+  await page.getByTestId("status-why").click();
+  await expect(page.getByTestId("status-reasons")).toBeHidden();
   for (const viewport of [PROJECTOR, LAPTOP, { width: 1024, height: 768 }]) {
     await page.setViewportSize(viewport);
     const defects = async () => (await findObscuredContent(page)).filter((defect) => /status|second/.test(defect));

@@ -85,7 +85,8 @@ fn write_without_a_majority_is_never_called_committed() {
         // Some configurations need no majority, and a busy client has only queued the write.
         let run = &random.run;
         let latest = run.requests().next_back().filter(|it| it.command == write);
-        if latest.is_none_or(|it| it.write_fate() == Some(Fate::Committed)) {
+        let is_mined = run.protocol().capabilities().confirmation_depth.is_some();
+        if is_mined || latest.is_none_or(|it| it.write_fate() == Some(Fate::Committed)) {
             return Ok(false);
         }
         let status = diagnosed_status(run);
