@@ -20,7 +20,7 @@ const VISITS = {
   link: { url: SINGLE_WRITE, locale: "en-GB" },
 };
 
-const SECOND_VISITS = { intro: "./", lecture: "?lecture=quorums" };
+const SECOND_VISITS = { home: "./", lecture: "?lecture=quorums" };
 
 /** Runs in the page. `startup` resolves once the app has replaced the skeleton and drawn a frame. */
 function watchStartup() {
