@@ -36,6 +36,19 @@ pub struct PropertyState {
 type Evaluation = (PropertyStatus, LocalizedMsg, Option<RunPosition>);
 
 impl Run {
+    /// Returns the first of the protocol's invariants that is violated at the cursor.
+    pub fn violated_invariant(&self) -> Option<PropertyInfo> {
+        let info = self.protocol.info();
+        let mut invariants = info
+            .properties
+            .iter()
+            .copied()
+            .filter(|it| it.is_invariant());
+        invariants.find(|it| {
+            self.property_state(*it, &info.unsafe_settings).status == PropertyStatus::Violated
+        })
+    }
+
     /// Returns the status of each of the protocol's properties at the cursor.
     pub fn properties(&self) -> Vec<PropertyState> {
         let info = self.protocol.info();

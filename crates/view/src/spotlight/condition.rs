@@ -112,8 +112,7 @@ impl Assessor<'_> {
 
     fn standing(&self, running: NodeSet, leader: Option<NodeId>, cut_links: u32) -> Standing {
         let (cursor, protocol) = (self.run.cursor(), self.run.protocol());
-        let mut invariants = self.info.properties.iter().filter(|it| it.is_invariant());
-        if let Some(property) = invariants.find(|it| cursor.monitor.violation(it.id).is_some()) {
+        if let Some(property) = self.run.violated_invariant() {
             return Standing::Violated(property.name);
         }
         let can_serve = cursor.monitor.can_serve(protocol, running);

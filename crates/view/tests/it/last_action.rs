@@ -278,3 +278,19 @@ fn commit_that_a_restarted_node_has_forgotten_is_said_to_stand() {
         [Remark::StillCommitted(assign(1))]
     );
 }
+
+#[test]
+fn heal_does_not_displace_a_history_that_is_not_linearizable() {
+    let mut run = cluster(("register", &[("read", "2"), ("write", "2")]), 5);
+    act(&mut run, Action::Partition(NodeSet::all(2)));
+    for (client, node, command) in [
+        (A, 0, assign(2)),
+        (B, 4, Command::Read { key: Key(0) }),
+        (B, 4, assign(3)),
+    ] {
+        request_at(&mut run, client, node, command);
+        wait(&mut run, 2_000);
+    }
+    act(&mut run, Action::HealAll);
+    assert_result(&run, 0, "violated: Linearizability", Tone::Failed);
+}

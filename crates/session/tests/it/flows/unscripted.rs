@@ -78,7 +78,7 @@ impl Lecturer {
         let is_recovered = usize::from(running.len()) == cluster.nodes.len()
             && cluster.faults.is_empty()
             && run.last_lost_write().is_none()
-            && monitor.violations().is_empty();
+            && run.violated_invariant().is_none();
         for (index, side) in cluster.sides.iter().enumerate() {
             let chart = cluster.chart(index, ChartFocus::default());
             let result = chart.expect("the side has a chart").result;
