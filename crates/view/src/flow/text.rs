@@ -237,7 +237,10 @@ pub(super) fn chip(shown: Option<&ShownTally>, result: Wordings) -> Wordings {
         Some(Succession::Second { .. } | Succession::Overtaken { .. }) => {
             msg!("flow.chip.later", result = full.clone())
         }
-        None if shown.tally.subject.command().is_some() || shown.verdict == Verdict::Elected => {
+        None if (shown.tally.subject.command().is_some()
+            && !matches!(shown.verdict, Verdict::Conflict { .. }))
+            || shown.verdict == Verdict::Elected =>
+        {
             msg!("flow.chip.other", result = full.clone())
         }
         None => msg!(
