@@ -217,3 +217,15 @@ pub fn validate_assertions(
     numbered
         .try_for_each(|(index, assertions)| assertions.validate(&format!("{path}/{index}"), until))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::StatusKind::{Blocked, Committed, Idle, Lost, TimedOut, Violated, Working};
+
+    #[test]
+    fn status_kinds_have_the_names_of_the_file_format() {
+        for kind in [Idle, Working, Committed, Blocked, Violated, TimedOut, Lost] {
+            assert_eq!(serde_json::json!(kind), kind.as_str());
+        }
+    }
+}
