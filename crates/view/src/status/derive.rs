@@ -160,7 +160,8 @@ fn with_other_requests(cluster: &ClusterView, mut lines: Vec<StatusLine>) -> Vec
             Progress::Committed(Commit::Exposed(_) | Commit::MissingFromLeader(_))
                 | Progress::Lost { .. }
         );
-        let is_news = if request.progress.severity() > Severity::Success {
+        let only_waits = matches!(request.progress, Progress::Sent | Progress::Waiting { .. });
+        let is_news = if request.progress.severity() > Severity::Success && !only_waits {
             !request.precedes_fault && !lines.iter().any(|line| repeats_rejection(line, request))
         } else {
             has_rival
