@@ -152,6 +152,10 @@ impl<'a> SceneBuilder<'a> {
         }
         let is_discarded = request.write_fate() == Some(Fate::Discarded);
         let count = self.tallies.of_request(request.id);
+        let had_ended = |count: &TallyRecord| count.step < since && !count.tally.outcome.is_open();
+        if is_discarded && count.is_some_and(had_ended) {
+            return false;
+        }
         let is_active = request.answered.is_none()
             || count.is_some_and(|count| self.tallies.is_under_way(count));
         // A failure says nothing about a side that has been repaired since the request was made.

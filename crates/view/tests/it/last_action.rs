@@ -140,6 +140,9 @@ fn votes_that_a_crashed_coordinator_has_not_counted_decide_nothing() {
         wait(&mut run, 1_000);
         assert_result(&run, 0, result, tone);
         assert!(lines(&run)[0].contains(line), "{:?}", lines(&run));
+        // The client is still waiting, but the next fault has nothing to do with that.
+        act(&mut run, Action::Kill(NodeId(5)));
+        assert_result(&run, 0, "4 of 6 up: still a majority", Tone::Neutral);
     }
 }
 
