@@ -122,6 +122,10 @@ impl Columns {
     /// Returns the distinct marks of a row with their x coordinates.
     fn marks(&self, shown: &ShownRow, group: &MessageGroup) -> Vec<(f64, Mark)> {
         let mut marks = Vec::new();
+        let are_all_lost = shown
+            .arrow_states
+            .iter()
+            .all(|state| *state == ArrowState::Lost);
         for (arrow, state) in group.arrows.iter().zip(&shown.arrow_states) {
             let (from, to) = self.ends(arrow);
             let sent = (
@@ -137,9 +141,7 @@ impl Columns {
                 ArrowState::InFlight => [sent, sent],
                 ArrowState::Delivered => [sent, (to, Mark::Delivered(tail))],
                 // Replies have the same recipient, so only a cross at the sender says which is lost.
-                ArrowState::Lost if group.is_reply && group.arrows.len() > 1 => {
-                    [(from, Mark::Lost); 2]
-                }
+                ArrowState::Lost if group.is_reply && !are_all_lost => [(from, Mark::Lost); 2],
                 ArrowState::Lost => [sent, (to, Mark::Lost)],
             };
             for mark in new_marks {
