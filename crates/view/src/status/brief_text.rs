@@ -79,6 +79,21 @@ fn shorten(progress: &Progress, request: LocalizedMsg) -> Option<LocalizedMsg> {
                 request = request
             ));
         }
+        // Too few votes alone would not have ended the write.
+        Progress::Discarded {
+            cause: DiscardCause::Outvoted(_) | DiscardCause::Displaced,
+            ..
+        } => return Some(msg!("status.brief.displaced", request = request)),
+        Progress::Discarded {
+            cause: DiscardCause::Replaced(other),
+            ..
+        } => {
+            return Some(msg!(
+                "status.brief.replaced",
+                request = request,
+                other = request_name(*other)
+            ));
+        }
         Progress::Blocked(obstacle)
         | Progress::TimedOut { obstacle, .. }
         | Progress::Discarded { obstacle, .. } => obstacle,
