@@ -66,7 +66,7 @@ fn retried_write_is_second_and_replaces_the_first() {
     assert_eq!(
         cards(&run),
         [
-            "1st: Votes for x = 3 | committed, then replaced",
+            "1st: Votes for x = 3 | committed first",
             "2nd: Votes for x = 2 | committed at 3 of 5"
         ]
     );
