@@ -119,9 +119,14 @@ impl<'a> SceneBuilder<'a> {
         rival
             .into_iter()
             .chain(vote.filter(|vote| self.tallies.is_under_way(vote)))
-            .chain(latest)
+            .chain(latest.filter(|it| !self.is_past(it) || self.is_latest_overall(it)))
             .chain(self.in_focus.iter().filter_map(tally_of))
             .chain(vote.filter(is_news))
+    }
+
+    /// Returns whether a tally is for the last request on any side.
+    fn is_latest_overall(&self, record: &TallyRecord) -> bool {
+        record.tally.request == self.run.requests().next_back().map(|request| request.id)
     }
 
     /// Returns the latest request that answers the last action. Of two such writes that are both
