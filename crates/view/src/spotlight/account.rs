@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::tally::{Outcome, Tally};
+use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{Protocol, SlotContent};
@@ -12,7 +12,7 @@ use quorate_run::prospect::{Obstacle, Prospect, prospect};
 use quorate_run::{Fate, RequestState, Run, WriteFate, WritePosition};
 
 use super::scene::response_step;
-use super::tally::has_collector_crashed;
+use super::tally::{has_collector_crashed, is_same_vote};
 use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, Succession, caveat};
 use crate::cluster::RECENT_REQUESTS;
 
@@ -81,11 +81,10 @@ fn precedes_fault(run: &Run, request: &RequestState) -> bool {
 /// stage shows for the same vote.
 fn quoted_tally(run: &Run, request: &RequestState, shown: &[ShownTally]) -> Option<TallyView> {
     let best = run.tally_for(request.id)?;
-    let vote = |tally: &Tally| (tally.request, tally.subject.slot(), tally.subject.term());
     let network = run.components();
     let on_stage = shown.iter().find(|shown| {
         let collectors = [shown.tally.collector, best.tally.collector];
-        vote(&shown.tally) == vote(&best.tally)
+        is_same_vote(&shown.tally, &best.tally)
             && network
                 .iter()
                 .any(|side| collectors.iter().all(|node| side.contains(*node)))

@@ -13,7 +13,7 @@ use quorate_run::record::TallyRecord;
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 
-use super::tally::{arrivals, has_collector_crashed};
+use super::tally::{arrivals, has_collector_crashed, is_same_vote};
 use super::{ShownTally, Verdict, is_under_way};
 use crate::cluster::{message_kind, messages_since};
 
@@ -80,9 +80,8 @@ impl<'a> SideTallies<'a> {
         let id = best.tally.request.filter(|_| self.is_count_shared)?;
         let leader = self.run.newest_leader_among(self.nodes);
         let primary = leader.or_else(|| first_proposer(self.run, &self.run.request(id)?))?;
-        let vote = |tally: &Tally| (tally.request, tally.subject.slot(), tally.subject.term());
         let counts = self.for_requests.iter().copied().filter(|record| {
-            record.tally.collector == primary && vote(&record.tally) == vote(&best.tally)
+            record.tally.collector == primary && is_same_vote(&record.tally, &best.tally)
         });
         let count = counts.max_by_key(|record| (record.tally.phase, record.step))?;
         let keeps_up = count.tally.is_decision()

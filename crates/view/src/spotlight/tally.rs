@@ -216,6 +216,12 @@ impl ShownTally {
     }
 }
 
+/// Returns whether two tallies are for one request, slot and term, at any collector and in any phase.
+pub(super) fn is_same_vote(a: &Tally, b: &Tally) -> bool {
+    let vote = |tally: &Tally| (tally.request, tally.subject.slot(), tally.subject.term());
+    vote(a) == vote(b)
+}
+
 /// Returns whether a count was ended by a crash of its collector.
 pub(super) fn has_collector_crashed(run: &Run, view: &TallyView) -> bool {
     let event = run.trace().event(view.step).map(|event| event.kind);
