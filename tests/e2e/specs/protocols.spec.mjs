@@ -2,7 +2,7 @@
 
 import {
   expectNodeState, expectRun, expectText, openApp, openExample, openProperties, openSettings, pause, press, readRun,
-  setMaxSpeed, shareLink,
+  setMaxSpeed, shareLink, waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
@@ -41,6 +41,8 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
 test("compared runs share faults and time, are labeled by their differences, and can be linked", SOAK, async ({ page }) => {
   await openApp(page);
   await openExample(page, "raft-disruptive-server");
+  // Home must lead to an earlier time than that of the fault.
+  await waitForRun(page, (run) => run.at > 0);
   await pause(page);
   await press(page, "c");
   const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
