@@ -32,12 +32,13 @@ impl Hint {
     /// Returns the hint for the state that the user has reached, or `None` after the last one.
     pub(crate) fn advance(self, active: &ActiveRun) -> Option<Hint> {
         let cluster = &active.panels.cluster;
+        let has_majority = 2 * usize::from(cluster.running_nodes().len()) > cluster.nodes.len();
         let are_all_up = usize::from(cluster.running_nodes().len()) == cluster.nodes.len();
         Some(match self {
             _ if self <= Hint::Heal && cluster.is_partitioned() => Hint::Heal,
             // The first action is the write that plays by itself.
             Hint::Write if active.run.schedule().len() > 1 => Hint::Kill,
-            Hint::Kill if active.hold().is_some() && !are_all_up => Hint::Restart,
+            Hint::Kill if active.hold().is_some() && !has_majority => Hint::Restart,
             Hint::Restart if are_all_up => Hint::Partition,
             Hint::Heal | Hint::Read if active.panels.protocol.supports_read => return None,
             Hint::Heal => Hint::Read,
