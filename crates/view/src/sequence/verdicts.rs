@@ -48,7 +48,11 @@ impl StoryBuilder {
             .tallies()
             .find(|tally| tally.outcome.is_success() && tally.requirement != Requirement::Unknown);
         if let Some(tally) = quorum.filter(|tally| !is_quorum_noted && tally.yes.len() > 1) {
-            let text = counted(tally, msg!("area.reached"));
+            let mut text = counted(tally, msg!("area.reached"));
+            // Unnamed, a no-op's quorum would look like the first phase of the next write.
+            if let Some(command @ Command::Noop) = tally.subject.command() {
+                text = about(msg!("value.command", command = command), text);
+            }
             let note = Note::new(NoteKind::Quorum, participants(tally), text);
             let topic = self.topic_of(tally).or(cause.topic);
             self.add_verdict(context, topic, cause, tally.collector, note);
