@@ -15,7 +15,7 @@ test("a first visit leads through crashes and a partition to reads", async ({ pa
   for (const [text, ...testIds] of [
     ["Press Write", "write-A"],
     ["Kill a node", "tool-kill", "node-3", "node-4", "node-5", "write-A"],
-    ["a write blocks", "heal"],
+    ["Without a majority", "heal"],
     ["split the network", "tool-partition", "node-4", "node-5", "partition-confirm"],
     ["Write on each side", "heal"],
     ["Reads need a quorum", "hint-reads"],
