@@ -11,6 +11,7 @@ mod derive;
 mod kind;
 mod load_text;
 mod reason_text;
+mod request_text;
 mod text;
 
 use quorate_core::i18n::TextKey;
