@@ -23,7 +23,7 @@ impl ClusterView {
             let is_mutual = self.is_cut(to, from);
             let sign = if is_mutual { '–' } else { '→' };
             (!is_mutual || from < to)
-                .then(|| format!("{}{sign}{}", short_name(from), short_name(to)))
+                .then(|| format!("{}{sign}{}", from.short_label(), to.short_label()))
         });
         let names: Vec<String> = names.collect();
         if names.is_empty() {
@@ -66,12 +66,5 @@ impl ClusterView {
         let cuts = self.faults.iter().filter(|fault| fault.cut);
         cuts.map(|fault| (fault.from, fault.to))
             .filter(move |(from, to)| is_within(*from) && is_within(*to))
-    }
-}
-
-fn short_name(endpoint: Endpoint) -> String {
-    match endpoint {
-        Endpoint::Node(node) => node.display_number().to_string(),
-        Endpoint::Client(client) => client.letter().to_string(),
     }
 }
