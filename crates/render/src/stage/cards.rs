@@ -4,7 +4,6 @@ use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::msg;
 use quorate_core::op::Key;
 use quorate_view::ClusterView;
-use quorate_view::flow::ChartFocus;
 
 use super::marks::centered_text;
 use super::{GroupKind, GroupOwner, ShapeGroup, flow, keys, load, tallies};
@@ -114,8 +113,7 @@ fn draw_condition(
     };
     let title = render_capitalized(&title, lang);
     let (mut group, middle, footer) = card(GroupKind::Condition, bounds, &title, color);
-    let chart = cluster.chart(side, ChartFocus::default())?;
-    let earlier = chart.chips.first().and_then(|chip| {
+    let earlier = cluster.first_chip(side).and_then(|chip| {
         flow::text::line(&chip.text, lang, footer, MIN_FONT_SIZE, ColorToken::Muted)
     });
     let height = if earlier.is_some() {

@@ -280,7 +280,7 @@ impl<'a> ChartBuilder<'a> {
         is_honest && (lacks_leader || request.is_stuck || request.is_over())
     }
 
-    fn chips(&self) -> Vec<Chip> {
+    pub(super) fn chips(&self) -> Vec<Chip> {
         let shown = self.attempt.as_ref().map(|attempt| attempt.id);
         let all = &self.flow.sides[self.side].all;
         let others = all.iter().filter(|attempt| Some(attempt.id) != shown);

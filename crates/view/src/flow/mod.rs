@@ -140,6 +140,12 @@ impl ClusterView {
         ChartBuilder::new(self, side, focus)?.collector_node()
     }
 
+    /// Returns the first chip of a side's chart.
+    pub fn first_chip(&self, side: usize) -> Option<Chip> {
+        let builder = ChartBuilder::new(self, side, ChartFocus::default())?;
+        builder.chips().into_iter().next()
+    }
+
     /// Returns the client whose request a chart shows.
     pub fn chart_client(&self, side: usize, focus: ChartFocus) -> Option<ClientId> {
         let request = self.flow.as_ref()?.shown(side, focus)?.request.as_ref()?;
