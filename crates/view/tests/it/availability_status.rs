@@ -267,7 +267,7 @@ fn majority_protocols_get_the_same_diagnosis() {
     let pause = |labels| nodes(labels).map(Action::Pause).collect::<Vec<_>>();
     let partition = |labels| vec![Action::Partition(nodes(labels).collect())];
     let table = [
-        (5, vec![], "The cluster can survive 2 failures."),
+        (5, vec![], "Writes can continue if 2 nodes fail."),
         (5, kill(4..=5), "If node 1, 2 or 3 fails, writes stop."),
         (5, kill(3..=5), "To commit x = 9, restart node 3, 4 or 5."),
         (
@@ -282,7 +282,7 @@ fn majority_protocols_get_the_same_diagnosis() {
             "Only nodes 1, 2 and 3 can still complete writes. If node 1, 2 or 3 fails, writes stop.",
         ),
         (4, partition(3..=4), "To commit x = 9, heal the network."),
-        (31, vec![], "The cluster can survive 15 failures."),
+        (31, vec![], "Writes can continue if 15 nodes fail."),
         (
             31,
             kill(12..=31),
@@ -367,6 +367,6 @@ fn diagnosis_is_refreshed_when_followers_rejoin() {
     let before = run.probe_cache_key();
     assert_eq!(advice(&run), "If node 1 fails, writes stop.");
     advance_ms(&mut run, 2_000);
-    assert_eq!(advice(&run), "The cluster can survive 2 failures.");
+    assert_eq!(advice(&run), "Writes can continue if 2 nodes fail.");
     assert_ne!(run.probe_cache_key(), before);
 }
