@@ -227,7 +227,7 @@ fn stage_export_shows_property_violation() {
         3_000,
     );
     let text = export(&run, ExportFormat::Stage, default_options(&run));
-    assert!(text.contains("✕ Guarantee violated: “"), "{text}");
+    assert!(text.contains("✕ Violated earlier: “"), "{text}");
     assert!(!text.contains("Committed"), "{text}");
 }
 

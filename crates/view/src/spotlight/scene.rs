@@ -2,7 +2,7 @@
 //!
 //! After a request, a side shows that request. After a fault or repair, it shows a request that this
 //! has blocked or unblocked, or the election that it has caused, and otherwise its present condition.
-//! No fault or repair displaces a lost write, a stale read or a conflict.
+//! No fault or repair displaces a lost write, a conflict or a violated guarantee.
 
 use std::cmp::Ordering;
 
@@ -175,12 +175,20 @@ impl<'a> SceneBuilder<'a> {
             return false;
         }
         let count = self.tallies.of_request(request.id);
-        request.write_fate() == Some(Fate::Lost)
-            || count.is_some_and(|count| self.tallies.conflict(&count.tally).is_some())
-            || matches!(
+        let is_stale = || {
+            matches!(
                 caveat::of_request(self.run, request),
                 Some(Caveat::Stale(_))
             )
+        };
+        // The replicas of a stale read may have been repaired since, so the violation stands for it.
+        let shows_violation = self.condition.is_some_and(|condition| {
+            matches!(condition.standing, Standing::Violated(_))
+                && condition.cause.step > request.invoke_step
+        });
+        request.write_fate() == Some(Fate::Lost)
+            || count.is_some_and(|count| self.tallies.conflict(&count.tally).is_some())
+            || !shows_violation && is_stale()
     }
 
     fn is_current_vote(&self, vote: &TallyRecord) -> bool {

@@ -39,7 +39,7 @@ pub(super) fn describe_briefly(
         StatusLine::UnderLoad { load, .. } => {
             load.rate.map(|rate| msg!("status.load.rate", rate = rate))
         }
-        StatusLine::Violated(_) | StatusLine::PartlyAvailable(_) => None,
+        StatusLine::Violated { .. } | StatusLine::PartlyAvailable(_) => None,
         _ => Some(body),
     };
     (headline, body)

@@ -49,7 +49,10 @@ pub(super) fn report(run: &Run, cluster: &ClusterView, properties: &[PropertySta
             .clone()
             .unwrap_or(StatusLine::UnderLoad { load, running })
     });
-    if let Some(line) = violation.cloned().map(StatusLine::Violated).or(under_load) {
+    if let Some(line) = violation
+        .map(|state| violation_line(run, state))
+        .or(under_load)
+    {
         let lines: Vec<_> = loss.map(request_line).into_iter().chain([line]).collect();
         let main_lines = lines[..1].to_vec();
         return Report {
@@ -84,6 +87,21 @@ pub(super) fn report(run: &Run, cluster: &ClusterView, properties: &[PropertySta
         lines,
         main_lines,
         kind,
+    }
+}
+
+fn violation_line(run: &Run, state: &PropertyState) -> StatusLine {
+    let last_request = run
+        .requests()
+        .next_back()
+        .map(|request| request.invoke_step);
+    let last_change = run.cursor().faults.last_change.map(|change| change.step);
+    let last_action = last_request.max(last_change);
+    StatusLine::Violated {
+        state: state.clone(),
+        is_earlier: state
+            .violated_at
+            .is_some_and(|at| Some(at.step) <= last_action),
     }
 }
 

@@ -95,7 +95,11 @@ pub enum StatusLine {
         caveat: Option<Caveat>,
         succession: Option<Succession>,
     },
-    Violated(PropertyState),
+    Violated {
+        state: PropertyState,
+        /// There has been a request, fault or repair since, which the line must not seem to blame.
+        is_earlier: bool,
+    },
     /// Stands in for lines that would give away the answer to a question.
     Quiz,
     /// Stands in for all lines while the user plays this node.
@@ -175,7 +179,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
     } = derive::report(run, cluster, properties);
     let is_violated = lines
         .iter()
-        .any(|line| matches!(line, StatusLine::Violated(_)));
+        .any(|line| matches!(line, StatusLine::Violated { .. }));
     let (remarks, advice) = if is_violated {
         (Vec::new(), None)
     } else {
@@ -275,7 +279,7 @@ impl StatusLine {
             | StatusLine::Dissent(_) => Severity::Pending,
             StatusLine::Condition(condition) => condition.severity(),
             StatusLine::Request { progress, .. } => progress.severity(),
-            StatusLine::Violated(_) => Severity::Violation,
+            StatusLine::Violated { .. } => Severity::Violation,
         }
     }
 }

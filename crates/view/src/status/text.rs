@@ -145,10 +145,14 @@ pub(super) fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wordi
             caveat,
             ..
         } => describe_progress(progress, *caveat, id.client, *command, vocabulary),
-        StatusLine::Violated(state) => (
-            msg!("status.violated", property = state.property.name),
-            state.reason.clone(),
-        ),
+        StatusLine::Violated { state, is_earlier } => {
+            let headline = if *is_earlier {
+                msg!("status.violated_earlier", property = state.property.name)
+            } else {
+                msg!("status.violated", property = state.property.name)
+            };
+            (headline, state.reason.clone())
+        }
         StatusLine::Quiz => (msg!("status.quiz"), msg!("status.quiz.body")),
         StatusLine::YourMove(node) => (msg!("play.status"), msg!("play.status.body", node = *node)),
     }

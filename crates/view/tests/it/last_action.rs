@@ -14,6 +14,7 @@ use crate::write_status::{A, B, Setup, act, cluster, lines, wait, write};
 
 const VOTE: Setup = ("vote", &[("mode", "leaderless")]);
 const PEERS: Setup = ("vote", &[("mode", "peer")]);
+const READ: Command = Command::Read { key: Key(0) };
 
 #[track_caller]
 fn assert_result(run: &Run, side: usize, text: &str, tone: Tone) {
@@ -283,17 +284,23 @@ fn commit_that_a_restarted_node_has_forgotten_is_said_to_stand() {
 }
 
 #[test]
-fn heal_does_not_displace_a_history_that_is_not_linearizable() {
+fn violation_outlasts_a_heal_without_blaming_what_follows() {
+    let mut run = register_after_stale_read();
+    assert!(lines(&run)[0].starts_with("Guarantee violated"));
+    act(&mut run, Action::HealAll);
+    assert_result(&run, 0, "violated: Linearizability", Tone::Failed);
+    request_at(&mut run, A, 0, READ);
+    wait(&mut run, 2_000);
+    assert_result(&run, 0, "the read returns x = 2", Tone::Reached);
+    assert!(lines(&run)[0].starts_with("Violated earlier"));
+}
+
+fn register_after_stale_read() -> Run {
     let mut run = cluster(("register", &[("read", "2"), ("write", "2")]), 5);
     act(&mut run, Action::Partition(NodeSet::all(2)));
-    for (client, node, command) in [
-        (A, 0, assign(2)),
-        (B, 4, Command::Read { key: Key(0) }),
-        (B, 4, assign(3)),
-    ] {
+    for (client, node, command) in [(A, 0, assign(2)), (B, 4, READ)] {
         request_at(&mut run, client, node, command);
         wait(&mut run, 2_000);
     }
-    act(&mut run, Action::HealAll);
-    assert_result(&run, 0, "violated: Linearizability", Tone::Failed);
+    run
 }

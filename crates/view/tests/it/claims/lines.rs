@@ -99,7 +99,7 @@ impl Evidence<'_> {
                 let clients = self.run.initial_scenario().clients;
                 ensure!(clients.request_interval.is_some(), "the clients are idle");
             }
-            StatusLine::Violated(state) => self.check_violation(state)?,
+            StatusLine::Violated { state, .. } => self.check_violation(state)?,
             StatusLine::Unavailable | StatusLine::Quiz | StatusLine::YourMove(_) => {
                 return Err("only a diagnosis or an activity can produce this line".to_owned());
             }
