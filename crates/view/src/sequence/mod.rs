@@ -149,7 +149,7 @@ pub struct Note {
 pub enum NoteKind {
     Crash,
     Restart,
-    /// Any other injected fault, or a node giving up on a value.
+    /// Any other injected fault, a node giving up on a value, or a stale read.
     Fault,
     /// A partition begins, changes or ends.
     Network,

@@ -18,6 +18,7 @@ use super::event::EventContext;
 use super::story::Topic;
 use super::{Detail, Note, NoteKind};
 use crate::cluster::recorded_message_view;
+use crate::spotlight::missed_write;
 use crate::status::shortfall_reason;
 
 /// The number of earlier markers to search when checking whether a decision has already been
@@ -235,16 +236,15 @@ impl StoryBuilder {
         self.report_shortage(context, operation);
         let answer = if let Some((_, response)) = context.arrival() {
             let is_unknown = matches!(operation.answered, Some((_, Response::Indeterminate)));
-            let kind = if is_unknown {
-                NoteKind::Timeout
+            let label = recorded_message_view(context.run, response).label;
+            let (kind, label) = if is_unknown {
+                (NoteKind::Timeout, label)
+            } else if missed_write(context.run, operation).is_some() {
+                (NoteKind::Fault, msg!("client.stale", value = label))
             } else {
-                NoteKind::Other
+                (NoteKind::Other, label)
             };
-            Note::new(
-                kind,
-                client,
-                labeled(name, recorded_message_view(context.run, response).label),
-            )
+            Note::new(kind, client, labeled(name, label))
         } else {
             let text = msg!("sequence.client_timeout", client = request.client);
             self.add_note(

@@ -3,6 +3,7 @@
 use quorate_check::history::ClientOperation;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Response};
+use quorate_run::record::Operation;
 use quorate_run::{RequestState, Run};
 
 /// The number of recent requests in which a client's last one, and a write that it missed, are sought.
@@ -23,7 +24,8 @@ pub(super) fn of_all_clients(run: &Run) -> Vec<(ClientId, Caveat)> {
     let clients = run.cursor().world.clients.iter();
     let caveats = clients.filter_map(|state| {
         let client = state.client.id;
-        let last = recent_operations(run).rfind(|operation| operation.id.client == client)?;
+        let last = recent_operations(run, run.position().step)
+            .rfind(|operation| operation.id.client == client)?;
         Some((client, of_request(run, &run.request(last.id)?)?))
     });
     caveats.collect()
@@ -32,13 +34,17 @@ pub(super) fn of_all_clients(run: &Run) -> Vec<(ClientId, Caveat)> {
 pub(super) fn of_request(run: &Run, request: &RequestState) -> Option<Caveat> {
     match request.answered? {
         (_, Response::Indeterminate) => Some(uncertainty(run, request)),
-        _ if request.command.is_write() => None,
-        _ => {
-            let history: Vec<ClientOperation> = recent_operations(run).collect();
-            let read = history.iter().find(|read| read.id == request.id)?;
-            read.missed_write(&history).map(Caveat::Stale)
-        }
+        _ => missed_write(run, run.operation(request.id)?).map(Caveat::Stale),
     }
+}
+
+/// Returns the acknowledged write that an answered operation has missed, if it is a stale read.
+pub(crate) fn missed_write(run: &Run, operation: &Operation) -> Option<Command> {
+    if operation.command.is_write() {
+        return None;
+    }
+    let history: Vec<_> = recent_operations(run, operation.response_step + 1).collect();
+    ClientOperation::from(operation).missed_write(&history)
 }
 
 fn uncertainty(run: &Run, request: &RequestState) -> Caveat {
@@ -54,9 +60,9 @@ fn uncertainty(run: &Run, request: &RequestState) -> Caveat {
     }
 }
 
-/// Returns the recent operations as of the cursor, oldest first.
-fn recent_operations(run: &Run) -> impl DoubleEndedIterator<Item = ClientOperation> {
-    let (operations, steps) = (&run.trace().operations, run.position().step);
+/// Returns the recent operations after the first `steps` events, oldest first.
+fn recent_operations(run: &Run, steps: u64) -> impl DoubleEndedIterator<Item = ClientOperation> {
+    let operations = &run.trace().operations;
     let end = operations.partition_point(|operation| operation.is_invoked_by(steps));
     let recent = operations.range(end.saturating_sub(MAX_REQUESTS_SEARCHED)..end);
     recent.map(move |operation| ClientOperation {

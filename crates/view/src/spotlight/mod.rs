@@ -29,6 +29,7 @@ use quorate_run::{Fate, RequestState, Run};
 use crate::Side;
 pub use account::RequestAccount;
 pub use caveat::Caveat;
+pub(crate) use caveat::missed_write;
 use choice::SideTallies;
 pub(crate) use condition::Assessor;
 pub use condition::{Condition, Spread, Standing};

@@ -7,7 +7,7 @@ use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_view::cluster_view;
 use quorate_view::flow::{ChartFocus, StepState, Tone};
-use quorate_view::sequence::{Detail, sequence};
+use quorate_view::sequence::{Detail, SequenceLog, sequence};
 use quorate_view::status::{Remark, StatusKind, diagnosed_status};
 
 use crate::write_status::{A, B, Setup, act, cluster, lines, wait, write};
@@ -40,6 +40,15 @@ fn request_at(run: &mut Run, client: ClientId, node: u8, command: Command) {
 
 fn assign(value: u32) -> Command {
     Command::Write { key: Key(0), value }
+}
+
+/// Returns the rows of the summary, with its stories folded.
+fn folded_diagram(run: &Run) -> Vec<String> {
+    let mut log = SequenceLog::default();
+    while log.update(run) > 0 {}
+    let rows = log.to_sequence(run).rows.into_iter();
+    rows.map(|shown| render(&shown.row.text(), Lang::En))
+        .collect()
 }
 
 fn diagram(run: &Run) -> Vec<String> {
@@ -293,6 +302,15 @@ fn violation_outlasts_a_heal_without_blaming_what_follows() {
     wait(&mut run, 2_000);
     assert_result(&run, 0, "the read returns x = 2", Tone::Reached);
     assert!(lines(&run)[0].starts_with("Violated earlier"));
+}
+
+#[test]
+fn diagram_marks_a_stale_read() {
+    let rows = folded_diagram(&register_after_stale_read());
+    assert!(
+        rows.contains(&"read x: value 1, stale".to_owned()),
+        "{rows:?}"
+    );
 }
 
 fn register_after_stale_read() -> Run {
