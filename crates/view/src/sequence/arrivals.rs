@@ -5,6 +5,7 @@ use quorate_core::ids::{Endpoint, EndpointSet, NodeSet};
 use quorate_core::msg;
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::MessageId;
 use quorate_run::record::{MarkerEvent, RecordedMessage};
 use quorate_sim::action::Action;
@@ -15,7 +16,7 @@ use super::event::EventContext;
 use super::messages::{Listing, Origin, SentGroup};
 use super::story::Topic;
 use super::{CountedVotes, MessageGroup, Note, NoteKind, RowContent};
-use crate::cluster::recorded_message_view;
+use crate::cluster::{message_kind, recorded_message_view};
 
 impl StoryBuilder {
     /// Handles the message that arrives in this event, if any, and returns the event's cause.
@@ -53,7 +54,12 @@ impl StoryBuilder {
         };
         // A request or a broadcast may change its recipient's state without any visible effect.
         let is_handled = !is_background && !origin.is_reply && !context.is_lost(message);
-        let is_acting = has_effect || is_handled && origin.listing == Listing::WhenSent;
+        // So may a rejection, which deposes a leader.
+        let is_rejection = !is_background
+            && !context.is_lost(message)
+            && message_kind(context.run, message).0 == MessageKind::Rejection;
+        let is_acting =
+            has_effect || is_rejection || is_handled && origin.listing == Listing::WhenSent;
         if let Some(place) = place.filter(|_| is_acting) {
             self.add_actors(place.story, message.key.to.into());
         }

@@ -1,16 +1,16 @@
 //! Tests of what the chart and the status answer to a fault, a repair or a request after them.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_view::cluster_view;
 use quorate_view::flow::{ChartFocus, StepState, Tone};
-use quorate_view::sequence::{Detail, SequenceLog, sequence};
+use quorate_view::sequence::{Detail, SequenceLog, SequenceRow, sequence};
 use quorate_view::status::{Remark, StatusKind, diagnosed_status};
 
-use crate::write_status::{A, B, Setup, act, cluster, lines, wait, write};
+use crate::write_status::{A, B, Setup, act, cluster, cut_off_leader, lines, wait, write};
 
 const VOTE: Setup = ("vote", &[("mode", "leaderless")]);
 const PEERS: Setup = ("vote", &[("mode", "peer")]);
@@ -321,4 +321,37 @@ fn register_after_stale_read() -> Run {
         wait(&mut run, 2_000);
     }
     run
+}
+
+/// Returns Raft with the leader and two followers cut off from the other two nodes, and that leader.
+fn partitioned_raft() -> (Run, NodeId) {
+    let mut run = cluster(("raft", &[]), 5);
+    let leader = run.newest_leader().expect("there is a leader");
+    cut_off_leader(&mut run, 3);
+    (run, leader)
+}
+
+#[test]
+fn election_is_drawn_below_the_rejections_that_preceded_it() {
+    for partition_ms in (3_000..9_000).step_by(50) {
+        let (mut run, leader) = partitioned_raft();
+        request_at(&mut run, B, leader.0, assign(2));
+        wait(&mut run, partition_ms);
+        act(&mut run, Action::HealAll);
+        wait(&mut run, 5_000);
+        let rows = sequence(&run, Micros::ZERO, run.position().at, Detail::Summary).rows;
+        let text = |row: &SequenceRow| render(&row.text(), Lang::En);
+        let rows: Vec<_> = rows.iter().map(|shown| &shown.row).collect();
+        let won = rows
+            .iter()
+            .rposition(|row| text(row).contains("leads term"));
+        let (election, below) = rows[won.unwrap()..].split_first().unwrap();
+        let mut earlier = below
+            .iter()
+            .filter(|row| row.position.step < election.position.step);
+        assert!(
+            !earlier.any(|row| text(row).starts_with("success = false")),
+            "healed after {partition_ms} ms"
+        );
+    }
 }
