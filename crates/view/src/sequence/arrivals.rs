@@ -70,7 +70,7 @@ impl StoryBuilder {
         }
     }
 
-    /// Lists a background message if it gives its recipient a decision or a version that it missed.
+    /// Lists a background message if it gives its recipient a write or a version that it missed.
     fn add_catch_up(
         &mut self,
         context: EventContext<'_>,
@@ -81,6 +81,7 @@ impl StoryBuilder {
             MarkerEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) => {
                 let request = log_command.request;
                 request.is_some()
+                    && log_command.command.is_write()
                     && self
                         .stories_since_fault()
                         .all(|(_, story)| story.topic.request() != request)

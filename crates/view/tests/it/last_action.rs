@@ -355,3 +355,16 @@ fn election_is_drawn_below_the_rejections_that_preceded_it() {
         );
     }
 }
+
+#[test]
+fn learning_of_a_logged_read_is_no_catching_up() {
+    let (mut run, leader) = partitioned_raft();
+    request_at(&mut run, B, leader.0, READ);
+    while run.requests().any(|request| request.answered.is_none()) {
+        run.step_forward();
+    }
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 1_000);
+    let rows = folded_diagram(&run);
+    assert!(!rows.iter().any(|row| row.contains("catch")), "{rows:?}");
+}
