@@ -109,6 +109,7 @@ fn reply(client: &ClientDetail, caveat: Option<Caveat>, lang: Lang) -> (Vec<Stri
             ];
             let reason = match caveat {
                 Some(Caveat::NodeGaveUp(_)) => msg!("client.node_gave_up"),
+                Some(Caveat::Undelivered) => msg!("client.undelivered"),
                 _ => msg!("client.timed_out"),
             };
             let texts = [render(&reason, lang)].into_iter().chain(words(&keys));

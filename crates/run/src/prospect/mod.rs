@@ -42,6 +42,8 @@ pub enum Obstacle {
     TooFewNodes(QuorumShortage),
     /// A quorum stores the write, but too few nodes are left to find that out.
     Unconfirmed(QuorumShortage),
+    /// The request has reached no node, and was last sent to this one.
+    Undelivered(NodeId),
     /// No leader is running on the request's side.
     NoLeader,
     /// Too many voters have voted against it, for the reason that the protocol gives.
@@ -68,6 +70,7 @@ impl Obstacle {
             Obstacle::TooFewVotes(view) | Obstacle::StaleLeader { view, .. } => Some(view),
             Obstacle::TooFewNodes(_)
             | Obstacle::Unconfirmed(_)
+            | Obstacle::Undelivered(_)
             | Obstacle::NoLeader
             | Obstacle::Rejected(_) => None,
         }
@@ -163,6 +166,7 @@ impl<'a> Situation<'a> {
         self.rejection()
             .map(Obstacle::Rejected)
             .or_else(|| short.map(|view| self.too_few_votes(view)))
+            .or_else(|| self.undelivered())
             .or(self.shortage.map(|shortage| self.too_few_nodes(shortage)))
             .or_else(|| self.lacks_leader().then_some(Obstacle::NoLeader))
     }
@@ -184,7 +188,14 @@ impl<'a> Situation<'a> {
         };
         short
             .map(|view| self.too_few_votes(view))
+            .or_else(|| self.undelivered())
             .or(shortage.map(|shortage| self.too_few_nodes(shortage)))
+    }
+
+    fn undelivered(&self) -> Option<Obstacle> {
+        self.run
+            .unreached_node(self.request)
+            .map(Obstacle::Undelivered)
     }
 
     fn open_tally(&self) -> Option<&TallyView> {

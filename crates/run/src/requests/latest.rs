@@ -3,6 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::MessageBody;
+use quorate_sim::observer::DeliveryStatus;
 
 use crate::{Fate, RequestState, Run};
 
@@ -74,6 +75,26 @@ impl Run {
     pub fn is_request_in_flight(&self, id: RequestId) -> bool {
         let mut bodies = self.cursor.world.in_flight().map(|message| &message.body);
         bodies.any(|body| matches!(body, MessageBody::Request { id: sent, .. } if *sent == id))
+    }
+
+    /// Returns the node to which a request was last sent, if every copy of it has been lost.
+    pub fn unreached_node(&self, request: &RequestState) -> Option<NodeId> {
+        let position = self.position();
+        let end = request.answered.map_or(position.at, |(at, _)| at);
+        let messages = self.trace().messages_between(request.invoked_at, end);
+        let copies = messages.map(|(_, message)| message).filter(|message| {
+            message.send_step < position.step
+                && matches!(message.body, MessageBody::Request { id, .. } if id == request.id)
+        });
+        let mut node = None;
+        for copy in copies {
+            if !matches!(copy.status, DeliveryStatus::Lost(..)) || copy.status_step >= position.step
+            {
+                return None;
+            }
+            node = copy.key.to.node();
+        }
+        node
     }
 
     /// Returns the node at which a request is or was handled.

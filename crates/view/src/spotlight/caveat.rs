@@ -18,6 +18,8 @@ pub enum Caveat {
     TimedOut { deposed: Option<NodeId> },
     /// The outcome is unknown because this node has answered that it cannot tell.
     NodeGaveUp(NodeId),
+    /// No response came, because the request has reached no node.
+    Undelivered,
 }
 
 pub(super) fn of_all_clients(run: &Run) -> Vec<(ClientId, Caveat)> {
@@ -52,6 +54,9 @@ fn uncertainty(run: &Run, request: &RequestState) -> Caveat {
     let responder = response.and_then(|id| run.trace().message(id.0)?.key.from.node());
     if let Some(node) = responder {
         return Caveat::NodeGaveUp(node);
+    }
+    if run.unreached_node(request).is_some() {
+        return Caveat::Undelivered;
     }
     let tally = run.tally_for(request.id).map(|view| view.tally);
     let deposed = tally.filter(|tally| run.successor_of(tally).is_some());

@@ -119,6 +119,9 @@ fn shorten(progress: &Progress, request: LocalizedMsg) -> Option<LocalizedMsg> {
             )
         }
         (Some(Obstacle::Unconfirmed(_)), _) => msg!("status.unconfirmed", request = request),
+        (Some(Obstacle::Undelivered(node)), _) => {
+            msg!("status.undelivered", request = request, node = *node)
+        }
         (_, Progress::Discarded { .. }) => msg!("status.discarded.body", request = request),
         (Some(Obstacle::Rejected(_)), _) => msg!("status.blocked.body", request = request),
         (Some(Obstacle::NoLeader) | None, _) => return None,

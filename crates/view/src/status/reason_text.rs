@@ -132,6 +132,7 @@ pub(super) fn describe_obstacle(
             describe_shortage(*shortage, request, shortage_reason(*shortage), tense)
         }
         Obstacle::Unconfirmed(_) => msg!("status.unconfirmed", request = request),
+        Obstacle::Undelivered(node) => msg!("status.undelivered", request = request, node = *node),
         Obstacle::NoLeader => {
             msg!(
                 "status.blocked.no_leader",

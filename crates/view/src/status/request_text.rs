@@ -280,7 +280,7 @@ fn explain_silence(caveat: Option<Caveat>, client: ClientId) -> Option<Localized
             deposed: Some(node),
         } => Some(msg!("status.deposed", node = node, client = client)),
         Caveat::NodeGaveUp(node) => Some(msg!("status.node_gave_up", node = node, client = client)),
-        Caveat::TimedOut { deposed: None } | Caveat::Stale(_) => None,
+        Caveat::TimedOut { deposed: None } | Caveat::Undelivered | Caveat::Stale(_) => None,
     }
 }
 

@@ -368,3 +368,18 @@ fn learning_of_a_logged_read_is_no_catching_up() {
     let rows = folded_diagram(&run);
     assert!(!rows.iter().any(|row| row.contains("catch")), "{rows:?}");
 }
+
+#[test]
+fn request_to_a_crashed_node_is_not_blamed_on_the_quorum() {
+    for command in [READ, assign(2)] {
+        let mut run = cluster(("raft", &[]), 3);
+        act(&mut run, Action::Kill(NodeId(0)));
+        act(&mut run, Action::Kill(NodeId(1)));
+        request_at(&mut run, A, 0, command);
+        for millis in [200, 5_000] {
+            wait(&mut run, millis);
+            let line = &lines(&run)[0];
+            assert!(line.contains("sent to node 1, but never arrived"), "{line}");
+        }
+    }
+}

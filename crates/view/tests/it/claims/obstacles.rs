@@ -42,6 +42,15 @@ pub fn check_obstacle(
             let past = rewound_to_answer(run, id);
             check_shortage(past.as_ref().unwrap_or(run), *shortage)?;
         }
+        Obstacle::Undelivered(_) => {
+            let is_stored = run
+                .fate(id)
+                .is_some_and(|write| !write.peak_holders.is_empty());
+            ensure!(
+                run.tally_for(id).is_none() && !is_stored,
+                "a node has handled it"
+            );
+        }
         Obstacle::NoLeader => {
             let running = nodes_with_status(run, NodeStatus::Up);
             let leads = |node: NodeId| {
