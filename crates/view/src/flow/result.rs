@@ -220,6 +220,16 @@ impl ChartBuilder<'_> {
                 &|command| msg!("flow.result.unwritten", command = command),
                 msg!("flow.result.few_replies.short"),
             ),
+            // A register rolls nothing back.
+            Verdict::Discarded
+                if let Subject::Store { .. } = tally.subject
+                    && let Some(other) = fate.and_then(|write| write.replaced_by) =>
+            {
+                about(
+                    &|command| msg!("flow.result.outranked", command = command, other = other),
+                    msg!("flow.result.outranked.short"),
+                )
+            }
             Verdict::NoQuorum => self.no_quorum(tally),
             // Where every node counts, the others have voted for other values and refused nothing.
             Verdict::Rejected if self.flow.counting == Counting::EveryNode => self.no_quorum(tally),

@@ -383,3 +383,21 @@ fn request_to_a_crashed_node_is_not_blamed_on_the_quorum() {
         }
     }
 }
+
+#[test]
+fn register_write_with_a_lower_version_is_not_said_to_be_rolled_back() {
+    let mut run = cluster(("register", &[("read", "2"), ("write", "3")]), 5);
+    act(&mut run, Action::Partition(NodeSet::all(2)));
+    for (client, node, value) in [(B, 4, 2), (A, 0, 3)] {
+        request_at(&mut run, client, node, assign(value));
+        wait(&mut run, 5_000);
+    }
+    act(&mut run, Action::HealAll);
+    request_at(&mut run, B, 0, READ);
+    wait(&mut run, 5_000);
+    let chip = cluster_view(&run).first_chip(0).expect("there is a chip");
+    assert_eq!(
+        render(&chip.text[0], Lang::En),
+        "Earlier: x = 2 has a higher version than x = 3"
+    );
+}
