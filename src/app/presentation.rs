@@ -92,7 +92,7 @@ impl App {
     /// names the protocol and, in a prepared run, counts the steps.
     pub(super) fn presentation_corner(&self) -> Html {
         let (session, active) = (&self.session, self.session.active_run());
-        if session.is_idle_sandbox() && active.constraints.is_live_demo.is_none() {
+        if self.presents_sandbox() {
             return html! { <div class="presentation-corner">{ self.cluster_controls() }</div> };
         }
         let counter = html! {
@@ -110,6 +110,22 @@ impl App {
                 { self.slot(Slot::StepCounter, counter) }
             </div>
         }
+    }
+
+    /// Returns `true` if the corner has the cluster's controls.
+    fn presents_sandbox(&self) -> bool {
+        let (session, active) = (&self.session, self.session.active_run());
+        session.view() == View::Present
+            && session.is_idle_sandbox()
+            && active.constraints.is_live_demo.is_none()
+    }
+
+    /// Returns the protocol and the cluster size, for a notice that replaces their controls.
+    pub(super) fn presented_cluster(&self) -> Option<String> {
+        let panels = &self.session.active_run().panels;
+        let (context, nodes) = (self.context(), panels.cluster.nodes.len());
+        self.presents_sandbox()
+            .then(|| format!("{} · N = {nodes}", context.t(panels.protocol.name)))
     }
 
     /// Renders the way back from a what-if run.

@@ -25,7 +25,7 @@ impl App {
             <section class={classes!("status-bar", is_side_by_side.then_some("side-by-side"))} aria-label={t(session.lang(), key!("status.label"))}>
                 { self.slot(Slot::Status, caption.unwrap_or_else(|| self.status_lines())) }
                 if let Some(hold) = session.active_run().hold().filter(|_| !is_side_by_side) {
-                    <HoldNotice {hold} />
+                    <HoldNotice {hold} cluster={self.presented_cluster()} />
                 }
                 if is_presenting {
                     { self.presentation_corner() }

@@ -12,6 +12,8 @@ use crate::context::{Button, use_app_context};
 #[derive(Properties, PartialEq)]
 pub(crate) struct HoldNoticeProps {
     pub hold: Hold,
+    /// The protocol and the cluster size, if the notice hides their controls.
+    pub cluster: Option<String>,
 }
 
 #[component]
@@ -34,6 +36,9 @@ pub(crate) fn HoldNotice(props: &HoldNoticeProps) -> Html {
     };
     html! {
         <div class="hold-notice" data-testid="hold">
+            if let Some(cluster) = &props.cluster {
+                <span class="held-cluster">{ cluster.clone() }</span>
+            }
             <span role="alert">{ render(&text, context.lang) }</span>
             <Button {id} intent={Intent::Play(true)}>{ context.t(label) }</Button>
         </div>
