@@ -105,7 +105,7 @@ pub async fn expect_link_faults(count: u32) {
     find(&format!("stage[data-faults='{count}']")).await;
 }
 
-/// Waits for the status line to be of a kind such as `committed`, `blocked` or `broken`.
+/// Waits for the status line to be of a kind such as `committed`, `blocked` or `violated`.
 pub async fn expect_verdict(kind: &str) {
     find(&format!("status-line[data-kind={kind}]")).await;
 }
