@@ -166,7 +166,14 @@ impl Session {
                     Modal::Branches(dialog) => dialog,
                     _ => &mut BranchDialogState::default(),
                 };
-                return dialog.edit(edit, &mut active.run, &mut active.comparison);
+                let current = active.run.current_branch_id();
+                let leaves_branch = matches!(edit, BranchIntent::Remove(id) if id == current);
+                dialog.edit(edit, &mut active.run, &mut active.comparison)?;
+                if leaves_branch {
+                    active.reset_hold();
+                    active.playing = false;
+                }
+                false
             }
         };
         if close && player.modal.branches().is_some() {
