@@ -173,7 +173,7 @@ fn textbook_terms_find_the_entries_that_demonstrate_them() {
         ("shrink", &["lesson-changing-quorums"]),
         ("缩小", &["lesson-changing-quorums"]),
         ("dynamic quorum", &["lesson-changing-quorums"]),
-        ("动态", &["lesson-changing-quorums"]),
+        ("动态调整", &["lesson-changing-quorums"]),
         ("提交节点", &["row-commit-regardless"]),
         ("CAP theorem", &["lesson-partitions"]),
         ("CAP 定理", &["lesson-partitions"]),
