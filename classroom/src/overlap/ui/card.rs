@@ -20,7 +20,6 @@ pub(crate) fn card(
     picker: &QuorumPicker,
     run_rules: &[QuorumIntersection],
     card_text: &CardText,
-
     context: &AppContext,
 ) -> Html {
     let lang = context.lang;
