@@ -110,7 +110,7 @@ impl Controller<'_> {
     }
 
     /// Presents the built-in lecture, optionally shortened to this many minutes.
-    pub(crate) fn start_built_in_lecture(&mut self, minutes: Option<u32>) {
+    fn start_built_in_lecture(&mut self, minutes: Option<u32>) {
         self.switch_view(View::Present);
         let lecture = capture::built_in(minutes);
         let names = &mut self.classroom.content_names;
