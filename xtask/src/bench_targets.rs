@@ -118,7 +118,8 @@ pub const PAGE_BASELINE: &[Metric] = &[
     metric("interactive_ratio_link_phone", "Time to interactive, slow phone, link, relative to the baseline", BASELINE_RATIO),
     metric("baseline_frame_ms_5", "Main-thread time per frame, 5 nodes, baseline, ms", None),
     metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", FRAME_RATIO),
-    metric("flow_frame_ratio_5", "Main-thread time per frame in Flow, 5 nodes, relative to the baseline's ring", FRAME_RATIO),
+    metric("flow_baseline_frame_ms_5", "Main-thread time per frame in Flow, 5 nodes, baseline, ms", None),
+    metric("flow_frame_ratio_5", "Main-thread time per frame in Flow, 5 nodes, relative to the baseline", FRAME_RATIO),
 ];
 
 const CLASS_SECONDS: Option<Target> = Some(AtMost(600.0));

@@ -70,23 +70,28 @@ const sampleCluster = (browser, baseURL, scenario) =>
   });
 
 export async function measureFrames(browser, baseURL, baselineURL) {
-  const cases = Object.keys(LAYOUTS).flatMap((layout) => CLUSTER_SIZES.map((nodes) => ({ layout, nodes, samples: [] })));
-  const [baseline, sharded] = [[], []];
+  const cases = Object.keys(LAYOUTS).flatMap((layout) => CLUSTER_SIZES.map((nodes) => ({ layout, nodes, samples: [], baseline: [] })));
+  const sharded = [];
   // Alternate between the builds under comparison, so that changes in machine load affect them
   // equally.
   for (let round = 0; round < SAMPLE_COUNT; round++) {
-    if (baselineURL) baseline.push(await sampleCluster(browser, baselineURL, busyCluster(5, "ring")));
-    for (const { layout, nodes, samples } of cases) samples.push(await sampleCluster(browser, baseURL, busyCluster(nodes, layout)));
+    for (const { layout, nodes, samples, baseline } of cases) {
+      const scenario = busyCluster(nodes, layout);
+      if (baselineURL && nodes === 5) baseline.push(await sampleCluster(browser, baselineURL, scenario));
+      samples.push(await sampleCluster(browser, baseURL, scenario));
+    }
     sharded.push(await sampleCluster(browser, baseURL, SHARDED_CLUSTER));
   }
   const frameMs = (samples) => median(samples.map((sample) => sample.frameMs));
-  if (baselineURL) report("baseline_frame_ms_5", frameMs(baseline));
   report("sharded_frame_ms", frameMs(sharded));
   report("sharded_fps", median(sharded.map(({ fps }) => fps)));
-  for (const { layout, nodes, samples } of cases) {
+  for (const { layout, nodes, samples, baseline } of cases) {
     const prefix = LAYOUTS[layout];
     report(`${prefix}frame_ms_${nodes}`, frameMs(samples));
     report(`${prefix}fps_${nodes}`, median(samples.map(({ fps }) => fps)));
-    if (baselineURL && nodes === 5) report(`${prefix}frame_ratio_5`, frameMs(samples) / frameMs(baseline));
+    if (baseline.length > 0) {
+      report(`${prefix}baseline_frame_ms_${nodes}`, frameMs(baseline));
+      report(`${prefix}frame_ratio_${nodes}`, frameMs(samples) / frameMs(baseline));
+    }
   }
 }
