@@ -73,7 +73,7 @@ const VIEW_SCENES = {
   library: async (page, capture) => {
     await openApp(page);
     await press(page, "/");
-    await page.getByTestId("lecture").waitFor();
+    await page.getByTestId("library-search").waitFor();
     await capture();
   },
   present: async (page, capture) => {
