@@ -1,7 +1,7 @@
 // The core demo in WebKit, the engine of every browser on an iPhone.
 
 import { writeFile } from "node:fs/promises";
-import { expect } from "../support/app.mjs";
+import { EXPLORE, expect } from "../support/app.mjs";
 import { SOAK, test } from "../support/fixtures.mjs";
 import { withWebKit } from "../support/webkit.mjs";
 
@@ -22,9 +22,8 @@ async function playDemo(page, url, screenshotPath) {
   const click = (testId) => page.click(byTestId(testId));
   const expectText = (testId, text) => expect.poll(() => page.evaluate(readText, byTestId(testId))).toContain(text);
 
-  await page.goto(url);
+  await page.goto(url + EXPLORE);
   await page.evaluate(collectErrors);
-  await page.click(`${byTestId("run")}:not(.skeleton) ${byTestId("explore")}`);
   for (const node of [6, 7]) {
     await page.click(`${byTestId("cluster-nodes")} ~ button`);
     await expectText(`node-${node}`, `${node}`);
