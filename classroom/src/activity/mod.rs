@@ -12,7 +12,7 @@ use quorate_session::{ActiveRun, View};
 use crate::doors::state::OpenPage;
 use crate::editor::state::ProgramEditor;
 use crate::extension::Controller;
-use crate::figure::state::{Figure, Origin};
+use crate::figure::state::Figure;
 use crate::homework::state::task::TaskAttempt;
 use crate::lesson::state::challenge::ChallengeAttempt;
 use crate::lesson::state::position::CoursePosition;
@@ -25,7 +25,7 @@ pub struct RunState {
     pub position: CoursePosition,
     pub activity: Activity,
     /// The figure that the run was started from.
-    pub origin: Option<Origin>,
+    pub origin: Option<Figure>,
     /// The row of an article or the card of a system from which the run was opened.
     pub opened_from: Option<OpenPage>,
     pub editor: ProgramEditor,
@@ -72,7 +72,7 @@ pub struct Scene<'a> {
     pub active: &'a ActiveRun,
     pub position: &'a CoursePosition,
     pub activity: &'a Activity,
-    pub origin: Option<&'a Origin>,
+    pub origin: Option<&'a Figure>,
     pub editor: &'a ProgramEditor,
     pub intersection: Option<&'a IntersectionOverlay>,
 }

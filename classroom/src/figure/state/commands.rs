@@ -10,7 +10,7 @@ use quorate_view::cluster_sizes::NODES_PARAM;
 use super::{figure_layout, has_started};
 use crate::activity::Activity;
 use crate::extension::Controller;
-use crate::figure::state::{Figure, FigureIntent, Origin};
+use crate::figure::state::{Figure, FigureIntent};
 use crate::figure::{Cell, Evidence, Exercise, Grid, GridKind, Guess, InputError};
 use crate::practice::state::results;
 
@@ -27,7 +27,7 @@ impl Controller<'_> {
             FigureIntent::Open(question) => _ = self.update_figure(|figure| figure.open(question)),
             FigureIntent::Play(evidence) => self.play_evidence(&evidence),
             FigureIntent::Back => {
-                if let Some(Origin { mut figure }) = self.classroom.run.origin.clone() {
+                if let Some(mut figure) = self.classroom.run.origin.clone() {
                     figure.cursor = None;
                     self.open_figure(figure);
                 }
@@ -74,7 +74,7 @@ impl Controller<'_> {
         let figure = self.classroom.figure();
         if let Some(figure) = figure.filter(|_| is_unwanted || self.scene().is_in_use()) {
             let figure = figure.clone();
-            self.classroom.run.origin = Some(Origin { figure });
+            self.classroom.run.origin = Some(figure);
             self.end_activity();
         }
     }
@@ -161,7 +161,7 @@ impl Controller<'_> {
         };
         file.layout = (figure.grid().kind() == GridKind::Logs).then_some(LayoutName::Logs);
         let mut state = self.new_state(Activity::Sandbox);
-        state.origin = Some(Origin { figure });
+        state.origin = Some(figure);
         self.open_tour(file, state);
         // A presenter moves from one caption to the next.
         if self.player.view() == View::Present {

@@ -1,6 +1,6 @@
 //! A *figure*: a grid of logs or acceptors that the user edits and asks about before its run starts.
 //!
-//! The figure ends as soon as its run is used, and becomes the [`Origin`] of an ordinary sandbox. An
+//! The figure ends as soon as its run is used, and becomes the origin of an ordinary sandbox. An
 //! *exercise* is a figure whose answers stay hidden until the user has guessed one of them. See
 //! [`crate::figure`] for the answers themselves.
 
@@ -75,20 +75,6 @@ pub enum Mode {
     Answered(Option<Guess>),
 }
 
-/// The figure that a run was started from.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Origin {
-    pub figure: Figure,
-}
-
-impl Origin {
-    /// Returns a warning if the run starts from a state that cannot occur.
-    pub fn warning(&self) -> Option<LocalizedMsg> {
-        let flaw = self.figure.exercise.solution.flaw.as_ref();
-        flaw.map(|_| msg!("figure.impossible_run"))
-    }
-}
-
 impl Figure {
     pub(crate) fn new(grid: Grid) -> Figure {
         let question = match grid.kind() {
@@ -99,6 +85,12 @@ impl Figure {
         let mut figure = Figure::with_mode(Exercise { solution, question }, Mode::Editing);
         figure.open_answerable_question();
         figure
+    }
+
+    /// Returns a warning for a run that starts from this figure, if its state cannot occur.
+    pub fn run_warning(&self) -> Option<LocalizedMsg> {
+        let flaw = self.exercise.solution.flaw.as_ref();
+        flaw.map(|_| msg!("figure.impossible_run"))
     }
 
     /// Starts an exercise that counts towards the user's progress.

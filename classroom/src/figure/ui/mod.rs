@@ -79,14 +79,14 @@ pub(crate) fn origin_bar(app: &App) -> Option<Html> {
         .scene()
         .origin
         .filter(|_| session.embedded().is_none())?;
-    let label = match origin.figure.grid().kind() {
+    let label = match origin.grid().kind() {
         GridKind::Logs => key!("figure.back_to_logs"),
         GridKind::Acceptors => key!("figure.back_to_acceptors"),
     };
     Some(html! {
         <p class="figure-origin">
             <Button id="figure-back" class="small" intent={Intent::from(FigureIntent::Back)}>{ context.t(label) }</Button>
-            if let Some(warning) = origin.warning() {
+            if let Some(warning) = origin.run_warning() {
                 <span class="figure-error" data-testid="figure-warning">{ render(&warning, context.lang) }</span>
             }
         </p>

@@ -105,7 +105,7 @@ fn impossible_logs_run_with_a_warning_but_contradictory_acceptors_do_not_run() {
     assert_eq!(figure(&user).exercise.question, Question::Possible);
     user.dispatch(Intent::Play(true));
     let active = user.session.active_run();
-    assert!(active.playing && user.session.scene().origin.unwrap().warning().is_some());
+    assert!(active.playing && user.session.scene().origin.unwrap().run_warning().is_some());
     assert_eq!(user.session.scene().editable_logs(), Some(logs("1,2,3")));
 
     let mut user = open_figure("paxos-acceptors");
