@@ -101,7 +101,10 @@ pub fn export(run: &Run, format: ExportFormat, options: RenderOptions) -> String
             mermaid::sequence_diagram(&sequence(run, span.from, span.to, detail), lang)
         }
         ExportFormat::Flowchart => {
-            let cluster = diagnosed_cluster_view(run, Some(&diagnose(run)));
+            let mut cluster = diagnosed_cluster_view(run, Some(&diagnose(run)));
+            if options.pending_quiz_at.is_some() {
+                cluster.spotlight.conceal_conditions();
+            }
             let chart = flowchart::flowchart(&cluster, ChartFocus::default(), lang);
             chart.unwrap_or_else(|| mermaid::phase_flowchart(run, lang))
         }

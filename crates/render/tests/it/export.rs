@@ -272,3 +272,25 @@ fn flowchart_of_a_protocol_without_tallies_has_its_phases() {
     let phase_count = run.protocol_info().phases.len();
     assert_eq!(text.matches("-->").count(), phase_count - 1);
 }
+
+#[test]
+fn no_export_of_the_stage_answers_a_pending_question() {
+    let mut run = run_until(&default_scenario(), 5_000);
+    for node in 1..cluster_view(&run).nodes.len() as u8 {
+        run.act(Action::Kill(NodeId(node))).unwrap();
+    }
+    for format in [ExportFormat::Flowchart, ExportFormat::Stage] {
+        for pending_quiz_at in [None, Some(run.position().at)] {
+            let options = RenderOptions {
+                pending_quiz_at,
+                ..default_options(&run)
+            };
+            let text = export(&run, format, options).to_lowercase();
+            assert_eq!(
+                text.contains("no majority"),
+                pending_quiz_at.is_none(),
+                "{text}"
+            );
+        }
+    }
+}
