@@ -17,7 +17,7 @@ impl Player {
         if self.playback.advance_slide(frame_ms) {
             return true;
         }
-        if self.active_run.playing && self.active_run.may_hold() {
+        if self.active_run.playing {
             if self.waits_for_user() {
                 self.active_run.update_hold(self.clock);
             } else {

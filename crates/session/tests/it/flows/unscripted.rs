@@ -7,7 +7,7 @@ use quorate_run::probe::{Remedy, Repair};
 use quorate_run::{Fate, Run};
 use quorate_session::input::commands::heal_all;
 use quorate_session::playback::speed::Speed;
-use quorate_session::{ActiveRun, Intent, PendingTool, Selection, Session};
+use quorate_session::{ActiveRun, BranchIntent, Intent, PendingTool, Selection, Session, Tool};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::tier;
@@ -356,4 +356,41 @@ fn register_waits_for_the_lecturer() {
 #[test]
 fn no_election_comes_between_the_steps_of_a_rescue() {
     Lecturer::open(Sandbox::Protocol("paxos"), 103, 1_000.0).improvise();
+}
+
+fn hold_a_write() -> Lecturer {
+    let mut lecturer = Lecturer::open(Sandbox::Vote("leaderless"), 0, 1_000.0);
+    for node in 2..5 {
+        lecturer.act(Action::Kill(NodeId(node)));
+    }
+    lecturer.user.dispatch(Intent::Write(ClientId(0)));
+    lecturer.settle();
+    lecturer
+}
+
+#[test]
+fn write_is_held_again_after_a_comparison() {
+    let mut lecturer = hold_a_write();
+    for _ in ["open", "close"] {
+        lecturer.user.dispatch(Intent::OpenTool(Tool::Compare));
+        lecturer.user.dispatch(Intent::Play(true));
+        lecturer.user.wait_ms(100.0);
+    }
+    lecturer.settle();
+    assert!(lecturer.time_left().is_some(), "{}", lecturer.context());
+}
+
+#[test]
+fn hold_ends_with_its_branch() {
+    let mut lecturer = hold_a_write();
+    while lecturer.run().requests().next().is_some() {
+        lecturer.user.dispatch(Intent::StepBack);
+    }
+    lecturer.user.dispatch(Intent::Write(ClientId(0)));
+    lecturer.user.dispatch(Intent::Play(true));
+    lecturer.settle();
+    assert!(lecturer.time_left().is_some());
+    let removal = BranchIntent::Remove(lecturer.run().current_branch_id());
+    lecturer.user.dispatch(Intent::Branches(removal));
+    assert_eq!(lecturer.active().hold(), None);
 }
