@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Command, Key};
+use quorate_core::op::Key;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::{Protocol as _, SlotContent};
@@ -14,11 +14,7 @@ use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
 use quorate_view::flow::{Chart, ChartFocus, Passage, StepState, Tone, Vote, Wordings};
 use quorate_view::{Side, cluster_view};
 
-use crate::write_status;
-
-fn wait(run: &mut Run, ms: u64) {
-    run.advance_to(run.position().at.saturating_add(millis(ms)));
-}
+use crate::write_status::{self, act, request_at, wait, write_command};
 
 /// Returns an idle run that has had time to elect a leader.
 fn settled_run(protocol: &str, params: &[(&str, &str)]) -> Run {
@@ -38,20 +34,11 @@ fn leaderless_vote() -> Run {
     settled_run("vote", &[("mode", "leaderless"), ("nodes", "5")])
 }
 
-fn act(run: &mut Run, action: Action) {
-    run.act(action).expect("the action applies");
-}
-
 fn write(run: &mut Run, client: u8, node: NodeId, value: u32) {
-    let request = Action::RequestOnce {
-        client: ClientId(client),
-        node: Some(node),
-        command: Command::Write { key: Key(0), value },
-    };
-    act(run, request);
+    request_at(run, ClientId(client), node.0, write_command(value));
 }
 
-fn chart_of(run: &Run, side: usize) -> Chart {
+pub fn chart_of(run: &Run, side: usize) -> Chart {
     let chart = cluster_view(run).chart(side, ChartFocus::default());
     chart.expect("the protocol has a flowchart")
 }

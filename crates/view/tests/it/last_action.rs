@@ -1,16 +1,19 @@
 //! Tests of what the chart and the status answer to a fault, a repair or a request after them.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_view::cluster_view;
-use quorate_view::flow::{ChartFocus, StepState, Tone};
+use quorate_view::flow::{StepState, Tone};
 use quorate_view::sequence::{Detail, SequenceLog, SequenceRow, sequence};
 use quorate_view::status::{Remark, StatusKind, diagnosed_status};
 
-use crate::write_status::{A, B, Setup, act, cluster, cut_off_leader, lines, wait, write};
+use crate::flow::chart_of;
+use crate::write_status::{
+    A, B, Setup, act, cluster, cut_off_leader, lines, request_at, wait, write, write_command,
+};
 
 const VOTE: Setup = ("vote", &[("mode", "leaderless")]);
 const PEERS: Setup = ("vote", &[("mode", "peer")]);
@@ -18,28 +21,11 @@ const READ: Command = Command::Read { key: Key(0) };
 
 #[track_caller]
 fn assert_result(run: &Run, side: usize, text: &str, tone: Tone) {
-    let chart = cluster_view(run).chart(side, ChartFocus::default());
-    let result = chart.expect("the side has a chart").result;
+    let result = chart_of(run, side).result;
     assert_eq!(
         (render(&result.text[0], Lang::En).as_str(), result.tone),
         (text, tone)
     );
-}
-
-fn request_at(run: &mut Run, client: ClientId, node: u8, command: Command) {
-    let node = Some(NodeId(node));
-    act(
-        run,
-        Action::RequestOnce {
-            client,
-            node,
-            command,
-        },
-    );
-}
-
-fn assign(value: u32) -> Command {
-    Command::Write { key: Key(0), value }
 }
 
 /// Returns the rows of the summary, with its stories folded.
@@ -102,11 +88,7 @@ fn each_crash_and_restart_shows_the_cluster_as_it_is() {
         act(&mut run, Action::Restart(NodeId(node)));
         wait(&mut run, 5_000);
         assert_result(&run, 0, text, tone);
-        let chart = cluster_view(&run).chart(0, ChartFocus::default());
-        assert_eq!(
-            chart.and_then(|mut chart| chart.steps.pop()),
-            Some(StepState::Active)
-        );
+        assert_eq!(chart_of(&run, 0).steps.pop(), Some(StepState::Active));
     }
 }
 
@@ -142,7 +124,7 @@ fn votes_that_a_crashed_coordinator_has_not_counted_decide_nothing() {
         ),
     ] {
         let mut run = cluster(setup, 6);
-        request_at(&mut run, A, 0, assign(2));
+        request_at(&mut run, A, 0, write_command(2));
         while cluster_view(&run).nodes[0].tally.is_none() {
             run.step_forward();
         }
@@ -169,8 +151,8 @@ fn two_quorums_for_one_slot_are_a_conflict_that_no_fault_displaces() {
         ),
         5,
     );
-    request_at(&mut run, A, 0, assign(2));
-    request_at(&mut run, B, 4, assign(3));
+    request_at(&mut run, A, 0, write_command(2));
+    request_at(&mut run, B, 4, write_command(3));
     act(&mut run, Action::Partition(NodeSet::all(2)));
     wait(&mut run, 500);
     for action in [Action::HealAll, Action::Kill(NodeId(2))] {
@@ -203,9 +185,9 @@ fn peer_that_loses_a_slot_retries_its_own_write() {
     let mut retries = 0;
     for pause_ms in [0, 5, 10, 20, 30] {
         let mut run = cluster(PEERS, 5);
-        request_at(&mut run, A, 0, assign(2));
+        request_at(&mut run, A, 0, write_command(2));
         wait(&mut run, pause_ms);
-        request_at(&mut run, B, 4, assign(3));
+        request_at(&mut run, B, 4, write_command(3));
         wait(&mut run, 2_000);
         for note in diagram(&run)
             .iter()
@@ -224,7 +206,7 @@ fn peer_that_loses_a_slot_retries_its_own_write() {
 #[test]
 fn reply_that_arrives_after_its_sender_crashed_says_so() {
     let mut run = cluster(VOTE, 5);
-    request_at(&mut run, A, 0, assign(2));
+    request_at(&mut run, A, 0, write_command(2));
     while run.local_value(NodeId(0), Key(0)) != Some(2) {
         run.step_forward();
     }
@@ -242,8 +224,8 @@ fn reply_that_arrives_after_its_sender_crashed_says_so() {
 fn interleaved_counts_of_peers_give_each_write_one_commit_bar() {
     let mut run = cluster(PEERS, 5);
     act(&mut run, Action::Isolate(NodeId(0)));
-    request_at(&mut run, A, 0, assign(2));
-    request_at(&mut run, B, 0, assign(3));
+    request_at(&mut run, A, 0, write_command(2));
+    request_at(&mut run, B, 0, write_command(3));
     wait(&mut run, 500);
     act(&mut run, Action::HealAll);
     wait(&mut run, 2_000);
@@ -265,7 +247,7 @@ fn value_that_a_quorum_has_accepted_is_not_said_to_lack_one() {
     let mut run = cluster(("paxos", &[("mode", "multi")]), 3);
     let leader = run.newest_leader().expect("there is a leader");
     act(&mut run, Action::Kill(NodeId((leader.0 + 1) % 3)));
-    request_at(&mut run, A, leader.0, assign(2));
+    request_at(&mut run, A, leader.0, write_command(2));
     while cluster_view(&run).nodes[leader.index()].tally.is_none() {
         run.step_forward();
     }
@@ -288,7 +270,7 @@ fn commit_that_a_restarted_node_has_forgotten_is_said_to_stand() {
     act(&mut run, Action::Restart(NodeId(0)));
     assert_eq!(
         diagnosed_status(&run).remarks,
-        [Remark::StillCommitted(assign(1))]
+        [Remark::StillCommitted(write_command(1))]
     );
 }
 
@@ -316,7 +298,7 @@ fn diagram_marks_a_stale_read() {
 fn register_after_stale_read() -> Run {
     let mut run = cluster(("register", &[("read", "2"), ("write", "2")]), 5);
     act(&mut run, Action::Partition(NodeSet::all(2)));
-    for (client, node, command) in [(A, 0, assign(2)), (B, 4, READ)] {
+    for (client, node, command) in [(A, 0, write_command(2)), (B, 4, READ)] {
         request_at(&mut run, client, node, command);
         wait(&mut run, 2_000);
     }
@@ -335,7 +317,7 @@ fn partitioned_raft() -> (Run, NodeId) {
 fn election_is_drawn_below_the_rejections_that_preceded_it() {
     for partition_ms in (3_000..9_000).step_by(50) {
         let (mut run, leader) = partitioned_raft();
-        request_at(&mut run, B, leader.0, assign(2));
+        request_at(&mut run, B, leader.0, write_command(2));
         wait(&mut run, partition_ms);
         act(&mut run, Action::HealAll);
         wait(&mut run, 5_000);
@@ -371,7 +353,7 @@ fn learning_of_a_logged_read_is_no_catching_up() {
 
 #[test]
 fn request_to_a_crashed_node_is_not_blamed_on_the_quorum() {
-    for command in [READ, assign(2)] {
+    for command in [READ, write_command(2)] {
         let mut run = cluster(("raft", &[]), 3);
         act(&mut run, Action::Kill(NodeId(0)));
         act(&mut run, Action::Kill(NodeId(1)));
@@ -389,7 +371,7 @@ fn register_write_with_a_lower_version_is_not_said_to_be_rolled_back() {
     let mut run = cluster(("register", &[("read", "2"), ("write", "3")]), 5);
     act(&mut run, Action::Partition(NodeSet::all(2)));
     for (client, node, value) in [(B, 4, 2), (A, 0, 3)] {
-        request_at(&mut run, client, node, assign(value));
+        request_at(&mut run, client, node, write_command(value));
         wait(&mut run, 5_000);
     }
     act(&mut run, Action::HealAll);

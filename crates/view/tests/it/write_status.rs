@@ -56,8 +56,19 @@ pub fn act(run: &mut Run, action: Action) {
     run.act(action).expect("the action is valid");
 }
 
+pub fn write_command(value: u32) -> Command {
+    Command::Write { key: Key(0), value }
+}
+
 pub fn write(run: &mut Run, client: ClientId, value: u32) {
-    let (node, command) = (None, Command::Write { key: Key(0), value });
+    request(run, client, None, write_command(value));
+}
+
+pub fn request_at(run: &mut Run, client: ClientId, node: u8, command: Command) {
+    request(run, client, Some(NodeId(node)), command);
+}
+
+fn request(run: &mut Run, client: ClientId, node: Option<NodeId>, command: Command) {
     act(
         run,
         Action::RequestOnce {
