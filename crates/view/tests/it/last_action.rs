@@ -5,10 +5,10 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_run::Run;
 use quorate_sim::action::Action;
-use quorate_view::cluster_view;
 use quorate_view::flow::{StepState, Tone};
 use quorate_view::sequence::{Detail, SequenceLog, SequenceRow, sequence};
 use quorate_view::status::{Remark, StatusKind, diagnosed_status};
+use quorate_view::{UnappliedWrite, cluster_view};
 
 use crate::flow::chart_of;
 use crate::write_status::{
@@ -132,6 +132,8 @@ fn votes_that_a_crashed_coordinator_has_not_counted_decide_nothing() {
         wait(&mut run, 1_000);
         assert_result(&run, 0, result, tone);
         assert!(lines(&run)[0].contains(line), "{:?}", lines(&run));
+        let struck_out = (setup == VOTE).then_some(UnappliedWrite::Lost(write_command(2)));
+        assert_eq!(cluster_view(&run).nodes[1].labels.write, struck_out);
         // The client is still waiting, but the next fault has nothing to do with that.
         act(&mut run, Action::Kill(NodeId(5)));
         assert_result(&run, 0, "4 of 6 up: still a majority", Tone::Neutral);
