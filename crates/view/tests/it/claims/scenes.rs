@@ -6,7 +6,7 @@ use quorate_core::ids::{ClientId, Endpoint, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::{Fate, Run};
+use quorate_run::{Fate, RequestState, Run};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::flow::{Chart, ChartFocus, Tone, Vote};
@@ -86,7 +86,11 @@ fn write_without_a_majority_is_never_called_committed() {
         let run = &random.run;
         let latest = run.requests().next_back().filter(|it| it.command == write);
         let is_mined = run.protocol().capabilities().confirmation_depth.is_some();
-        if is_mined || latest.is_none_or(|it| it.write_fate() == Some(Fate::Committed)) {
+        let has_committed_since = |latest: RequestState| {
+            let mut writes = run.requests().filter_map(|request| request.fate);
+            writes.any(|it| it.fate == Fate::Committed && it.since_step > latest.invoke_step)
+        };
+        if is_mined || latest.is_none_or(has_committed_since) {
             return Ok(false);
         }
         let status = diagnosed_status(run);
