@@ -201,6 +201,8 @@ impl MessageGroup {
     fn text(&self) -> LocalizedMsg {
         let label = self.label.clone();
         match (&self.votes, self.retries.rounds) {
+            // A count of all replies would look like the support for this row's value.
+            (Some(votes), _) if matches!(votes.tally.subject, Subject::Query { .. }) => label,
             (Some(votes), _) => msg!("sequence.with_votes", label = label, votes = votes.text()),
             (None, count) if count == 0 || self.is_reply => label,
             (None, count) if self.retries.follow_commit => {
@@ -224,7 +226,7 @@ impl CountedVotes {
         // The collector's own answer to a query may differ from the one in the label.
         let is_query = matches!(
             self.tally.subject,
-            Subject::Query { .. } | Subject::Promises { .. } | Subject::Replies { .. }
+            Subject::Promises { .. } | Subject::Replies { .. }
         );
         if !is_query
             && voters.len() > 1

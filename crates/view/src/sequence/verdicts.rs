@@ -54,6 +54,10 @@ impl StoryBuilder {
             if let Some(command @ Command::Noop) = tally.subject.command() {
                 text = about(msg!("value.command", command = command), text);
             }
+            if matches!(tally.subject, Subject::Query { .. }) && tally.yes.contains(tally.collector)
+            {
+                text = about(msg!("sequence.own_reply", node = tally.collector), text);
+            }
             let note = Note::new(NoteKind::Quorum, participants(tally), text);
             let topic = self.topic_of(tally).or(cause.topic);
             self.add_verdict(context, topic, cause, tally.collector, note);

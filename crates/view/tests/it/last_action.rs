@@ -385,3 +385,12 @@ fn register_write_with_a_lower_version_is_not_said_to_be_rolled_back() {
         "Earlier: x = 2 has a higher version than x = 3"
     );
 }
+
+#[test]
+fn replies_to_a_query_are_not_counted_as_votes_for_their_value() {
+    let rows = diagram(&cluster(("register", &[]), 5));
+    for row in ["Value: none", "3 of 5: quorum reached (with node 1 itself)"] {
+        assert!(rows.contains(&row.to_owned()), "{rows:?}");
+    }
+    assert!(!rows.iter().any(|row| row.starts_with("Value: none (")));
+}
