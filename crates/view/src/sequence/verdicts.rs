@@ -13,7 +13,7 @@ use quorate_protocol_api::view_model::Counting;
 use quorate_run::record::{MarkerEvent, Operation, TraceMarker};
 use quorate_sim::observer::SimEvent;
 
-use super::builder::{Cause, StoryBuilder};
+use super::builder::{Cause, Place, StoryBuilder};
 use super::event::EventContext;
 use super::story::Topic;
 use super::{Detail, Note, NoteKind};
@@ -167,7 +167,7 @@ impl StoryBuilder {
     fn add_decision(
         &mut self,
         context: EventContext<'_>,
-        cause: Cause,
+        mut cause: Cause,
         node: NodeId,
         index: usize,
     ) -> bool {
@@ -197,17 +197,19 @@ impl StoryBuilder {
         if tally.is_none() && was_decided_before(context, index) {
             return false;
         }
-        // Where every node counts, a second bar below other rows would look like a second commit.
-        let is_continued = self
-            .stories
-            .last()
-            .is_some_and(|story| story.topic.request() == request && story.has_succeeded());
+        // Where every node counts, a second bar would look like a second commit. A later count can
+        // only extend the first bar.
         if self.detail == Detail::Summary
-            && !is_continued
             && protocol.info().counting == Some(Counting::EveryNode)
             && was_decided_before(context, index)
         {
-            return true;
+            let last = self.open_stories().next();
+            let Some((story, _)) =
+                last.filter(|(_, it)| it.topic.request() == request && it.has_succeeded())
+            else {
+                return true;
+            };
+            cause.place = Some(Place { story, row: 0 });
         }
         let verb = LocalizedMsg::from(protocol.info().decision_verb);
         // A count would mislead if the collector needed no vote but its own.

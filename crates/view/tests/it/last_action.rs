@@ -394,3 +394,19 @@ fn replies_to_a_query_are_not_counted_as_votes_for_their_value() {
     }
     assert!(!rows.iter().any(|row| row.starts_with("Value: none (")));
 }
+
+#[test]
+fn peers_that_get_a_proposal_one_by_one_share_a_commit_bar() {
+    let mut run = cluster(PEERS, 5);
+    for node in 1..4 {
+        let (from, to, both) = (NodeId(0).into(), NodeId(node).into(), true);
+        act(&mut run, Action::Cut { from, to, both });
+    }
+    request_at(&mut run, A, 0, write_command(2));
+    wait(&mut run, 300);
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 2_000);
+    let rows = folded_diagram(&run);
+    let bars = rows.iter().filter(|row| row.ends_with("committed (x = 2)"));
+    assert_eq!(bars.count(), 1, "{rows:?}");
+}
