@@ -8,7 +8,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::record::{MarkerEvent, Operation, TraceMarker};
 use quorate_sim::observer::SimEvent;
@@ -211,7 +211,11 @@ impl StoryBuilder {
             };
             cause.place = Some(Place { story, row: 0 });
         }
-        let verb = LocalizedMsg::from(protocol.info().decision_verb);
+        let verb = if tally.is_some_and(|tally| repeats_proposal(context, tally)) {
+            msg!("sequence.known_chosen")
+        } else {
+            protocol.info().decision_verb.into()
+        };
         // A count would mislead if the collector needed no vote but its own.
         let (text, voters) = match tally.filter(|tally| tally.yes.len() > 1) {
             Some(tally) => (about(value, counted(tally, verb)), participants(tally)),
@@ -351,6 +355,28 @@ fn labeled(subject: LocalizedMsg, result: LocalizedMsg) -> LocalizedMsg {
 
 fn about(value: LocalizedMsg, verdict: LocalizedMsg) -> LocalizedMsg {
     msg!("sequence.verdict", value = value, verdict = verdict)
+}
+
+/// Returns whether a Paxos tally is for a value that was proposed in its slot before. That earlier
+/// round may have chosen it unnoticed.
+fn repeats_proposal(context: EventContext<'_>, tally: &Tally) -> bool {
+    let proposal = |tally: &Tally| match tally.subject {
+        Subject::Value {
+            kind: VoteKind::Accept,
+            slot,
+            ..
+        } => Some((tally.request?, slot)),
+        _ => None,
+    };
+    let Some(operation) = proposal(tally).and_then(|(id, _)| context.run.operation(id)) else {
+        return false;
+    };
+    let history = &context.trace().tallies;
+    history
+        .attempts_since(operation.invoke_step, context.step)
+        .any(|other| {
+            proposal(&other.tally) == proposal(tally) && !other.tally.is_same_attempt(tally)
+        })
 }
 
 /// Returns whether a recent marker has the same decision as the marker at `index`.

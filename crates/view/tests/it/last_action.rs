@@ -261,6 +261,15 @@ fn value_that_a_quorum_has_accepted_is_not_said_to_lack_one() {
     );
     assert_result(&run, 0, &result, Tone::Pending);
     assert!(lines(&run)[0].starts_with("Blocked. A quorum stored x = 2"));
+    act(&mut run, Action::Restart(leader));
+    wait(&mut run, 10_000);
+    let rows = diagram(&run);
+    for row in [
+        "2 of 3: chosen (x = 1)",
+        "2 of 3: now known as chosen (x = 2)",
+    ] {
+        assert!(rows.contains(&row.to_owned()), "{rows:?}");
+    }
 }
 
 #[test]
