@@ -102,10 +102,11 @@ impl Inspect for MultiPaxos {
                 "paxos.message.accepted",
                 ballot = ballot.label()
             ),
-            Message::Rejected { promised, .. } => message_report!(
+            Message::Rejected { ballot, promised } => message_report!(
                 Rejection,
                 ELECT,
                 "paxos.message.rejected",
+                ballot = ballot.label(),
                 promised = promised.label()
             ),
             Message::Chosen { slot, .. } => {

@@ -131,10 +131,13 @@ impl Inspect for SinglePaxos {
                 "paxos.message.accepted",
                 ballot = ballot.label()
             ),
-            Message::Rejected { promised, .. } => message_report!(
+            Message::Rejected {
+                ballot, promised, ..
+            } => message_report!(
                 Rejection,
                 PREPARE,
                 "paxos.message.rejected",
+                ballot = ballot.label(),
                 promised = promised.label()
             ),
             Message::Chosen { log_command, .. } => message_report!(

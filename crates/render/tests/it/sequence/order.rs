@@ -76,10 +76,10 @@ fn dueling_proposers_alternate_and_are_not_folded() {
         "Prepare (2,5)",
         "Accept (1,1)",
         "“Prepare (2,5)” arrives late",
-        "Nack (promised (2,5))",
+        "Nack (1,1): promised (2,5)",
         "Prepare (4,5)",
         "Accept (3,1)",
-        "Nack (promised (4,5))",
+        "Nack (3,1): promised (4,5)",
     ];
     assert_order(&texts(&rows), &expected);
 }
