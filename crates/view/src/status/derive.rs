@@ -185,6 +185,7 @@ fn with_other_requests(cluster: &ClusterView, mut lines: Vec<StatusLine>) -> Vec
             has_rival
         };
         if is_in_danger {
+            lines.sort_by_key(|line| line.severity() != Severity::Violation);
             lines.truncate(MAX_LINES - 1);
         }
         if (is_in_danger || is_news || is_only_news) && lines.len() < MAX_LINES {

@@ -25,16 +25,23 @@ const CHECK_PERMILLE: u16 = 40;
 
 #[test]
 fn status_is_true_in_random_runs() {
-    check_all(tier::seed_range(24, 1_000), |protocol, seed| {
-        let mut random = RandomRun::new(scenario(protocol, seed));
-        random.loses_disks = seed.is_multiple_of(4);
-        let mut disks = DiskHistory::default();
-        let result = check_random_run(&mut random, &mut disks);
-        result.map_err(|error| {
-            let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
-            format!("at {at:?}: {error}\n  {scenario}")
-        })
-    });
+    check_all(tier::seed_range(24, 1_000), check_seed);
+}
+
+#[test]
+fn write_at_risk_does_not_displace_a_lost_one() {
+    assert_eq!(check_seed("primary_backup", 954), Ok(()));
+}
+
+fn check_seed(protocol: &str, seed: u64) -> Result<(), String> {
+    let mut random = RandomRun::new(scenario(protocol, seed));
+    random.loses_disks = seed.is_multiple_of(4);
+    let mut disks = DiskHistory::default();
+    let result = check_random_run(&mut random, &mut disks);
+    result.map_err(|error| {
+        let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+        format!("at {at:?}: {error}\n  {scenario}")
+    })
 }
 
 /// Random runs seldom end with a changed membership and no fault.
