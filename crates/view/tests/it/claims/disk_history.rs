@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Command;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::writes::LocateWrites;
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{Protocol, Slot, SlotContent};
 use quorate_run::Run;
 
@@ -75,7 +75,14 @@ impl Disk {
     fn read(run: &Run, node: NodeId) -> Disk {
         let world = &run.cursor().world;
         let (mut commands, mut has_compacted) = (Vec::new(), false);
-        let (mut slot, mut end) = (0, MAX_GAP);
+        // Senders may take turns in the slots, so each missed write can leave a gap of a whole turn.
+        let max_gap = match world.protocol.write_storage() {
+            WriteStorage::Slots => {
+                MAX_GAP + (run.trace().operations.len() * world.nodes.len()) as Slot
+            }
+            _ => MAX_GAP,
+        };
+        let (mut slot, mut end) = (0, max_gap);
         while slot < end {
             let content = world
                 .protocol
@@ -86,7 +93,7 @@ impl Disk {
                 SlotContent::Value(value) => commands.push(value.command),
                 SlotContent::Compacted => has_compacted = true,
             }
-            end = slot + MAX_GAP;
+            end = slot + max_gap;
         }
         Disk {
             commands,
