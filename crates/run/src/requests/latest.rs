@@ -5,7 +5,7 @@ use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::MessageBody;
 use quorate_sim::observer::DeliveryStatus;
 
-use crate::{Fate, RequestState, Run};
+use crate::{Fate, RequestState, Run, WriteFate};
 
 /// How many of the most recent requests are considered.
 const MAX_CANDIDATES: usize = 32;
@@ -16,9 +16,13 @@ impl Run {
     /// write to report.
     pub fn reported_requests(&self) -> Vec<RequestState> {
         let newest_first = self.requests().rev().take(MAX_CANDIDATES).enumerate();
+        let last_invocation = self.requests().next_back().map(|it| it.invoke_step);
+        // A loss is news only until the next request.
+        let is_old_loss = |write: WriteFate| {
+            write.fate == Fate::Lost && Some(write.since_step) <= last_invocation
+        };
         let mut candidates = newest_first
-            // A loss is news only until the next request; see `newly_lost_write`.
-            .take_while(|(age, request)| *age == 0 || request.write_fate() != Some(Fate::Lost))
+            .take_while(|(_, request)| !request.fate.is_some_and(is_old_loss))
             .filter(|(age, request)| match request.answered {
                 _ if request.command.is_write() => true,
                 Some((_, response)) => *age == 0 && !matches!(response, Response::Done { .. }),

@@ -419,3 +419,23 @@ fn peers_that_get_a_proposal_one_by_one_share_a_commit_bar() {
     let bars = rows.iter().filter(|row| row.ends_with("committed (x = 2)"));
     assert_eq!(bars.count(), 1, "{rows:?}");
 }
+
+#[test]
+fn two_writes_that_one_heal_destroys_are_both_reported() {
+    let mut run = cluster(
+        (
+            "primary_backup",
+            &[("required_acks", "0"), ("voters", "nodes")],
+        ),
+        3,
+    );
+    act(&mut run, Action::Isolate(NodeId(0)));
+    request_at(&mut run, A, 0, write_command(2));
+    request_at(&mut run, B, 0, write_command(3));
+    wait(&mut run, 8_000);
+    act(&mut run, Action::HealAll);
+    wait(&mut run, 3_000);
+    let lines = lines(&run);
+    let losses = lines.iter().filter(|line| line.starts_with("Lost."));
+    assert_eq!(losses.count(), 2, "{lines:?}");
+}
