@@ -11,6 +11,7 @@ use quorate_run::probe::Diagnosis;
 use quorate_run::prospect::{Obstacle, Prospect, prospect};
 use quorate_run::{Fate, RequestState, Run, WriteFate, WritePosition};
 
+use super::choice::first_proposer;
 use super::scene::response_step;
 use super::tally::{has_collector_crashed, is_same_vote};
 use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, Succession, caveat};
@@ -224,10 +225,8 @@ impl Facts<'_> {
             None if tally.is_some_and(|tally| self.run.successor_of(tally).is_some()) => {
                 DiscardCause::PassedOver
             }
-            None if let Some(view) = &self.tally
-                && has_collector_crashed(self.run, view) =>
-            {
-                return (DiscardCause::CollectorCrashed(view.tally.collector), None);
+            None if let Some(node) = self.crashed_collector() => {
+                return (DiscardCause::CollectorCrashed(node), None);
             }
             None => DiscardCause::Other,
         };
@@ -237,6 +236,18 @@ impl Facts<'_> {
             }
             _ => (cause, obstacle),
         }
+    }
+
+    /// Returns the node that crashed while it counted, if that is the quoted one or the proposer.
+    fn crashed_collector(&self) -> Option<NodeId> {
+        let (run, steps) = (self.run, self.run.position().step);
+        let quoted = self.tally.as_ref().map(|view| view.tally.collector);
+        let mut collectors = first_proposer(run, self.state).into_iter().chain(quoted);
+        collectors.find(|node| {
+            let mut attempts = run.trace().tallies.attempts(*node, steps);
+            let last = attempts.find(|record| record.tally.request == Some(self.state.id));
+            last.is_some_and(|record| has_collector_crashed(run, record.step))
+        })
     }
 
     /// Returns the command that was decided in a write's slot, if some node still has the write there.

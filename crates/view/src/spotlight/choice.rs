@@ -214,7 +214,7 @@ impl<'a> SideTallies<'a> {
             verdict => verdict,
         };
         ShownTally {
-            has_collector_crashed: has_collector_crashed(self.run, &view),
+            has_collector_crashed: has_collector_crashed(self.run, view.step),
             is_collector_deposed: self.run.successor_of(tally).is_some(),
             view,
             side: 0,
@@ -303,7 +303,7 @@ fn internal_attempts<'a>(tallies: &Tallies<'a>, nodes: NodeSet) -> Vec<&'a Tally
 }
 
 /// Returns the node that first proposed a request's command to the others.
-fn first_proposer(run: &Run, request: &RequestState) -> Option<NodeId> {
+pub(super) fn first_proposer(run: &Run, request: &RequestState) -> Option<NodeId> {
     let proposal = messages_since(run, request.invoke_step).find(|message| match &message.body {
         MessageBody::Protocol(body) => {
             run.protocol().command_in(body) == Some(request.command)

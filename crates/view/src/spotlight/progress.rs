@@ -101,7 +101,7 @@ pub enum DiscardCause {
     PassedOver,
     /// Its collector has given up, and told the client that it failed.
     Aborted,
-    /// This node crashed while it counted, and no other node counts for it.
+    /// This node crashed while it counted, and no other node asks for the missing votes.
     CollectorCrashed(NodeId),
     /// Nothing more is known.
     Other,

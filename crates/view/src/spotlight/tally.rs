@@ -222,9 +222,9 @@ pub(super) fn is_same_vote(a: &Tally, b: &Tally) -> bool {
     vote(a) == vote(b)
 }
 
-/// Returns whether a count was ended by a crash of its collector.
-pub(super) fn has_collector_crashed(run: &Run, view: &TallyView) -> bool {
-    let event = run.trace().event(view.step).map(|event| event.kind);
+/// Returns whether a count that last changed at `step` was ended by a crash of its collector.
+pub(super) fn has_collector_crashed(run: &Run, step: u64) -> bool {
+    let event = run.trace().event(step).map(|event| event.kind);
     matches!(
         event,
         Some(SimEvent::Action(Action::Kill(_) | Action::LoseDisk(_)))

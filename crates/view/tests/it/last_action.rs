@@ -439,3 +439,21 @@ fn two_writes_that_one_heal_destroys_are_both_reported() {
     let losses = lines.iter().filter(|line| line.starts_with("Lost."));
     assert_eq!(losses.count(), 2, "{lines:?}");
 }
+
+#[test]
+fn blocked_write_ends_because_its_proposer_crashes() {
+    for setup in [VOTE, PEERS] {
+        let mut run = cluster(setup, 4);
+        act(&mut run, Action::Kill(NodeId(0)));
+        act(&mut run, Action::Kill(NodeId(1)));
+        request_at(&mut run, A, 2, write_command(2));
+        wait(&mut run, 300);
+        act(&mut run, Action::Kill(NodeId(2)));
+        wait(&mut run, 200);
+        let line = &lines(&run)[0];
+        assert!(
+            line.starts_with("Will never commit. Node 3 crashed"),
+            "{line}"
+        );
+    }
+}
