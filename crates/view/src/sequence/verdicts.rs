@@ -256,6 +256,14 @@ impl StoryBuilder {
             };
             Note::new(kind, client, labeled(name, label))
         } else {
+            // Drawn above a repair or an election, the timeout would seem to have preceded it.
+            let is_overtaken = self
+                .stories
+                .last()
+                .is_some_and(|story| story.topic != topic);
+            if is_overtaken && self.cast.sides.len() == 1 {
+                self.start_story(topic, client.into());
+            }
             let text = msg!("sequence.client_timeout", client = request.client);
             self.add_note(
                 context,
@@ -276,10 +284,14 @@ impl StoryBuilder {
         }
     }
 
-    /// Reports the most advanced open tally of a request whose client gives up.
+    /// Reports the most advanced open tally of a request whose client gives up, unless it can still
+    /// reach a quorum.
     fn report_best_attempt(&mut self, context: EventContext<'_>, request: RequestId) {
-        let is_own = |tally: &mut Rc<Tally>| tally.request == Some(request);
-        let attempts = self.unreported.extract_if(.., is_own);
+        let is_hopeless = |tally: &mut Rc<Tally>| {
+            tally.request == Some(request)
+                && !tally.is_quorum(self.cast.connected_voters(tally).union(tally.yes))
+        };
+        let attempts = self.unreported.extract_if(.., is_hopeless);
         if let Some(tally) = attempts.max_by_key(|tally| (tally.phase, tally.yes.len())) {
             self.add_shortfall(context, Cause::default(), &tally);
         }

@@ -457,3 +457,26 @@ fn blocked_write_ends_because_its_proposer_crashes() {
         );
     }
 }
+
+#[test]
+fn timeout_of_a_client_is_drawn_in_its_place_and_judges_no_open_count() {
+    for pause_ms in (2_700..3_000).step_by(20) {
+        let mut run = cluster(VOTE, 3);
+        act(&mut run, Action::Pause(NodeId(0)));
+        request_at(&mut run, A, 0, write_command(2));
+        wait(&mut run, pause_ms);
+        act(&mut run, Action::Resume(NodeId(0)));
+        wait(&mut run, 1_000);
+        let rows = diagram(&run);
+        assert!(
+            !rows.iter().any(|row| row.contains("no majority")),
+            "{rows:?}"
+        );
+    }
+    let mut run = cluster(VOTE, 3);
+    act(&mut run, Action::Kill(NodeId(0)));
+    request_at(&mut run, A, 0, write_command(2));
+    request_at(&mut run, B, 1, write_command(3));
+    wait(&mut run, 4_000);
+    assert_eq!(folded_diagram(&run).pop().unwrap(), "A times out");
+}
