@@ -193,16 +193,16 @@ impl StoryBuilder {
             }
             _ => return false,
         };
+        let is_repeated = was_decided_before(context, index);
         // Other nodes learn of a decision through messages that the diagram shows.
-        if tally.is_none() && was_decided_before(context, index) {
+        if tally.is_none() && is_repeated {
             return false;
         }
         // Where every node counts, a second bar would look like a second commit. A later count can
         // only extend the first bar.
-        if self.detail == Detail::Summary
-            && protocol.info().counting == Some(Counting::EveryNode)
-            && was_decided_before(context, index)
-        {
+        let info = protocol.info();
+        let is_count_shared = info.counting == Some(Counting::EveryNode);
+        if self.detail == Detail::Summary && is_count_shared && is_repeated {
             let last = self.open_stories().next();
             let Some((story, _)) =
                 last.filter(|(_, it)| it.topic.request() == request && it.has_succeeded())
@@ -211,10 +211,12 @@ impl StoryBuilder {
             };
             cause.place = Some(Place { story, row: 0 });
         }
-        let verb = if tally.is_some_and(|tally| repeats_proposal(context, tally)) {
+        let verb = if is_repeated && !is_count_shared {
+            msg!("sequence.decided_before", decided = info.decision_verb)
+        } else if tally.is_some_and(|tally| repeats_proposal(context, tally)) {
             msg!("sequence.known_chosen")
         } else {
-            protocol.info().decision_verb.into()
+            info.decision_verb.into()
         };
         // A count would mislead if the collector needed no vote but its own.
         let (text, voters) = match tally.filter(|tally| tally.yes.len() > 1) {

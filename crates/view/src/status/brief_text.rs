@@ -7,12 +7,13 @@ use quorate_run::prospect::Obstacle;
 use super::condition_text::describe_condition;
 use super::reason_text::vote_unit;
 use super::text::{describe_line, request_name};
-use super::{StatusLine, Vocabulary};
+use super::{Remark, StatusLine, Vocabulary};
 use crate::spotlight::{Commit, Condition, DiscardCause, Progress};
 
 /// Returns a line's headline, and a short body if there is one.
 pub(super) fn describe_briefly(
     line: &StatusLine,
+    remarks: &[Remark],
     vocabulary: &Vocabulary,
 ) -> (LocalizedMsg, Option<LocalizedMsg>) {
     let (headline, body) = match line {
@@ -32,6 +33,15 @@ pub(super) fn describe_briefly(
         StatusLine::Request {
             command, progress, ..
         } => shorten(progress, request_name(*command)).or(Some(body)),
+        StatusLine::Condition(condition)
+            if condition.is_blocked()
+                && let [Remark::StillCommitted(write), ..] = *remarks =>
+        {
+            Some(msg!(
+                "status.brief.still_committed",
+                request = request_name(write)
+            ))
+        }
         StatusLine::Vote(view) => {
             let (title, count) = (view.title.clone(), view.tally.count_label());
             Some(msg!("status.tally", title = title, count = count))

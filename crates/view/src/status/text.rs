@@ -53,7 +53,7 @@ impl Status {
     /// Returns at most one short sentence for each side, without reasons or advice.
     pub fn brief_text(&self, lang: Lang) -> StatusText {
         let lines = self.main_lines.iter().map(|line| {
-            let (headline, body) = describe_briefly(line, &self.vocabulary);
+            let (headline, body) = describe_briefly(line, &self.remarks, &self.vocabulary);
             LineText {
                 severity: line.severity(),
                 headline: render_capitalized(&headline, lang),

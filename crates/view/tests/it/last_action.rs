@@ -283,6 +283,13 @@ fn commit_that_a_restarted_node_has_forgotten_is_said_to_stand() {
         diagnosed_status(&run).remarks,
         [Remark::StillCommitted(write_command(1))]
     );
+    let brief = diagnosed_status(&run).brief_text(Lang::En);
+    assert!(brief.lines[0].body.starts_with("x = 1 stays committed"));
+    act(&mut run, Action::Restart(NodeId(1)));
+    wait(&mut run, 8_000);
+    let rows = diagram(&run);
+    let bar = rows.iter().rfind(|row| row.ends_with("(x = 1)"));
+    assert_eq!(bar.unwrap(), "2 of 3: confirmed as still committed (x = 1)");
 }
 
 #[test]
