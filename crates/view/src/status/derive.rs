@@ -370,7 +370,7 @@ pub(super) fn advice(
     }
     match doomed {
         Some(&Outlook { id, command, .. }) => Some(Advice::Doomed { id, command }),
-        None => availability(diagnosis),
+        None => availability(cluster, diagnosis),
     }
 }
 
@@ -385,10 +385,18 @@ fn settled_key(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) -
     (is_decided && is_safe && run.protocol().info().has_write_once_keys).then_some(key)
 }
 
-fn availability(diagnosis: &Diagnosis) -> Option<Advice> {
+fn availability(cluster: &ClusterView, diagnosis: &Diagnosis) -> Option<Advice> {
+    let mut conditions = cluster
+        .spotlight
+        .scenes
+        .iter()
+        .filter_map(|scene| scene.condition);
+    let has_cut_links = conditions.any(|condition| condition.cut_links > 0);
     let tolerance = match diagnosis.tolerated_failures {
         _ if !diagnosis.critical.is_empty() => Some(Tolerance::Critical(diagnosis.critical)),
         0 => None,
+        // The node that can still reach a quorum may not be the one that gets the next write.
+        _ if has_cut_links => None,
         count => Some(Tolerance::Failures {
             count,
             all_up: diagnosis.all_up,

@@ -487,3 +487,11 @@ fn timeout_of_a_client_is_drawn_in_its_place_and_judges_no_open_count() {
     wait(&mut run, 4_000);
     assert_eq!(folded_diagram(&run).pop().unwrap(), "A times out");
 }
+
+#[test]
+fn no_tolerance_is_promised_while_it_depends_on_the_contacted_node() {
+    let mut run = cluster(PEERS, 5);
+    let (from, to, both) = (NodeId(2).into(), NodeId(3).into(), true);
+    act(&mut run, Action::Cut { from, to, both });
+    assert_eq!(diagnosed_status(&run).advice, None);
+}
