@@ -99,10 +99,12 @@ fn check_run(setup: &str, scenario: &Scenario, seed: u64) -> Vec<usize> {
         problems.check(&name, &demo.run, &cluster, LayoutName::Chart, &areas);
         for area in areas {
             let now = places(area, &cluster);
+            // A cut can make a fourth side, whose tray may leave room only for rings.
             assert!(
-                now.is_some() || area.size == LAPTOP.size,
-                "{name}: no flowchart in {:?}",
-                area.size
+                now.is_some() || area.size == LAPTOP.size || cluster.sides.len() > 3,
+                "{name}: no flowchart in {:?} for {:?}",
+                area.size,
+                cluster.sides
             );
             if cluster.sides == before.sides && cluster.clients.len() == before.clients.len() {
                 assert_eq!(now, places(area, &before), "{name}: something has moved");

@@ -100,8 +100,9 @@ impl Demo {
             };
             let client = ClientId(side);
             self.act(Action::PlaceClient { client, node });
-            if side > 0 {
-                self.act(Action::Partition(group));
+            let (world, partition) = (&self.run.cursor().world, Action::Partition(group));
+            if side > 0 && world.check_changes_links(&partition).is_ok() {
+                self.act(partition);
             }
         }
     }
