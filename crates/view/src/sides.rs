@@ -50,21 +50,26 @@ pub(crate) fn sides(run: &Run, faults: &[LinkFault]) -> Vec<Side> {
     let groups = links.groups(whole.nodes.difference(shared));
 
     let home = |client: ClientId| {
-        let reached = reached_groups(&groups, links.neighbors(client.into()));
         let position = world.network.client_position(client);
-        let node = match (position, &reached[..]) {
+        // A placed client reaches its node's component, in which a service can join several sides.
+        let component = position.map_or(whole.nodes, |node| world.network.component_of(node));
+        let neighbors = links.neighbors(client.into()).intersection(component);
+        let node = match (position, &reached_groups(&groups, neighbors)[..]) {
+            (_, [_, _, ..]) => return None,
             (Some(node), _) => node,
             (None, []) => default_node(run, client),
             (None, [only]) => return Some(*only),
-            (None, _) => return None,
         };
         groups.iter().copied().find(|group| group.contains(node))
     };
+    let homes: Vec<_> = whole.clients.iter().copied().map(home).collect();
     let side = |nodes: &NodeSet| {
         let clients = whole.clients.iter().copied();
         Side {
             nodes: *nodes,
-            clients: clients.filter(|id| home(*id) == Some(*nodes)).collect(),
+            clients: clients
+                .filter(|id| homes[id.index()] == Some(*nodes))
+                .collect(),
         }
     };
     groups.iter().map(side).collect()

@@ -320,7 +320,8 @@ impl Network {
         components
     }
 
-    fn component_of(&self, first: NodeId) -> NodeSet {
+    /// Returns the connected component that contains `first`.
+    pub fn component_of(&self, first: NodeId) -> NodeSet {
         let mut component = NodeSet::EMPTY.with(first);
         let mut stack = vec![first];
         while let Some(node) = stack.pop() {

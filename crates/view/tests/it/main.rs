@@ -8,6 +8,7 @@ mod flow;
 mod last_action;
 mod load;
 mod rules;
+mod sides;
 mod spacetime;
 mod status_line;
 mod tallies;
