@@ -97,11 +97,15 @@ fn check_run(setup: &str, scenario: &Scenario, seed: u64) -> Vec<usize> {
             cluster.nodes.len()
         );
         problems.check(&name, &demo.run, &cluster, LayoutName::Chart, &areas);
+        // A cut can make a fourth side. Its tray and the strip of a shared service together may
+        // leave room only for rings.
+        let nodes_on_sides: u8 = cluster.sides.iter().map(|side| side.nodes.len()).sum();
+        let has_strip_and_tray =
+            usize::from(nodes_on_sides) < cluster.nodes.len() && cluster.sides.len() > 3;
         for area in areas {
             let now = places(area, &cluster);
-            // A cut can make a fourth side, whose tray may leave room only for rings.
             assert!(
-                now.is_some() || area.size == LAPTOP.size || cluster.sides.len() > 3,
+                now.is_some() || area.size == LAPTOP.size || has_strip_and_tray,
                 "{name}: no flowchart in {:?} for {:?}",
                 area.size,
                 cluster.sides
