@@ -1,6 +1,7 @@
 // The core demo (seven nodes, a write, a 4|3 partition, a write on each side and a heal) takes few
 // steps in Flow with any input device, and can be read on a projector.
 
+import { pathToFileURL } from "node:url";
 import { expectAccessible } from "../support/accessibility.mjs";
 import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press, setMaxSpeed, tabTo } from "../support/app.mjs";
 import { LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
@@ -96,6 +97,18 @@ test("the demo works while the rest of the app is still downloading", async ({ p
   await page.goto("./");
   await playDemo(page, pointerInput("click")(page));
   await expect(page.getByTestId("run")).toHaveAttribute("data-has-all-content", "false");
+});
+
+test("the single file plays the demo offline", async ({ page, context }) => {
+  test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask test e2e` builds the file and sets it");
+  const requests = [];
+  context.on("request", (request) => requests.push(request.url()));
+  await context.setOffline(true);
+  await page.setViewportSize(LAPTOP);
+  await openApp(page, pathToFileURL(process.env.ONE_FILE).href);
+  await playDemo(page, pointerInput("click")(page));
+  await expectVerdict(page, "committed");
+  expect(requests.filter((url) => url.startsWith("http"))).toEqual([]);
 });
 
 /** Returns the visible text that is smaller than `minPx` on the screen. */
