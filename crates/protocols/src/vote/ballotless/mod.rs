@@ -22,7 +22,9 @@
 mod fields;
 mod give_up;
 mod inspect;
+mod merged_state;
 mod steps;
+mod sync;
 mod tally;
 mod vote_log;
 mod writes;

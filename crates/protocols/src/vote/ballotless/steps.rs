@@ -5,7 +5,6 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
-use super::vote_log::DecisionSet;
 use super::{BallotlessVote, Message, Proposal, SlotTally, Timer};
 use crate::StepContext;
 use crate::vote::{RETRANSMIT_PERCENT, rules};
@@ -16,12 +15,9 @@ const MAX_CONTESTED_RETRIES: u8 = 3;
 /// The maximum number of times that the retransmission timeout doubles.
 const MAX_BACKOFF_EXPONENT: u8 = 3;
 
-// The bounds of the random delays before a new attempt and between rounds of anti-entropy, as
-// percentages of the base timeout.
+// The bounds of the random delay before a new attempt, as percentages of the base timeout.
 const MIN_REPROPOSE_PERCENT: u64 = 10;
 const MAX_REPROPOSE_PERCENT: u64 = 100;
-const MIN_SYNC_PERCENT: u64 = 300;
-const MAX_SYNC_PERCENT: u64 = 400;
 
 impl Proposal {
     /// Returns whether some nodes voted for another value, and the proposal has been retransmitted
@@ -290,7 +286,7 @@ impl StepContext<'_, BallotlessVote> {
         self.schedule_repropose();
     }
 
-    fn schedule_repropose(&mut self) {
+    pub(super) fn schedule_repropose(&mut self) {
         let delay = self
             .config
             .0
@@ -374,85 +370,5 @@ impl StepContext<'_, BallotlessVote> {
     pub(super) fn on_slot_compacted(&mut self, from: NodeId, slot: Slot) {
         self.count_opposing_vote(from, slot);
         self.sync_with(from);
-    }
-
-    /// Schedules anti-entropy after this node learns something new. Each node keeps its successor
-    /// up to date, so decisions travel around the ring despite crashes, partitions and lost
-    /// messages.
-    pub(super) fn schedule_sync(&mut self) {
-        if self.volatile.successor_in_sync && self.config.0.nodes > 1 {
-            self.volatile.successor_in_sync = false;
-            self.volatile.last_sync_target = self.me;
-            self.reset_sync_timer();
-        }
-    }
-
-    fn reset_sync_timer(&mut self) {
-        let delay = self
-            .config
-            .0
-            .random_timeout(MIN_SYNC_PERCENT, MAX_SYNC_PERCENT);
-        self.out.set_timer(Timer::Sync, delay);
-    }
-
-    fn sync_with(&mut self, target: NodeId) {
-        let decisions = Box::new(self.durable.decisions());
-        self.out.send(target, Message::SyncRequest(decisions));
-    }
-
-    /// Synchronizes with the successor. Until that succeeds, each attempt also contacts one other
-    /// node in rotation.
-    pub(super) fn on_sync_timeout(&mut self) {
-        let successor = self.successor_of(self.me);
-        self.sync_with(successor);
-        let last = self.volatile.last_sync_target;
-        let mut target = self.successor_of(last);
-        if target == self.me {
-            target = successor;
-        } else if target != successor {
-            self.sync_with(target);
-        }
-        self.volatile.last_sync_target = target;
-        self.reset_sync_timer();
-    }
-
-    fn successor_of(&self, node: NodeId) -> NodeId {
-        NodeId((node.0 + 1) % self.config.0.nodes)
-    }
-
-    pub(super) fn on_sync_request(&mut self, from: NodeId, decisions: &DecisionSet) {
-        self.learn(from, decisions);
-        let decisions = Box::new(self.durable.decisions());
-        self.out.send(from, Message::SyncResponse(decisions));
-    }
-
-    pub(super) fn on_sync_response(&mut self, from: NodeId, decisions: &DecisionSet) {
-        self.learn(from, decisions);
-        if from == self.successor_of(self.me) && *decisions == self.durable.decisions() {
-            self.volatile.successor_in_sync = true;
-            self.out.cancel_timer(Timer::Sync);
-        }
-    }
-
-    fn learn(&mut self, from: NodeId, decisions: &DecisionSet) {
-        if self.durable.merge_compacted(decisions) {
-            let below = self.durable.first_slot();
-            self.out.persist();
-            self.out
-                .emit(ProtocolEvent::SnapshotInstalled { from, below });
-            self.volatile.tallies.retain(|tally| tally.slot >= below);
-            if self
-                .volatile
-                .proposals
-                .iter()
-                .any(|proposal| proposal.slot < below)
-            {
-                self.schedule_repropose();
-            }
-            self.schedule_sync();
-        }
-        for &(slot, log_command) in &decisions.decided {
-            self.decide(slot, log_command);
-        }
     }
 }
