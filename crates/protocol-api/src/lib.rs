@@ -188,7 +188,7 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
 pub type Slot = u32;
 
 /// The content of one slot in a node's durable state.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum SlotContent {
     Empty,
     Value(LogCommand),

@@ -18,6 +18,8 @@ define_rules! {
         refusal "practice.reason.stale_term";
     SLOT_UNUSED = vote_slot_unused: "paper.paxos" "2.2",
         refusal "practice.reason.slot_used";
+    SLOT_NOT_SKIPPED = vote_slot_not_skipped: "paper.for_article_3" "3.1",
+        refusal "practice.reason.slot_skipped";
     REPLY_TERM_CURRENT = vote_reply_term_current: "paper.viewstamped" "4.1",
         refusal "practice.reason.other_term";
     COMMIT_QUORUM = vote_commit_quorum: "paper.viewstamped" "4.1",
@@ -39,7 +41,8 @@ pub const ACCEPT_PROPOSAL: DecisionPoint =
     decision_point!(vote_accept_proposal, [PROPOSAL_TERM_CURRENT])
         .ask(|_| msg!("practice.ask.vote_for_proposal"));
 pub const CAST_VOTE: DecisionPoint =
-    decision_point!(vote_cast_vote, [SLOT_UNUSED]).ask(|_| msg!("practice.ask.vote_for_value"));
+    decision_point!(vote_cast_vote, [SLOT_UNUSED, SLOT_NOT_SKIPPED])
+        .ask(|_| msg!("practice.ask.vote_for_value"));
 pub const COUNT_VOTE: DecisionPoint = decision_point!(vote_count_vote, [REPLY_TERM_CURRENT])
     .then(&[COMMIT])
     .ask(|_| msg!("practice.ask.count_vote"))
@@ -101,6 +104,20 @@ pub(super) fn is_slot_unused(
     check!(out, SLOT_UNUSED, own_vote.is_none(),
         state { "votes[slot]" => own_vote.map(|vote| vote.command) },
         message { "slot" => slot + 1, "value" => proposed.command },
+    )
+}
+
+/// `free_slot` follows the highest slot that the node has voted in or knows to be decided. A slot
+/// with a vote is left to [`is_slot_unused`].
+pub(super) fn is_slot_not_skipped(
+    out: &mut Outbox<impl Protocol>,
+    slot: Slot,
+    own_vote: Option<LogCommand>,
+    free_slot: Slot,
+) -> bool {
+    check!(out, SLOT_NOT_SKIPPED, own_vote.is_some() || slot >= free_slot,
+        state { "highestSlot" => (free_slot > 0).then_some(free_slot) },
+        message { "slot" => slot + 1 },
     )
 }
 

@@ -12,5 +12,6 @@ mod register_exhaustive;
 mod register_options;
 mod single_node;
 mod vote_coordinator;
+mod vote_demos;
 mod vote_give_up;
 mod vote_sizes;

@@ -17,7 +17,7 @@ impl ListFields for BallotlessVote {
         let votes = entries().map(|(slot, entry)| slot_item(slot, entry.log_command));
         let committed = entries().filter(|(_, entry)| entry.decided).count() as u32;
         fields! {
-            "values": "vote.field.values" => stored_values(|key| vote_log.value(key)),
+            "values": "vote.field.values" => stored_values(|key| self.value(vote_log, key)),
             "votes[]": "vote.field.votes" => votes.collect::<Vec<_>>(),
             "committed": "vote.field.committed" => vote_log.first_slot() + committed,
         }
@@ -37,12 +37,16 @@ impl ListFields for BallotlessVote {
             Message::Join => Vec::new(),
             Message::Propose { slot, log_command }
             | Message::Vote { slot, log_command }
-            | Message::VotedOtherwise { slot, log_command }
             | Message::Decided { slot, log_command } => fields! {
                 "value": "field.proposed_value" => log_command.command,
                 "slot": "field.slot" => slot + 1,
             },
-            Message::SlotCompacted { slot } => fields! { "slot": "field.slot" => slot + 1 },
+            Message::Reject {
+                slot, free_slot, ..
+            } => fields! {
+                "slot": "field.slot" => slot + 1,
+                "highestSlot": "vote.field.highest_slot" => *free_slot,
+            },
             Message::SyncRequest(decisions) | Message::SyncResponse(decisions) => {
                 let decided = decisions.decided.iter();
                 let items = decided.map(|&(slot, log_command)| slot_item(slot, log_command));

@@ -5,9 +5,9 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, LogCommand};
 use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport};
-use quorate_protocol_api::message_report;
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{ProtocolInfo, RoleKind};
+use quorate_protocol_api::{SlotContent, message_report};
 
 use super::{BallotlessVote, Durable, Message, Timer, Volatile};
 use crate::vote::inspect::{
@@ -57,17 +57,14 @@ impl Inspect for BallotlessVote {
             Message::Vote { .. } if !self.broadcasts_votes() => {
                 message_report!(Ack, vote_phase, "vote.message.yes")
             }
-            Message::VotedOtherwise { .. } => {
-                message_report!(Rejection, vote_phase, "vote.message.voted_otherwise")
-            }
             Message::Vote { log_command, .. } => message_report!(
                 Ack,
                 vote_phase,
                 "vote.message.vote",
                 command = log_command.command
             ),
-            Message::SlotCompacted { .. } => {
-                message_report!(Rejection, vote_phase, "vote.message.slot_compacted")
+            Message::Reject { .. } => {
+                message_report!(Rejection, vote_phase, "vote.message.slot_closed")
             }
             Message::Decided { log_command, .. } => message_report!(
                 Notice,
@@ -86,7 +83,10 @@ impl Inspect for BallotlessVote {
         match message {
             Message::Propose { log_command, .. }
             | Message::Vote { log_command, .. }
-            | Message::VotedOtherwise { log_command, .. } => Some(log_command.command),
+            | Message::Reject {
+                content: SlotContent::Value(log_command),
+                ..
+            } => Some(log_command.command),
             _ => None,
         }
     }

@@ -8,14 +8,19 @@ use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::Slot;
 
 /// The result of a set of decisions, independent of the order in which they are applied.
-///
-/// For each client and key, the write with the highest request number counts, at the earliest slot
-/// in which it was decided. Among clients, the write in the latest slot wins.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct MergedState {
+    newest: BTreeMap<Key, DecidedValue>,
     writes: BTreeMap<(Key, ClientId), VersionedWrite>,
     /// The highest decided request number of each client.
     last_request: BTreeMap<ClientId, u32>,
+}
+
+/// A value and the slot in which it was decided. The later one compares as greater.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct DecidedValue {
+    pub slot: Slot,
+    pub value: u32,
 }
 
 /// A client's write to a key. The field order makes the winning write compare as the greatest.
@@ -32,7 +37,16 @@ impl MergedState {
         latest.is_some_and(|number| *number >= id.number)
     }
 
-    pub(super) fn value(&self, key: Key) -> Option<u32> {
+    /// Returns the write to `key` in the highest slot.
+    pub(super) fn newest(&self, key: Key) -> Option<DecidedValue> {
+        self.newest.get(&key).copied()
+    }
+
+    /// Returns the value of `key` if a request can be decided in several slots.
+    ///
+    /// For each client, the write with the highest request number counts, at the earliest slot in
+    /// which it was decided. Among clients, the write in the latest slot wins.
+    pub(super) fn deduplicated_value(&self, key: Key) -> Option<u32> {
         let clients = (key, ClientId(0))..=(key, ClientId(u8::MAX));
         let writes = self.writes.range(clients).map(|(_, write)| write);
         let last = writes.min_by_key(|write| (write.slot, Reverse(write.value)))?;
@@ -43,33 +57,33 @@ impl MergedState {
         let Some(RequestId { client, number }) = log_command.request else {
             return;
         };
-        let latest = self.last_request.entry(client).or_insert(number);
-        *latest = number.max(*latest);
+        raise(&mut self.last_request, client, number);
         if let Command::Write { key, value } = log_command.command {
-            let slot = Reverse(slot);
-            self.merge_write(
-                (key, client),
-                VersionedWrite {
-                    number,
-                    slot,
-                    value,
-                },
-            );
+            raise(&mut self.newest, key, DecidedValue { slot, value });
+            let write = VersionedWrite {
+                number,
+                slot: Reverse(slot),
+                value,
+            };
+            raise(&mut self.writes, (key, client), write);
         }
-    }
-
-    fn merge_write(&mut self, entry_key: (Key, ClientId), write: VersionedWrite) {
-        let last = self.writes.entry(entry_key).or_insert(write);
-        *last = write.max(*last);
     }
 
     pub(super) fn merge(&mut self, other: &MergedState) {
-        for (&entry_key, &write) in &other.writes {
-            self.merge_write(entry_key, write);
-        }
-        for (&client, &number) in &other.last_request {
-            let latest = self.last_request.entry(client).or_insert(number);
-            *latest = number.max(*latest);
-        }
+        raise_all(&mut self.newest, &other.newest);
+        raise_all(&mut self.writes, &other.writes);
+        raise_all(&mut self.last_request, &other.last_request);
+    }
+}
+
+/// Inserts `value` unless `map` has a greater one for the key.
+pub(super) fn raise<K: Ord, V: Ord + Copy>(map: &mut BTreeMap<K, V>, key: K, value: V) {
+    let greatest = map.entry(key).or_insert(value);
+    *greatest = value.max(*greatest);
+}
+
+fn raise_all<K: Ord + Copy, V: Ord + Copy>(map: &mut BTreeMap<K, V>, other: &BTreeMap<K, V>) {
+    for (&key, &value) in other {
+        raise(map, key, value);
     }
 }

@@ -2,10 +2,11 @@
 //! round. See the [parent module](super) for the sources, assumptions and quorum rule.
 //!
 //! The node that receives a request takes the next free slot, votes for its own proposal and
-//! broadcasts it. Every node durably votes for the first proposal it receives for a slot and never
-//! changes that vote. Competing proposals split the vote. At most one can win a majority, and a
-//! proposer that can no longer win retries in a later slot. A slot without a winner stays undecided
-//! and blocks nothing.
+//! broadcasts it. A node durably votes for a proposal whose slot is above every slot that it has
+//! voted in or knows to be decided, and never changes that vote. Any two quorums intersect, so at
+//! most one value wins a slot, and a write that starts after another has committed wins a later
+//! slot. A rejection names the voter's highest slot, and the proposer retries above it. A slot
+//! without a winner stays undecided and blocks nothing.
 //!
 //! - In **all-to-all** mode, every vote is broadcast and each node counts for itself. A decision
 //!   takes about N² messages.
@@ -16,8 +17,8 @@
 //!
 //! # Simplifications
 //!
-//! There are no reads, and competing proposals are not ordered, which would need ballots as in
-//! Paxos. A request sent to two nodes may be decided in two slots, but takes effect once.
+//! There are no reads. Competing proposers can starve a write, which a leader would prevent. A
+//! request sent to two nodes may be decided in two slots, but takes effect once.
 
 mod fields;
 mod give_up;
@@ -56,6 +57,8 @@ pub struct Volatile {
     pub proposals: Vec<Proposal>,
     /// The votes received for undecided slots. Used in all-to-all mode only.
     pub tallies: Vec<SlotTally>,
+    /// Whether the retransmission timer was last set to more than the base timeout.
+    pub is_backing_off: bool,
     /// Whether the next node in the ring is known to have all decisions that this node has.
     pub successor_in_sync: bool,
     /// The last node in the anti-entropy rotation. It is reset when a new synchronization starts.
@@ -68,8 +71,10 @@ pub struct Proposal {
     pub slot: Slot,
     pub log_command: LogCommand,
     pub votes_for: NodeSet,
-    /// The nodes that voted for another value or have compacted the slot.
-    pub votes_against: NodeSet,
+    /// The nodes that can no longer vote for the value in this slot.
+    pub rejected_by: NodeSet,
+    /// The first slot that none of those nodes had used. The next attempt goes no lower.
+    pub retry_slot: Slot,
     /// The number of retransmissions so far.
     pub retries: u8,
 }
@@ -95,14 +100,12 @@ pub enum Message {
         slot: Slot,
         log_command: LogCommand,
     },
-    /// The sender's earlier vote for another value. Used in leaderless mode only.
-    VotedOtherwise {
+    /// The sender cannot vote for the proposal in `slot`, or in any other slot below `free_slot`.
+    Reject {
         slot: Slot,
-        log_command: LogCommand,
-    },
-    /// The sender has compacted the slot and can no longer vote on it.
-    SlotCompacted {
-        slot: Slot,
+        free_slot: Slot,
+        /// What the sender has in `slot`.
+        content: SlotContent,
     },
     /// The proposer has reached a quorum. Used in leaderless mode only.
     Decided {
@@ -127,6 +130,14 @@ pub enum Timer {
     GiveUp(RequestId),
 }
 
+impl Volatile {
+    fn proposal_mut(&mut self, slot: Slot) -> Option<&mut Proposal> {
+        self.proposals
+            .iter_mut()
+            .find(|proposal| proposal.slot == slot)
+    }
+}
+
 impl BallotlessVote {
     /// Returns whether votes are broadcast rather than sent to the proposer.
     pub(super) fn broadcasts_votes(&self) -> bool {
@@ -136,6 +147,16 @@ impl BallotlessVote {
     /// Returns whether a proposer without a quorum eventually answers "failed".
     fn gives_up(&self) -> bool {
         self.0.give_up_timeout.is_some()
+    }
+
+    /// Returns the value of `key` after all decisions in `vote_log`.
+    fn value(&self, vote_log: &VoteLog, key: Key) -> Option<u32> {
+        if self.gives_up() {
+            // Clients do not retry, so each request is decided in at most one slot.
+            vote_log.state().newest(key).map(|newest| newest.value)
+        } else {
+            vote_log.state().deduplicated_value(key)
+        }
     }
 }
 
@@ -180,6 +201,7 @@ impl Protocol for BallotlessVote {
         Volatile {
             proposals: Vec::new(),
             tallies: Vec::new(),
+            is_backing_off: false,
             successor_in_sync: !is_restart,
             last_sync_target: me,
         }
@@ -211,7 +233,7 @@ impl Protocol for BallotlessVote {
     }
 
     fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
-        durable.value(key)
+        self.value(durable, key)
     }
 
     fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
@@ -229,10 +251,12 @@ impl StepContext<'_, BallotlessVote> {
         match message {
             Message::Join => {} // membership is static
             Message::Propose { slot, log_command } => self.on_propose(from, slot, log_command),
-            Message::Vote { slot, log_command } | Message::VotedOtherwise { slot, log_command } => {
-                self.on_vote(from, slot, log_command);
-            }
-            Message::SlotCompacted { slot } => self.on_slot_compacted(from, slot),
+            Message::Vote { slot, log_command } => self.on_vote(from, slot, log_command),
+            Message::Reject {
+                slot,
+                free_slot,
+                content,
+            } => self.on_reject(from, slot, free_slot, content),
             Message::Decided { slot, log_command } => self.decide(slot, log_command),
             Message::SyncRequest(decisions) => self.on_sync_request(from, &decisions),
             Message::SyncResponse(decisions) => self.on_sync_response(from, &decisions),

@@ -3,14 +3,12 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::tally::Outcome;
-use quorate_protocol_api::{ProtocolEvent, Slot};
+use quorate_protocol_api::{ProtocolEvent, Slot, SlotContent};
 
+use super::vote_log::MAX_SLOTS;
 use super::{BallotlessVote, Message, Proposal, SlotTally, Timer};
 use crate::StepContext;
 use crate::vote::{RETRANSMIT_PERCENT, rules};
-
-/// The number of retransmissions after which a proposal with opposing votes moves to a later slot.
-const MAX_CONTESTED_RETRIES: u8 = 3;
 
 /// The maximum number of times that the retransmission timeout doubles.
 const MAX_BACKOFF_EXPONENT: u8 = 3;
@@ -20,10 +18,10 @@ const MIN_REPROPOSE_PERCENT: u64 = 10;
 const MAX_REPROPOSE_PERCENT: u64 = 100;
 
 impl Proposal {
-    /// Returns whether some nodes voted for another value, and the proposal has been retransmitted
-    /// often enough to stop waiting for the remaining votes.
+    /// Returns whether some nodes have rejected the slot, and the others have had a timeout in which
+    /// to vote.
     fn is_contested(&self) -> bool {
-        self.retries >= MAX_CONTESTED_RETRIES && !self.votes_against.is_empty()
+        self.retries > 0 && !self.rejected_by.is_empty()
     }
 }
 
@@ -45,7 +43,7 @@ impl StepContext<'_, BallotlessVote> {
             return; // a retry of a pending request
         }
         self.start_give_up_timer(id);
-        self.propose(LogCommand { request, command });
+        self.propose(LogCommand { request, command }, 0);
     }
 
     fn acknowledge(&mut self, id: RequestId) {
@@ -53,26 +51,24 @@ impl StepContext<'_, BallotlessVote> {
         self.out.respond(id, Response::Done { value: None });
     }
 
-    /// Votes for `log_command` in the next free slot and broadcasts the proposal.
-    fn propose(&mut self, log_command: LogCommand) {
-        let slot = self.durable.end();
-        if !self.durable.is_open(slot) {
-            return;
-        }
+    /// Proposes `log_command` in the next free slot that is at least `min_slot`.
+    fn propose(&mut self, log_command: LogCommand, min_slot: Slot) {
+        let slot = self.durable.end().max(min_slot);
         self.store(slot, log_command);
         self.volatile.proposals.push(Proposal {
             slot,
             log_command,
             votes_for: NodeSet::EMPTY.with(self.me),
-            votes_against: NodeSet::EMPTY,
+            rejected_by: NodeSet::EMPTY,
+            retry_slot: 0,
             retries: 0,
         });
         let propose = Message::Propose { slot, log_command };
         self.out.broadcast(self.me, self.config.0.nodes, &propose);
-        self.out.set_timer(
-            Timer::Retransmit,
-            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
-        );
+        // A stream of requests must not keep postponing the retransmission of an earlier one.
+        if self.volatile.proposals.len() == 1 || self.volatile.is_backing_off {
+            self.set_retransmit_timer(0);
+        }
         self.maybe_decide(self.me, slot, log_command);
     }
 
@@ -84,19 +80,19 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
-        if slot < self.durable.first_slot() {
-            return self.out.send(from, Message::SlotCompacted { slot });
-        }
-        let own_vote = self.durable.get(slot).map(|entry| entry.log_command);
-        let is_open = self.durable.is_open(slot);
-        let is_new_proposal = is_open && own_vote != Some(log_command);
-        if !is_new_proposal || !rules::is_slot_unused(self.out, slot, own_vote, log_command) {
-            if let Some(own_vote) = own_vote {
-                self.repeat_vote(from, slot, own_vote, log_command);
-            } else if !is_open {
-                self.sync_with(from); // the slot is beyond this node's window
+        let own_vote = match self.durable.slot_content(slot) {
+            SlotContent::Value(own_vote) if own_vote == log_command => {
+                // Repeating the vote covers a lost message.
+                return self.out.send(from, Message::Vote { slot, log_command });
             }
-            return;
+            _ if self.durable.is_decided(slot) => return self.reject(from, slot),
+            SlotContent::Value(own_vote) => Some(own_vote),
+            SlotContent::Empty | SlotContent::Compacted => None,
+        };
+        let may_vote = rules::is_slot_unused(self.out, slot, own_vote, log_command)
+            & rules::is_slot_not_skipped(self.out, slot, own_vote, self.durable.end());
+        if !may_vote {
+            return self.reject(from, slot);
         }
         self.store(slot, log_command);
         let vote = Message::Vote { slot, log_command };
@@ -109,34 +105,47 @@ impl StepContext<'_, BallotlessVote> {
         }
     }
 
-    /// Answers a proposal for a slot in which this node has voted. Votes never change, and repeating
-    /// one covers a lost message.
-    fn repeat_vote(
+    fn reject(&mut self, proposer: NodeId, slot: Slot) {
+        let (free_slot, content) = (self.durable.end(), self.durable.slot_content(slot));
+        // After an override, the slot can be free. The proposer then asks again.
+        if slot < free_slot {
+            self.out.send(
+                proposer,
+                Message::Reject {
+                    slot,
+                    free_slot,
+                    content,
+                },
+            );
+        }
+    }
+
+    pub(super) fn on_reject(
         &mut self,
-        to: NodeId,
+        from: NodeId,
         slot: Slot,
-        log_command: LogCommand,
-        proposed: LogCommand,
+        free_slot: Slot,
+        content: SlotContent,
     ) {
-        let vote = if log_command == proposed || self.config.broadcasts_votes() {
-            Message::Vote { slot, log_command }
-        } else {
-            Message::VotedOtherwise { slot, log_command }
-        };
-        self.out.send(to, vote);
+        if let Some(proposal) = self.volatile.proposal_mut(slot) {
+            proposal.retry_slot = proposal.retry_slot.max(free_slot);
+        }
+        match content {
+            SlotContent::Value(other) => self.on_vote(from, slot, other),
+            SlotContent::Empty => self.count_rejection(from, slot),
+            SlotContent::Compacted => {
+                self.count_rejection(from, slot);
+                self.sync_with(from); // this node is lagging
+            }
+        }
     }
 
     pub(super) fn on_vote(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
-        match self
-            .volatile
-            .proposals
-            .iter_mut()
-            .find(|proposal| proposal.slot == slot)
-        {
+        match self.volatile.proposal_mut(slot) {
             Some(proposal) if proposal.log_command == log_command => {
                 proposal.votes_for.insert(from);
             }
-            Some(_) => self.count_opposing_vote(from, slot),
+            Some(_) => self.count_rejection(from, slot),
             None => {}
         }
         self.maybe_decide(from, slot, log_command);
@@ -153,12 +162,13 @@ impl StepContext<'_, BallotlessVote> {
 
     /// In all-to-all mode, counts a vote and decides the slot once the value has a quorum.
     fn count_broadcast_vote(&mut self, voter: NodeId, slot: Slot, log_command: LogCommand) {
-        if !self.durable.is_open(slot) {
+        if self.durable.is_decided(slot) {
             return;
         }
         let tallies = &mut self.volatile.tallies;
         let is_match = |tally: &SlotTally| (tally.slot, tally.log_command) == (slot, log_command);
         let index = tallies.iter().position(is_match).unwrap_or_else(|| {
+            tallies.retain(|tally| tally.slot + MAX_SLOTS > slot);
             tallies.push(SlotTally {
                 slot,
                 log_command,
@@ -259,23 +269,26 @@ impl StepContext<'_, BallotlessVote> {
     pub(super) fn cancel_retransmit_if_idle(&mut self) {
         if self.volatile.proposals.is_empty() {
             self.out.cancel_timer(Timer::Retransmit);
+            self.volatile.is_backing_off = false;
         }
     }
 
-    /// Counts a vote against this node's proposal, and abandons the slot when a quorum first
-    /// becomes impossible.
-    fn count_opposing_vote(&mut self, from: NodeId, slot: Slot) {
+    /// Counts a node that cannot vote for this node's proposal. Schedules a new attempt when a quorum
+    /// first becomes impossible, or the proposal contested.
+    fn count_rejection(&mut self, from: NodeId, slot: Slot) {
         let (nodes, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
-        let mut proposals = self.volatile.proposals.iter_mut();
-        let Some(proposal) = proposals.find(|proposal| proposal.slot == slot) else {
+        let Some(proposal) = self.volatile.proposal_mut(slot) else {
             return;
         };
-        let has_just_lost = proposal.votes_against.insert(from)
-            && nodes - proposal.votes_against.len() + 1 == quorum_size;
-        let log_command = proposal.log_command;
+        let was_contested = proposal.is_contested();
+        let has_just_lost = proposal.rejected_by.insert(from)
+            && nodes - proposal.rejected_by.len() + 1 == quorum_size;
+        let (log_command, is_contested) = (proposal.log_command, proposal.is_contested());
         self.report_votes(slot, log_command, quorum_size, Outcome::Open);
         if has_just_lost {
             self.abandon_slot(slot, log_command);
+        } else if is_contested && !was_contested {
+            self.schedule_repropose();
         }
     }
 
@@ -294,19 +307,36 @@ impl StepContext<'_, BallotlessVote> {
         self.out.set_timer(Timer::Repropose, delay);
     }
 
-    /// Proposes in new slots the values that lost their slot or were contested for too long.
+    /// Returns whether a proposal has lost its slot or is contested.
+    fn needs_new_slot(&self, proposal: &Proposal) -> bool {
+        let config = &self.config.0;
+        config.nodes - proposal.rejected_by.len() < config.quorum_size()
+            || self.durable.is_decided(proposal.slot)
+            || proposal.is_contested()
+    }
+
+    /// Returns whether a proposal's slot is compacted and its client has sent a later request.
+    /// Dropping such proposals bounds their number during a long outage.
+    fn is_obsolete(&self, proposal: &Proposal) -> bool {
+        let mut pending = self
+            .volatile
+            .proposals
+            .iter()
+            .filter_map(|other| other.log_command.request);
+        proposal.slot < self.durable.first_slot()
+            && proposal.log_command.request.is_some_and(|id| {
+                pending.any(|other| other.client == id.client && other.number > id.number)
+            })
+    }
+
+    /// Proposes again the values that need a new slot.
     pub(super) fn on_repropose_timeout(&mut self) {
-        let (nodes, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
-        let has_lost = |proposal: &Proposal| {
-            let entry = self.durable.get(proposal.slot);
-            let has_other_value =
-                entry.is_none_or(|entry| entry.log_command != proposal.log_command);
-            nodes - proposal.votes_against.len() < quorum_size
-                || self.durable.is_decided(proposal.slot) && has_other_value
-                || proposal.is_contested()
-        };
-        let proposals = self.volatile.proposals.iter().cloned();
-        let (losing, kept) = proposals.partition::<Vec<_>, _>(has_lost);
+        let quorum_size = self.config.0.quorum_size();
+        let proposals = self.volatile.proposals.iter();
+        let (losing, kept): (Vec<_>, Vec<_>) = proposals
+            .filter(|proposal| !self.is_obsolete(proposal))
+            .cloned()
+            .partition(|proposal| self.needs_new_slot(proposal));
         for proposal in &losing {
             self.report_votes(
                 proposal.slot,
@@ -319,7 +349,7 @@ impl StepContext<'_, BallotlessVote> {
         for proposal in losing {
             match proposal.log_command.request {
                 Some(id) if self.durable.has_served(id) => self.acknowledge(id),
-                _ => self.propose(proposal.log_command),
+                _ => self.propose(proposal.log_command, proposal.retry_slot),
             }
         }
         self.cancel_retransmit_if_idle();
@@ -333,7 +363,7 @@ impl StepContext<'_, BallotlessVote> {
             let (slot, log_command) = (proposal.slot, proposal.log_command);
             for to in nodes
                 .difference(proposal.votes_for)
-                .difference(proposal.votes_against)
+                .difference(proposal.rejected_by)
                 .iter()
             {
                 self.out.send(to, Message::Propose { slot, log_command });
@@ -341,34 +371,26 @@ impl StepContext<'_, BallotlessVote> {
         }
         let pending = self.volatile.proposals.clone();
         for proposal in &pending {
-            let replies = proposal.votes_for.union(proposal.votes_against).len();
+            let replies = proposal.votes_for.union(proposal.rejected_by).len();
             self.maybe_decide_own(
                 proposal.slot,
                 self.config.0.quorum_size_after_timeout(replies),
             );
         }
-        if pending.iter().any(Proposal::is_contested) {
+        let mut proposals = self.volatile.proposals.iter();
+        if proposals.any(|proposal| self.needs_new_slot(proposal)) {
             self.schedule_repropose();
         }
-        if let Some(retries) = self
-            .volatile
-            .proposals
-            .iter()
-            .map(|proposal| proposal.retries)
-            .min()
-        {
-            let delay = self
-                .config
-                .0
-                .fixed_timeout(RETRANSMIT_PERCENT << retries.min(MAX_BACKOFF_EXPONENT));
-            self.out.set_timer(Timer::Retransmit, delay);
+        let proposals = self.volatile.proposals.iter();
+        if let Some(retries) = proposals.map(|proposal| proposal.retries).min() {
+            self.set_retransmit_timer(retries);
         }
     }
 
-    /// Handles a reply that the slot is compacted. It counts as an opposing vote, and shows that
-    /// this node is lagging.
-    pub(super) fn on_slot_compacted(&mut self, from: NodeId, slot: Slot) {
-        self.count_opposing_vote(from, slot);
-        self.sync_with(from);
+    fn set_retransmit_timer(&mut self, retries: u8) {
+        let percent = RETRANSMIT_PERCENT << retries.min(MAX_BACKOFF_EXPONENT);
+        self.out
+            .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(percent));
+        self.volatile.is_backing_off = retries > 0;
     }
 }

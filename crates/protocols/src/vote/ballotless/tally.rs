@@ -11,7 +11,7 @@ use crate::vote::inspect::{BUILD_QUORUM, COLLECT, SEND};
 
 impl StepContext<'_, BallotlessVote> {
     /// Reports the votes for a value in an undecided slot. An open tally is reported as rejected
-    /// once too many nodes have voted for other values.
+    /// once too many nodes have rejected the slot.
     pub(super) fn report_votes(
         &mut self,
         slot: Slot,
@@ -23,7 +23,7 @@ impl StepContext<'_, BallotlessVote> {
             let (yes, no) = votes_on(self.volatile, slot, log_command);
             let voters = NodeSet::all(self.config.0.nodes);
             let is_lost = voters.difference(no).union(yes).len() < quorum_size;
-            self.durable.is_open(slot).then(|| Tally {
+            (!self.durable.is_decided(slot)).then(|| Tally {
                 subject: Subject::Value {
                     kind: VoteKind::Vote,
                     term: 0,
@@ -56,7 +56,7 @@ fn votes_on(volatile: &Volatile, slot: Slot, log_command: LogCommand) -> (NodeSe
     let own =
         proposals.find(|proposal| (proposal.slot, proposal.log_command) == (slot, log_command));
     let (mut yes, mut no) = own.map_or((NodeSet::EMPTY, NodeSet::EMPTY), |proposal| {
-        (proposal.votes_for, proposal.votes_against)
+        (proposal.votes_for, proposal.rejected_by)
     });
     for tally in volatile.tallies.iter().filter(|tally| tally.slot == slot) {
         if tally.log_command == log_command {

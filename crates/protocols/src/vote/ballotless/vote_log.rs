@@ -8,16 +8,16 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use quorate_core::ids::ClientId;
-use quorate_core::op::{Key, LogCommand, RequestId};
+use quorate_core::op::{LogCommand, RequestId};
 use quorate_protocol_api::{Slot, SlotContent};
 
-use super::merged_state::MergedState;
+use super::merged_state::{MergedState, raise};
 
 /// The number of slots that stay uncompacted, so that lagging nodes can catch up.
 const RETAINED_SLOTS: Slot = 64;
 
-/// The size of the window of slots, starting at the first uncompacted one, that a node votes on.
-const MAX_SLOTS_AHEAD: Slot = 192;
+/// The number of slots that stay uncompacted while nothing is decided.
+pub(super) const MAX_SLOTS: Slot = 3 * RETAINED_SLOTS;
 
 /// A node's vote for a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -76,14 +76,10 @@ impl VoteLog {
         }
     }
 
-    /// Returns whether `slot` is undecided and within the voting window.
-    pub(crate) fn is_open(&self, slot: Slot) -> bool {
-        slot < self.first_slot + MAX_SLOTS_AHEAD && !self.is_decided(slot)
-    }
-
-    /// Stores a vote.
+    /// Stores a vote, compacting old slots if that is needed to make room.
     pub(crate) fn insert(&mut self, slot: Slot, log_command: LogCommand) {
         assert!(slot >= self.first_slot, "cannot write to a compacted slot");
+        self.compact_below((slot + 1).saturating_sub(MAX_SLOTS));
         let index = (slot - self.first_slot) as usize;
         while self.entries.len() <= index {
             self.entries.push_back(None);
@@ -164,8 +160,7 @@ impl VoteLog {
     }
 
     pub(crate) fn record_give_up(&mut self, id: RequestId) {
-        let latest = self.given_up.entry(id.client).or_insert(id.number);
-        *latest = id.number.max(*latest);
+        raise(&mut self.given_up, id.client, id.number);
     }
 
     /// Returns the number of the client's latest request that this node has given up on.
@@ -173,15 +168,15 @@ impl VoteLog {
         self.given_up.get(&client).copied()
     }
 
-    /// Returns the value of `key` after all known decisions.
-    pub(crate) fn value(&self, key: Key) -> Option<u32> {
-        self.current.value(key)
+    /// Returns the result of all known decisions.
+    pub(super) fn state(&self) -> &MergedState {
+        &self.current
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::op::Command;
+    use quorate_core::op::{Command, Key};
 
     use super::*;
 
@@ -220,11 +215,15 @@ mod tests {
             [2, 1, 0],
         ] {
             let vote_log = vote_log_with(order.map(|i| decisions[i]));
-            assert_eq!(vote_log.value(Key(0)), Some(90), "{order:?}");
+            assert_eq!(
+                vote_log.state().deduplicated_value(Key(0)),
+                Some(90),
+                "{order:?}"
+            );
         }
         let reordered = [(5, write(0, 2, 20)), (4, write(0, 3, 30))];
         assert_eq!(
-            vote_log_with(reordered).value(Key(0)),
+            vote_log_with(reordered).state().deduplicated_value(Key(0)),
             Some(30),
             "the client's later request wins"
         );
@@ -237,9 +236,7 @@ mod tests {
         let vote_log = decided(200);
         assert_eq!(vote_log.first_slot(), 200 - RETAINED_SLOTS);
         assert_eq!(vote_log.slot_content(0), SlotContent::Compacted);
-        assert!(vote_log.is_decided(0) && !vote_log.is_open(0) && !vote_log.is_open(199));
-        let window_end = vote_log.first_slot() + MAX_SLOTS_AHEAD;
-        assert!(vote_log.is_open(window_end - 1) && !vote_log.is_open(window_end));
+        assert!(vote_log.is_decided(0) && vote_log.is_decided(199) && !vote_log.is_decided(200));
         let mut lagging = decided(10);
         let decisions = vote_log.decisions();
         assert!(lagging.merge_compacted(&decisions));
@@ -255,12 +252,22 @@ mod tests {
     }
 
     #[test]
+    fn undecided_slots_are_bounded_and_keep_earlier_decisions() {
+        let mut vote_log = vote_log_with([(0, write(0, 1, 10))]);
+        for slot in (1..1_000).chain([100_000]) {
+            vote_log.insert(slot, write(0, slot + 1, 20));
+            assert!(vote_log.entries.len() <= MAX_SLOTS as usize);
+        }
+        assert_eq!(vote_log.compacted.deduplicated_value(Key(0)), Some(10));
+    }
+
+    #[test]
     fn late_decision_for_compacted_slot_takes_effect() {
         let first = (0, write(1, 1, 90));
         let rest = || (1..=RETAINED_SLOTS).map(|slot| (slot, LogCommand::NOOP));
         let (mut lagging, up_to_date) = (vote_log_with(rest()), vote_log_with([first]));
-        assert_eq!(lagging.value(Key(0)), None);
+        assert_eq!(lagging.state().deduplicated_value(Key(0)), None);
         assert!(lagging.merge_compacted(&up_to_date.decisions()));
-        assert_eq!(lagging.value(Key(0)), Some(90));
+        assert_eq!(lagging.state().deduplicated_value(Key(0)), Some(90));
     }
 }

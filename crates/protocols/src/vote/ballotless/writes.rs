@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
-use quorate_protocol_api::{Protocol, Slot};
+use quorate_protocol_api::{Protocol, Slot, SlotContent};
 
 use super::{BallotlessVote, Durable, Message, Volatile};
 
@@ -31,9 +31,12 @@ impl LocateWrites for BallotlessVote {
     fn find_in_message(&self, message: &Message, write: LogCommand) -> Option<WriteForm> {
         let is_carried = match message {
             // In leaderless mode, only the proposer counts votes.
-            Message::Propose { log_command, .. } | Message::Vote { log_command, .. } => {
-                self.broadcasts_votes() && *log_command == write
-            }
+            Message::Propose { log_command, .. }
+            | Message::Vote { log_command, .. }
+            | Message::Reject {
+                content: SlotContent::Value(log_command),
+                ..
+            } => self.broadcasts_votes() && *log_command == write,
             Message::Decided { log_command, .. } => *log_command == write,
             Message::SyncRequest(decisions) | Message::SyncResponse(decisions) => {
                 decisions.decided.iter().any(|(_, value)| *value == write)
