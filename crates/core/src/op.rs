@@ -148,6 +148,10 @@ pub enum AdminCommand {
     Remove(NodeId),
     /// Replaces the set of voting members.
     SetVoters(NodeSet),
+    /// Makes the node that gets the command vote no to every proposal, also after a restart.
+    VoteNo,
+    /// Lets the node that gets the command vote yes again.
+    VoteYes,
 }
 
 /// Uniquely identifies a client request across retries.

@@ -16,6 +16,8 @@ pub struct Capabilities {
     pub rejection_is_final: bool,
     /// Whether clients can write. False for a user-written program that has no `write` method.
     pub accepts_writes: bool,
+    /// Whether a node can be told to vote no.
+    pub can_vote_no: bool,
     /// The duration of one clock tick in the model checker, or `None` if safety does not depend on
     /// clocks.
     pub time_unit: Option<Micros>,
@@ -39,6 +41,7 @@ impl Default for Capabilities {
             replies_needed: 1,
             rejection_is_final: true,
             accepts_writes: true,
+            can_vote_no: false,
             time_unit: None,
             max_response_time: Micros::ZERO,
             confirmation_depth: None,

@@ -12,6 +12,7 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 
+use crate::doubt::KeyReport;
 use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
 use crate::placement::KeyPlacement;
 use crate::tally::Tally;
@@ -56,6 +57,11 @@ pub trait Inspect: Protocol {
     /// Returns the value that the node has voted for without knowing the result, with a label for it,
     /// if it has no log to show that.
     fn undecided_vote(&self, _durable: &Self::Durable) -> Option<(LogCommand, LocalizedMsg)> {
+        None
+    }
+
+    /// Returns what the node would tell a reader of `key`, if a write can be [in doubt](crate::doubt).
+    fn key_report(&self, _durable: &Self::Durable, _key: Key) -> Option<KeyReport> {
         None
     }
 

@@ -12,6 +12,7 @@
 //! - `dynamic` erases the type of a protocol that is added to the registry at run time.
 //! - `rules` names the conditions that handlers check, so that a run can show and override them.
 //! - `tally` has the votes that handlers count, so that a run can record them.
+//! - `doubt` finds the writes whose outcome only an absent proposer knows.
 //! - `placement` says which nodes store a key, if not all do.
 //! - `writes` tells a run where a client's write is.
 //! - `inspect`, `fields` and `view_model` describe protocol state for the UI.
@@ -25,6 +26,7 @@
 pub mod budget;
 mod capabilities;
 pub mod definition;
+pub mod doubt;
 pub mod dynamic;
 pub mod extensions;
 pub mod fields;
@@ -158,6 +160,11 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
     /// Returns whether `node` serves `key`. Only replicas of a key are compared for convergence.
     fn is_replica(&self, _node: NodeId, _durable: &Self::Durable, _key: Key) -> bool {
         true
+    }
+
+    /// Returns whether the node has been told to vote no. See [`Capabilities::can_vote_no`].
+    fn is_refusing(&self, _durable: &Self::Durable) -> bool {
+        false
     }
 
     /// Returns how `durable` violates an invariant of this protocol, if it does.

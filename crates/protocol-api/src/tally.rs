@@ -29,8 +29,21 @@ pub struct Tally {
     pub voters: NodeSet,
     pub yes: NodeSet,
     pub no: NodeSet,
+    /// What the counted nodes have said, if yes or no does not tell.
+    pub replies: Vec<(NodeId, Reply)>,
     pub requirement: Requirement,
     pub outcome: Outcome,
+}
+
+/// The content of a counted reply.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reply {
+    /// The node refuses the proposal, in any slot.
+    Refusal,
+    /// The node has used this slot or a later one, and may vote for the next attempt.
+    SlotClosed,
+    /// The node answers a read. Its value is stale if another reply has a newer one.
+    Value { value: Option<u32>, is_stale: bool },
 }
 
 /// What is being voted on.
@@ -122,6 +135,8 @@ pub enum Outcome {
     Open,
     /// A quorum stores the value, but the protocol does not commit it yet. The tally is still open.
     Stored,
+    /// A quorum has answered a read, but a write is [in doubt](crate::doubt). The tally is still open.
+    InDoubt,
     /// The collector has enough votes to go on, but they decide nothing.
     Reached,
     Elected,
@@ -173,6 +188,26 @@ impl Tally {
             Requirement::Joint { groups, .. } => groups.iter().copied().all(has_majority),
             Requirement::Unknown => false,
         }
+    }
+
+    pub fn reply_of(&self, node: NodeId) -> Option<Reply> {
+        let mut replies = self.replies.iter();
+        replies.find_map(|&(sender, reply)| (sender == node).then_some(reply))
+    }
+
+    /// Returns the nodes whose no is a [`Reply::Refusal`].
+    pub fn refusers(&self) -> NodeSet {
+        let refusals = self
+            .replies
+            .iter()
+            .filter(|(_, reply)| *reply == Reply::Refusal);
+        refusals.map(|(node, _)| *node).collect()
+    }
+
+    /// Returns whether refusals alone rule out a quorum.
+    pub fn is_outvoted(&self) -> bool {
+        let refusers = self.refusers();
+        !refusers.is_empty() && !self.is_quorum(self.voters.difference(refusers))
     }
 
     /// Returns whether the tally has a threshold and has not met it.
@@ -390,7 +425,7 @@ impl Outcome {
 
     /// Returns whether the collector is still counting.
     pub fn is_open(self) -> bool {
-        matches!(self, Outcome::Open | Outcome::Stored)
+        matches!(self, Outcome::Open | Outcome::Stored | Outcome::InDoubt)
     }
 
     pub fn is_success(self) -> bool {

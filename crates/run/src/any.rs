@@ -5,6 +5,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
+use quorate_protocol_api::doubt::KeyReport;
 use quorate_protocol_api::extensions::{ChainView, DecisionLabels, SourceView};
 use quorate_protocol_api::fields::{InspectorField, ListFields};
 use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport};
@@ -182,6 +183,13 @@ macro_rules! any_protocol {
                 }
             }
 
+            fn is_refusing(&self, durable: &AnyDurable) -> bool {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.is_refusing(durable),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
             fn invariant_violation(&self, durable: &AnyDurable) -> Option<InvariantViolation> {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => {
@@ -323,6 +331,13 @@ macro_rules! any_protocol {
                         AnyDurable::$name(durable),
                         AnyVolatile::$name(volatile),
                     ) => protocol.describe_node(me, durable, volatile),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn key_report(&self, durable: &AnyDurable, key: Key) -> Option<KeyReport> {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.key_report(durable, key),)*
                     _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }

@@ -24,6 +24,8 @@ pub fn describe_command(command: AdminCommand) -> LocalizedMsg {
         AdminCommand::AddVoter(node) => msg!("admin.add_voter", node = node),
         AdminCommand::Remove(node) => msg!("admin.remove", node = node),
         AdminCommand::SetVoters(nodes) => msg!("admin.voters", nodes = nodes),
+        AdminCommand::VoteNo => msg!("admin.vote_no"),
+        AdminCommand::VoteYes => msg!("admin.vote_yes"),
     }
 }
 
@@ -105,6 +107,14 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
         }
         Action::FireTimer { node, .. } => msg!("action.fire_timer", node = node),
         Action::Equivocate { node, .. } => msg!("action.equivocate", node = node),
+        Action::Admin {
+            node,
+            command: AdminCommand::VoteNo,
+        } => msg!("action.vote_no", node = node),
+        Action::Admin {
+            node,
+            command: AdminCommand::VoteYes,
+        } => msg!("action.vote_yes", node = node),
         Action::Admin { node, command } => msg!(
             "action.admin_command",
             node = node,

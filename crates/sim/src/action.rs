@@ -135,6 +135,18 @@ pub enum Action {
 }
 
 impl Action {
+    /// Returns the action that makes a node refuse every proposal.
+    pub fn vote_no(node: NodeId) -> Action {
+        let command = AdminCommand::VoteNo;
+        Action::Admin { node, command }
+    }
+
+    /// Returns the action that ends a node's refusal.
+    pub fn vote_yes(node: NodeId) -> Action {
+        let command = AdminCommand::VoteYes;
+        Action::Admin { node, command }
+    }
+
     /// Returns the client, the target node and the command if this is a client request.
     pub fn as_request(&self) -> Option<(ClientId, Option<NodeId>, Command)> {
         match *self {
@@ -174,6 +186,7 @@ impl Action {
                     | AdminCommand::AddLearner(target)
                     | AdminCommand::AddVoter(target)
                     | AdminCommand::Remove(target) => exists(target.into()),
+                    AdminCommand::VoteNo | AdminCommand::VoteYes => true,
                     AdminCommand::SetVoters(set) => {
                         !set.is_empty() && set.difference(NodeSet::all(nodes)).is_empty()
                     }

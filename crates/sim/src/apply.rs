@@ -6,6 +6,7 @@
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_core::op::AdminCommand;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::rules::{Rule, RuleName, RuleOverride};
 use quorate_protocol_api::{Input, Outbox, Protocol};
@@ -37,6 +38,10 @@ impl<P: Protocol> World<P> {
             {
                 Err(msg!("rejected.service", node = node))
             }
+            Action::Admin {
+                command: AdminCommand::VoteNo | AdminCommand::VoteYes,
+                ..
+            } if !self.protocol.capabilities().can_vote_no => Err(msg!("rejected.vote_no")),
             Action::LoseDisk(node) if self.nodes[node.index()].disk_lost => {
                 Err(msg!("rejected.disk_lost", node = node))
             }

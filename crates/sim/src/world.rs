@@ -255,6 +255,16 @@ impl<P: Protocol> World<P> {
         nodes.filter(is_replica).collect()
     }
 
+    /// Returns the nodes that have been told to vote no, whether or not they are running.
+    pub fn refusing_nodes(&self) -> NodeSet {
+        let is_refusing =
+            |node: &NodeId| self.protocol.is_refusing(&self.nodes[node.index()].durable);
+        NodeSet::all(self.protocol.size())
+            .iter()
+            .filter(is_refusing)
+            .collect()
+    }
+
     /// Processes the next event. Returns `false` if there is none.
     pub fn step(&mut self, observer: &mut impl Observer<P>) -> bool {
         let Some(entry) = self.queue.pop() else {

@@ -192,6 +192,8 @@ impl<'a> Generator<'a> {
             1 => AddVoter(self.node(session)),
             1 => Remove(self.node(session)),
             1 => SetVoters(self.nodes(session)),
+            2 => VoteNo,
+            1 => VoteYes,
         })
     }
 

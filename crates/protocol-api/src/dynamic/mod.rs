@@ -13,6 +13,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 
 use crate::definition::ProtocolDefinition;
+use crate::doubt::KeyReport;
 use crate::extensions::{ChainView, DecisionLabels, SourceView};
 use crate::fields::{InspectorField, ListFields};
 use crate::inspect::{Inspect, LogView, MessageReport, NodeReport};
@@ -206,6 +207,7 @@ forward! {
         fn local_value(durable: &DynValue => get, volatile: &DynValue => get, key: Key)
             -> Option<u32>;
         fn is_replica(node: NodeId, durable: &DynValue => get, key: Key) -> bool;
+        fn is_refusing(durable: &DynValue => get) -> bool;
         fn invariant_violation(durable: &DynValue => get) -> Option<InvariantViolation>;
         fn quorum_disjoint_from(holders: NodeSet) -> Option<NodeSet>;
         fn initial_voters() -> NodeSet;
@@ -256,6 +258,7 @@ forward! {
             -> NodeReport;
         fn term(durable: &DynValue => get) -> Option<u64>;
         fn log_view(durable: &DynValue => get, volatile: &DynValue => get) -> Option<LogView>;
+        fn key_report(durable: &DynValue => get, key: Key) -> Option<KeyReport>;
         fn undecided_vote(durable: &DynValue => get) -> Option<(LogCommand, LocalizedMsg)>;
         fn chain_view<'a>(me: NodeId, durable: &'a DynValue => get, volatile: &'a DynValue => get)
             -> Option<Box<dyn ChainView + 'a>>;

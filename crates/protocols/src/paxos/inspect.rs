@@ -147,6 +147,7 @@ impl Config {
             voters: NodeSet::all(self.nodes()),
             yes,
             no,
+            replies: Vec::new(),
             requirement: Requirement::Quorum(self.quorums.phase1()),
             outcome,
         }
@@ -173,6 +174,7 @@ impl Config {
             voters: NodeSet::all(self.nodes()),
             yes,
             no,
+            replies: Vec::new(),
             requirement: Requirement::Quorum(self.quorums.phase2()),
             outcome,
         }

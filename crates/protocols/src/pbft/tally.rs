@@ -42,6 +42,7 @@ impl StepContext<'_, Pbft> {
                 voters: NodeSet::all(self.config.size()),
                 yes: voters_for(votes, (view, log_command)),
                 no: conflicting.map(|(node, _)| *node).collect(),
+                replies: Vec::new(),
                 requirement: Requirement::at_least(self.config.quorum()),
                 outcome,
             })
@@ -62,6 +63,7 @@ impl StepContext<'_, Pbft> {
                 voters: NodeSet::all(self.config.size()),
                 yes: matching.map(|(node, _)| *node).collect(),
                 no: NodeSet::EMPTY,
+                replies: Vec::new(),
                 requirement: Requirement::at_least(self.config.quorum()),
                 outcome,
             }

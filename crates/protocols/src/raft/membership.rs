@@ -151,7 +151,10 @@ impl Membership {
                 learners.remove(node);
             }
             AdminCommand::SetVoters(set) => voters = set,
-            AdminCommand::AddLearner(_) | AdminCommand::TransferLeadership(_) => {}
+            AdminCommand::AddLearner(_)
+            | AdminCommand::TransferLeadership(_)
+            | AdminCommand::VoteNo
+            | AdminCommand::VoteYes => {}
         }
         Membership {
             voters,

@@ -370,6 +370,7 @@ impl StepContext<'_, Raft> {
             | AdminCommand::SetVoters(_) => {
                 self.on_membership_change(command);
             }
+            AdminCommand::VoteNo | AdminCommand::VoteYes => {}
         }
     }
 

@@ -30,6 +30,7 @@ impl StepContext<'_, Raft> {
                 voters: members.all_voters(),
                 yes: votes.granted,
                 no: votes.rejected,
+                replies: Vec::new(),
                 requirement: requirement(members),
                 outcome,
             }
@@ -80,6 +81,7 @@ impl StepContext<'_, Raft> {
                     voters: members.all_voters(),
                     yes,
                     no: NodeSet::EMPTY,
+                    replies: Vec::new(),
                     requirement: requirement(members),
                     outcome: outcome(read, yes),
                 }

@@ -42,6 +42,7 @@ impl StepContext<'_, Register> {
                 voters,
                 yes: op.replied,
                 no: NodeSet::EMPTY,
+                replies: Vec::new(),
                 requirement,
                 outcome,
             })

@@ -20,9 +20,6 @@ use super::ballotless::BallotlessVote;
 use super::coordinator::CoordinatorVote;
 use super::{Config, Defects, Mode, rules};
 
-/// The properties at risk when quorums need not intersect or votes are lost.
-const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
-
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     keywords: "majority quorum, voting, coordinator 多数派 法定人数 投票 协调者",
     decision_points: &[
@@ -72,31 +69,42 @@ where
     reader.hide_last_if(mode != Mode::Leaderless);
     let gives_up = mode == Mode::Leaderless && give_up_timeout > Micros::ZERO;
     let has_leader = mode == Mode::Coordinator;
-    let defects = Defects {
-        count_replies_only: reader
-            .rule_disabled(rule!(vote, count_replies_only), SAFETY_PROPERTIES),
+    let mut config = Config {
+        mode,
+        nodes,
+        threshold,
+        defects: Defects::default(),
+        timeout,
+        give_up_timeout: gives_up.then_some(give_up_timeout),
+    };
+    let at_risk = safety_properties(&config);
+    config.defects = Defects {
+        count_replies_only: reader.rule_disabled(rule!(vote, count_replies_only), at_risk),
         trust_coordinator_claims: reader.conditional_rule_disabled(
             rule!(vote, unelected_leader, Timeout = 1),
-            SAFETY_PROPERTIES,
+            at_risk,
             has_leader,
         ),
         forget_on_restart: reader.rule_disabled(
             rule!(vote, forget_on_restart, Kill = 1, Restart = 1),
-            SAFETY_PROPERTIES,
+            at_risk,
         ),
-    };
-    let config = Config {
-        mode,
-        nodes,
-        threshold,
-        defects,
-        timeout,
-        give_up_timeout: gives_up.then_some(give_up_timeout),
     };
     Ok(match mode {
         Mode::Coordinator => CoordinatorVote(config).into(),
         Mode::AllToAll | Mode::Leaderless => BallotlessVote(config).into(),
     })
+}
+
+/// Returns the properties at risk when quorums need not intersect or votes are lost.
+fn safety_properties(config: &Config) -> &'static [PropertyId] {
+    use PropertyId::{Agreement, DecisionDurability, Linearizable};
+
+    if config.is_linearizable() {
+        &[Agreement, DecisionDurability, Linearizable]
+    } else {
+        &[Agreement, DecisionDurability]
+    }
 }
 
 /// Reads the threshold rule and, where it has one, its numeric argument.
@@ -183,7 +191,7 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
             Mode::AllToAll => ALL_TO_ALL_PHASES.to_vec(),
         },
         unsafe_settings: unsafe_settings(config),
-        supports_read: false,
+        supports_read: config.has_reads(),
         has_leader,
         intersections: vec![QuorumIntersection::for_votes(quorum_size, config.nodes)],
         quorum_depends_on_replies: config.defects.count_replies_only,
@@ -207,7 +215,7 @@ fn unsafe_settings(config: &Config) -> Vec<UnsafeSetting> {
         vote,
         quorums,
         ["nodes", "threshold", "t", "votes"],
-        SAFETY_PROPERTIES
+        safety_properties(config)
     );
     vec![setting]
 }

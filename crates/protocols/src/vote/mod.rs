@@ -18,6 +18,12 @@
 //! quorums intersect, that a node persists its vote before sending it, and that it votes for at
 //! most one value per slot (and term). [`Defects`] breaks individual safety rules.
 //!
+//! # No votes
+//!
+//! A node can be told to *refuse* proposals. It then casts no new vote, not even for its own
+//! proposals. Its earlier votes stand, and it still proposes, counts, learns decisions, answers
+//! queries and takes part in elections.
+//!
 //! # Assumptions
 //!
 //! Messages may be lost, delayed, reordered or duplicated. Nodes may crash and restart with their
@@ -25,7 +31,7 @@
 //!
 //! # Simplifications
 //!
-//! Membership is fixed, and clients can only write.
+//! Membership is fixed. All-to-all mode has no reads, like its article.
 
 pub mod ballotless;
 pub mod coordinator;
@@ -33,9 +39,9 @@ mod inspect;
 pub mod rules;
 
 pub use inspect::{DEFINITION, build};
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::quorum::Threshold;
-use quorate_protocol_api::{Property, PropertyId, TimerDuration};
+use quorate_protocol_api::{Capabilities, Property, PropertyId, TimerDuration};
 
 /// Determines which nodes propose values and count votes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -88,6 +94,15 @@ impl Config {
         self.threshold.quorum_size(self.nodes)
     }
 
+    fn has_reads(&self) -> bool {
+        self.mode != Mode::AllToAll
+    }
+
+    /// Without a coordinator or a deadline, a retried write can be decided in two slots.
+    fn is_linearizable(&self) -> bool {
+        self.mode == Mode::Coordinator || self.give_up_timeout.is_some()
+    }
+
     /// Returns the number of votes that suffice after a timeout. It differs from
     /// [`Config::quorum_size`] only if `count_replies_only` is set.
     fn quorum_size_after_timeout(&self, replies: u8) -> u8 {
@@ -116,13 +131,35 @@ impl Config {
     }
 }
 
-/// Returns the properties of every mode.
-fn properties() -> Vec<Property> {
-    vec![
+/// Returns the yes and the no votes with which a node's own proposal starts.
+fn own_vote(proposer: NodeId, is_refusing: bool) -> (NodeSet, NodeSet) {
+    let own = NodeSet::EMPTY.with(proposer);
+    if is_refusing {
+        (NodeSet::EMPTY, own)
+    } else {
+        (own, NodeSet::EMPTY)
+    }
+}
+
+fn capabilities() -> Capabilities {
+    Capabilities {
+        can_vote_no: true,
+        ..Capabilities::default()
+    }
+}
+
+fn properties(config: &Config) -> Vec<Property> {
+    let mut properties = vec![
         PropertyId::Agreement.guaranteed(),
         PropertyId::DecisionDurability.guaranteed(),
+    ];
+    if config.has_reads() {
+        properties.push(PropertyId::Linearizable.guaranteed_if(config.is_linearizable()));
+    }
+    properties.extend([
         PropertyId::ReplicasConverge.guaranteed(),
         PropertyId::RequestsAnswered.guaranteed(),
         PropertyId::SomeValueCommitted.guaranteed(),
-    ]
+    ]);
+    properties
 }

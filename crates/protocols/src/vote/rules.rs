@@ -4,6 +4,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::doubt::OpenVote;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::rules::{DecisionPoint, nodes_label, quorum_label};
 use quorate_protocol_api::{Outbox, Protocol, Slot, check, decision_point, define_rules};
@@ -35,6 +36,10 @@ define_rules! {
         refusal "practice.reason.too_few_votes";
     NO_VALUE_REPORTED = vote_no_value_reported: "paper.viewstamped" "4.2",
         refusal "practice.reason.value_reported";
+    READ_QUORUM = vote_read_quorum: "paper.for_article_3" "3.1",
+        refusal "practice.reason.too_few_replies";
+    NO_WRITE_IN_DOUBT = vote_no_write_in_doubt: "paper.for_article_3" "3.1",
+        refusal "practice.reason.write_in_doubt";
 }
 
 pub const ACCEPT_PROPOSAL: DecisionPoint =
@@ -67,6 +72,9 @@ pub const BECOME_COORDINATOR: DecisionPoint =
         .ask(|_| msg!("practice.ask.become_coordinator"));
 pub const START_FRESH: DecisionPoint = decision_point!(vote_start_fresh, [NO_VALUE_REPORTED])
     .ask(|_| msg!("practice.ask.start_fresh"));
+pub const ANSWER_READ: DecisionPoint =
+    decision_point!(vote_answer_read, [READ_QUORUM, NO_WRITE_IN_DOUBT])
+        .ask(|_| msg!("practice.ask.return_newest"));
 
 /// The questions that the handlers of coordinator voting answer.
 pub(super) const COORDINATOR_DECISION_POINTS: &[DecisionPoint] = &[
@@ -81,7 +89,7 @@ pub(super) const COORDINATOR_DECISION_POINTS: &[DecisionPoint] = &[
 ];
 
 /// The questions that the handlers of all-to-all and leaderless voting answer.
-pub(super) const BALLOTLESS_DECISION_POINTS: &[DecisionPoint] = &[CAST_VOTE, COMMIT];
+pub(super) const BALLOTLESS_DECISION_POINTS: &[DecisionPoint] = &[CAST_VOTE, COMMIT, ANSWER_READ];
 
 pub(super) fn has_commit_quorum(
     out: &mut Outbox<impl Protocol>,
@@ -118,6 +126,29 @@ pub(super) fn is_slot_not_skipped(
     check!(out, SLOT_NOT_SKIPPED, own_vote.is_some() || slot >= free_slot,
         state { "highestSlot" => (free_slot > 0).then_some(free_slot) },
         message { "slot" => slot + 1 },
+    )
+}
+
+pub(super) fn has_read_quorum(
+    out: &mut Outbox<impl Protocol>,
+    config: &Config,
+    replies: NodeSet,
+) -> bool {
+    let quorum_size = config.quorum_size();
+    check!(out, READ_QUORUM, replies.len() >= quorum_size,
+        state { "replies" => nodes_label(replies), "quorum" => quorum_label(quorum_size, config.nodes) },
+    )
+}
+
+pub(super) fn is_no_write_in_doubt(
+    out: &mut Outbox<impl Protocol>,
+    in_doubt: Option<OpenVote>,
+) -> bool {
+    check!(out, NO_WRITE_IN_DOUBT, in_doubt.is_none(),
+        state {
+            "inDoubt" => in_doubt.map(|vote| vote.log_command.command),
+            "proposer" => in_doubt.map(|vote| vote.proposer),
+        },
     )
 }
 

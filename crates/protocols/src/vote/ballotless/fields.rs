@@ -6,6 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::Slot;
+use quorate_protocol_api::doubt::OpenVote;
 use quorate_protocol_api::fields;
 use quorate_protocol_api::fields::{InspectorField, ListFields, stored_values};
 
@@ -19,6 +20,7 @@ impl ListFields for BallotlessVote {
         fields! {
             "values": "vote.field.values" => stored_values(|key| self.value(vote_log, key)),
             "votes[]": "vote.field.votes" => votes.collect::<Vec<_>>(),
+            "openVotes[]": "vote.field.open_votes" => vote_items(vote_log.open_votes()),
             "committed": "vote.field.committed" => vote_log.first_slot() + committed,
         }
     }
@@ -35,7 +37,10 @@ impl ListFields for BallotlessVote {
     fn message_fields(&self, _: NodeId, message: &Message) -> Vec<InspectorField> {
         match message {
             Message::Join => Vec::new(),
-            Message::Propose { slot, log_command }
+            Message::Propose {
+                slot, log_command, ..
+            }
+            | Message::Refuse { slot, log_command }
             | Message::Vote { slot, log_command }
             | Message::Decided { slot, log_command } => fields! {
                 "value": "field.proposed_value" => log_command.command,
@@ -47,13 +52,27 @@ impl ListFields for BallotlessVote {
                 "slot": "field.slot" => slot + 1,
                 "highestSlot": "vote.field.highest_slot" => *free_slot,
             },
-            Message::SyncRequest(decisions) | Message::SyncResponse(decisions) => {
+            Message::Query { key, .. } => fields! { "key": "register.field.key" => *key },
+            Message::QueryReply { report, .. } => fields! {
+                "value": "vote.field.newest" => report.newest.map(|newest| newest.value),
+                "slot": "field.slot" => report.newest.map(|newest| newest.slot + 1),
+                "openVotes[]": "vote.field.open_votes" => vote_items(report.open_votes.iter().copied()),
+            },
+            Message::Abort { decisions, .. }
+            | Message::SyncRequest(decisions)
+            | Message::SyncResponse(decisions) => {
                 let decided = decisions.decided.iter();
                 let items = decided.map(|&(slot, log_command)| slot_item(slot, log_command));
                 fields! { "committed[]": "vote.field.committed_slots" => items.collect::<Vec<_>>() }
             }
         }
     }
+}
+
+fn vote_items(votes: impl Iterator<Item = OpenVote>) -> Vec<LocalizedMsg> {
+    votes
+        .map(|vote| slot_item(vote.slot, vote.log_command))
+        .collect()
 }
 
 fn slot_item(slot: Slot, log_command: LogCommand) -> LocalizedMsg {

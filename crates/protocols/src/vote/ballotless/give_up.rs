@@ -1,4 +1,4 @@
-//! Giving up on a write that has not reached a quorum in time, in leaderless mode.
+//! Giving up on a write that is outvoted or has not reached a quorum in time, in leaderless mode.
 //!
 //! The answer "failed" promises that the write never takes effect. Three facts keep that promise:
 //!
@@ -8,13 +8,15 @@
 //! 3. The proposer records the failure durably before it answers, so it does not propose a
 //!    duplicate of the request, even after a restart.
 //!
-//! If the proposer crashes first, nobody answers, and the client does not learn the outcome.
+//! The proposer then broadcasts an abort, so that its voters do not stay in doubt. If it crashes
+//! first, nobody answers, and the client does not learn the outcome.
 
-use quorate_core::op::{RequestId, Response};
+use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
-use super::{BallotlessVote, Proposal, Timer};
+use super::open_votes::ClosedSlots;
+use super::{BallotlessVote, Message, Proposal, Timer};
 use crate::StepContext;
 
 impl StepContext<'_, BallotlessVote> {
@@ -33,7 +35,7 @@ impl StepContext<'_, BallotlessVote> {
 
     /// Returns whether this node has given up on the request or on a later one from the same
     /// client. In the first case, it repeats its answer. In the second, no client is waiting.
-    pub(super) fn refuse_if_given_up(&mut self, id: RequestId) -> bool {
+    pub(super) fn fail_if_given_up(&mut self, id: RequestId) -> bool {
         let last = self.durable.last_given_up(id.client);
         if last == Some(id.number) {
             self.out.respond(id, Response::Failed);
@@ -42,6 +44,12 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     pub(super) fn on_give_up_timeout(&mut self, id: RequestId) {
+        self.fail_read(id);
+        self.fail_write(id, Outcome::Abandoned);
+    }
+
+    /// Answers "failed" to a write, if it is pending.
+    pub(super) fn fail_write(&mut self, id: RequestId, outcome: Outcome) {
         let mut proposals = self.volatile.proposals.iter();
         let Some(index) = proposals.position(|proposal| proposal.log_command.request == Some(id))
         else {
@@ -50,17 +58,30 @@ impl StepContext<'_, BallotlessVote> {
         let Proposal {
             slot, log_command, ..
         } = self.volatile.proposals[index];
-        self.report_votes(
-            slot,
-            log_command,
-            self.config.0.quorum_size(),
-            Outcome::Abandoned,
-        );
+        self.report_votes(slot, log_command, self.config.0.quorum_size(), outcome);
         self.volatile.proposals.remove(index);
         self.durable.record_give_up(id);
         self.out.persist();
         self.out.emit(ProtocolEvent::GaveUp { log_command });
         self.out.respond(id, Response::Failed);
         self.cancel_retransmit_if_idle();
+        self.abort(log_command.command);
+    }
+
+    /// Closes this node's slots for the key of a failed write, up to its first open proposal for
+    /// that key. It never proposes in them again.
+    fn abort(&mut self, command: Command) {
+        let key = command.key().expect("only writes are proposed");
+        let proposals = self.volatile.proposals.iter();
+        let open = proposals.filter(|proposal| proposal.log_command.command.key() == Some(key));
+        let first_open = open.map(|proposal| proposal.slot).min();
+        let below = first_open.unwrap_or(self.durable.next_proposal_slot());
+        self.durable
+            .merge_closed(&ClosedSlots::from([((key, self.me), below)]));
+        self.out.persist();
+        let decisions = Box::new(self.durable.decisions());
+        let abort = Message::Abort { command, decisions };
+        self.out.broadcast(self.me, self.config.0.nodes, &abort);
+        self.schedule_sync();
     }
 }

@@ -3,7 +3,8 @@
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, LogCommand};
+use quorate_core::op::{Command, Key, LogCommand};
+use quorate_protocol_api::doubt::KeyReport;
 use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{ProtocolInfo, RoleKind};
@@ -24,6 +25,10 @@ impl Inspect for BallotlessVote {
         Some((entry, msg!("value.command", command = entry.command)))
     }
 
+    fn key_report(&self, vote_log: &Durable, key: Key) -> Option<KeyReport> {
+        (!self.broadcasts_votes()).then(|| self.report(vote_log, key))
+    }
+
     fn describe_node(&self, _: NodeId, vote_log: &Durable, volatile: &Volatile) -> NodeReport {
         let mut report = voter_report(msg!("role.peer"), undecided_entry(vote_log));
         if let Some(proposal) = volatile.proposals.last() {
@@ -36,6 +41,8 @@ impl Inspect for BallotlessVote {
                     command = proposal.log_command.command
                 )
             };
+        } else if !volatile.reads.is_empty() {
+            (report.kind, report.role) = (RoleKind::Coordinator, msg!("role.coordinator"));
         }
         report
     }
@@ -72,6 +79,29 @@ impl Inspect for BallotlessVote {
                 "vote.message.commit_value",
                 command = log_command.command
             ),
+            Message::Refuse { .. } => message_report!(Rejection, vote_phase, "vote.message.refuse"),
+            Message::Abort { command, .. } => message_report!(
+                Notice,
+                decide_phase,
+                "vote.message.abort",
+                command = *command
+            ),
+            Message::Query { key, .. } => message_report!(
+                Poll,
+                COLLECT,
+                "vote.message.query",
+                key = key.letter().to_string()
+            ),
+            Message::QueryReply { report, .. } => match report.newest {
+                Some(newest) => message_report!(
+                    Ack,
+                    COLLECT,
+                    "vote.message.value",
+                    value = newest.value,
+                    slot = newest.slot + 1
+                ),
+                None => message_report!(Ack, COLLECT, "vote.message.no_value"),
+            },
             Message::SyncRequest(_) => message_report!(Notice, BACKGROUND, "vote.message.sync"),
             Message::SyncResponse(_) => {
                 message_report!(Notice, BACKGROUND, "vote.message.sync_reply")
@@ -97,7 +127,7 @@ impl Inspect for BallotlessVote {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Retransmit => msg!("timer.votes"),
+            Timer::Retransmit | Timer::Query(_) => msg!("timer.votes"),
             Timer::Repropose => msg!("timer.retry"),
             Timer::Sync => msg!("timer.anti_entropy"),
             Timer::GiveUp(_) => msg!("timer.give_up"),
@@ -105,8 +135,12 @@ impl Inspect for BallotlessVote {
     }
 }
 
-/// Returns the node's last vote, unless it has been decided.
+/// Returns the node's last vote of which it does not know the result.
 fn undecided_entry(vote_log: &Durable) -> Option<LogCommand> {
-    let (_, last) = vote_log.entries_from(vote_log.first_slot()).last()?;
-    (!last.decided).then_some(last.log_command)
+    let is_undecided = |slot| vote_log.get(slot).is_none_or(|entry| !entry.decided);
+    let last = vote_log
+        .open_votes()
+        .filter(|vote| is_undecided(vote.slot))
+        .max()?;
+    Some(last.log_command)
 }

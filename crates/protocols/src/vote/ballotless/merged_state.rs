@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use quorate_core::ids::ClientId;
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::Slot;
+use quorate_protocol_api::doubt::DecidedValue;
 
 /// The result of a set of decisions, independent of the order in which they are applied.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -14,13 +15,6 @@ pub(super) struct MergedState {
     writes: BTreeMap<(Key, ClientId), VersionedWrite>,
     /// The highest decided request number of each client.
     last_request: BTreeMap<ClientId, u32>,
-}
-
-/// A value and the slot in which it was decided. The later one compares as greater.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct DecidedValue {
-    pub slot: Slot,
-    pub value: u32,
 }
 
 /// A client's write to a key. The field order makes the winning write compare as the greatest.
@@ -82,7 +76,10 @@ pub(super) fn raise<K: Ord, V: Ord + Copy>(map: &mut BTreeMap<K, V>, key: K, val
     *greatest = value.max(*greatest);
 }
 
-fn raise_all<K: Ord + Copy, V: Ord + Copy>(map: &mut BTreeMap<K, V>, other: &BTreeMap<K, V>) {
+pub(super) fn raise_all<K: Ord + Copy, V: Ord + Copy>(
+    map: &mut BTreeMap<K, V>,
+    other: &BTreeMap<K, V>,
+) {
     for (&key, &value) in other {
         raise(map, key, value);
     }

@@ -11,19 +11,23 @@
 //! - In **all-to-all** mode, every vote is broadcast and each node counts for itself. A decision
 //!   takes about N² messages.
 //! - In **leaderless** mode, votes go to the proposer, which broadcasts the decision. A decision
-//!   takes about 3N messages. The proposer can be configured to give up; see `give_up`.
+//!   takes about 3N messages. The proposer can be configured to give up; see `give_up`. This mode
+//!   also has reads; see `read`.
 //!
 //! Missed decisions spread by anti-entropy: each node synchronizes with its successor in a ring.
 //!
 //! # Simplifications
 //!
-//! There are no reads. Competing proposers can starve a write, which a leader would prevent. A
-//! request sent to two nodes may be decided in two slots, but takes effect once.
+//! Competing proposers can starve a write, which a leader would prevent. A request sent
+//! to two nodes may be decided in two slots, but takes effect once.
 
 mod fields;
 mod give_up;
 mod inspect;
 mod merged_state;
+mod open_votes;
+mod read;
+mod refusal;
 mod steps;
 mod sync;
 mod tally;
@@ -31,16 +35,22 @@ mod vote_log;
 mod writes;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Command, Key, LogCommand, RequestId};
+use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::doubt::{DecidedValue, KeyReport, KeyReports, OpenVote};
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::{Input, Outbox, Property, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Property, Protocol, Slot, SlotContent, State, TimerDuration,
+};
 
-use super::{Config, Mode, rules};
+use super::{Config, Mode, RETRANSMIT_PERCENT, rules};
 use crate::StepContext;
-use vote_log::{DecisionSet, VoteLog};
+use vote_log::{DecisionSet, MAX_SLOTS, VoteLog};
 
 /// The delay of the first anti-entropy round after a restart, as a percentage of the base timeout.
 const RESTART_SYNC_PERCENT: u64 = 10;
+
+/// The maximum number of times that the retransmission timeout doubles.
+const MAX_BACKOFF_EXPONENT: u8 = 3;
 
 /// The all-to-all and leaderless voting protocols.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -55,6 +65,8 @@ pub type Durable = VoteLog;
 pub struct Volatile {
     /// This node's undecided proposals.
     pub proposals: Vec<Proposal>,
+    /// The reads that this node is collecting replies for, at most one per client.
+    pub reads: Vec<PendingRead>,
     /// The votes received for undecided slots. Used in all-to-all mode only.
     pub tallies: Vec<SlotTally>,
     /// Whether the retransmission timer was last set to more than the base timeout.
@@ -71,6 +83,8 @@ pub struct Proposal {
     pub slot: Slot,
     pub log_command: LogCommand,
     pub votes_for: NodeSet,
+    /// The nodes that have voted no. They are asked again, and may also be in `votes_for`.
+    pub refused_by: NodeSet,
     /// The nodes that can no longer vote for the value in this slot.
     pub rejected_by: NodeSet,
     /// The first slot that none of those nodes had used. The next attempt goes no lower.
@@ -85,6 +99,18 @@ pub struct SlotTally {
     pub slot: Slot,
     pub log_command: LogCommand,
     pub voters: NodeSet,
+    /// For display only.
+    pub refused_by: NodeSet,
+}
+
+/// A read for which this node is collecting replies.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct PendingRead {
+    pub id: RequestId,
+    pub key: Key,
+    pub replies: KeyReports,
+    /// The number of retransmissions so far.
+    pub retries: u8,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -94,12 +120,13 @@ pub enum Message {
     Propose {
         slot: Slot,
         log_command: LogCommand,
+        /// Whether the sender has voted for its own proposal.
+        has_voted: bool,
     },
     /// The sender's vote for the slot. It is broadcast in all-to-all mode.
-    Vote {
-        slot: Slot,
-        log_command: LogCommand,
-    },
+    Vote { slot: Slot, log_command: LogCommand },
+    /// The sender votes no. It is broadcast in all-to-all mode.
+    Refuse { slot: Slot, log_command: LogCommand },
     /// The sender cannot vote for the proposal in `slot`, or in any other slot below `free_slot`.
     Reject {
         slot: Slot,
@@ -108,9 +135,17 @@ pub enum Message {
         content: SlotContent,
     },
     /// The proposer has reached a quorum. Used in leaderless mode only.
-    Decided {
-        slot: Slot,
-        log_command: LogCommand,
+    Decided { slot: Slot, log_command: LogCommand },
+    /// The sender has failed its proposal of `command`, as its decisions now record.
+    Abort {
+        command: Command,
+        decisions: Box<DecisionSet>,
+    },
+    /// Asks what the receiver knows about a key, on behalf of a read.
+    Query { id: RequestId, key: Key },
+    QueryReply {
+        id: RequestId,
+        report: Box<KeyReport>,
     },
     /// An anti-entropy request with the sender's decisions.
     SyncRequest(Box<DecisionSet>),
@@ -128,9 +163,28 @@ pub enum Timer {
     Sync,
     /// Fails a request that has not reached a quorum.
     GiveUp(RequestId),
+    /// Repeats the query of a read.
+    Query(RequestId),
 }
 
 impl Volatile {
+    /// Returns the tally of a value in a slot. Starting one drops those that are far older.
+    fn tally_mut(&mut self, slot: Slot, log_command: LogCommand) -> &mut SlotTally {
+        let tallies = &mut self.tallies;
+        let is_match = |tally: &SlotTally| (tally.slot, tally.log_command) == (slot, log_command);
+        let index = tallies.iter().position(is_match).unwrap_or_else(|| {
+            tallies.retain(|tally| tally.slot + MAX_SLOTS > slot);
+            tallies.push(SlotTally {
+                slot,
+                log_command,
+                voters: NodeSet::EMPTY,
+                refused_by: NodeSet::EMPTY,
+            });
+            tallies.len() - 1
+        });
+        &mut tallies[index]
+    }
+
     fn proposal_mut(&mut self, slot: Slot) -> Option<&mut Proposal> {
         self.proposals
             .iter_mut()
@@ -147,6 +201,23 @@ impl BallotlessVote {
     /// Returns whether a proposer without a quorum eventually answers "failed".
     fn gives_up(&self) -> bool {
         self.0.give_up_timeout.is_some()
+    }
+
+    /// Returns a node's reply to a query.
+    fn report(&self, vote_log: &VoteLog, key: Key) -> KeyReport {
+        let slot = vote_log.state().newest(key).map(|newest| newest.slot);
+        let newest = slot.zip(self.value(vote_log, key));
+        let is_for_key = |vote: &OpenVote| vote.log_command.command.key() == Some(key);
+        KeyReport {
+            newest: newest.map(|(slot, value)| DecidedValue { slot, value }),
+            open_votes: vote_log.open_votes().filter(is_for_key).collect(),
+        }
+    }
+
+    /// Returns the time until the next retransmission, with exponential backoff.
+    fn retransmit_delay(&self, retries: u8) -> TimerDuration {
+        self.0
+            .fixed_timeout(RETRANSMIT_PERCENT << retries.min(MAX_BACKOFF_EXPONENT))
     }
 
     /// Returns the value of `key` after all decisions in `vote_log`.
@@ -170,8 +241,12 @@ impl Protocol for BallotlessVote {
         self.0.nodes
     }
 
+    fn capabilities(&self) -> Capabilities {
+        super::capabilities()
+    }
+
     fn properties(&self) -> Vec<Property> {
-        super::properties()
+        super::properties(&self.0)
     }
 
     fn decision_points(&self) -> &'static [DecisionPoint] {
@@ -190,7 +265,9 @@ impl Protocol for BallotlessVote {
         out: &mut Outbox<Self>,
     ) -> Volatile {
         if is_restart && self.0.defects.forget_on_restart {
+            let is_refusing = durable.is_refusing;
             *durable = self.initial_durable();
+            durable.is_refusing = is_refusing;
         }
         if self.broadcasts_votes() {
             out.broadcast(me, self.0.nodes, &Message::Join);
@@ -200,6 +277,7 @@ impl Protocol for BallotlessVote {
         }
         Volatile {
             proposals: Vec::new(),
+            reads: Vec::new(),
             tallies: Vec::new(),
             is_backing_off: false,
             successor_in_sync: !is_restart,
@@ -216,6 +294,9 @@ impl Protocol for BallotlessVote {
             Input::Timeout(Timer::Repropose) => cx.on_repropose_timeout(),
             Input::Timeout(Timer::Sync) => cx.on_sync_timeout(),
             Input::Timeout(Timer::GiveUp(id)) => cx.on_give_up_timeout(id),
+            Input::Timeout(Timer::Query(id)) => cx.on_query_timeout(id),
+            Input::Admin(AdminCommand::VoteNo) => cx.start_refusing(),
+            Input::Admin(AdminCommand::VoteYes) => cx.stop_refusing(),
             Input::Admin(_) => {} // no membership changes and no leader
         }
     }
@@ -224,8 +305,8 @@ impl Protocol for BallotlessVote {
         NodeId(client.0 % self.0.nodes)
     }
 
-    fn is_retryable(&self, _: Command) -> bool {
-        !self.gives_up()
+    fn is_retryable(&self, command: Command) -> bool {
+        !(self.gives_up() && command.is_write())
     }
 
     fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
@@ -241,23 +322,43 @@ impl Protocol for BallotlessVote {
         self.can_serve(rest).then_some(rest)
     }
 
+    fn is_refusing(&self, durable: &Durable) -> bool {
+        durable.is_refusing
+    }
+
     fn can_serve(&self, group: NodeSet) -> bool {
         group.len() >= self.0.quorum_size()
     }
 }
 
 impl StepContext<'_, BallotlessVote> {
+    fn on_request(&mut self, id: RequestId, command: Command) {
+        match command {
+            Command::Write { .. } => self.on_write(id, command),
+            Command::Read { key } if self.config.0.has_reads() => self.on_read(id, key),
+            _ => self.out.respond(id, Response::Failed),
+        }
+    }
+
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
             Message::Join => {} // membership is static
-            Message::Propose { slot, log_command } => self.on_propose(from, slot, log_command),
+            Message::Propose {
+                slot,
+                log_command,
+                has_voted,
+            } => self.on_propose(from, slot, log_command, has_voted),
             Message::Vote { slot, log_command } => self.on_vote(from, slot, log_command),
             Message::Reject {
                 slot,
                 free_slot,
                 content,
             } => self.on_reject(from, slot, free_slot, content),
+            Message::Refuse { slot, log_command } => self.count_refusal(from, slot, log_command),
             Message::Decided { slot, log_command } => self.decide(slot, log_command),
+            Message::Abort { decisions, .. } => self.learn(from, &decisions),
+            Message::Query { id, key } => self.on_query(from, id, key),
+            Message::QueryReply { id, report } => self.on_query_reply(from, id, *report),
             Message::SyncRequest(decisions) => self.on_sync_request(from, &decisions),
             Message::SyncResponse(decisions) => self.on_sync_response(from, &decisions),
         }

@@ -2,16 +2,13 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::doubt::OpenVote;
 use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, Slot, SlotContent};
 
-use super::vote_log::MAX_SLOTS;
-use super::{BallotlessVote, Message, Proposal, SlotTally, Timer};
+use super::{BallotlessVote, Message, Proposal, Timer};
 use crate::StepContext;
-use crate::vote::{RETRANSMIT_PERCENT, rules};
-
-/// The maximum number of times that the retransmission timeout doubles.
-const MAX_BACKOFF_EXPONENT: u8 = 3;
+use crate::vote::{own_vote, rules};
 
 // The bounds of the random delay before a new attempt, as percentages of the base timeout.
 const MIN_REPROPOSE_PERCENT: u64 = 10;
@@ -26,8 +23,8 @@ impl Proposal {
 }
 
 impl StepContext<'_, BallotlessVote> {
-    pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
-        if self.refuse_if_given_up(id) {
+    pub(super) fn on_write(&mut self, id: RequestId, command: Command) {
+        if self.fail_if_given_up(id) {
             return;
         }
         if self.durable.has_served(id) {
@@ -53,23 +50,59 @@ impl StepContext<'_, BallotlessVote> {
 
     /// Proposes `log_command` in the next free slot that is at least `min_slot`.
     fn propose(&mut self, log_command: LogCommand, min_slot: Slot) {
-        let slot = self.durable.end().max(min_slot);
-        self.store(slot, log_command);
+        let slot = self.durable.next_proposal_slot().max(min_slot);
+        let has_voted = !self.durable.is_refusing;
+        if has_voted {
+            self.store_vote(self.me, slot, log_command);
+        } else {
+            self.durable.reserve(slot);
+            self.out.persist();
+        }
+        let (votes_for, refused_by) = own_vote(self.me, self.durable.is_refusing);
         self.volatile.proposals.push(Proposal {
             slot,
             log_command,
-            votes_for: NodeSet::EMPTY.with(self.me),
+            votes_for,
+            refused_by,
             rejected_by: NodeSet::EMPTY,
             retry_slot: 0,
             retries: 0,
         });
-        let propose = Message::Propose { slot, log_command };
+        let propose = Message::Propose {
+            slot,
+            log_command,
+            has_voted,
+        };
         self.out.broadcast(self.me, self.config.0.nodes, &propose);
         // A stream of requests must not keep postponing the retransmission of an earlier one.
         if self.volatile.proposals.len() == 1 || self.volatile.is_backing_off {
             self.set_retransmit_timer(0);
         }
-        self.maybe_decide(self.me, slot, log_command);
+        self.count_proposer(self.me, slot, log_command, has_voted);
+    }
+
+    /// Counts the yes or no that a proposal implies for its proposer.
+    pub(super) fn count_proposer(
+        &mut self,
+        proposer: NodeId,
+        slot: Slot,
+        log_command: LogCommand,
+        has_voted: bool,
+    ) {
+        if has_voted {
+            self.maybe_decide(proposer, slot, log_command);
+        } else {
+            self.count_refusal(proposer, slot, log_command);
+        }
+    }
+
+    pub(super) fn store_vote(&mut self, proposer: NodeId, slot: Slot, log_command: LogCommand) {
+        self.durable.record_vote(OpenVote {
+            slot,
+            proposer,
+            log_command,
+        });
+        self.store(slot, log_command);
     }
 
     /// Persists a vote or a decided value. This must precede any message that reports it.
@@ -79,13 +112,22 @@ impl StepContext<'_, BallotlessVote> {
         self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 
-    pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
+    pub(super) fn on_propose(
+        &mut self,
+        from: NodeId,
+        slot: Slot,
+        log_command: LogCommand,
+        has_voted: bool,
+    ) {
         let own_vote = match self.durable.slot_content(slot) {
             SlotContent::Value(own_vote) if own_vote == log_command => {
                 // Repeating the vote covers a lost message.
                 return self.out.send(from, Message::Vote { slot, log_command });
             }
             _ if self.durable.is_decided(slot) => return self.reject(from, slot),
+            _ if self.durable.is_refusing => {
+                return self.refuse(from, slot, log_command, has_voted);
+            }
             SlotContent::Value(own_vote) => Some(own_vote),
             SlotContent::Empty | SlotContent::Compacted => None,
         };
@@ -94,11 +136,11 @@ impl StepContext<'_, BallotlessVote> {
         if !may_vote {
             return self.reject(from, slot);
         }
-        self.store(slot, log_command);
+        self.store_vote(from, slot, log_command);
         let vote = Message::Vote { slot, log_command };
         if self.config.broadcasts_votes() {
             self.out.broadcast(self.me, self.config.0.nodes, &vote);
-            self.count_broadcast_vote(from, slot, log_command);
+            self.count_proposer(from, slot, log_command, has_voted);
             self.count_broadcast_vote(self.me, slot, log_command);
         } else {
             self.out.send(from, vote);
@@ -165,19 +207,9 @@ impl StepContext<'_, BallotlessVote> {
         if self.durable.is_decided(slot) {
             return;
         }
-        let tallies = &mut self.volatile.tallies;
-        let is_match = |tally: &SlotTally| (tally.slot, tally.log_command) == (slot, log_command);
-        let index = tallies.iter().position(is_match).unwrap_or_else(|| {
-            tallies.retain(|tally| tally.slot + MAX_SLOTS > slot);
-            tallies.push(SlotTally {
-                slot,
-                log_command,
-                voters: NodeSet::EMPTY,
-            });
-            tallies.len() - 1
-        });
-        tallies[index].voters.insert(voter);
-        let (config, votes) = (&self.config.0, tallies[index].voters);
+        let tally = self.volatile.tally_mut(slot, log_command);
+        tally.voters.insert(voter);
+        let (config, votes) = (&self.config.0, tally.voters);
         let quorum_size = config.quorum_size();
         let has_quorum = rules::has_commit_quorum(self.out, config, votes, quorum_size);
         self.report_votes(
@@ -275,11 +307,12 @@ impl StepContext<'_, BallotlessVote> {
 
     /// Counts a node that cannot vote for this node's proposal. Schedules a new attempt when a quorum
     /// first becomes impossible, or the proposal contested.
-    fn count_rejection(&mut self, from: NodeId, slot: Slot) {
+    pub(super) fn count_rejection(&mut self, from: NodeId, slot: Slot) {
         let (nodes, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
         let Some(proposal) = self.volatile.proposal_mut(slot) else {
             return;
         };
+        proposal.refused_by.remove(from);
         let was_contested = proposal.is_contested();
         let has_just_lost = proposal.rejected_by.insert(from)
             && nodes - proposal.rejected_by.len() + 1 == quorum_size;
@@ -357,21 +390,33 @@ impl StepContext<'_, BallotlessVote> {
 
     /// Resends proposals to the nodes that have not voted, with exponential backoff.
     pub(super) fn on_retransmit_timeout(&mut self) {
-        let nodes = NodeSet::all(self.config.0.nodes);
+        let others = NodeSet::all(self.config.0.nodes).without(self.me);
         for proposal in &mut self.volatile.proposals {
             proposal.retries = proposal.retries.saturating_add(1);
             let (slot, log_command) = (proposal.slot, proposal.log_command);
-            for to in nodes
+            let has_voted = proposal.votes_for.contains(self.me);
+            for to in others
                 .difference(proposal.votes_for)
                 .difference(proposal.rejected_by)
                 .iter()
             {
-                self.out.send(to, Message::Propose { slot, log_command });
+                self.out.send(
+                    to,
+                    Message::Propose {
+                        slot,
+                        log_command,
+                        has_voted,
+                    },
+                );
             }
         }
         let pending = self.volatile.proposals.clone();
         for proposal in &pending {
-            let replies = proposal.votes_for.union(proposal.rejected_by).len();
+            let replies = proposal
+                .votes_for
+                .union(proposal.rejected_by)
+                .union(proposal.refused_by)
+                .len();
             self.maybe_decide_own(
                 proposal.slot,
                 self.config.0.quorum_size_after_timeout(replies),
@@ -388,9 +433,8 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     fn set_retransmit_timer(&mut self, retries: u8) {
-        let percent = RETRANSMIT_PERCENT << retries.min(MAX_BACKOFF_EXPONENT);
         self.out
-            .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(percent));
+            .set_timer(Timer::Retransmit, self.config.retransmit_delay(retries));
         self.volatile.is_backing_off = retries > 0;
     }
 }

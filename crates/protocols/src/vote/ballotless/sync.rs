@@ -1,4 +1,4 @@
-//! Anti-entropy, which spreads the decisions that nodes have missed.
+//! Anti-entropy, which spreads the decisions and aborts that nodes have missed.
 
 use quorate_core::ids::NodeId;
 use quorate_protocol_api::ProtocolEvent;
@@ -70,7 +70,24 @@ impl StepContext<'_, BallotlessVote> {
         }
     }
 
-    fn learn(&mut self, from: NodeId, decisions: &DecisionSet) {
+    /// Adopts another node's decisions and aborts.
+    pub(super) fn learn(&mut self, from: NodeId, decisions: &DecisionSet) {
+        self.learn_compacted(from, decisions);
+        let first_slot = self.durable.first_slot();
+        for &(slot, log_command) in &decisions.decided {
+            self.decide(slot, log_command);
+        }
+        // One decision can compact the slots of the next ones, which `decide` then skips.
+        if self.durable.first_slot() > first_slot {
+            self.learn_compacted(from, decisions);
+        }
+        if self.durable.merge_closed(&decisions.closed) {
+            self.out.persist();
+            self.schedule_sync();
+        }
+    }
+
+    fn learn_compacted(&mut self, from: NodeId, decisions: &DecisionSet) {
         if self.durable.merge_compacted(decisions) {
             let below = self.durable.first_slot();
             self.out.persist();
@@ -86,9 +103,6 @@ impl StepContext<'_, BallotlessVote> {
                 self.schedule_repropose();
             }
             self.schedule_sync();
-        }
-        for &(slot, log_command) in &decisions.decided {
-            self.decide(slot, log_command);
         }
     }
 }

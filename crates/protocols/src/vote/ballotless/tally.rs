@@ -1,9 +1,9 @@
-//! The tallies that all-to-all and leaderless voting report: one per slot and value.
+//! The tallies that all-to-all and leaderless voting report: one per slot and value, and one per read.
 
 use quorate_core::ids::NodeSet;
-use quorate_core::op::LogCommand;
+use quorate_core::op::{Command, LogCommand};
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Outcome, Reply, Requirement, Subject, Tally, VoteKind};
 
 use super::{BallotlessVote, Volatile};
 use crate::StepContext;
@@ -20,9 +20,21 @@ impl StepContext<'_, BallotlessVote> {
         outcome: Outcome,
     ) {
         self.out.report_tallies(|| {
-            let (yes, no) = votes_on(self.volatile, slot, log_command);
+            let Votes {
+                yes,
+                rejected,
+                refused,
+            } = votes_on(self.volatile, slot, log_command);
+            let no = rejected.union(refused).difference(yes);
+            let reply = |node| {
+                if refused.contains(node) {
+                    Reply::Refusal
+                } else {
+                    Reply::SlotClosed
+                }
+            };
             let voters = NodeSet::all(self.config.0.nodes);
-            let is_lost = voters.difference(no).union(yes).len() < quorum_size;
+            let is_lost = voters.difference(rejected).union(yes).len() < quorum_size;
             (!self.durable.is_decided(slot)).then(|| Tally {
                 subject: Subject::Value {
                     kind: VoteKind::Vote,
@@ -40,6 +52,7 @@ impl StepContext<'_, BallotlessVote> {
                 voters,
                 yes,
                 no,
+                replies: no.iter().map(|node| (node, reply(node))).collect(),
                 requirement: Requirement::at_least(quorum_size),
                 outcome: match outcome {
                     Outcome::Open => Outcome::Rejected.when(is_lost),
@@ -48,22 +61,59 @@ impl StepContext<'_, BallotlessVote> {
             })
         });
     }
+
+    /// Reports the replies to the pending read at `index`.
+    pub(super) fn report_replies(&mut self, index: usize, outcome: Outcome) {
+        self.out.report_tally(|| {
+            let read = &self.volatile.reads[index];
+            let newest = read.replies.newest().map(|newest| newest.value);
+            let replies = read.replies.0.iter().map(|(&node, report)| {
+                let value = report.newest.map(|own| own.value);
+                let is_stale = value != newest;
+                (node, Reply::Value { value, is_stale })
+            });
+            Tally {
+                subject: Subject::Query {
+                    command: Command::Read { key: read.key },
+                },
+                request: Some(read.id),
+                collector: self.me,
+                phase: COLLECT,
+                voters: NodeSet::all(self.config.0.nodes),
+                yes: read.replies.nodes(),
+                no: NodeSet::EMPTY,
+                replies: replies.collect(),
+                requirement: Requirement::at_least(self.config.0.quorum_size()),
+                outcome,
+            }
+        });
+    }
 }
 
-/// Returns the nodes known to have voted for `log_command` in `slot`, and for any other value.
-fn votes_on(volatile: &Volatile, slot: Slot, log_command: LogCommand) -> (NodeSet, NodeSet) {
+/// What a node has heard about one value in one slot.
+#[derive(Default)]
+struct Votes {
+    yes: NodeSet,
+    rejected: NodeSet,
+    refused: NodeSet,
+}
+
+fn votes_on(volatile: &Volatile, slot: Slot, log_command: LogCommand) -> Votes {
     let mut proposals = volatile.proposals.iter();
     let own =
         proposals.find(|proposal| (proposal.slot, proposal.log_command) == (slot, log_command));
-    let (mut yes, mut no) = own.map_or((NodeSet::EMPTY, NodeSet::EMPTY), |proposal| {
-        (proposal.votes_for, proposal.rejected_by)
+    let mut votes = own.map_or_else(Votes::default, |proposal| Votes {
+        yes: proposal.votes_for,
+        rejected: proposal.rejected_by,
+        refused: proposal.refused_by,
     });
     for tally in volatile.tallies.iter().filter(|tally| tally.slot == slot) {
         if tally.log_command == log_command {
-            yes = yes.union(tally.voters);
+            votes.yes = votes.yes.union(tally.voters);
+            votes.refused = votes.refused.union(tally.refused_by);
         } else {
-            no = no.union(tally.voters);
+            votes.rejected = votes.rejected.union(tally.voters);
         }
     }
-    (yes, no)
+    votes
 }

@@ -9,9 +9,11 @@ use std::collections::{BTreeMap, VecDeque};
 
 use quorate_core::ids::ClientId;
 use quorate_core::op::{LogCommand, RequestId};
+use quorate_protocol_api::doubt::OpenVote;
 use quorate_protocol_api::{Slot, SlotContent};
 
 use super::merged_state::{MergedState, raise};
+use super::open_votes::{ClosedSlots, OpenVotes};
 
 /// The number of slots that stay uncompacted, so that lagging nodes can catch up.
 const RETAINED_SLOTS: Slot = 64;
@@ -26,13 +28,14 @@ pub(crate) struct Entry {
     pub decided: bool,
 }
 
-/// All decisions that a node knows, as exchanged by anti-entropy.
+/// All decisions and aborts that a node knows, as exchanged by anti-entropy.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct DecisionSet {
     /// The sender's first uncompacted slot.
     first_slot: Slot,
     compacted: MergedState,
     pub decided: Vec<(Slot, LogCommand)>,
+    pub(super) closed: ClosedSlots,
 }
 
 /// One node's votes and decisions.
@@ -46,6 +49,11 @@ pub struct VoteLog {
     current: MergedState,
     /// The highest request number of each client that this node has given up on.
     given_up: BTreeMap<ClientId, u32>,
+    open_votes: OpenVotes,
+    /// The slot after the last one in which this node has proposed without voting.
+    reserved_end: Slot,
+    /// The node has been told to vote no.
+    pub(super) is_refusing: bool,
 }
 
 impl VoteLog {
@@ -57,6 +65,17 @@ impl VoteLog {
     /// Returns the slot after the last known one.
     pub(crate) fn end(&self) -> Slot {
         self.first_slot + self.entries.len() as Slot
+    }
+
+    /// Returns the first slot above all that this node has used. It never decreases.
+    pub(super) fn next_proposal_slot(&self) -> Slot {
+        self.end().max(self.reserved_end)
+    }
+
+    /// Takes a slot for a proposal that this node does not vote for.
+    pub(super) fn reserve(&mut self, slot: Slot) {
+        self.reserved_end = slot + 1;
+        self.make_room_for(slot);
     }
 
     pub(crate) fn get(&self, slot: Slot) -> Option<&Entry> {
@@ -79,7 +98,7 @@ impl VoteLog {
     /// Stores a vote, compacting old slots if that is needed to make room.
     pub(crate) fn insert(&mut self, slot: Slot, log_command: LogCommand) {
         assert!(slot >= self.first_slot, "cannot write to a compacted slot");
-        self.compact_below((slot + 1).saturating_sub(MAX_SLOTS));
+        self.make_room_for(slot);
         let index = (slot - self.first_slot) as usize;
         while self.entries.len() <= index {
             self.entries.push_back(None);
@@ -99,7 +118,12 @@ impl VoteLog {
         let entry = entry.expect("a decided slot has a value");
         entry.decided = true;
         self.current.apply(slot, entry.log_command);
+        self.open_votes.remove_overwritten(&self.current);
         self.compact_below(self.end().saturating_sub(RETAINED_SLOTS));
+    }
+
+    fn make_room_for(&mut self, slot: Slot) {
+        self.compact_below((slot + 1).saturating_sub(MAX_SLOTS));
     }
 
     fn compact_below(&mut self, slot: Slot) {
@@ -131,6 +155,7 @@ impl VoteLog {
         DecisionSet {
             first_slot: self.first_slot,
             compacted: self.compacted.clone(),
+            closed: self.open_votes.closed().clone(),
             decided: decided
                 .map(|(slot, entry)| (slot, entry.log_command))
                 .collect(),
@@ -151,7 +176,23 @@ impl VoteLog {
             self.compacted.apply(slot, log_command);
         }
         self.current.merge(&self.compacted);
+        self.open_votes.remove_overwritten(&self.current);
         before != (self.first_slot, self.compacted.clone())
+    }
+
+    /// Merges another node's aborts, whose decisions must be merged first. Returns whether anything
+    /// changed.
+    pub(super) fn merge_closed(&mut self, closed: &ClosedSlots) -> bool {
+        self.open_votes.merge_closed(closed)
+    }
+
+    pub(super) fn record_vote(&mut self, vote: OpenVote) {
+        self.open_votes.insert(vote);
+    }
+
+    /// Returns the highest vote for each key and proposer, unless it is aborted or overwritten.
+    pub(super) fn open_votes(&self) -> impl Iterator<Item = OpenVote> {
+        self.open_votes.iter()
     }
 
     /// Returns whether this request, or a later one from the same client, has been decided.

@@ -38,7 +38,9 @@ impl LocateWrites for BallotlessVote {
                 ..
             } => self.broadcasts_votes() && *log_command == write,
             Message::Decided { log_command, .. } => *log_command == write,
-            Message::SyncRequest(decisions) | Message::SyncResponse(decisions) => {
+            Message::Abort { decisions, .. }
+            | Message::SyncRequest(decisions)
+            | Message::SyncResponse(decisions) => {
                 decisions.decided.iter().any(|(_, value)| *value == write)
             }
             _ => false,

@@ -49,7 +49,9 @@ impl ListFields for CoordinatorVote {
                 "slot": "field.slot" => slot + 1,
                 "term": "field.sender_term" => *term,
             },
-            Message::Vote { term, slot } | Message::Commit { term, slot } => fields! {
+            Message::Vote { term, slot }
+            | Message::Refuse { term, slot }
+            | Message::Commit { term, slot } => fields! {
                 "slot": "field.slot" => slot + 1,
                 "term": "field.sender_term" => *term,
             },

@@ -59,6 +59,7 @@ impl Inspect for CoordinatorVote {
                 command = log_command.command
             ),
             Message::Vote { .. } => message_report!(Ack, COLLECT, "vote.message.yes"),
+            Message::Refuse { .. } => message_report!(Rejection, COLLECT, "vote.message.refuse"),
             Message::Reject { term } => {
                 message_report!(Rejection, COLLECT, "vote.message.no", term = *term)
             }

@@ -12,6 +12,7 @@
 //!   majority, the candidate becomes coordinator and proposes again the value with the latest term
 //!   in each undecided slot. As long as commit quorums intersect majorities, this preserves every
 //!   committed value.
+//! - **Reads** take a slot, like writes, so they block while too many nodes refuse.
 //! - **Catch-up.** A lagging backup requests the decided slots from the coordinator.
 //!
 //! # Simplifications
@@ -22,14 +23,17 @@ mod election;
 pub(super) mod fields;
 mod inspect;
 mod normal;
+mod refusal;
 mod tally;
 mod writes;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Key, LogCommand};
+use quorate_core::op::{AdminCommand, Key, LogCommand};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::{Input, Outbox, Property, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Property, Protocol, Slot, SlotContent, State,
+};
 
 use super::{Config, HEARTBEAT_PERCENT, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, rules};
 use crate::StepContext;
@@ -47,6 +51,8 @@ pub struct Durable {
     /// The candidate that this node voted for in the current term.
     pub voted_for: Option<NodeId>,
     pub log: SlotLog<u32>,
+    /// The node has been told to vote no.
+    pub is_refusing: bool,
 }
 
 /// The node's role, which is lost on a restart.
@@ -77,6 +83,8 @@ pub enum Volatile {
 pub struct Proposal {
     pub slot: Slot,
     pub voters: NodeSet,
+    /// The nodes that have voted no. They are asked again, and may also be among `voters`.
+    pub refused_by: NodeSet,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -89,6 +97,11 @@ pub enum Message {
     },
     /// A vote for the value proposed in this term and slot.
     Vote {
+        term: u32,
+        slot: Slot,
+    },
+    /// A vote against that value.
+    Refuse {
         term: u32,
         slot: Slot,
     },
@@ -153,8 +166,12 @@ impl Protocol for CoordinatorVote {
         self.0.nodes
     }
 
+    fn capabilities(&self) -> Capabilities {
+        super::capabilities()
+    }
+
     fn properties(&self) -> Vec<Property> {
-        super::properties()
+        super::properties(&self.0)
     }
 
     fn decision_points(&self) -> &'static [DecisionPoint] {
@@ -167,6 +184,7 @@ impl Protocol for CoordinatorVote {
             current_term: 1,
             voted_for: Some(NodeId(0)),
             log: SlotLog::default(),
+            is_refusing: false,
         }
     }
 
@@ -178,7 +196,9 @@ impl Protocol for CoordinatorVote {
         out: &mut Outbox<Self>,
     ) -> Volatile {
         if is_restart && self.0.defects.forget_on_restart {
+            let is_refusing = durable.is_refusing;
             *durable = self.initial_durable();
+            durable.is_refusing = is_refusing;
         }
         if me == NodeId(0) && !is_restart {
             out.set_timer(Timer::Heartbeat, self.0.fixed_timeout(HEARTBEAT_PERCENT));
@@ -203,6 +223,8 @@ impl Protocol for CoordinatorVote {
             Input::Timeout(Timer::Heartbeat) => cx.send_heartbeat(),
             Input::Timeout(Timer::Election) => cx.on_election_timeout(),
             Input::Timeout(Timer::CoordinatorQuery) => cx.on_coordinator_query_timeout(),
+            Input::Admin(AdminCommand::VoteNo) => cx.start_refusing(),
+            Input::Admin(AdminCommand::VoteYes) => cx.stop_refusing(),
             Input::Admin(_) => {} // no membership changes or leadership transfer
         }
     }
@@ -217,6 +239,10 @@ impl Protocol for CoordinatorVote {
 
     fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
         durable.log.state_machine().value(key)
+    }
+
+    fn is_refusing(&self, durable: &Durable) -> bool {
+        durable.is_refusing
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
@@ -234,6 +260,7 @@ impl StepContext<'_, CoordinatorVote> {
                 log_command,
             } => self.on_propose(from, term, slot, log_command),
             Message::Vote { term, slot } => self.on_vote(from, term, slot),
+            Message::Refuse { term, slot } => self.on_refuse(from, term, slot),
             Message::Reject { term } => self.on_reject(from, term),
             Message::Commit { term, slot } => self.on_commit(from, term, slot),
             Message::Heartbeat { term, applied_end } => self.on_heartbeat(from, term, applied_end),

@@ -10,13 +10,19 @@ use quorate_protocol_api::tally::Outcome;
 use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
 use crate::StepContext;
 use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
-use crate::vote::{HEARTBEAT_PERCENT, RETRANSMIT_PERCENT, rules};
+use crate::vote::{HEARTBEAT_PERCENT, RETRANSMIT_PERCENT, own_vote, rules};
+
+/// The response to a request whose client has moved on to a later one, and so ignores it.
+const SUPERSEDED: Response = Response::Done { value: None };
 
 impl StepContext<'_, CoordinatorVote> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
         let state_machine = self.durable.log.state_machine();
-        if state_machine.cached_response(id).is_some() || state_machine.is_superseded(id) {
-            return self.out.respond(id, Response::Done { value: None });
+        if let Some(response) = state_machine.cached_response(id) {
+            return self.out.respond(id, response);
+        }
+        if state_machine.is_superseded(id) {
+            return self.out.respond(id, SUPERSEDED);
         }
         match self.volatile {
             Volatile::Coordinator { .. } => {
@@ -35,7 +41,8 @@ impl StepContext<'_, CoordinatorVote> {
         }
     }
 
-    /// Casts the coordinator's own vote and broadcasts the proposal.
+    /// Casts the coordinator's own vote and broadcasts the proposal. A refusing coordinator stores
+    /// the entry too, which reserves the slot, but counts itself as a no.
     pub(super) fn propose(&mut self, slot: Slot, log_command: LogCommand) {
         let Volatile::Coordinator { proposals } = self.volatile else {
             unreachable!("only a coordinator proposes")
@@ -43,8 +50,12 @@ impl StepContext<'_, CoordinatorVote> {
         if !self.durable.log.is_open(slot) {
             return; // the window is full; the client will retry
         }
-        let voters = NodeSet::EMPTY.with(self.me);
-        proposals.push(Proposal { slot, voters });
+        let (voters, refused_by) = own_vote(self.me, self.durable.is_refusing);
+        proposals.push(Proposal {
+            slot,
+            voters,
+            refused_by,
+        });
         let term = self.durable.current_term;
         self.durable.log.accept(slot, term, log_command, self.out);
         let message = Message::Propose {
@@ -71,6 +82,9 @@ impl StepContext<'_, CoordinatorVote> {
             return self.reject(from);
         }
         self.follow(from, term);
+        if self.refuses(term, slot) {
+            return self.out.send(from, Message::Refuse { term, slot });
+        }
         if self.durable.log.is_open(slot) {
             self.durable.log.accept(slot, term, log_command, self.out);
         } else if !self.durable.log.is_decided(slot) {
@@ -96,15 +110,15 @@ impl StepContext<'_, CoordinatorVote> {
         let Some(index) = proposals.iter().position(|proposal| proposal.slot == slot) else {
             return;
         };
-        let votes = proposals[index].voters;
-        if !rules::has_commit_quorum(self.out, &self.config.0, votes, quorum_size) {
-            return self.report_proposal(slot, votes, quorum_size, Outcome::Open);
+        let proposal = proposals[index];
+        if !rules::has_commit_quorum(self.out, &self.config.0, proposal.voters, quorum_size) {
+            return self.report_proposal(proposal, quorum_size, Outcome::Open);
         }
         proposals.remove(index);
         if proposals.is_empty() {
             self.out.cancel_timer(Timer::Retransmit);
         }
-        self.report_proposal(slot, votes, quorum_size, Outcome::Committed);
+        self.report_proposal(proposal, quorum_size, Outcome::Committed);
         self.durable.log.commit(slot, self.out);
         let term = self.durable.current_term;
         let commit = Message::Commit { term, slot };
@@ -118,9 +132,9 @@ impl StepContext<'_, CoordinatorVote> {
         let out = &mut *self.out;
         self.durable
             .log
-            .apply_decided(RETAINED_SLOTS, |log_command, _| {
+            .apply_decided(RETAINED_SLOTS, |log_command, response| {
                 if let (true, Some(id)) = (is_coordinator, log_command.request) {
-                    out.respond(id, Response::Done { value: None });
+                    out.respond(id, response.unwrap_or(SUPERSEDED));
                 }
             });
     }
@@ -134,12 +148,12 @@ impl StepContext<'_, CoordinatorVote> {
             return;
         }
         let (pending, term) = (proposals.clone(), self.durable.current_term);
-        for &Proposal { slot, voters } in &pending {
+        for &Proposal { slot, voters, .. } in &pending {
             let entry = self.durable.log.get(slot);
             let log_command = entry
                 .expect("the coordinator votes before it proposes")
                 .log_command;
-            let missing = NodeSet::all(self.config.0.nodes).difference(voters);
+            let missing = NodeSet::all(self.config.0.nodes).difference(voters.with(self.me));
             for to in missing.iter() {
                 self.out.send(
                     to,
@@ -155,8 +169,12 @@ impl StepContext<'_, CoordinatorVote> {
             Timer::Retransmit,
             self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
         );
-        for Proposal { slot, voters } in pending {
-            self.maybe_commit(slot, self.config.0.quorum_size_after_timeout(voters.len()));
+        for proposal in pending {
+            let replies = proposal.voters.union(proposal.refused_by).len();
+            self.maybe_commit(
+                proposal.slot,
+                self.config.0.quorum_size_after_timeout(replies),
+            );
         }
     }
 

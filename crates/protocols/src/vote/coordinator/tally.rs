@@ -1,10 +1,9 @@
 //! The tallies that coordinator voting reports: elections and proposals.
 
 use quorate_core::ids::NodeSet;
-use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Outcome, Reply, Requirement, Subject, Tally, VoteKind};
 
-use super::{CoordinatorVote, Volatile};
+use super::{CoordinatorVote, Proposal, Volatile};
 use crate::StepContext;
 use crate::vote::inspect::COLLECT;
 
@@ -29,21 +28,23 @@ impl StepContext<'_, CoordinatorVote> {
                 voters,
                 yes: votes_granted,
                 no: rejected_by,
+                replies: Vec::new(),
                 requirement: Requirement::majority_of(voters),
                 outcome,
             }
         });
     }
 
-    /// Reports the votes for the coordinator's proposal in `slot`, unless the slot is decided.
+    /// Reports the votes for the coordinator's proposal, unless its slot is decided.
     pub(super) fn report_proposal(
         &mut self,
-        slot: Slot,
-        yes: NodeSet,
+        proposal: Proposal,
         quorum_size: u8,
         outcome: Outcome,
     ) {
         self.out.report_tallies(|| {
+            let (slot, yes) = (proposal.slot, proposal.voters);
+            let no = proposal.refused_by.difference(yes);
             let entry = self.durable.log.get(slot).filter(|entry| !entry.decided)?;
             Some(Tally {
                 subject: Subject::Value {
@@ -57,7 +58,8 @@ impl StepContext<'_, CoordinatorVote> {
                 phase: COLLECT,
                 voters: NodeSet::all(self.config.0.nodes),
                 yes,
-                no: NodeSet::EMPTY,
+                no,
+                replies: no.iter().map(|node| (node, Reply::Refusal)).collect(),
                 requirement: Requirement::at_least(quorum_size),
                 outcome,
             })

@@ -58,10 +58,10 @@ fn defects() -> Vec<Defect> {
     let atomic = short_timeout_register();
 
     vec![
-        vote(Coordinator, "count_replies_only", &[0, 3]),
+        vote(Coordinator, "count_replies_only", &[0, 1]),
         vote(AllToAll, "count_replies_only", &[0]),
         vote(Leaderless, "count_replies_only", &[0]),
-        vote(Coordinator, "forget_on_restart", &[0]),
+        vote(Coordinator, "forget_on_restart", &[0, 1]),
         vote(AllToAll, "forget_on_restart", &[0]),
         vote(Leaderless, "forget_on_restart", &[0]),
         vote(Coordinator, "unelected_leader", &[0, 1]),

@@ -60,6 +60,7 @@ fn find_violations(
     (steps.collect(), complete)
 }
 
+/// Where linearizability is checked, a client's invocation is a step of its own.
 fn check(mode: &str, nodes: u32, rule: &str, expected: &[(PropertyId, usize)]) {
     let deepest = expected.iter().map(|(_, steps)| *steps).max();
     let depth = deepest.expect("`expected` is not empty") as u32 + 1;
@@ -87,7 +88,7 @@ fn forget_on_restart_has_counterexample() {
         "coordinator",
         3,
         "forget_on_restart",
-        &[(PropertyId::DecisionDurability, 5)],
+        &[(PropertyId::DecisionDurability, 6)],
     );
 }
 
@@ -97,7 +98,7 @@ fn believe_leaders_has_counterexample() {
         "coordinator",
         3,
         "unelected_leader",
-        &[(PropertyId::DecisionDurability, 5)],
+        &[(PropertyId::DecisionDurability, 6)],
     );
 }
 

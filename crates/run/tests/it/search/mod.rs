@@ -203,7 +203,14 @@ fn coverage_reports_whether_search_was_exhaustive() {
         "{coverage:?}"
     );
     let groups: Vec<_> = coverage.passes.iter().map(|pass| pass.group).collect();
-    assert_eq!(groups, [PropertyGroup::Safety, PropertyGroup::Liveness]);
+    assert_eq!(
+        groups,
+        [
+            PropertyGroup::Safety,
+            PropertyGroup::Linearizability,
+            PropertyGroup::Liveness
+        ]
+    );
     assert_eq!(
         coverage.ignored_actions, 1,
         "the scheduled crash is ignored"
@@ -296,10 +303,10 @@ fn coverage_reports_unfinished_passes_and_the_memory_limit() {
     search.run_for(500);
     let progress = search.progress().expect("the search is running");
     assert!(progress.states > 500 && progress.frontier > 0);
-    assert_eq!((progress.pass, progress.pass_count), (1, 3));
+    assert_eq!((progress.pass, progress.pass_count), (1, 5));
     let coverage = search.coverage();
     assert!(coverage.was_cancelled() && !coverage.is_complete());
-    assert_eq!(coverage.passes.len(), 3);
+    assert_eq!(coverage.passes.len(), 5);
     assert_eq!(coverage.states(), u64::from(progress.states));
 
     let (_, coverage) = run_search(&SearchJob {
