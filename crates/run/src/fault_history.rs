@@ -20,6 +20,7 @@ pub struct FaultHistory {
     pub last_fault_step: Option<u64>,
     pub(crate) last_partition: Option<Partition>,
     stopped_nodes: usize,
+    refusing_nodes: u8,
     cut_links: u32,
 }
 
@@ -33,9 +34,9 @@ pub struct Change {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ChangeKind {
-    /// A node has stopped, or links were cut.
+    /// A node has stopped or begun to vote no, or links were cut.
     Fault,
-    /// A node has restarted or resumed.
+    /// A node has restarted, resumed or stopped voting no.
     Revival,
     /// Links were restored.
     Heal,
@@ -61,11 +62,15 @@ impl FaultHistory {
         let step = world.steps() - 1;
         let nodes = world.nodes.iter();
         let stopped_nodes = nodes.filter(|node| node.status != NodeStatus::Up).count();
+        let refusing_nodes = world.refusing_nodes().len();
         let cut_links = world.network.cut_count();
-        let kind = if stopped_nodes > self.stopped_nodes || cut_links > self.cut_links {
+        let kind = if stopped_nodes > self.stopped_nodes
+            || refusing_nodes > self.refusing_nodes
+            || cut_links > self.cut_links
+        {
             self.last_fault_step = Some(step);
             ChangeKind::Fault
-        } else if stopped_nodes < self.stopped_nodes {
+        } else if stopped_nodes < self.stopped_nodes || refusing_nodes < self.refusing_nodes {
             ChangeKind::Revival
         } else if cut_links < self.cut_links {
             ChangeKind::Heal
@@ -77,6 +82,7 @@ impl FaultHistory {
         }
         self.last_change = Some(Change { step, kind });
         (self.stopped_nodes, self.cut_links) = (stopped_nodes, cut_links);
+        self.refusing_nodes = refusing_nodes;
     }
 
     fn observe_components(&mut self, step: u64, components: Vec<NodeSet>) {

@@ -36,6 +36,17 @@ impl Probe {
             Some((repair, vec![self.revive_action(node)]))
         });
         let mut repairs: Vec<_> = revivable.collect();
+        for node in connectivity
+            .refusing
+            .intersection(connectivity.running)
+            .iter()
+        {
+            let mut repaired = connectivity.clone();
+            repaired.refusing.remove(node);
+            if self.has_quorum(&repaired, connectivity.running) {
+                repairs.push((Repair::VoteYes(node), vec![Action::vote_yes(node)]));
+            }
+        }
         let faults = self.world.network.faults();
         if !faults.is_empty() {
             repairs.push((Repair::HealAll, vec![Action::HealAll]));
@@ -82,7 +93,8 @@ impl Probe {
     }
 
     /// Returns the combinations of repairs to try, in this order: reviving as few nodes as
-    /// possible, doing so after healing all links, and repairing everything.
+    /// possible, doing so after healing all links, and repairing everything. Each also ends the
+    /// refusals of the nodes that it may use.
     pub(super) fn combined_repairs(&self) -> Vec<(CombinedRepair, Vec<Action>)> {
         let mut healed = self.world.clone();
         healed.network.heal();
@@ -91,7 +103,8 @@ impl Probe {
         let mut candidates = Vec::new();
         let with_current_links = (false, connectivity);
         let with_healed_links = (true, Connectivity::of(&healed));
-        for (heal_links, connectivity) in [with_current_links, with_healed_links] {
+        for (heal_links, mut connectivity) in [with_current_links, with_healed_links] {
+            connectivity.refusing = NodeSet::EMPTY;
             let serves = |revived: NodeSet| {
                 self.has_quorum(&connectivity, connectivity.running.union(revived))
             };
@@ -130,15 +143,24 @@ impl Probe {
         candidates: NodeSet,
     ) -> (CombinedRepair, Vec<Action>) {
         let is_paused = |node: NodeId| self.world.nodes[node.index()].status == NodeStatus::Paused;
+        let connectivity = Connectivity::of(&self.world);
+        let vote_yes = connectivity
+            .refusing
+            .intersection(connectivity.running.union(candidates));
         let repair = CombinedRepair {
             heal: heal_links && !self.world.network.is_healthy(),
+            vote_yes,
             count: nodes.len(),
             candidates,
             paused: candidates.iter().any(is_paused),
         };
         let heal_action = heal_links.then_some(Action::HealAll).into_iter();
         let revived = nodes.iter().map(|node| self.revive_action(node));
-        (repair, heal_action.chain(revived).collect())
+        let accepting = vote_yes.iter().map(Action::vote_yes);
+        (
+            repair,
+            heal_action.chain(revived).chain(accepting).collect(),
+        )
     }
 
     /// Returns each node that accepts client requests and whose failure alone would leave no

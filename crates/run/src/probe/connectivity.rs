@@ -11,6 +11,8 @@ use crate::any::AnyProtocol;
 #[derive(Clone, Debug)]
 pub(crate) struct Connectivity {
     pub running: NodeSet,
+    /// The nodes that vote no, and so are of no use to a quorum.
+    pub refusing: NodeSet,
     /// For each node, the nodes it can send to, including itself and nodes that are down.
     outgoing: Vec<NodeSet>,
     /// Like `outgoing`, but only links that work in both directions.
@@ -28,6 +30,7 @@ impl Connectivity {
         };
         Connectivity {
             running: all_nodes.iter().filter(is_up).collect(),
+            refusing: world.refusing_nodes(),
             bidirectional: all_nodes.iter().map(bidirectional).collect(),
             outgoing,
         }
@@ -89,7 +92,10 @@ impl Connectivity {
         let has_quorum = |node: &NodeId| {
             let neighborhood = self.bidirectional[node.index()].intersection(running);
             if neighborhood != last.0 {
-                last = (neighborhood, is_quorum(neighborhood));
+                last = (
+                    neighborhood,
+                    is_quorum(neighborhood.difference(self.refusing)),
+                );
             }
             last.1
         };

@@ -82,6 +82,8 @@ pub enum Repair {
     Heal(Endpoint),
     HealAll,
     Kill(NodeId),
+    /// Ends the refusal of a node.
+    VoteYes(NodeId),
 }
 
 /// A leader or candidate that cannot reach a quorum, but whose messages keep other nodes from
@@ -98,6 +100,8 @@ pub struct Blocker {
 pub struct CombinedRepair {
     /// All links must be healed as well.
     pub heal: bool,
+    /// These nodes must stop voting no as well, once they are running.
+    pub vote_yes: NodeSet,
     /// The number of nodes that must be restarted or resumed. Any members of `candidates` will do.
     pub count: u8,
     /// The crashed or paused nodes to choose from.

@@ -76,7 +76,9 @@ impl Probe {
         };
         let all_nodes = NodeSet::all(self.world.protocol.size());
         let stopped = all_nodes.difference(Connectivity::of(&self.world).running);
-        let has_faults = !stopped.is_empty() || !self.world.network.is_healthy();
+        let has_faults = !stopped.is_empty()
+            || !self.world.network.is_healthy()
+            || !self.world.refusing_nodes().is_empty();
         let needs_help = matches!(outlook.unaided, Fate::Pending | Fate::Discarded);
         if !(has_faults && needs_help && command.is_write()) {
             return Ok(outlook);

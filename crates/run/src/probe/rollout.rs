@@ -224,6 +224,8 @@ impl Rollout {
             return is_done.then_some(true);
         };
         match response {
+            // Every contact would be outvoted alike.
+            Response::Failed if !self.world.refusing_nodes().is_empty() => return Some(false),
             // The write may have taken effect anyway, so a read would prove nothing.
             Response::Indeterminate | Response::Failed
                 if self.outcome_unknown || response == Response::Indeterminate =>

@@ -15,7 +15,7 @@ use quorate_protocol_api::view_model::{PropertyInfo, UnsafeSetting};
 use quorate_protocol_api::{PropertyId, Protocol};
 
 use crate::cursor::Cursor;
-use crate::prospect::prospect;
+use crate::prospect::{Obstacle, Prospect, prospect};
 use crate::tree::Run;
 use crate::{PropertyStatus, RunPosition};
 use violations::{describe_anomaly, describe_value, describe_violation};
@@ -66,7 +66,6 @@ impl Run {
         let monitor = &self.cursor.monitor;
         let (status, reason, violated_at) = match property.id {
             PropertyId::Agreement
-            | PropertyId::DecisionDurability
             | PropertyId::NoDoubleSpend
             | PropertyId::NoStaleTokenWrite
             | PropertyId::AtMostOnceEffect
@@ -75,6 +74,7 @@ impl Run {
                 property.id,
                 msg!("property.decisions_checked", count = monitor.commits),
             ),
+            PropertyId::DecisionDurability => self.durability_status(),
             PropertyId::ElectionSafety => self.invariant_status(
                 property.id,
                 msg!(
@@ -176,6 +176,34 @@ impl Run {
         };
         let reason = describe_violation(&*self.protocol, &violation.kind);
         (PropertyStatus::Violated, reason, Some(position))
+    }
+
+    /// The monitor counts copies. A write can be lost although a quorum stores it, if the only record
+    /// of its decision was on an erased disk.
+    fn durability_status(&self) -> Evaluation {
+        let Cursor {
+            world,
+            monitor,
+            fates,
+            ..
+        } = &self.cursor;
+        let id = PropertyId::DecisionDurability;
+        if monitor.violation(id).is_none()
+            && !monitor.lost_disks(world.now()).is_empty()
+            && let Some(request) = fates.last_lost(world).and_then(|lost| self.request(lost))
+            && let Some(write) = request.fate
+        {
+            let reason = msg!("violation.durability.forgotten", command = request.command);
+            let position = RunPosition {
+                step: write.since_step,
+                at: write.since,
+            };
+            return (PropertyStatus::Violated, reason, Some(position));
+        }
+        self.invariant_status(
+            id,
+            msg!("property.decisions_checked", count = monitor.commits),
+        )
     }
 
     fn linearizability_status(&self) -> Evaluation {
@@ -329,14 +357,21 @@ impl Run {
         let oldest = self
             .oldest_pending_request()
             .and_then(|id| self.request(id));
-        if oldest.is_some_and(|request| prospect(self, &request, Some(&first_stage)).is_stuck()) {
+        let prospect = oldest.map(|request| prospect(self, &request, Some(&first_stage)));
+        if let Some(Prospect::Stuck(obstacle)) = prospect {
             let reason = match first_stage.blocker {
                 Some(blocker) => msg!(
                     "property.blocked_by_one_way_link",
                     count = pending,
                     node = blocker.node
                 ),
+                None if matches!(obstacle, Some(Obstacle::InDoubt(_))) => {
+                    msg!("property.in_doubt", count = pending)
+                }
                 None if first_stage.stranded => msg!("property.links_cut", count = pending),
+                None if !world.refusing_nodes().is_empty() => {
+                    msg!("property.too_few_yes", count = pending)
+                }
                 None => msg!("property.no_quorum", count = pending),
             };
             return (PropertyStatus::Blocked, reason, None);

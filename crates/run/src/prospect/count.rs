@@ -34,7 +34,18 @@ impl<'a> Reach<'a> {
     /// and those with a message in flight to it.
     pub(crate) fn possible_voters(&self, tally: &Tally) -> impl Iterator<Item = NodeId> {
         let (world, collector) = (self.world, tally.collector);
-        let undecided = tally.voters.difference(tally.yes.union(tally.no));
+        // A node that has stopped refusing is asked again.
+        let accepts_now = |voter: &NodeId| {
+            tally.outcome.is_open()
+                && !world
+                    .protocol
+                    .is_refusing(&world.nodes[voter.index()].durable)
+        };
+        let relenting: NodeSet = tally.refusers().iter().filter(accepts_now).collect();
+        let undecided = tally
+            .voters
+            .difference(tally.yes.union(tally.no))
+            .union(relenting);
         let is_connected = move |voter: &NodeId| {
             let network = &world.network;
             world.nodes[voter.index()].status == NodeStatus::Up
@@ -60,10 +71,11 @@ impl<'a> Reach<'a> {
 }
 
 /// Returns whether a quorum has answered or still can. A node that has voted against this attempt
-/// may vote for the next one.
+/// may vote for the next one, unless it refuses.
 pub(super) fn hears_quorum(view: &TallyView) -> bool {
     let tally = &view.tally;
-    tally.is_quorum(tally.yes.union(tally.no).union(view.possible))
+    let heard = tally.yes.union(tally.no).difference(tally.refusers());
+    tally.is_quorum(heard.union(view.possible))
 }
 
 /// The voters that are running on one side of the network are no quorum.

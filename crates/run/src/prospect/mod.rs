@@ -5,11 +5,12 @@
 //! tallies, the captions and the liveness property all use it.
 
 mod count;
+mod doubt;
 mod keys;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::Response;
+use quorate_core::op::{Command, Response};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::TallyView;
@@ -18,6 +19,7 @@ use crate::probe::Diagnosis;
 use crate::{Fate, RequestState, Run};
 pub(crate) use count::Reach;
 pub use count::{Electorate, QuorumShortage};
+pub use doubt::Doubt;
 pub use keys::KeyReach;
 
 /// What lies ahead of a request if the user does nothing.
@@ -48,6 +50,8 @@ pub enum Obstacle {
     NoLeader,
     /// Too many voters have voted against it, for the reason that the protocol gives.
     Rejected(LocalizedMsg),
+    /// A quorum has answered the read, but cannot tell whether a write has committed.
+    InDoubt(Doubt),
 }
 
 impl Prospect {
@@ -72,7 +76,8 @@ impl Obstacle {
             | Obstacle::Unconfirmed(_)
             | Obstacle::Undelivered(_)
             | Obstacle::NoLeader
-            | Obstacle::Rejected(_) => None,
+            | Obstacle::Rejected(_)
+            | Obstacle::InDoubt(_) => None,
         }
     }
 }
@@ -132,6 +137,7 @@ impl<'a> Situation<'a> {
     fn is_stuck(&self) -> bool {
         let by_count = match self.short_open_tally() {
             Some(view) => !count::hears_quorum(view) || self.rejection().is_some(),
+            None if self.doubt().is_some() => true,
             // A read may need fewer nodes than a write.
             None => self.shortage.is_some() && self.request.command.is_write(),
         };
@@ -150,7 +156,7 @@ impl<'a> Situation<'a> {
             // The write may be about to lose to a competing one, which is no fault of the cluster.
             Some(Fate::Discarded) => Some(is_stuck_by_count || is_blocked),
             Some(Fate::Committed | Fate::Lost) => Some(false),
-            None if is_blocked => Some(true),
+            None if is_blocked || self.doubt().is_some() => Some(true),
             None if diagnosis.request == Some(request.command) => Some(diagnosis.stranded),
             None => None,
         }
@@ -166,6 +172,7 @@ impl<'a> Situation<'a> {
         self.rejection()
             .map(Obstacle::Rejected)
             .or_else(|| short.map(|view| self.too_few_votes(view)))
+            .or_else(|| self.doubt().map(Obstacle::InDoubt))
             .or_else(|| self.undelivered())
             .or(self.shortage.map(|shortage| self.too_few_nodes(shortage)))
             .or_else(|| self.lacks_leader().then_some(Obstacle::NoLeader))
@@ -180,7 +187,8 @@ impl<'a> Situation<'a> {
             .map_or(NodeSet::EMPTY, |write| write.peak_holders);
         let short = self.tally.as_ref().filter(|view| {
             let tally = &view.tally;
-            tally.is_short() && (tally.outcome.is_open() || !tally.is_quorum(stored_on))
+            tally.is_short()
+                && (tally.outcome.is_open() || tally.is_outvoted() || !tally.is_quorum(stored_on))
         });
         let shortage = match request.answered {
             Some(_) => request.shortage,
@@ -188,8 +196,25 @@ impl<'a> Situation<'a> {
         };
         short
             .map(|view| self.too_few_votes(view))
+            .or_else(|| self.doubt().map(Obstacle::InDoubt))
             .or_else(|| self.undelivered())
             .or(shortage.map(|shortage| self.too_few_nodes(shortage)))
+    }
+
+    /// Returns the write in doubt that has held up a read with enough replies.
+    fn doubt(&self) -> Option<Doubt> {
+        let tally = &self.tally.as_ref()?.tally;
+        let Command::Read { key } = self.request.command else {
+            return None;
+        };
+        if tally.is_short() || tally.outcome.is_success() {
+            return None;
+        }
+        let network = &self.run.cursor.world.network;
+        let is_linked =
+            |node: &NodeId| network.is_connected(tally.collector.into(), (*node).into());
+        let linked: NodeSet = tally.voters.iter().filter(is_linked).collect();
+        self.run.doubt_among(linked.with(tally.collector), key)
     }
 
     fn undelivered(&self) -> Option<Obstacle> {

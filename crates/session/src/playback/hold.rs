@@ -5,6 +5,7 @@
 //! is about the very state in which it will be followed.
 
 use quorate_core::ids::Micros;
+use quorate_core::op::AdminCommand;
 use quorate_run::Deadline;
 use quorate_run::probe::{CombinedRepair, Remedy};
 use quorate_run::prospect::prospect;
@@ -184,7 +185,13 @@ fn remaining_steps(mut repair: CombinedRepair, action: Action) -> Option<Combine
             repair.count = repair.count.saturating_sub(1);
         }
         Action::HealAll if repair.heal => repair.heal = false,
+        Action::Admin {
+            node,
+            command: AdminCommand::VoteYes,
+        } if repair.vote_yes.contains(node) => {
+            repair.vote_yes.remove(node);
+        }
         _ => return None,
     }
-    (repair.heal || repair.count > 0).then_some(repair)
+    (repair.heal || repair.count > 0 || !repair.vote_yes.is_empty()).then_some(repair)
 }
