@@ -60,6 +60,7 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
     parts.dedup();
     let flags = [
         (cluster.is_cut_off(node.id), key!("stage.cut_off")),
+        (node.is_refusing, key!("stage.refusing")),
         (node.skew_permille != 0, key!("stage.skewed")),
         (!node.twins.is_empty(), key!("stage.equivocates")),
     ];

@@ -204,6 +204,15 @@ impl Tally {
         refusals.map(|(node, _)| *node).collect()
     }
 
+    /// Returns the nodes that have answered a read with an older value than another node.
+    pub fn stale_nodes(&self) -> NodeSet {
+        let stale = self
+            .replies
+            .iter()
+            .filter(|(_, reply)| matches!(reply, Reply::Value { is_stale: true, .. }));
+        stale.map(|(node, _)| *node).collect()
+    }
+
     /// Returns whether refusals alone rule out a quorum.
     pub fn is_outvoted(&self) -> bool {
         let refusers = self.refusers();

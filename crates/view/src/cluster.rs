@@ -86,6 +86,7 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
         coordinator,
         progress,
         has_leader: info.has_leader,
+        can_vote_no: run.protocol().capabilities().can_vote_no,
         leader_name: info.leader_name,
         datacenters: info.datacenters,
     }
@@ -166,6 +167,7 @@ fn node_detail(
                 .collect()
         },
         skew_permille: sim_node.skew_permille,
+        is_refusing: run.protocol().is_refusing(&sim_node.durable),
         admin_commands: node::admin_commands(run.protocol(), id, cluster)
             .into_iter()
             .map(|command| (describe_command(command), command))

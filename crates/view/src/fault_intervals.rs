@@ -1,6 +1,7 @@
 //! Derives from a branch's actions the intervals during which each fault was active.
 
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::op::AdminCommand;
 use quorate_run::describe_action;
 use quorate_sim::action::{Action, LinkOverride};
 
@@ -27,12 +28,30 @@ pub(crate) fn fault_intervals(
                 Some((FaultKind::Down(node), Some(Endpoint::Node(node))))
             }
             Action::LoseDisk(node) => {
-                close(&|fault| [FaultKind::Paused(node), FaultKind::Down(node)].contains(fault));
+                close(&|fault| {
+                    [
+                        FaultKind::Paused(node),
+                        FaultKind::Down(node),
+                        FaultKind::Refusing(node),
+                    ]
+                    .contains(fault)
+                });
                 Some((FaultKind::Down(node), Some(Endpoint::Node(node))))
             }
             Action::Pause(node) => Some((FaultKind::Paused(node), Some(Endpoint::Node(node)))),
             Action::Equivocate { node, .. } => {
                 Some((FaultKind::Byzantine, Some(Endpoint::Node(node))))
+            }
+            Action::Admin {
+                node,
+                command: AdminCommand::VoteNo,
+            } => Some((FaultKind::Refusing(node), Some(Endpoint::Node(node)))),
+            Action::Admin {
+                node,
+                command: AdminCommand::VoteYes,
+            } => {
+                close(&|fault| *fault == FaultKind::Refusing(node));
+                None
             }
             Action::Restart(node) => {
                 close(&|fault| *fault == FaultKind::Down(node));
@@ -82,7 +101,10 @@ pub(crate) fn fault_intervals(
                 let is_node_fault = |fault: &FaultKind| {
                     matches!(
                         fault,
-                        FaultKind::Down(_) | FaultKind::Paused(_) | FaultKind::Byzantine
+                        FaultKind::Down(_)
+                            | FaultKind::Paused(_)
+                            | FaultKind::Refusing(_)
+                            | FaultKind::Byzantine
                     )
                 };
                 close(&|fault| !is_node_fault(fault));
@@ -114,6 +136,7 @@ pub(crate) fn fault_intervals(
 enum FaultKind {
     Down(NodeId),
     Paused(NodeId),
+    Refusing(NodeId),
     /// The directed links that are still cut.
     Cut(Vec<(Endpoint, Endpoint)>),
     Degraded(Endpoint, Endpoint),

@@ -131,6 +131,8 @@ pub struct NodeDetail {
     pub timers: Vec<(LocalizedMsg, Micros)>,
     /// How much slower (positive) or faster (negative) the node's clock runs, in thousandths.
     pub skew_permille: i16,
+    /// The node has been told to vote no.
+    pub is_refusing: bool,
     /// The admin commands that currently apply, with their labels.
     pub admin_commands: Vec<(LocalizedMsg, AdminCommand)>,
     /// For a user-written Python protocol: the source line of each running coroutine, and whether
@@ -206,6 +208,7 @@ pub struct ClusterView {
     pub progress: PhaseChartState,
     /// Whether the node that collects votes is a leader.
     pub has_leader: bool,
+    pub can_vote_no: bool,
     /// The protocol's word for its leader.
     pub leader_name: TextKey,
 }

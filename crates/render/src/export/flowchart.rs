@@ -146,6 +146,7 @@ impl Graph<'_> {
             NodeStatus::Down => Some(down_label(node).into()),
             NodeStatus::Paused => Some(msg!("stage.paused")),
             _ if !node.twins.is_empty() => Some(msg!("stage.equivocates")),
+            _ if node.is_refusing => Some(msg!("stage.refusing")),
             _ if node.is_service => Some(node.view.role.clone()),
             NodeStatus::Up => voter.and_then(|voter| voter.remark.first().cloned()),
         };
@@ -229,7 +230,12 @@ impl Graph<'_> {
             Vote::NotCalled => (ARROW, None),
             Vote::Late | Vote::Missing => (DOTTED, None),
         };
-        self.add_edge([&id, count], line, chart.vote_label(vote).first(), color);
+        self.add_edge(
+            [&id, count],
+            line,
+            chart.vote_label(voter.node, vote).first(),
+            color,
+        );
     }
 
     fn add_passage(

@@ -14,6 +14,8 @@ use crate::picture::{ColorToken, Paint};
 pub enum Badge {
     Down,
     Paused,
+    /// The node votes no.
+    Refusing,
     Leader,
     /// The node's clock is skewed.
     ClockSkew,
@@ -33,6 +35,7 @@ impl Badge {
             (NodeStatus::Down, _) => Some(Badge::Down),
             (NodeStatus::Paused, _) => Some(Badge::Paused),
             _ if !node.twins.is_empty() => Some(Badge::Byzantine),
+            _ if node.is_refusing => Some(Badge::Refusing),
             _ if node.skew_permille != 0 => Some(Badge::ClockSkew),
             (_, RoleKind::Leader) => Some(Badge::Leader),
             (_, RoleKind::Attacker) => Some(Badge::Attacker),
@@ -50,6 +53,7 @@ impl Badge {
                 "M 4.5 4.5 L 11.5 11.5 M 11.5 4.5 L 4.5 11.5",
             ),
             Badge::Paused => (ColorToken::Pending, "M 6 4.5 L 6 11.5 M 10 4.5 L 10 11.5"),
+            Badge::Refusing => (ColorToken::Danger, "M 4 8 L 12 8"),
             Badge::Leader => (
                 ColorToken::Accent,
                 "M 3.6 11.4 L 3.2 5.6 L 6 7.8 L 8 4.2 L 10 7.8 L 12.8 5.6 L 12.4 11.4 Z",

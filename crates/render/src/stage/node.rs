@@ -116,7 +116,9 @@ impl NodePainter<'_> {
     fn role_color(&self, node: &NodeDetail) -> ColorToken {
         match (node.status, node.view.kind, self.load(node)) {
             (NodeStatus::Paused, ..) => ColorToken::Pending,
-            (NodeStatus::Up, ..) if !node.twins.is_empty() => ColorToken::Danger,
+            (NodeStatus::Up, ..) if !node.twins.is_empty() || node.is_refusing => {
+                ColorToken::Danger
+            }
             (NodeStatus::Up, _, Some(load)) if load.is_saturated() => ColorToken::Danger,
             (NodeStatus::Up, _, Some(_)) | (_, RoleKind::Follower | RoleKind::Voted, _) => {
                 ColorToken::Inactive
@@ -132,6 +134,7 @@ impl NodePainter<'_> {
             (NodeStatus::Down, _) => down_label(node).into(),
             (NodeStatus::Paused, _) => msg!("stage.paused"),
             _ if !node.twins.is_empty() => msg!("stage.byzantine", role = role),
+            _ if node.is_refusing => msg!("stage.refusing"),
             (_, RoleKind::Coordinator | RoleKind::Follower) if self.cluster.load.is_some() => {
                 msg!("load.busy", percent = self.load(node)?.busy_percent?)
             }

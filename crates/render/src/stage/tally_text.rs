@@ -38,7 +38,8 @@ pub(super) fn tally_mark(shown: &ShownTally, cluster: &ClusterView, lang: Lang) 
 fn register_threshold(shown: &ShownTally) -> Option<LocalizedMsg> {
     let count = shown.tally.count().required?;
     let size = match shown.tally.subject {
-        Subject::Query { .. } => format!("R = {count}"),
+        // The vote, which reports its replies, has one threshold for reads and writes.
+        Subject::Query { .. } if shown.tally.replies.is_empty() => format!("R = {count}"),
         Subject::Store { .. } | Subject::WriteBack { .. } => format!("W = {count}"),
         _ => return None,
     };
@@ -76,6 +77,8 @@ pub(super) fn verdict_fill(shown: &ShownTally) -> Fill {
         }
         Verdict::NoQuorum
         | Verdict::Rejected
+        | Verdict::Outvoted
+        | Verdict::InDoubt
         | Verdict::Discarded
         | Verdict::Lost
         | Verdict::Conflict { .. } => Fill::Pale(ColorToken::Danger),

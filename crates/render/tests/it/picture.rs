@@ -98,6 +98,7 @@ impl DrawnStage<'_> {
                 NodeStatus::Down => Some(Badge::Down),
                 NodeStatus::Paused => Some(Badge::Paused),
                 NodeStatus::Up if !node.twins.is_empty() => Some(Badge::Byzantine),
+                NodeStatus::Up if node.is_refusing => Some(Badge::Refusing),
                 NodeStatus::Up if node.skew_permille != 0 => Some(Badge::ClockSkew),
                 NodeStatus::Up if is_leader => Some(Badge::Leader),
                 NodeStatus::Up => None,

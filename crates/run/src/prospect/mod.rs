@@ -135,6 +135,14 @@ impl<'a> Situation<'a> {
     }
 
     fn is_stuck(&self) -> bool {
+        // A refusal is an answer, so the vote goes on until they have all arrived.
+        let refusing = self.run.cursor.world.refusing_nodes();
+        let awaited = self
+            .open_tally()
+            .map_or(NodeSet::EMPTY, |view| view.possible);
+        if !awaited.intersection(refusing).is_empty() {
+            return false;
+        }
         let by_count = match self.short_open_tally() {
             Some(view) => !count::hears_quorum(view) || self.rejection().is_some(),
             None if self.doubt().is_some() => true,

@@ -156,6 +156,7 @@ fn repair_action(repair: &Repair) -> Option<Action> {
         Repair::Restart(node) => Some(Action::Restart(node)),
         Repair::Resume(node) => Some(Action::Resume(node)),
         Repair::Kill(node) => Some(Action::Kill(node)),
+        Repair::VoteYes(node) => Some(Action::vote_yes(node)),
         Repair::HealAll => Some(Action::HealAll),
         Repair::Heal(_) => None,
     }

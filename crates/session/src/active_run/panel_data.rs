@@ -89,6 +89,7 @@ impl PanelData {
             if node.id != viewpoint {
                 node.status = NodeStatus::Up;
                 node.skew_permille = 0;
+                node.is_refusing = false;
                 node.twins.clear();
                 node.view = NodeViewModel {
                     role: msg!("play.unknown_state"),

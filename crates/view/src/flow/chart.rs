@@ -171,7 +171,12 @@ impl From<Severity> for Tone {
 
 impl Chart {
     /// Returns the words beside a vote's edge.
-    pub fn vote_label(&self, vote: Vote) -> Wordings {
+    pub fn vote_label(&self, node: NodeId, vote: Vote) -> Wordings {
+        if let Some(shown) = self.count.tally()
+            && let Some(reply) = shown.tally.reply_of(node)
+        {
+            return super::text::reply(&shown.tally, reply);
+        }
         match vote {
             Vote::No if self.count.is_one_of_many => {
                 vec![msg!("flow.other_value"), msg!("flow.no")]

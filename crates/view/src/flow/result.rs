@@ -26,6 +26,8 @@ pub(super) fn tone(shown: &ShownTally) -> Tone {
         Verdict::Stored | Verdict::Abandoned | Verdict::Unsupported { .. } => Tone::Pending,
         Verdict::NoQuorum
         | Verdict::Rejected
+        | Verdict::Outvoted
+        | Verdict::InDoubt
         | Verdict::Discarded
         | Verdict::Lost
         | Verdict::Conflict { .. } => Tone::Failed,
@@ -237,13 +239,27 @@ impl ChartBuilder<'_> {
                 msg!("flow.result.rejected", node = node),
                 msg!("stage.verdict.rejected"),
             ],
+            Verdict::Outvoted => about(
+                &|command| msg!("flow.result.outvoted", command = command),
+                msg!("stage.verdict.outvoted"),
+            ),
+            Verdict::InDoubt => vec![msg!("flow.result.in_doubt"), msg!("stage.verdict.in_doubt")],
             Verdict::Abandoned => vec![
                 msg!("flow.result.abandoned", node = node),
                 msg!("stage.verdict.abandoned"),
             ],
             Verdict::Reached => {
                 let sentence = self.reached(shown, request);
-                sentence.into_iter().chain([msg!("area.reached")]).collect()
+                let has_stale_reply = !tally.stale_nodes().is_empty();
+                let newest = sentence
+                    .clone()
+                    .filter(|_| has_stale_reply)
+                    .map(|read| msg!("flow.result.newest", read = read));
+                newest
+                    .into_iter()
+                    .chain(sentence)
+                    .chain([msg!("area.reached")])
+                    .collect()
             }
             Verdict::Elected => vec![self.elected(shown), msg!("area.elected")],
             Verdict::Committed => self.committed(shown, request),

@@ -3,10 +3,10 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::Response;
+use quorate_core::op::{Command, Response};
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::Quorum;
-use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Reply, Requirement, Subject, Tally, VoteKind};
 
 use super::Wordings;
 use super::result::is_decided_alone;
@@ -29,7 +29,11 @@ pub(super) fn count(shown: &ShownTally, has_leader: bool) -> Wordings {
                 "flow.count",
                 count = votes,
                 total = total,
-                unit = unit(tally.subject)
+                unit = if tally.refusers().is_empty() {
+                    unit(tally.subject)
+                } else {
+                    key!("flow.unit.yes_votes")
+                }
             ),
             msg!("area.count", count = votes, total = total),
         ),
@@ -64,7 +68,9 @@ fn needed(tally: &Tally, has_leader: bool) -> Option<LocalizedMsg> {
         (Requirement::Joint { .. }, _) => msg!("flow.needed.joint"),
         (Requirement::Quorum(Quorum::Sets(_)), Subject::Promises { .. }) => msg!("flow.needed.row"),
         (Requirement::Quorum(Quorum::Sets(_)), _) => msg!("flow.needed.column"),
-        (_, Subject::Query { .. }) if !has_leader => msg!("flow.needed.read", count = count),
+        (_, Subject::Query { .. }) if !has_leader && tally.replies.is_empty() => {
+            msg!("flow.needed.read", count = count)
+        }
         (_, Subject::WriteBack { .. }) => msg!("flow.needed.write_back", count = count),
         (_, Subject::Store { .. }) => {
             msg!("flow.needed.write", count = count)
@@ -102,6 +108,25 @@ fn unit(subject: Subject) -> TextKey {
         Subject::Epoch { .. } | Subject::Store { .. } => {
             key!("flow.unit.acks")
         }
+    }
+}
+
+/// Quotes a counted reply.
+pub(super) fn reply(tally: &Tally, reply: Reply) -> Wordings {
+    let (value, is_stale) = match reply {
+        Reply::Refusal => return vec![msg!("flow.no")],
+        Reply::SlotClosed => return vec![msg!("flow.slot_closed"), msg!("flow.slot_closed.short")],
+        Reply::Value { value, is_stale } => (value, is_stale),
+    };
+    let key = tally.subject.command().and_then(Command::key);
+    let value = match key.zip(value) {
+        Some((key, value)) => msg!("value.command", command = Command::Write { key, value }),
+        None => msg!("flow.empty"),
+    };
+    if is_stale {
+        vec![msg!("flow.stale", value = value), msg!("flow.stale.short")]
+    } else {
+        vec![value]
     }
 }
 

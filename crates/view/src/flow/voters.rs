@@ -69,6 +69,7 @@ impl ChartBuilder<'_> {
         };
         let is_on_its_way = exchange.is_yes() && exchange.answer != Passage::Delivered;
         let tone = match vote {
+            Vote::Yes if tally.stale_nodes().contains(id) => Tone::Neutral,
             Vote::Yes => yes_tone(shown, node),
             Vote::No => Tone::Failed,
             _ if is_on_its_way && tally.outcome.is_open() => Tone::Pending,

@@ -101,10 +101,12 @@ impl StoryBuilder {
 
     fn add_shortfall(&mut self, context: EventContext<'_>, cause: Cause, tally: &Tally) {
         let topic = self.topic_of(tally);
-        if topic.is_none() || tally.count().missing() == 0 {
+        if topic.is_none() || !tally.is_short() && tally.outcome != Outcome::InDoubt {
             return;
         }
         let result = match tally.outcome {
+            _ if !tally.refusers().is_empty() => shortfall_reason(tally),
+            Outcome::InDoubt => msg!("flow.result.in_doubt"),
             Outcome::Rejected => msg!("stage.verdict.rejected"),
             Outcome::Abandoned if tally.is_quorum(self.cast.connected_voters(tally)) => {
                 msg!("stage.verdict.abandoned")

@@ -21,6 +21,8 @@ pub struct Condition {
     pub standing: Standing,
     /// The voters that are running on this side.
     pub running: NodeSet,
+    /// How many of them vote no.
+    pub refusing: u8,
     /// The number of voters in the whole cluster.
     pub voters: u8,
     /// Some nodes have no vote.
@@ -41,7 +43,7 @@ pub enum Standing {
     /// The guarantee with this name has been violated, which no repair undoes.
     Violated(TextKey),
     NoQuorum,
-    /// A probe has found that no write commits, for another reason than the number of nodes.
+    /// No write commits, for another reason than the number of nodes.
     Blocked,
     /// The side has a quorum, but has yet to elect a leader.
     NoLeader,
@@ -92,6 +94,7 @@ impl Assessor<'_> {
             cause,
             standing: self.standing(running, leader, cut_links),
             running: running.intersection(voters),
+            refusing: running.intersection(cursor.world.refusing_nodes()).len(),
             voters: voters.len(),
             has_non_voters: voters != members,
             needs_majority: cursor.is_decided_by_majority(running),
@@ -116,14 +119,16 @@ impl Assessor<'_> {
             return Standing::Violated(property.name);
         }
         let can_serve = cursor.monitor.can_serve(protocol, running);
-        let is_whole = running.len() == protocol.size() && cut_links == 0;
+        let accepting = running.difference(cursor.world.refusing_nodes());
+        let is_outvoted = can_serve && !cursor.monitor.can_serve(protocol, accepting);
+        let is_whole = accepting.len() == protocol.size() && cut_links == 0;
         if running.is_empty() {
             Standing::NoQuorum
         } else if protocol.capabilities().is_sharded && !can_serve {
             Standing::Unknown
         } else if cursor.shortage_in(running).is_some() {
             Standing::NoQuorum
-        } else if self.diagnosis.is_some_and(|diagnosis| diagnosis.blocked) {
+        } else if is_outvoted || self.diagnosis.is_some_and(|diagnosis| diagnosis.blocked) {
             Standing::Blocked
         } else if !can_serve {
             Standing::Unknown
@@ -232,6 +237,7 @@ impl Condition {
                 msg!("condition.healed")
             }
             Standing::Recovered(_) => msg!("condition.recovered"),
+            _ if self.refusing > 0 => msg!("condition.refusing", up = count, count = self.refusing),
             _ if self.cut_links > 0 && self.running.len() == self.voters => {
                 msg!("condition.cut", count = self.cut_links)
             }

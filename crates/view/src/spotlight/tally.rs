@@ -56,6 +56,10 @@ pub enum Verdict {
     /// Too few voters can be reached.
     NoQuorum,
     Rejected,
+    /// Refusals rule out a quorum.
+    Outvoted,
+    /// A read has every reply that it can get, and a write is still in doubt.
+    InDoubt,
     /// The collector has stopped counting, although it could reach a quorum.
     Abandoned,
     /// The collector has enough votes to go on, but they decide nothing.
@@ -80,7 +84,10 @@ impl Verdict {
         // While too few nodes can be reached, that explains a discarded write better.
         let is_discarded =
             fate == Some(Fate::Discarded) && !tally.outcome.is_success() && view.is_reachable();
-        let answering = tally.yes.union(tally.no).union(view.possible);
+        let answering = tally
+            .yes
+            .union(tally.no.difference(tally.refusers()))
+            .union(view.possible);
         match tally.outcome {
             _ if fate == Some(Fate::Lost) => Verdict::Lost,
             _ if is_discarded => Verdict::Discarded,
@@ -88,6 +95,10 @@ impl Verdict {
             Outcome::Committed => Verdict::Committed,
             Outcome::Reached => Verdict::Reached,
             Outcome::Stored => Verdict::Stored,
+            Outcome::InDoubt if view.possible.is_empty() => Verdict::InDoubt,
+            _ if tally.is_outvoted() && !view.is_reachable() && fate != Some(Fate::Committed) => {
+                Verdict::Outvoted
+            }
             Outcome::Rejected => Verdict::Rejected,
             _ if view.state() == QuorumState::Collecting => Verdict::Counting,
             outcome if !outcome.is_open() && fate == Some(Fate::Committed) => Verdict::DecidedLater,
@@ -199,6 +210,8 @@ impl ShownTally {
             Verdict::NoQuorum if tally.needs_majority() => msg!("stage.verdict.no_majority"),
             Verdict::NoQuorum => msg!("stage.verdict.no_quorum"),
             Verdict::Rejected => msg!("stage.verdict.rejected"),
+            Verdict::Outvoted => msg!("stage.verdict.outvoted"),
+            Verdict::InDoubt => msg!("stage.verdict.in_doubt"),
             Verdict::Abandoned => msg!("stage.verdict.abandoned"),
             Verdict::Reached => msg!("area.reached"),
             Verdict::Elected => msg!("area.elected"),

@@ -131,6 +131,10 @@ fn repair_phrases(repairs: &[Repair]) -> Vec<LocalizedMsg> {
         Repair::Kill(node) => Some(*node),
         _ => None,
     });
+    let accepting = nodes(|repair| match repair {
+        Repair::VoteYes(node) => Some(*node),
+        _ => None,
+    });
     let healed = nodes(|repair| match repair {
         Repair::Heal(Endpoint::Node(node)) => Some(*node),
         _ => None,
@@ -146,6 +150,8 @@ fn repair_phrases(repairs: &[Repair]) -> Vec<LocalizedMsg> {
             .then(|| msg!("diagnosis.restart", nodes = MsgArg::AnyNode(restarted))),
         (!resumed.is_empty()).then(|| msg!("diagnosis.resume", nodes = MsgArg::AnyNode(resumed))),
         (!killed.is_empty()).then(|| msg!("diagnosis.kill", nodes = MsgArg::AnyNode(killed))),
+        (!accepting.is_empty())
+            .then(|| msg!("diagnosis.vote_yes", nodes = MsgArg::AnyNode(accepting))),
         names_links.then(|| {
             if healed == killed {
                 msg!("diagnosis.heal_its_links")
@@ -169,13 +175,12 @@ fn describe_combined(repair: CombinedRepair) -> LocalizedMsg {
         (true, true) => msg!("diagnosis.recover", nodes = nodes),
         (true, false) => msg!("diagnosis.recover_any", count = count, nodes = nodes),
     };
-    if repair.heal {
-        msg!(
-            "diagnosis.and",
-            first = msg!("diagnosis.heal_all"),
-            second = revival
-        )
-    } else {
-        revival
-    }
+    let steps = [
+        repair.heal.then(|| msg!("diagnosis.heal_all")),
+        (count > 0).then(|| revival.clone()),
+        (!repair.vote_yes.is_empty())
+            .then(|| msg!("diagnosis.vote_yes_all", nodes = repair.vote_yes)),
+    ];
+    let join = |first, second| msg!("diagnosis.and", first = first, second = second);
+    steps.into_iter().flatten().reduce(join).unwrap_or(revival)
 }

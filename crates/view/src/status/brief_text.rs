@@ -134,6 +134,6 @@ fn shorten(progress: &Progress, request: LocalizedMsg) -> Option<LocalizedMsg> {
         }
         (_, Progress::Discarded { .. }) => msg!("status.discarded.body", request = request),
         (Some(Obstacle::Rejected(_)), _) => msg!("status.blocked.body", request = request),
-        (Some(Obstacle::NoLeader) | None, _) => return None,
+        (Some(Obstacle::InDoubt(_) | Obstacle::NoLeader) | None, _) => return None,
     })
 }

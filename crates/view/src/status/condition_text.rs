@@ -27,6 +27,13 @@ pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary)
         ),
         (false, _) => msg!("status.census", count = count, total = total),
     };
+    if condition.refusing > 0 {
+        census = msg!(
+            "status.census.refusing",
+            census = census,
+            count = condition.refusing
+        );
+    }
     if condition.cut_links > 0 {
         census = msg!(
             "status.census.cuts",

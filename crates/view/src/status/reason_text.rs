@@ -5,7 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, VoteKind};
-use quorate_run::prospect::{Electorate, Obstacle, QuorumShortage};
+use quorate_run::prospect::{Doubt, Electorate, Obstacle, QuorumShortage};
 
 use super::Vocabulary;
 use super::text::{request_name, sentences};
@@ -141,7 +141,16 @@ pub(super) fn describe_obstacle(
             )
         }
         Obstacle::Rejected(reason) => reason.clone(),
+        Obstacle::InDoubt(doubt) => describe_doubt(doubt),
     }
+}
+
+pub(super) fn describe_doubt(doubt: &Doubt) -> LocalizedMsg {
+    msg!(
+        "status.in_doubt",
+        nodes = doubt.known_to,
+        write = doubt.write
+    )
 }
 
 /// Returns the plural noun for what a tally counts.
@@ -166,6 +175,9 @@ pub(super) fn vote_unit(tally: &Tally) -> TextKey {
 pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
     let count = tally.count();
     match count.required {
+        _ if !tally.refusers().is_empty() => {
+            msg!("status.reason.refused", count = tally.refusers().len())
+        }
         _ if joint_kind(tally) == Some(JointKind::Datacenters) => {
             msg!("status.reason.each_datacenter")
         }

@@ -60,9 +60,14 @@ fn check_tallies(views: &[TallyView], kind: RoleKind, context: &str) {
             // A replica with enough view-change messages still waits for the new primary.
             (Outcome::Open, Subject::ViewChange { .. }) => true,
             (Outcome::Open | Outcome::Rejected, _) => !has_quorum,
-            (Outcome::Stored | Outcome::Reached | Outcome::Elected | Outcome::Committed, _) => {
-                has_quorum
-            }
+            (
+                Outcome::Stored
+                | Outcome::InDoubt
+                | Outcome::Reached
+                | Outcome::Elected
+                | Outcome::Committed,
+                _,
+            ) => has_quorum,
             (Outcome::Abandoned | Outcome::Superseded, _) => true,
         };
         assert!(is_consistent, "{context}: {tally:?}");

@@ -70,7 +70,7 @@ impl ChartPainter<'_> {
         let size = self.flow.diamond;
         let width = (size.height * 0.05).clamp(1.0, BORDER_WIDTH);
         let mut paint = fill.paint(ColorToken::Inactive, width);
-        if !node.twins.is_empty() {
+        if !node.twins.is_empty() || node.is_refusing {
             paint = paint.with_stroke(ColorToken::Danger, 1.5 * width);
         }
         let corners = size.corners(center, 0.0);
@@ -138,6 +138,7 @@ impl ChartPainter<'_> {
             NodeStatus::Down => (word(down_label(node)), ColorToken::Muted),
             NodeStatus::Paused => (word(key!("stage.paused")), ColorToken::Pending),
             _ if !node.twins.is_empty() => (word(key!("stage.equivocates")), ColorToken::Danger),
+            _ if node.is_refusing => (word(key!("stage.refusing")), ColorToken::Danger),
             _ if !voter.remark.is_empty() => (self.remark(voter), ColorToken::Foreground),
             // In a load test, every node coordinates some other request.
             _ if self.nodes.cluster.load.is_some() => return None,

@@ -98,11 +98,17 @@ impl ChartPainter<'_> {
         let vote = voter.vote?;
         let color = match vote {
             Vote::No | Vote::Refused => ColorToken::Danger,
+            Vote::Yes => ColorToken::Foreground,
             _ => ColorToken::Muted,
         };
         let x = self.layout.nodes[voter.node.index()].center.x;
         let slot = self.places.vote_label(x, 0.75 * self.flow.diamond.width);
-        self.label(&self.chart.vote_label(vote), slot, MIN_FONT_SIZE, color)
+        self.label(
+            &self.chart.vote_label(voter.node, vote),
+            slot,
+            MIN_FONT_SIZE,
+            color,
+        )
     }
 
     fn label(

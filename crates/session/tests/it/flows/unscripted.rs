@@ -193,6 +193,7 @@ impl Lecturer {
             match repair {
                 Repair::Restart(node) => self.act(Action::Restart(node)),
                 Repair::Resume(node) => self.act(Action::Resume(node)),
+                Repair::VoteYes(node) => self.act(Action::vote_yes(node)),
                 Repair::Kill(node) => self.act(Action::Kill(node)),
                 Repair::HealAll => self.act(Action::HealAll),
                 Repair::Heal(endpoint) => self.heal_links_of(endpoint),

@@ -205,6 +205,7 @@ fn choose(remedy: &Remedy, rng: &mut KeyedRng) -> Vec<Repair> {
             let heal = combined.heal.then_some(Repair::HealAll);
             heal.into_iter()
                 .chain(revived.map(Repair::Restart))
+                .chain(combined.vote_yes.iter().map(Repair::VoteYes))
                 .collect()
         }
     }
@@ -215,6 +216,10 @@ fn perform(run: &mut Run, repairs: &[Repair]) {
         match *repair {
             Repair::Restart(node) | Repair::Resume(node) => revive(run, NodeSet::EMPTY.with(node)),
             Repair::Kill(node) => run.act(Action::Kill(node)).expect("the node is running"),
+            Repair::VoteYes(node) if run.running_nodes().contains(node) => run
+                .act(Action::vote_yes(node))
+                .expect("the node is running"),
+            Repair::VoteYes(_) => {} // another node was revived instead
             Repair::HealAll => heal(run),
             Repair::Heal(endpoint) => heal_links_of(run, endpoint),
         }

@@ -62,6 +62,19 @@ pub fn check_obstacle(
             ensure!(is_leaderless, "every side has a leader");
         }
         Obstacle::Rejected(_) => {}
+        Obstacle::InDoubt(doubt) => {
+            let collector = run
+                .tally_for(id)
+                .ok_or("no node has the read")?
+                .tally
+                .collector;
+            let network = &run.cursor().world.network;
+            let running = doubt
+                .known_to
+                .intersection(nodes_with_status(run, NodeStatus::Up));
+            let can_ask = |node: NodeId| network.is_connected(collector.into(), node.into());
+            ensure!(!running.iter().any(can_ask), "the collector can ask");
+        }
     }
     Ok(())
 }
