@@ -105,7 +105,8 @@ impl App {
         // The top bar already names the protocol.
         let has_title = is_exploring && name != t(lang, active.panels.protocol.name);
         html! {
-            <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()} node_count={cluster.nodes.len()}>
+            <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()} node_count={cluster.nodes.len()}
+                can_vote_no={cluster.can_vote_no}>
                 <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
                 if is_exploring && !active.panels.protocol.supports_read && active.program().is_none() && session.is_idle_sandbox() {
                     { reads_button("try-reads", &self.context()) }

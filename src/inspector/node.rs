@@ -7,6 +7,7 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_session::Intent;
+use quorate_session::input::commands::toggle_refusal;
 use quorate_sim::action::Action;
 use quorate_view::contents::NodeState;
 use quorate_view::{ClusterView, NodeDetail};
@@ -82,6 +83,12 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     <Button id="kill" intent={Intent::ApplyAction(Action::Kill(id))} class="danger"
                         hint={t(lang, key!("node.kill_hint"))}>
                         { t(lang, key!("node.kill")) }
+                    </Button>
+                }
+                if cluster.can_vote_no {
+                    <Button id="vote-no" intent={Intent::ApplyAction(toggle_refusal(detail))} pressed={detail.is_refusing}
+                        disabled={detail.status != NodeStatus::Up}>
+                        { t(lang, key!("tools.vote_no")) }
                     </Button>
                 }
                 <Button id="lose-disk" intent={Intent::ApplyAction(Action::LoseDisk(id))}

@@ -20,6 +20,7 @@ pub(crate) struct ToolbarProps {
     /// The nodes selected for one side of a partition.
     pub selected_nodes: NodeSet,
     pub node_count: usize,
+    pub can_vote_no: bool,
     /// The rest of the row, which gives way to a prompt.
     pub children: Html,
 }
@@ -44,6 +45,9 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     html! {
         <nav class="tools" aria-label={context.t(key!("tools.label"))} data-testid="tools">
             { toggle("tool-kill", Icon::Kill, key!("stage.kill"), key!("tools.kill_hint"), PointerMode::Armed(PendingTool::Kill)) }
+            if props.can_vote_no {
+                { toggle("tool-vote-no", Icon::VoteNo, key!("tools.vote_no"), key!("tools.vote_no_hint"), PointerMode::Armed(PendingTool::VoteNo)) }
+            }
             { toggle("tool-partition", Icon::Partition, key!("tools.partition"), key!("tools.partition_hint"), PointerMode::Partition) }
             if props.pointer.is_partitioning() {
                 { partition_prompt(props.selected_nodes, props.node_count, context.lang) }
@@ -83,6 +87,7 @@ fn partition_prompt(selected: NodeSet, node_count: usize, lang: Lang) -> Html {
 fn tool_prompt(tool: PendingTool, lang: Lang) -> Html {
     let prompt = match tool {
         PendingTool::Kill => key!("tools.choose_node"),
+        PendingTool::VoteNo => key!("tools.choose_voter"),
         PendingTool::Cut => key!("tools.choose_link"),
     };
     html! {

@@ -87,7 +87,7 @@ impl Generator<'_> {
             2 => Layout(*self.pick(&LayoutName::ALL)),
             2 => ShowAttempt(other_attempt(session)),
             3 => PartitionMode(self.bool()),
-            3 => ArmTool(any_variant!(self, PendingTool { 1 => Kill, 1 => Cut, })),
+            3 => ArmTool(any_variant!(self, PendingTool { 1 => Kill, 1 => VoteNo, 1 => Cut, })),
             2 => DisarmTool,
             2 => PartitionSelection,
             2 => SelectKey(Key(self.below(8) as u8)),

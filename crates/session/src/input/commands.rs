@@ -5,7 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::action::Action;
-use quorate_view::ClusterView;
+use quorate_view::{ClusterView, NodeDetail};
 
 use crate::{PendingTool, Selection};
 
@@ -17,6 +17,9 @@ pub(crate) fn tool_action(
 ) -> Option<Action> {
     match (tool, target) {
         (PendingTool::Kill, Selection::Node(node)) => toggle_crash(cluster, node),
+        (PendingTool::VoteNo, Selection::Node(node)) => {
+            cluster.nodes.get(node.index()).map(toggle_refusal)
+        }
         (PendingTool::Cut, Selection::Link(from, to)) => Some(toggle_link(cluster, from, to)),
         _ => None,
     }
@@ -28,6 +31,15 @@ fn toggle_crash(cluster: &ClusterView, node: NodeId) -> Option<Action> {
         NodeStatus::Down => Action::Restart(node),
         NodeStatus::Up | NodeStatus::Paused => Action::Kill(node),
     })
+}
+
+/// Makes a node vote no, or yes again if it is refusing.
+pub fn toggle_refusal(node: &NodeDetail) -> Action {
+    if node.is_refusing {
+        Action::vote_yes(node.id)
+    } else {
+        Action::vote_no(node.id)
+    }
 }
 
 /// Pauses a node, or resumes it if it is paused.
@@ -64,7 +76,7 @@ pub(crate) fn partition(
     Ok(Action::Partition(nodes))
 }
 
-/// Returns the actions that bring all nodes and links back up.
+/// Returns the actions that bring all nodes and links back up, and end all refusals.
 pub fn heal_all(cluster: &ClusterView) -> Vec<Action> {
     let nodes = cluster.nodes.iter().filter_map(|node| match node.status {
         NodeStatus::Up => None,
@@ -72,5 +84,9 @@ pub fn heal_all(cluster: &ClusterView) -> Vec<Action> {
         NodeStatus::Down => Some(Action::Restart(node.id)),
     });
     let links = (!cluster.faults.is_empty()).then_some(Action::HealAll);
-    nodes.chain(links).collect()
+    let refusing = cluster.nodes.iter().filter(|node| node.is_refusing);
+    nodes
+        .chain(links)
+        .chain(refusing.map(toggle_refusal))
+        .collect()
 }

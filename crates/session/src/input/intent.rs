@@ -144,6 +144,8 @@ pub enum Panel {
 pub enum PendingTool {
     /// Kills or restarts a node.
     Kill,
+    /// Makes a node vote no, or yes again.
+    VoteNo,
     /// Cuts or heals a link.
     Cut,
 }

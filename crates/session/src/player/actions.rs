@@ -49,6 +49,8 @@ impl Player {
         let active = &mut self.active_run;
         if active.pointer.armed() == Some(tool) {
             active.pointer.disarm();
+        } else if tool == PendingTool::VoteNo && !active.panels.cluster.can_vote_no {
+            self.toasts.error(msg!("rejected.vote_no"));
         } else if self.view == View::Guided {
             // The guided view has no toolbar to show that a tool is active.
             active.pointer.disarm();
