@@ -79,6 +79,8 @@ pub struct Links {
     /// Prepared runs, offered in the Explore view.
     pub examples: Option<Link>,
     pub search: Option<Link>,
+    /// Offered by the last hint.
+    pub first_lesson: Option<Link>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -107,6 +109,7 @@ impl Default for Links {
             sections: vec![Link::explore()],
             examples: None,
             search: None,
+            first_lesson: None,
         }
     }
 }

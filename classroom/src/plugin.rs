@@ -14,6 +14,8 @@ use crate::extension::{Classroom, ClassroomSession as _, dialogs, jobs, keys};
 use crate::homework::state::progress::ProgressIntent;
 use crate::lecture::state::SlideIntent;
 use crate::lecture::state::store::LectureIntent;
+use crate::lesson::StepIndex;
+use crate::lesson::state::LearnIntent;
 use crate::library::state::LibraryIntent;
 use crate::practice::state::Practice;
 use crate::{
@@ -41,6 +43,11 @@ pub fn links() -> Links {
             id: "library",
             label: key!("bar.search"),
             intent: LibraryIntent::Open.into(),
+        }),
+        first_lesson: Some(Link {
+            id: "hint-lesson",
+            label: key!("hint.lesson.open"),
+            intent: LearnIntent::GoTo(StepIndex::default()).into(),
         }),
     }
 }

@@ -15,7 +15,7 @@ use super::App;
 use crate::browser::clipboard;
 use crate::context::Button;
 use crate::plugin::Slot;
-use crate::shell::{ClusterControls, Menu, Toolbar, TopBar, layout_switcher, reads_button};
+use crate::shell::{ClusterControls, Menu, Toolbar, TopBar, layout_switcher};
 use crate::stage::compare::SideScope;
 use crate::widgets::CopyMermaid;
 use crate::widgets::icons::{Icon, outline_icon};
@@ -108,9 +108,6 @@ impl App {
             <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()} node_count={cluster.nodes.len()}
                 can_vote_no={cluster.can_vote_no}>
                 <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
-                if is_exploring && !active.panels.protocol.supports_read && active.program().is_none() && session.is_idle_sandbox() {
-                    { reads_button("try-reads", &self.context()) }
-                }
                 if is_exploring && active.layout == LayoutName::Chart && cluster.flow.is_some() {
                     <CopyMermaid id="flow-copy" on_copy={self.copy_flowchart()} />
                 }

@@ -207,7 +207,7 @@ impl App {
         let hint = self
             .session
             .hint()
-            .map(|hint| hint_bar(hint, &self.context()));
+            .map(|hint| hint_bar(hint, self.links.first_lesson.as_ref(), &self.context()));
         html! { <div class="captions" role="group" tabindex="0" aria-label={label}>{ captions }{ hint }</div> }
     }
 }

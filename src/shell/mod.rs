@@ -16,7 +16,7 @@ mod top_bar;
 
 pub(crate) use cluster_controls::ClusterControls;
 pub(crate) use controls::{PlaybackControls, clock_text};
-pub(crate) use hint_bar::{hint_bar, reads_button};
+pub(crate) use hint_bar::hint_bar;
 pub(crate) use hold_notice::HoldNotice;
 pub use logo::{logo, mini_gauge};
 pub(crate) use menu::Menu;

@@ -66,8 +66,6 @@ async fn first_visit_plays_a_write_in_flow_with_one_hint_at_a_time() {
     assert_eq!(locate("hint").len(), 1);
     click("hint-dismiss").await;
     expect_none("hint").await;
-    click("try-reads").await;
-    find("read-A").await;
 }
 
 #[wasm_bindgen_test]

@@ -13,8 +13,8 @@ pub enum Hint {
     Restart,
     Partition,
     Heal,
-    /// Leads from the vote to a protocol with reads.
     Read,
+    Lesson,
 }
 
 impl Hint {
@@ -26,23 +26,29 @@ impl Hint {
             Hint::Partition => key!("hint.partition"),
             Hint::Heal => key!("hint.heal"),
             Hint::Read => key!("hint.read"),
+            Hint::Lesson => key!("hint.lesson"),
         }
     }
 
-    /// Returns the hint for the state that the user has reached, or `None` after the last one.
-    pub(crate) fn advance(self, active: &ActiveRun) -> Option<Hint> {
+    /// Returns the hint for the state that the user has reached.
+    pub(crate) fn advance(self, active: &ActiveRun) -> Hint {
         let cluster = &active.panels.cluster;
         let has_majority = 2 * usize::from(cluster.running_nodes().len()) > cluster.nodes.len();
         let are_all_up = usize::from(cluster.running_nodes().len()) == cluster.nodes.len();
-        Some(match self {
+        let latest = active.run.requests().next_back();
+        let has_read =
+            latest.is_some_and(|request| !request.command.is_write() && request.answered.is_some());
+        match self {
             _ if self <= Hint::Heal && cluster.is_partitioned() => Hint::Heal,
             // The first action is the write that plays by itself.
             Hint::Write if active.run.schedule().len() > 1 => Hint::Kill,
             Hint::Kill if active.hold().is_some() && !has_majority => Hint::Restart,
             Hint::Restart if are_all_up => Hint::Partition,
-            Hint::Heal | Hint::Read if active.panels.protocol.supports_read => return None,
+            Hint::Heal | Hint::Read if has_read || !active.panels.protocol.supports_read => {
+                Hint::Lesson
+            }
             Hint::Heal => Hint::Read,
             _ => self,
-        })
+        }
     }
 }

@@ -21,8 +21,6 @@ use crate::{ActiveRun, Storage, storage};
 pub const DEFAULT_PROTOCOL: &str = "vote";
 /// Its layout, until the user chooses another.
 pub const DEFAULT_LAYOUT: LayoutName = LayoutName::Chart;
-/// The protocol that is offered in a sandbox without reads.
-pub const PROTOCOL_WITH_READS: &str = "register";
 /// The interval at which a starting cluster is checked for readiness.
 const READY_POLL_INTERVAL: Micros = Micros::from_millis(20);
 /// Limits on the wait for a leader, since some settings never elect one. If either limit is

@@ -103,7 +103,7 @@ impl Player {
             .refresh(&self.active_run.run, self.clock);
         let before = self.active_run.refresh(self.clock);
         if let Some(hint) = self.hint() {
-            self.hint = hint.advance(&self.active_run);
+            self.hint = Some(hint.advance(&self.active_run));
         }
         let Some(before) = before else {
             return second_changed || has_paused;

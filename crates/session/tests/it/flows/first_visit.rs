@@ -2,7 +2,6 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::Key;
-use quorate_session::active_run::sandbox::PROTOCOL_WITH_READS;
 use quorate_session::hints::Hint;
 use quorate_session::{Intent, Session, View};
 use quorate_sim::scenario::file::LayoutName;
@@ -15,7 +14,7 @@ fn has_first_write(session: &Session) -> bool {
 }
 
 #[test]
-fn hints_follow_the_user_from_the_first_write_to_reads() {
+fn hints_follow_the_user_from_the_first_write_to_the_first_lesson() {
     let mut user = open_with_query(&[]);
     assert_eq!(user.session.view(), View::Explore);
     assert_eq!(user.session.active_run().layout, LayoutName::Chart);
@@ -33,8 +32,9 @@ fn hints_follow_the_user_from_the_first_write_to_reads() {
         user.wait_ms(8_000.0);
         assert_eq!(user.session.hint(), Some(hint), "{keys:?}");
     }
-    user.dispatch(Intent::OpenSandbox(PROTOCOL_WITH_READS));
-    assert_eq!(user.session.hint(), None);
+    user.dispatch(Intent::Read(ClientId(0)));
+    user.wait_ms(8_000.0);
+    assert_eq!(user.session.hint(), Some(Hint::Lesson));
 }
 
 #[test]
