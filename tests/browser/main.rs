@@ -13,6 +13,7 @@ mod inspector;
 mod page;
 mod panels;
 mod playback;
+mod vote;
 
 use std::cell::RefCell;
 use std::rc::Rc;

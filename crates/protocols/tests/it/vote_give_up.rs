@@ -1,31 +1,44 @@
-//! Model checks that a write that the leaderless vote has answered with "failed" never takes effect.
+//! Model checks the promises of the leaderless vote with a deadline: a failed write never takes
+//! effect, and reads are linearizable.
+
+use std::convert::identity;
 
 use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::scenario::build_model;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchCoverage, SearchStrategy};
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::quorum::Threshold;
+use quorate_protocol_api::rules::{Rule, RuleOverride};
 use quorate_protocol_api::{
-    Input, Outbox, Output, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent, State,
+    Input, Outbox, Output, Property, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent, State,
 };
 use quorate_protocols::vote::ballotless::{BallotlessVote, Durable, Message, Timer, Volatile};
-use quorate_protocols::vote::{Config, Defects, Mode};
+use quorate_protocols::vote::{Config, Defects, Mode, rules};
 use quorate_run::catalog;
+use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::scenario::Scenario;
 
-/// The vote, with the outcome of each request reported as a decision in a slot of its own: the write
-/// if any node commits it, and a no-op if any node answers "failed". Agreement then means that no
-/// request has both outcomes, in either order.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Outcomes(BallotlessVote);
+struct Modified(BallotlessVote, Modification);
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Modification {
+    /// Reports the outcome of each request as a decision in a slot of its own: the write if any node
+    /// commits it, and a no-op if any node answers "failed". Agreement then means that no request has
+    /// both outcomes, in either order.
+    ReportOutcomes,
+    /// Treats the rule as holding in every step.
+    Ignore(Rule),
+}
 
 fn outcome(id: RequestId, log_command: LogCommand) -> ProtocolEvent {
     let slot = id.number;
     ProtocolEvent::Decided { slot, log_command }
 }
 
-fn report_outcomes(inner: Outbox<BallotlessVote>, out: &mut Outbox<Outcomes>) {
+fn report_outcomes(inner: Outbox<BallotlessVote>, out: &mut Outbox<Modified>) {
     for output in inner.outputs {
         match output {
             Output::Send { to, message } => out.send(to, message),
@@ -46,7 +59,7 @@ fn report_outcomes(inner: Outbox<BallotlessVote>, out: &mut Outbox<Outcomes>) {
     }
 }
 
-impl Protocol for Outcomes {
+impl Protocol for Modified {
     type Durable = Durable;
     type Volatile = Volatile;
     type Message = Message;
@@ -85,9 +98,23 @@ impl Protocol for Outcomes {
             Input::Timeout(timer) => Input::Timeout(timer),
             Input::Admin(command) => Input::Admin(command),
         };
-        let mut inner = Outbox::default();
-        self.0.step(me, state, input, &mut inner);
-        report_outcomes(inner, out);
+        match self.1 {
+            Modification::ReportOutcomes => {
+                let mut inner = Outbox::default();
+                self.0.step(me, state, input, &mut inner);
+                report_outcomes(inner, out);
+            }
+            Modification::Ignore(rule) => {
+                let mut inner = Outbox::recording(&self.0, &[RuleOverride { rule, holds: true }]);
+                self.0.step(me, state, input, &mut inner);
+                inner.recorder = None;
+                out.absorb(inner, identity, identity);
+            }
+        }
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        self.0.properties()
     }
 
     fn default_node(&self, client: ClientId) -> NodeId {
@@ -103,8 +130,7 @@ impl Protocol for Outcomes {
     }
 }
 
-/// Searches all executions of one write with a duplicated message, a restart and a client timeout.
-fn can_failed_write_take_effect(defects: Defects) -> bool {
+fn leaderless(defects: Defects) -> BallotlessVote {
     let config = Config {
         mode: Mode::Leaderless,
         nodes: 3,
@@ -113,19 +139,34 @@ fn can_failed_write_take_effect(defects: Defects) -> bool {
         timeout: Micros::from_millis(250),
         give_up_timeout: Some(Micros::from_millis(1_000)),
     };
+    BallotlessVote(config)
+}
+
+/// Searches all executions of one write with a duplicated message, a restart and a client timeout.
+fn can_failed_write_take_effect(defects: Defects) -> bool {
     let budgets = Budgets::NONE
         .with(BudgetKind::Timeout, 2)
         .with(BudgetKind::Duplicate, 1)
         .with(BudgetKind::Retry, 1)
         .with(BudgetKind::Kill, 1)
         .with(BudgetKind::Restart, 1);
-    let model = build_model(
-        Outcomes(BallotlessVote(config)),
+    let protocol = Modified(leaderless(defects), Modification::ReportOutcomes);
+    is_violated(
+        protocol,
         &catalog::default_for_protocol("vote"),
         budgets,
-        &[PropertyId::Agreement],
-        None,
-    );
+        PropertyId::Agreement,
+    )
+}
+
+/// Searches until it finds a violation or has visited every state.
+fn is_violated(
+    protocol: impl Protocol,
+    scenario: &Scenario,
+    budgets: Budgets,
+    property: PropertyId,
+) -> bool {
+    let model = build_model(protocol, scenario, budgets, &[property], None);
     let limits = Limits {
         stop_at_first: true,
         ..Limits::NONE
@@ -149,4 +190,53 @@ fn failed_write_takes_effect_if_a_restart_forgets_the_failure() {
         forget_on_restart: true,
         ..Defects::default()
     }));
+}
+
+/// Client A writes at node 1 and then at node 2, while client B reads at node 3. Node 1 may begin to
+/// vote no at any point, if the budgets allow an admin command.
+fn two_writes_and_a_read() -> Scenario {
+    let key = Key(0);
+    let request = |client, node, command| Action::Request {
+        client: ClientId(client),
+        node: Some(NodeId(node)),
+        command,
+    };
+    let actions = [
+        request(0, 0, Command::Write { key, value: 1 }),
+        request(0, 1, Command::Write { key, value: 2 }),
+        request(1, 2, Command::Read { key }),
+        Action::vote_no(NodeId(0)),
+    ];
+    let mut scenario = catalog::vote("leaderless", 3);
+    scenario.clients.count = 2;
+    scenario.schedule = actions
+        .map(|action| TimedAction {
+            at: Micros(1),
+            action,
+        })
+        .into();
+    scenario
+}
+
+fn is_linearizable(protocol: impl Protocol, budgets: Budgets) -> bool {
+    !is_violated(
+        protocol,
+        &two_writes_and_a_read(),
+        budgets,
+        PropertyId::Linearizable,
+    )
+}
+
+#[test]
+fn two_writes_and_a_read_are_linearizable() {
+    let budgets = Budgets::NONE.with(BudgetKind::Admin, 1);
+    assert!(is_linearizable(leaderless(Defects::default()), budgets));
+}
+
+#[test]
+fn read_is_stale_without_either_of_its_rules() {
+    for rule in [rules::NO_WRITE_IN_DOUBT, rules::READ_QUORUM] {
+        let protocol = Modified(leaderless(Defects::default()), Modification::Ignore(rule));
+        assert!(!is_linearizable(protocol, Budgets::NONE), "{rule:?}");
+    }
 }
