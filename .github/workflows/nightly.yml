@@ -59,8 +59,6 @@ jobs:
       - uses: taiki-e/install-action@v2
         with:
           tool: wasm-pack
-      # wasm-pack would download a ChromeDriver that need not match the runner's Chrome.
-      - run: echo "$CHROMEWEBDRIVER" >> "$GITHUB_PATH"
       - run: wasm-pack test --headless --chrome -p quorate-app
 
   deny:

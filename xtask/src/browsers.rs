@@ -1,14 +1,12 @@
-//! The browsers that tests run in. A missing Chrome or ChromeDriver is downloaded into the user's
-//! cache with Puppeteer's installer.
+//! The browsers that tests run in.
 
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 use xshell::{Shell, cmd};
 
+use crate::paths;
 use crate::programs::{self, Application};
-use crate::step::step;
-use crate::{paths, tools};
 
 const CHROMIUM: Application = Application {
     variable: "CHROMIUM",
@@ -58,7 +56,7 @@ pub fn chromium(sh: &Shell) -> Result<Chromium> {
             major_version,
         })
     };
-    let mut copies = CHROMIUM.find_all(downloaded(sh, "chrome"));
+    let mut copies = CHROMIUM.find_all();
     copies
         .find_map(inspect)
         .context("found no Chrome that runs")
@@ -66,23 +64,15 @@ pub fn chromium(sh: &Shell) -> Result<Chromium> {
 
 /// Returns a ChromeDriver that can drive [`chromium`].
 pub fn chromedriver(sh: &Shell) -> Result<PathBuf> {
-    let copies = CHROMEDRIVER.find_all(downloaded(sh, "chromedriver"));
+    let copies = CHROMEDRIVER.find_all();
     matching_driver(sh, copies, chromium(sh)?.major_version)
 }
 
 pub fn firefox(sh: &Shell) -> Result<PathBuf> {
-    let mut copies = FIREFOX.find_all(None);
+    let mut copies = FIREFOX.find_all();
     copies
         .find(|path| browser_version(sh, path).is_some())
         .context("found no Firefox that runs")
-}
-
-pub fn download_chromium(sh: &Shell) -> Result<()> {
-    download(sh, "chrome", "stable")
-}
-
-pub fn download_chromedriver(sh: &Shell) -> Result<()> {
-    download(sh, "chromedriver", &chromium(sh)?.major_version.to_string())
 }
 
 /// Writes a copy of `webdriver.json` that names [`chromium`], and returns its path. ChromeDriver
@@ -116,30 +106,6 @@ fn browser_version(sh: &Shell, browser: &Path) -> Option<String> {
     let script = "[Diagnostics.FileVersionInfo]::GetVersionInfo($env:BROWSER).ProductVersion";
     let powershell = cmd!(sh, "powershell -NoProfile -Command {script}");
     powershell.env("BROWSER", browser).read().ok()
-}
-
-fn download(sh: &Shell, name: &str, version: &str) -> Result<()> {
-    let installer = programs::find(tools::browser_installer(sh)?.join("browsers"))?;
-    let cache = paths::tool_cache()?;
-    step(&format!("Download {name} {version}"), || {
-        let output = cmd!(sh, "{installer} install {name}@{version} --path {cache}").read()?;
-        // The last line is `name@version path`.
-        let (_, path) = output
-            .lines()
-            .last()
-            .and_then(|line| line.split_once(' '))
-            .with_context(|| format!("the installer printed no path: {output}"))?;
-        Ok(sh.write_file(download_record(name)?, path)?)
-    })
-}
-
-fn downloaded(sh: &Shell, name: &str) -> Option<PathBuf> {
-    Some(sh.read_file(download_record(name).ok()?).ok()?.into())
-}
-
-/// The file that holds the path of the latest download.
-fn download_record(name: &str) -> Result<PathBuf> {
-    Ok(paths::tool_cache()?.join(name).join("latest.txt"))
 }
 
 #[cfg(test)]

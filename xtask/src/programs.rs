@@ -48,18 +48,13 @@ pub struct Application {
 }
 
 impl Application {
-    /// Returns the installed copies in order of preference, followed by `fallback`.
-    pub fn find_all(&self, fallback: Option<PathBuf>) -> impl Iterator<Item = PathBuf> {
-        let candidates = self.candidates(OS, paths::from_env, fallback);
+    /// Returns the installed copies in order of preference.
+    pub fn find_all(&self) -> impl Iterator<Item = PathBuf> {
+        let candidates = self.candidates(OS, paths::from_env);
         candidates.into_iter().filter_map(|path| find(path).ok())
     }
 
-    fn candidates(
-        &self,
-        os: &str,
-        env: impl Fn(&str) -> Option<PathBuf>,
-        fallback: Option<PathBuf>,
-    ) -> Vec<PathBuf> {
+    fn candidates(&self, os: &str, env: impl Fn(&str) -> Option<PathBuf>) -> Vec<PathBuf> {
         if let Some(path) = env(self.variable) {
             return vec![path];
         }
@@ -78,7 +73,6 @@ impl Application {
         for path in relative_paths {
             candidates.extend(dirs.iter().flatten().map(|dir| dir.join(path)));
         }
-        candidates.extend(fallback);
         candidates
     }
 }
@@ -134,21 +128,20 @@ pub mod tests {
         let env = |name: &str| matches!(name, "HOME" | "LOCALAPPDATA").then(|| name.into());
         let check = |os, expected: &[&str]| {
             let expected: Vec<_> = expected.iter().map(Path::new).collect();
-            assert_eq!(EDITOR.candidates(os, env, Some("cached".into())), expected);
+            assert_eq!(EDITOR.candidates(os, env), expected);
         };
-        check("linux", &["edit", "cached"]);
-        check("windows", &["edit", "LOCALAPPDATA/Edit/edit.exe", "cached"]);
+        check("linux", &["edit"]);
+        check("windows", &["edit", "LOCALAPPDATA/Edit/edit.exe"]);
         let (shared, personal) = (
             "/Applications/Edit.app/edit",
             "HOME/Applications/Edit.app/edit",
         );
-        check("macos", &["edit", shared, personal, "cached"]);
+        check("macos", &["edit", shared, personal]);
     }
 
     #[test]
     fn variable_overrides_the_search() {
-        let candidates =
-            EDITOR.candidates("macos", |name| Some(name.into()), Some("cached".into()));
+        let candidates = EDITOR.candidates("macos", |name| Some(name.into()));
         assert_eq!(candidates, [Path::new("EDITOR")]);
     }
 }

@@ -1,5 +1,5 @@
-//! System packages. They are installed with apt-get when running as root. Otherwise Chrome and its
-//! driver are downloaded, and the error says how to install anything else.
+//! System packages. They are installed with apt-get when running as root. Otherwise the error says
+//! how to install them.
 
 use std::env::consts::OS;
 
@@ -16,8 +16,6 @@ pub struct Requirement {
     name: &'static str,
     /// The arguments that make each package manager install it.
     packages: &'static [(PackageManager, &'static str)],
-    /// Installs it in the user's cache.
-    download: Option<fn(&Shell) -> Result<()>>,
     is_installed: fn(&Shell) -> bool,
 }
 
@@ -64,7 +62,6 @@ pub const NODE: Requirement = Requirement {
         (Homebrew, "node"),
         (Winget, "OpenJS.NodeJS.LTS"),
     ],
-    download: None,
     is_installed: |sh| {
         let version = programs::version(sh, "node").unwrap_or_default();
         programs::major_version(&version) >= Some(18) && programs::exists("npm")
@@ -79,11 +76,9 @@ pub const CHROMIUM: Requirement = Requirement {
         (Homebrew, "--cask google-chrome"),
         (Winget, "Google.Chrome"),
     ],
-    download: Some(browsers::download_chromium),
     is_installed: |sh| browsers::chromium(sh).is_ok(),
 };
 
-/// Must be listed after [`CHROMIUM`], whose version it needs.
 pub const CHROMEDRIVER: Requirement = Requirement {
     name: "a ChromeDriver of Chrome's major version (CHROMEDRIVER overrides its path)",
     packages: &[
@@ -92,7 +87,6 @@ pub const CHROMEDRIVER: Requirement = Requirement {
         (Homebrew, "--cask chromedriver"),
         (Winget, "Chromium.ChromeDriver"),
     ],
-    download: Some(browsers::download_chromedriver),
     is_installed: |sh| browsers::chromedriver(sh).is_ok(),
 };
 
@@ -104,14 +98,12 @@ pub const FIREFOX: Requirement = Requirement {
         (Homebrew, "--cask firefox"),
         (Winget, "Mozilla.Firefox"),
     ],
-    download: None,
     is_installed: |sh| browsers::firefox(sh).is_ok(),
 };
 
 pub const WEBKIT: Requirement = Requirement {
     name: "WebKitGTK's driver and Xvfb",
     packages: &[(Apt, "webkit2gtk-driver xvfb xauth")],
-    download: None,
     is_installed: |_| {
         ["WebKitWebDriver", "xvfb-run", "xauth"]
             .into_iter()
@@ -122,21 +114,18 @@ pub const WEBKIT: Requirement = Requirement {
 pub const CHINESE_FONT: Requirement = Requirement {
     name: "a Chinese font",
     packages: &[(Apt, "fonts-noto-cjk"), (Dnf, "google-noto-sans-cjk-fonts")],
-    download: None,
     is_installed: has_chinese_font,
 };
 
 pub const PYTHON: Requirement = Requirement {
     name: "Python 3",
     packages: &[(Apt, "python3")],
-    download: None,
     is_installed: |_| programs::exists("python3"),
 };
 
 pub const NAMESPACE_TOOLS: Requirement = Requirement {
     name: "`ip`, `unshare` and `nsenter`",
     packages: &[(Apt, "iproute2 util-linux")],
-    download: None,
     is_installed: |_| {
         ["ip", "unshare", "nsenter"]
             .into_iter()
@@ -147,21 +136,18 @@ pub const NAMESPACE_TOOLS: Requirement = Requirement {
 pub const ZIP: Requirement = Requirement {
     name: "`zip`",
     packages: &[(Apt, "zip")],
-    download: None,
     is_installed: |_| programs::exists("zip"),
 };
 
 pub const REDIS: Requirement = Requirement {
     name: "Redis",
     packages: &[(Apt, "redis-server")],
-    download: None,
     is_installed: |_| programs::exists("redis-server"),
 };
 
 pub const ETCD: Requirement = Requirement {
     name: "etcd",
     packages: &[(Apt, "etcd-server")],
-    download: None,
     is_installed: |_| programs::exists("etcd"),
 };
 
@@ -174,17 +160,8 @@ pub fn install(sh: &Shell, requirements: &[Requirement]) -> Result<()> {
             missing.push(*requirement);
         }
     }
-    // Unlike a download, a package brings the libraries that a browser needs.
     if !missing.is_empty() && can_use_apt(sh) {
         install_with_apt(sh, &missing)?;
-    }
-    for requirement in &missing {
-        if let Some(download) = requirement.download
-            && !(requirement.is_installed)(sh)
-            && let Err(error) = download(sh)
-        {
-            eprintln!("warning: {error:#}");
-        }
     }
     missing.retain(|requirement| !(requirement.is_installed)(sh));
     ensure!(

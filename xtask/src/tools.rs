@@ -28,8 +28,6 @@ const BINARYEN_VERSION: &str = "132";
 /// Minifies wasm-bindgen's script, which Trunk's minifier cannot parse.
 const TERSER_VERSION: &str = "5.51.4";
 
-const BROWSER_INSTALLER_VERSION: &str = "2.10.13";
-
 /// The version of the package in `xtask/split`.
 const WASM_SPLIT_VERSION: &str = "0.2.4";
 
@@ -161,15 +159,6 @@ pub fn terser(sh: &Shell) -> Result<PathBuf> {
         version: TERSER_VERSION,
     };
     tool.npm_install(sh, "terser")
-}
-
-/// Installs `browsers`, which downloads Chrome for Testing and ChromeDriver.
-pub fn browser_installer(sh: &Shell) -> Result<PathBuf> {
-    let tool = Tool {
-        program: "browsers",
-        version: BROWSER_INSTALLER_VERSION,
-    };
-    tool.npm_install(sh, "@puppeteer/browsers")
 }
 
 /// Returns the name of this system in the releases of Trunk and wasm-bindgen.

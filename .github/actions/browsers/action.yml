@@ -1,9 +1,11 @@
 name: Set up browsers
-description: Installs a Chinese font on Linux. xtask finds the runner's Chrome, and finds or downloads its driver.
+description: Puts the driver of the runner's Chrome on the PATH, and installs a Chinese font on Linux.
 
 runs:
   using: composite
   steps:
+    - shell: bash
+      run: echo "$CHROMEWEBDRIVER" >> "$GITHUB_PATH"
     # xtask installs system packages only when it runs as root.
     - if: runner.os == 'Linux'
       shell: bash
