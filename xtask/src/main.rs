@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod archive;
 mod bench;
 mod bench_grading;
 mod bench_targets;

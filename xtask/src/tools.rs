@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, ensure};
 use xshell::{Shell, cmd};
 
+use crate::archive::Archive;
 use crate::step::{optional_step, step};
 use crate::{paths, programs, system};
 
@@ -86,13 +87,11 @@ pub fn trunk(sh: &Shell) -> Result<PathBuf> {
     let root = paths::tool("trunk", TRUNK_VERSION)?;
     // A separate directory, because conda wants to create its prefix itself.
     let conda_prefix = paths::tool("trunk-prebuilt", TRUNK_VERSION)?;
-    let (host, format) = (release_host(), if cfg!(windows) { "zip" } else { "tar.gz" });
-    let url = format!("{TRUNK_RELEASES}/v{TRUNK_VERSION}/trunk-{host}.{format}");
-    let prebuilt = tool
-        .find(sh, &[&root, &conda_prefix])
-        .or_else(|| tool.download(sh, &root, &url))
-        .or_else(|| tool.conda_install(sh, &conda_prefix));
-    match prebuilt {
+    if let Some(dir) = tool.find(sh, &[&root, &conda_prefix]) {
+        return Ok(dir);
+    }
+    let downloaded = tool.download(sh, &root, &trunk_url(OS, ARCH))?;
+    match downloaded.or_else(|| tool.conda_install(sh, &conda_prefix)) {
         Some(dir) => Ok(dir),
         None => tool.cargo_install(sh, &root, &["trunk", "--version", TRUNK_VERSION], &[]),
     }
@@ -106,10 +105,10 @@ pub fn wasm_bindgen(sh: &Shell) -> Result<PathBuf> {
         version,
     };
     let root = paths::tool("wasm-bindgen-cli", version)?;
-    let host = release_host();
-    let url = format!("{WASM_BINDGEN_RELEASES}/{version}/wasm-bindgen-{version}-{host}.tar.gz");
-    let installed = tool.find(sh, &[&root]);
-    if let Some(dir) = installed.or_else(|| tool.download(sh, &root, &url)) {
+    if let Some(dir) = tool.find(sh, &[&root]) {
+        return Ok(dir);
+    }
+    if let Some(dir) = tool.download(sh, &root, &wasm_bindgen_url(version, OS, ARCH))? {
         return Ok(dir);
     }
     let source = [
@@ -161,14 +160,24 @@ pub fn terser(sh: &Shell) -> Result<PathBuf> {
     tool.npm_install(sh, "terser")
 }
 
-/// Returns the name of this system in the releases of Trunk and wasm-bindgen.
-fn release_host() -> String {
-    match (OS, ARCH) {
+fn trunk_url(os: &str, arch: &str) -> String {
+    let host = release_host(os, arch);
+    let format = if os == "windows" { "zip" } else { "tar.gz" };
+    format!("{TRUNK_RELEASES}/v{TRUNK_VERSION}/trunk-{host}.{format}")
+}
+
+fn wasm_bindgen_url(version: &str, os: &str, arch: &str) -> String {
+    let host = release_host(os, arch);
+    format!("{WASM_BINDGEN_RELEASES}/{version}/wasm-bindgen-{version}-{host}.tar.gz")
+}
+
+/// Returns the name of a system in the releases of Trunk and wasm-bindgen.
+fn release_host(os: &str, arch: &str) -> String {
+    match os {
         // Windows on Arm runs these too.
-        ("windows", _) => "x86_64-pc-windows-msvc".to_owned(),
-        ("macos", _) => format!("{ARCH}-apple-darwin"),
-        ("linux", "x86_64") => "x86_64-unknown-linux-musl".to_owned(),
-        _ => format!("{ARCH}-unknown-{OS}-gnu"),
+        "windows" => "x86_64-pc-windows-msvc".to_owned(),
+        "macos" => format!("{arch}-apple-darwin"),
+        _ => format!("{arch}-unknown-{os}-musl"),
     }
 }
 
@@ -204,24 +213,19 @@ impl Tool<'_> {
         Ok(dir)
     }
 
-    /// Installs the archive that the tool's authors publish. macOS and Windows include curl and tar.
-    fn download(&self, sh: &Shell, root: &Path, url: &str) -> Option<PathBuf> {
-        optional_step(&format!("Download {self}"), || {
-            let staging = tempfile::tempdir_in(sh.create_dir(root)?)?;
-            let _dir = sh.push_dir(staging.path());
-            cmd!(sh, "curl --fail --silent --show-error --location {url}")
-                .args(["--proto", "=https", "--output", "archive"])
-                // Gives up on a network that drops or throttles the connection.
-                .args(["--connect-timeout", "10", "--speed-limit", "10000"])
-                .run()?;
-            let unpacked = sh.create_dir("unpacked")?;
-            cmd!(sh, "tar -xf archive -C unpacked").run()?;
-            let bin = sh.create_dir(root.join("bin"))?;
-            for file in paths::files_below(&unpacked, &[])? {
-                fs::rename(&file, bin.join(paths::file_name(&file)))?;
-            }
-            self.verify(sh, bin)
-        })
+    /// Installs the archive that the tool's authors publish. Returns `None` if it has no pinned
+    /// checksum, cannot be downloaded or does not run here. A wrong checksum is an error.
+    fn download(&self, sh: &Shell, root: &Path, url: &str) -> Result<Option<PathBuf>> {
+        let Some(archive) = Archive::pinned(url) else {
+            return Ok(None);
+        };
+        let name = format!("Download {self}");
+        let Some(contents) = optional_step(&name, || archive.download(sh)) else {
+            return Ok(None);
+        };
+        let bin = root.join("bin");
+        archive.unpack(sh, &contents, &bin)?;
+        Ok(self.is_in(sh, &bin).then_some(bin))
     }
 
     /// Installs the conda-forge package of the same name, if the user has a conda client.
@@ -295,5 +299,23 @@ impl Tool<'_> {
 impl std::fmt::Display for Tool<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{} {}", self.program, self.version)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn current_versions_have_checksums_for_the_common_systems() {
+        let version = wasm_bindgen_version(&Shell::new().unwrap()).unwrap();
+        for os in ["linux", "macos", "windows"] {
+            for arch in ["x86_64", "aarch64"] {
+                for url in [trunk_url(os, arch), wasm_bindgen_url(&version, os, arch)] {
+                    assert!(Archive::pinned(&url).is_some(), "no checksum for {url}");
+                }
+            }
+        }
+        assert!(Archive::pinned(&trunk_url("freebsd", "x86_64")).is_none());
     }
 }
