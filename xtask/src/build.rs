@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// Everything that can affect the contents of `dist/`.
-const INPUTS: [&str; 11] = [
+const INPUTS: [&str; 12] = [
     ".cargo",
     "Cargo.lock",
     "Cargo.toml",
@@ -23,6 +23,7 @@ const INPUTS: [&str; 11] = [
     "rust-toolchain.toml",
     "src",
     "static",
+    "xtask/npm/package-lock.json",
     "xtask/src",
 ];
 

@@ -8,7 +8,7 @@ use xshell::{Cmd, Shell, cmd};
 use crate::step::step;
 use crate::system::{self, Requirement};
 use crate::test_counts::{self, TestCounts};
-use crate::{browsers, build, one_file, paths, programs};
+use crate::{browsers, build, one_file, paths, programs, tools};
 
 pub const REQUIREMENTS: &[Requirement] = &[system::CHROMIUM, system::CHINESE_FONT, system::NODE];
 
@@ -26,8 +26,7 @@ pub fn install_packages(sh: &Shell) -> Result<()> {
         return Ok(());
     }
     step("Install npm packages", || {
-        let npm = programs::find("npm")?;
-        cmd!(sh, "{npm} ci --ignore-scripts --no-audit --no-fund").run()?;
+        tools::npm_ci(sh, &dir())?;
         Ok(sh.write_file(marker, lock)?)
     })
 }

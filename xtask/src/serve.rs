@@ -28,7 +28,7 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
         && system::install(sh, &[system::NODE])
             .inspect_err(|error| eprintln!("warning: serving without wasm-opt: {error:#}"))
             .is_ok();
-    let wasm_opt = use_wasm_opt.then(|| tools::wasm_opt(sh)).transpose()?;
+    let wasm_opt = use_wasm_opt.then(|| tools::npm_tools(sh)).transpose()?;
     let profile = format!("--cargo-profile={}", build::PROFILE);
     let trunk = build::trunk(sh, "serve", wasm_opt)?
         .args(use_wasm_opt.then_some("--release"))

@@ -23,8 +23,7 @@ pub fn run(sh: &Shell) -> Result<()> {
     let for_other_tests = [system::CHROMEDRIVER, system::FIREFOX];
     system::install(sh, &[e2e::REQUIREMENTS, &for_other_tests].concat())?;
     // `trunk build --release` would download wasm-opt.
-    add_to_path(sh, &tools::wasm_opt(sh)?, "wasm-opt")?;
-    tools::terser(sh)?;
+    add_to_path(sh, &tools::npm_tools(sh)?, "wasm-opt")?;
     e2e::install_packages(sh)
 }
 

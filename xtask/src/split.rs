@@ -52,7 +52,7 @@ pub fn run(sh: &Shell, dist: &Path) -> Result<()> {
 
 /// Returns a module after wasm-opt.
 fn optimize(sh: &Shell, module: &str) -> Result<Vec<u8>> {
-    let wasm_opt = programs::find(tools::wasm_opt(sh)?.join("wasm-opt"))?;
+    let wasm_opt = programs::find(tools::npm_tools(sh)?.join("wasm-opt"))?;
     let output = "optimized.wasm";
     cmd!(
         sh,
@@ -73,7 +73,7 @@ fn add_loader(script: &str, deferred_name: &str) -> Result<String> {
 }
 
 fn minify(sh: &Shell, script: &str) -> Result<String> {
-    let terser = programs::find(tools::terser(sh)?.join("terser"))?;
+    let terser = programs::find(tools::npm_tools(sh)?.join("terser"))?;
     Ok(cmd!(sh, "{terser} --module --mangle")
         .stdin(script)
         .read()?)

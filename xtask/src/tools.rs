@@ -1,6 +1,6 @@
 //! Build tools, installed on demand into the user's cache under their name and version.
 //!
-//! A tool counts as installed only if it runs and reports the expected version, so an interrupted
+//! A [`Tool`] counts as installed only if it runs and reports the expected version, so an interrupted
 //! installation is retried. Each function returns the directory that contains the executable.
 
 use std::env::consts::{ARCH, OS};
@@ -8,6 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
+use sha2::{Digest as _, Sha256};
 use xshell::{Shell, cmd};
 
 use crate::archive::Archive;
@@ -22,12 +23,6 @@ const TRUNK_VERSION: &str = "0.21.14";
 const TRUNK_RELEASES: &str = "https://github.com/trunk-rs/trunk/releases/download";
 const WASM_BINDGEN_RELEASES: &str =
     "https://github.com/wasm-bindgen/wasm-bindgen/releases/download";
-
-/// Debian's Binaryen is too old for the compiler's output, so wasm-opt comes from npm.
-const BINARYEN_VERSION: &str = "132";
-
-/// Minifies wasm-bindgen's script, which Trunk's minifier cannot parse.
-const TERSER_VERSION: &str = "5.51.4";
 
 /// The version of the package in `xtask/split`.
 const WASM_SPLIT_VERSION: &str = "0.2.4";
@@ -144,20 +139,38 @@ pub fn wasm_split(sh: &Shell) -> Result<PathBuf> {
     }
 }
 
-pub fn wasm_opt(sh: &Shell) -> Result<PathBuf> {
-    let tool = Tool {
-        program: "wasm-opt",
-        version: BINARYEN_VERSION,
-    };
-    tool.npm_install(sh, "binaryen")
+/// Installs the packages that are locked in `xtask/npm`, under a hash of the lock file:
+///
+/// - `wasm-opt`, because Debian's Binaryen is too old for the compiler's output.
+/// - `terser`, because Trunk's minifier cannot parse wasm-bindgen's script.
+pub fn npm_tools(sh: &Shell) -> Result<PathBuf> {
+    const LOCK_FILE: &str = "xtask/npm/package-lock.json";
+    system::install(sh, &[system::NODE])?;
+    let hash = Sha256::digest(sh.read_file(LOCK_FILE)?);
+    let root = paths::tool("npm", &format!("{hash:.16x}"))?;
+    if !root.is_dir() {
+        step("Install wasm-opt and terser", || {
+            // npm does not lock its prefix, so install elsewhere and then move the result into place.
+            let staging = tempfile::tempdir_in(sh.create_dir(paths::tool_cache()?)?)?;
+            let prefix = sh.create_dir(staging.path().join("npm"))?;
+            sh.copy_file("xtask/npm/package.json", &prefix)?;
+            sh.copy_file(LOCK_FILE, &prefix)?;
+            npm_ci(sh, &prefix)?;
+            match fs::rename(&prefix, &root) {
+                // Another process has finished first.
+                Err(_) if root.is_dir() => Ok(()),
+                result => result.with_context(|| format!("failed to create {}", root.display())),
+            }
+        })?;
+    }
+    Ok(root.join("node_modules/.bin"))
 }
 
-pub fn terser(sh: &Shell) -> Result<PathBuf> {
-    let tool = Tool {
-        program: "terser",
-        version: TERSER_VERSION,
-    };
-    tool.npm_install(sh, "terser")
+/// Installs the packages in the lock file of `project`, without running their scripts.
+pub fn npm_ci(sh: &Shell, project: &Path) -> Result<()> {
+    let npm = programs::find("npm")?;
+    let _dir = sh.push_dir(project);
+    Ok(cmd!(sh, "{npm} ci --ignore-scripts --no-audit --no-fund").run()?)
 }
 
 fn trunk_url(os: &str, arch: &str) -> String {
@@ -240,32 +253,6 @@ impl Tool<'_> {
                     .run()?;
                 self.verify(sh, prefix.join("bin"))
             })
-        })
-    }
-
-    /// Installs the npm package that has the tool, unless it is installed already.
-    fn npm_install(&self, sh: &Shell, package: &str) -> Result<PathBuf> {
-        system::install(sh, &[system::NODE])?;
-        let version = self.version;
-        let root = paths::tool(&package.replace('/', "-"), version)?;
-        let dir = root.join("node_modules/.bin");
-        if self.is_in(sh, &dir) {
-            return Ok(dir);
-        }
-        step(&format!("Install {self}"), || {
-            // npm does not lock its prefix, so install elsewhere and then move the result into place.
-            let staging = tempfile::tempdir_in(sh.create_dir(paths::tool_cache()?)?)?;
-            let prefix = sh.create_dir(staging.path().join(self.program))?;
-            let npm = programs::find("npm")?;
-            cmd!(
-                sh,
-                "{npm} install --no-save --no-audit --no-fund --prefix {prefix} {package}@{version}"
-            )
-            .run()?;
-            sh.remove_path(&root)?;
-            fs::rename(&prefix, &root)
-                .with_context(|| format!("failed to create {}", root.display()))?;
-            self.verify(sh, dir)
         })
     }
 

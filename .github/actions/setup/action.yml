@@ -13,4 +13,4 @@ runs:
     - uses: actions/cache@v4
       with:
         path: ~/.cache/quorate/tools
-        key: tools-${{ runner.os }}-${{ runner.arch }}-${{ github.job }}-${{ hashFiles('xtask/src/tools.rs', 'xtask/split/**') }}
+        key: tools-${{ runner.os }}-${{ runner.arch }}-${{ github.job }}-${{ hashFiles('xtask/src/tools.rs', 'xtask/checksums.txt', 'xtask/npm/*', 'xtask/split/**') }}
