@@ -1,4 +1,4 @@
-# Tests and builds the app, and publishes it to GitHub Pages together with course/, if that exists.
+# Builds the app, and publishes it to GitHub Pages together with course/, if that exists.
 name: Site
 
 on:
@@ -19,12 +19,9 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
-      - uses: ./.github/actions/browsers
       - name: Check the course
         if: hashFiles('course/**') != ''
         run: cargo quorate check --no-mutants course
-      - name: Test
-        run: cargo xtask test
       - name: Build the app
         run: cargo xtask build
       - name: Add the course
