@@ -1,4 +1,7 @@
-# Publishes a release for a tag such as v1.2.3. The release stays a draft until every file is in it.
+# Publishes a release for a tag such as v1.2.3.
+#
+# The jobs that build have a read-only token and restore no caches. The one that publishes runs no
+# code from the repository.
 name: Release
 
 on:
@@ -6,18 +9,15 @@ on:
     tags: ["v[0-9]+.*"]
 
 permissions:
-  contents: write
-
-env:
-  GH_TOKEN: ${{ github.token }}
-  GH_REPO: ${{ github.repository }}
+  contents: read
 
 jobs:
-  draft:
+  dist:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
-      - uses: ./.github/actions/setup
+      - name: Install the toolchain in rust-toolchain.toml
+        run: rustup toolchain install
       - uses: ./.github/actions/browsers
       - name: Install zip
         run: sudo apt-get update -q && sudo apt-get install -y -q zip
@@ -25,13 +25,13 @@ jobs:
         run: cargo xtask test
       - name: Build the site and the Linux command
         run: cargo xtask dist --tag "$GITHUB_REF_NAME"
-      - name: Create the draft
-        run: >-
-          gh release create "$GITHUB_REF_NAME" target/dist/* --draft --verify-tag
-          --notes "See the [changelog]($GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
+      - uses: actions/upload-artifact@v4
+        with:
+          name: dist
+          path: target/dist/quorate-*
+          if-no-files-found: error
 
   command:
-    needs: draft
     strategy:
       matrix:
         include:
@@ -47,7 +47,8 @@ jobs:
       - name: Name the archive
         shell: bash
         run: echo "ARCHIVE=quorate-${GITHUB_REF_NAME#v}-${{ matrix.target }}" >> "$GITHUB_ENV"
-      - uses: taiki-e/upload-rust-binary-action@v1
+      - id: build
+        uses: taiki-e/upload-rust-binary-action@v1
         with:
           bin: quorate
           manifest-path: crates/cli/Cargo.toml
@@ -55,16 +56,31 @@ jobs:
           archive: ${{ env.ARCHIVE }}
           include: LICENSE-APACHE,LICENSE-MIT
           leading-dir: true
-          token: ${{ github.token }}
+          locked: true
+          # Builds the archive without adding it to a release.
+          dry-run: true
+          dry-run-intended: true
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.target }}
+          path: ${{ steps.build.outputs.tar || steps.build.outputs.zip }}
+          if-no-files-found: error
 
   publish:
-    needs: command
+    needs: [dist, command]
     runs-on: ubuntu-latest
+    permissions:
+      contents: write
     steps:
+      - uses: actions/download-artifact@v4
+        with:
+          merge-multiple: true
       - name: Write the checksums of all files
-        run: |
-          gh release download "$GITHUB_REF_NAME" --pattern 'quorate-*'
-          sha256sum quorate-* > SHA256SUMS
-          gh release upload "$GITHUB_REF_NAME" SHA256SUMS --clobber
+        run: sha256sum quorate-* > SHA256SUMS
       - name: Publish
-        run: gh release edit "$GITHUB_REF_NAME" --draft=false
+        run: >-
+          gh release create "$GITHUB_REF_NAME" quorate-* SHA256SUMS --verify-tag
+          --notes "See the [changelog]($GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
