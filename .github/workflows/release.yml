@@ -15,7 +15,7 @@ jobs:
   dist:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       - name: Install the toolchain in rust-toolchain.toml
         run: rustup toolchain install
       - uses: ./.github/actions/browsers
@@ -25,7 +25,7 @@ jobs:
         run: cargo xtask test
       - name: Build the site and the Linux command
         run: cargo xtask dist --tag "$GITHUB_REF_NAME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: dist
           path: target/dist/quorate-*
@@ -41,14 +41,14 @@ jobs:
             target: x86_64-pc-windows-msvc
     runs-on: ${{ matrix.os }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       - name: Install the toolchain in rust-toolchain.toml
         run: rustup toolchain install
       - name: Name the archive
         shell: bash
         run: echo "ARCHIVE=quorate-${GITHUB_REF_NAME#v}-${{ matrix.target }}" >> "$GITHUB_ENV"
       - id: build
-        uses: taiki-e/upload-rust-binary-action@v1
+        uses: taiki-e/upload-rust-binary-action@f0d45ae91ee7b8ee928de7a9d04d893a08bcbec6 # v1.30.2
         with:
           bin: quorate
           manifest-path: crates/cli/Cargo.toml
@@ -60,7 +60,7 @@ jobs:
           # Builds the archive without adding it to a release.
           dry-run: true
           dry-run-intended: true
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: ${{ matrix.target }}
           path: ${{ steps.build.outputs.tar || steps.build.outputs.zip }}
@@ -72,7 +72,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           merge-multiple: true
       - name: Write the checksums of all files

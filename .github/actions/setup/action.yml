@@ -7,10 +7,10 @@ runs:
     - name: Install the toolchain in rust-toolchain.toml
       shell: bash
       run: rustup toolchain install
-    - uses: Swatinem/rust-cache@v2
+    - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
       with:
         cache-on-failure: true
-    - uses: actions/cache@v4
+    - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
       with:
         path: ~/.cache/quorate/tools
         key: tools-${{ runner.os }}-${{ runner.arch }}-${{ github.job }}-${{ hashFiles('xtask/src/tools.rs', 'xtask/checksums.txt', 'xtask/npm/*', 'xtask/split/**') }}
