@@ -48,7 +48,7 @@ jobs:
         working-directory: xtask/split
         run: cargo fmt --check && cargo clippy --locked -- -Dwarnings
 
-  # The command that CONTRIBUTING.md offers next to `cargo xtask test browser`.
+  # The command that the README offers next to `cargo xtask test browser`.
   wasm-pack:
     runs-on: ubuntu-latest
     timeout-minutes: 45
@@ -59,7 +59,7 @@ jobs:
       - uses: taiki-e/install-action@ba47c86ac325773530516bb756137ac718732518 # v2.86.5
         with:
           tool: wasm-pack
-      - run: wasm-pack test --headless --chrome -p quorate-app
+      - run: wasm-pack test --headless --chrome
 
   deny:
     runs-on: ubuntu-latest

@@ -1,5 +1,7 @@
 //! Integration tests of `quorate-protocols`.
 
+#![cfg(not(target_arch = "wasm32"))]
+
 mod byzantine;
 mod fault_injection;
 mod known_bugs;

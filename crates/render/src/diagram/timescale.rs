@@ -91,6 +91,7 @@ fn nice_step(span: u64, max_ticks: u64) -> u64 {
 }
 
 #[cfg(test)]
+#[cfg(not(target_arch = "wasm32"))]
 mod tests {
     use proptest::prelude::*;
 

@@ -3,6 +3,8 @@
 //! The `layout` tests of `quorate-session` look for overlapping text on the stage, because they need
 //! the screens that lessons and sandboxes produce.
 
+#![cfg(not(target_arch = "wasm32"))]
+
 mod blocktree;
 mod busy_diagram;
 mod export;

@@ -1,5 +1,7 @@
 //! Integration tests of `quorate-run`.
 
+#![cfg(not(target_arch = "wasm32"))]
+
 mod branches;
 mod catalog;
 mod fuzz;

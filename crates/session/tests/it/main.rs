@@ -1,4 +1,6 @@
 //! Integration tests of `quorate-session`.
 
+#![cfg(not(target_arch = "wasm32"))]
+
 mod flows;
 mod layout;

@@ -1,5 +1,7 @@
 //! Integration tests of `quorate-view`.
 
+#![cfg(not(target_arch = "wasm32"))]
+
 mod after_heal;
 mod asymmetric_partitions;
 mod availability_status;
