@@ -3,7 +3,7 @@
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::PathBuf;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
 use crate::step::step;
@@ -29,6 +29,10 @@ const INPUTS: [&str; 12] = [
 
 /// The Cargo profile of the hosted app.
 pub const PROFILE: &str = "page";
+
+/// Protects the page on a host that sends no headers. `Trunk.toml` has the same policy for development.
+pub const POLICY_TAG: &str = "<meta http-equiv=Content-Security-Policy content=\"default-src 'self'; \
+    script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; object-src 'none'; base-uri 'self'\">";
 
 /// Separates the flags in `CARGO_ENCODED_RUSTFLAGS`.
 const RUSTFLAGS_SEPARATOR: &str = "\x1f";
@@ -86,7 +90,7 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
         trunk.run()?;
         split::run(sh, &dist)?;
         service_worker::add_content_hashes(sh, &dist)?;
-        remove_nonce_placeholders(sh)?;
+        add_security_policy(sh)?;
         stylesheets::merge(sh, &dist)?;
         external_content::write(sh, &dist)?;
         if args.one_file {
@@ -134,10 +138,14 @@ fn rustflags() -> Result<String> {
     Ok(flags.join(RUSTFLAGS_SEPARATOR))
 }
 
-/// Removes the CSP nonce placeholders, which only Trunk's development server fills in.
-fn remove_nonce_placeholders(sh: &Shell) -> Result<()> {
+/// Adds the content security policy to the page, and removes the nonce placeholders, which only
+/// Trunk's development server fills in.
+fn add_security_policy(sh: &Shell) -> Result<()> {
     let index = paths::dist().join("index.html");
     let html = sh.read_file(&index)?;
+    ensure!(html.contains("<title>"), "index.html has no <title> tag");
+    // A policy covers only what follows it, and the title precedes all resources.
+    let html = html.replacen("<title>", &format!("{POLICY_TAG}<title>"), 1);
     Ok(sh.write_file(index, html.replace(r#" nonce="{{__TRUNK NONCE__}}""#, ""))?)
 }
 

@@ -11,6 +11,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use xshell::Shell;
 
+use crate::build::POLICY_TAG;
 use crate::external_content::META_PREFIX;
 
 pub const NAME: &str = "quorate.html";
@@ -30,7 +31,9 @@ pub fn write(sh: &Shell, dist: &Path) -> Result<()> {
 pub fn bundle(sh: &Shell, dist: &Path) -> Result<String> {
     let mut html = String::new();
     let mut embedded = String::new();
-    for chunk in sh.read_file(dist.join("index.html"))?.split_inclusive('>') {
+    let index = sh.read_file(dist.join("index.html"))?;
+    // The policy of the hosted page would block everything that is inlined here.
+    for chunk in index.replace(POLICY_TAG, "").split_inclusive('>') {
         let (text, tag) = chunk.split_at(chunk.find('<').unwrap_or(chunk.len()));
         html.push_str(text);
         if let Some(meta_tag) = inline_external_content(sh, dist, tag)? {

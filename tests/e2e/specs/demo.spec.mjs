@@ -3,10 +3,14 @@
 
 import { pathToFileURL } from "node:url";
 import { expectAccessible } from "../support/accessibility.mjs";
-import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press, setMaxSpeed, tabTo } from "../support/app.mjs";
+import {
+  EXPLORE, expectNodeState, expectPartitions, expectSearchStatus, expectText, expectVerdict, openApp, openExample, openModelChecker, pause,
+  press, setMaxSpeed, tabTo,
+} from "../support/app.mjs";
 import { LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { findObscuredContent } from "../support/layout.mjs";
+import { prepareSecondVisit } from "../support/offline.mjs";
 
 const MAX_ACTIVATIONS = 11;
 
@@ -109,6 +113,35 @@ test("the single file plays the demo offline", async ({ page, context }) => {
   await playDemo(page, pointerInput("click")(page));
   await expectVerdict(page, "committed");
   expect(requests.filter((url) => url.startsWith("http"))).toEqual([]);
+});
+
+test.describe("under a sub-path of a host that sends no headers", () => {
+  test.use({ serverOptions: { plain: true }, viewport: LAPTOP });
+
+  test("an injected inline script is blocked", async ({ page, pageErrors }) => {
+    expect((await page.request.get("./")).headers()).not.toHaveProperty("content-security-policy");
+    await openApp(page, "./");
+    await page.evaluate(() => {
+      document.body.append(Object.assign(document.createElement("script"), { textContent: "globalThis.hasRun = true" }));
+    });
+    expect(await page.evaluate(() => globalThis.hasRun)).toBeUndefined();
+    await expect.poll(() => pageErrors).toContain("CSP: script-src-elem blocked inline");
+    pageErrors.splice(0);
+  });
+
+  test("the demo plays, and a second visit searches in a worker without the network", async ({ page, server }) => {
+    await openApp(page, "./");
+    await playDemo(page, pointerInput("click")(page));
+
+    const tab = await prepareSecondVisit(page, server);
+    await openApp(tab);
+    await openExample(tab, "vote-count-replies-only-leaderless");
+    await pause(tab);
+    await press(tab, "Home");
+    await openModelChecker(tab);
+    await Promise.all([tab.waitForEvent("worker"), tab.getByTestId("search-start").click()]);
+    await expectSearchStatus(tab, "found");
+  });
 });
 
 /** Returns the visible text that is smaller than `minPx` on the screen. */

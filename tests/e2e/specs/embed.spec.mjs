@@ -70,7 +70,7 @@ class HostPage {
 
 const test = base.extend({
   host: async ({ page, baseURL }, use) => {
-    const site = await startServer({ root: REVEAL_JS, csp: false });
+    const site = await startServer({ root: REVEAL_JS, plain: true });
     await use(new HostPage(page, site, baseURL));
     await site.stop();
   },

@@ -11,9 +11,11 @@ export { expect };
 export const SOAK = { tag: "@soak" };
 
 export const test = base.extend({
+  serverOptions: [{}, { option: true }],
+
   /** The server for the build under test; see `startServer`. */
-  server: async ({}, use) => {
-    const server = await startServer();
+  server: async ({ serverOptions }, use) => {
+    const server = await startServer(serverOptions);
     await use(server);
     await server.stop();
   },

@@ -34,13 +34,13 @@ const CONTENT_TYPES = {
 };
 
 /**
- * Serves the directory `root` on a free local port. Pass `csp: false` to imitate a third-party site,
+ * Serves the directory `root` on a free local port. Pass `plain: true` to send no policy or caching headers,
  * and `gzip: true` to compress the responses.
  *
  * Returns `url`, `stop()`, the list `requestedPaths`, and the map `overrides` from a path to the
  * body served in place of the file (`null` for a 404). After `stall()`, requests are never answered.
  */
-export async function startServer({ root = DIST, csp = true, gzip = false } = {}) {
+export async function startServer({ root = DIST, plain = false, gzip = false } = {}) {
   const overrides = new Map();
   const requestedPaths = [];
   const compressedFiles = new Map();
@@ -64,9 +64,11 @@ export async function startServer({ root = DIST, csp = true, gzip = false } = {}
     const isCompressed = gzip && body !== null;
     response.writeHead(body === null ? 404 : 200, {
       "content-type": CONTENT_TYPES[body === null ? ".txt" : extname(path)] ?? "application/octet-stream",
-      "x-content-type-options": "nosniff",
-      "cache-control": body !== null && HASHED_NAME.test(request.url) ? "max-age=600" : "no-store",
-      ...(csp && { "content-security-policy": CONTENT_SECURITY_POLICY }),
+      ...(!plain && {
+        "x-content-type-options": "nosniff",
+        "cache-control": body !== null && HASHED_NAME.test(request.url) ? "max-age=600" : "no-store",
+        "content-security-policy": CONTENT_SECURITY_POLICY,
+      }),
       ...(isCompressed && { "content-encoding": "gzip" }),
     });
     response.end(isCompressed ? compress(path, body) : (body ?? "not found"));
