@@ -19,9 +19,19 @@ self.addEventListener("install", (event) => {
   );
 });
 
+// Other apps on this origin have caches too. The oldest version comes first.
+const ownCacheNames = async () => (await caches.keys()).filter((name) => name.startsWith(cachePrefix));
+
 async function deleteOldCaches() {
-  for (const name of await caches.keys()) {
-    if (name.startsWith(cachePrefix) && name !== cacheName) await caches.delete(name);
+  for (const name of await ownCacheNames()) {
+    if (name !== cacheName) await caches.delete(name);
+  }
+}
+
+async function findCached(file) {
+  for (const name of await ownCacheNames()) {
+    const response = await caches.match(file, { cacheName: name, ignoreSearch: true });
+    if (response) return response;
   }
 }
 
@@ -47,5 +57,5 @@ self.addEventListener("fetch", (event) => {
   if (request.method !== "GET" || origin !== self.location.origin || !pathname.startsWith(scopePath)) return;
   const file = pathname.slice(scopePath.length) || "index.html";
   if (!FILES.includes(file)) return;
-  event.respondWith(caches.match(file, { ignoreSearch: true }).then((cached) => cached ?? fetch(request)));
+  event.respondWith(findCached(file).then((cached) => cached ?? fetch(request)));
 });

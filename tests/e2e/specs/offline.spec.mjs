@@ -28,6 +28,16 @@ test("the app works offline and leaves other pages in its directory alone", asyn
   await expect(page.getByTestId("run")).toBeVisible();
 });
 
+test("the cache of another app on the origin is ignored", async ({ page, server }) => {
+  server.overrides.set("other.html", '<link rel="icon" href="other.html">');
+  await page.goto("other.html");
+  await page.evaluate(async () => (await caches.open("other")).put("index.html", new Response("Another app")));
+  await openApp(page);
+  await waitForServiceWorker(page);
+  await page.reload();
+  await expect(page.getByTestId("run")).toBeVisible();
+});
+
 test("a second visit does not wait for the network", async ({ page, server }) => {
   await openApp(page);
   const tab = await prepareSecondVisit(page, server);
