@@ -221,7 +221,7 @@ impl App {
             has_next: self.session.narration().can_go_forward(),
         };
         let last = &parent.last_posted;
-        let is_due = !progress.playing
+        let is_due = !self.session.is_advancing()
             || !last.progress.playing
             || now_ms - last.at_ms >= POSITION_INTERVAL_MS;
         if !parent.is_ready || (progress != last.progress && is_due) {

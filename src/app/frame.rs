@@ -1,5 +1,5 @@
 //! The animation loop. Most frames update only the canvases and the clock. Panels re-render only
-//! after a simulation event.
+//! after a simulation event, and the loop stops while nothing can change without input.
 //!
 //! The loop also refreshes the recovery link: a permalink to the current state, which the crash
 //! dialog offers after a panic.
@@ -39,6 +39,7 @@ impl App {
         let frame_ms = self.last_frame_ms.map_or(0.0, |last| now_ms - last);
         // A new link requires a render only in embedded mode, which displays the link.
         let mut changed = self.refresh_recovery_link(now_ms) && self.parent.is_some();
+        self.link_is_stale |= self.session.is_advancing();
         changed |= self.session.tick(frame_ms);
         changed |= self.update_live_status(now_ms);
         self.last_frame_ms = Some(now_ms);
@@ -61,7 +62,6 @@ impl App {
     /// Called before the session advances, so that the link has all user actions if the frame
     /// panics.
     fn refresh_recovery_link(&mut self, now_ms: f64) -> bool {
-        self.link_is_stale |= self.session.active_run().playing;
         let due = self.link_is_stale && now_ms - self.link_saved_ms >= LINK_INTERVAL_MS;
         if due {
             self.save_recovery_link();
@@ -101,7 +101,7 @@ impl App {
         self.timeline.paint(session.active_run().focused().run());
         // Changing text forces a layout, so the clock updates less often than the canvases.
         let now_ms = performance_now();
-        if session.active_run().playing && now_ms - self.clock_updated_ms < CLOCK_INTERVAL_MS {
+        if session.is_advancing() && now_ms - self.clock_updated_ms < CLOCK_INTERVAL_MS {
             return;
         }
         self.clock_updated_ms = now_ms;

@@ -1,7 +1,7 @@
 // Benchmarks the release build in Chromium and prints `key value` lines for `cargo xtask bench page`.
 // docs/performance.md describes the method.
 //
-// Usage: node measure.mjs [--baseline DIR] [load] [frames] [stalls] [checks] [figures] [searches]
+// Usage: node measure.mjs [--baseline DIR] [load] [frames] [idle] [stalls] [checks] [figures] [searches]
 // To measure another build than dist/, set QUORATE_DIST.
 
 import { parseArgs } from "node:util";
@@ -9,6 +9,7 @@ import { chromium } from "@playwright/test";
 import { measureChecks } from "./bench/checks.mjs";
 import { measureFigures } from "./bench/figures.mjs";
 import { measureFrames } from "./bench/frames.mjs";
+import { measureIdle } from "./bench/idle.mjs";
 import { measureLoad } from "./bench/load.mjs";
 import { measureSearches } from "./bench/searches.mjs";
 import { measureStalls } from "./bench/stalls.mjs";
@@ -16,7 +17,8 @@ import { chromiumOptions } from "./support/browsers.mjs";
 import { startServer } from "./support/server.mjs";
 
 const BENCHMARKS = {
-  load: measureLoad, frames: measureFrames, stalls: measureStalls, checks: measureChecks, figures: measureFigures, searches: measureSearches,
+  load: measureLoad, frames: measureFrames, idle: measureIdle, stalls: measureStalls,
+  checks: measureChecks, figures: measureFigures, searches: measureSearches,
 };
 
 const { values, positionals } = parseArgs({ options: { baseline: { type: "string" } }, allowPositionals: true });

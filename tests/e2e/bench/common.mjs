@@ -15,3 +15,14 @@ export async function withNewPage(browser, options, measure) {
     await page.close();
   }
 }
+
+/** Returns a function that reads the seconds for which the page's main thread has been busy. */
+export async function startBusyClock(page) {
+  const session = await page.context().newCDPSession(page);
+  // Thread time is less sensitive to other load on the machine than wall-clock time.
+  await session.send("Performance.enable", { timeDomain: "threadTicks" });
+  return async () => {
+    const { metrics } = await session.send("Performance.getMetrics");
+    return metrics.find(({ name }) => name === "TaskDuration").value;
+  };
+}

@@ -3,7 +3,7 @@
 // Runs are opened as files, because a baseline build may have other links and controls.
 
 import { EXPLORE, expect, expectPlaying, openApp, openTab, waitForRun } from "../support/app.mjs";
-import { median, report, withNewPage } from "./common.mjs";
+import { median, report, startBusyClock, withNewPage } from "./common.mjs";
 import { SHARDED_CLUSTER } from "./corpus.mjs";
 
 const CLUSTER_SIZES = [5, 31, 101];
@@ -41,13 +41,7 @@ async function countFrames(durationMs) {
 }
 
 async function samplePlayback(page) {
-  const session = await page.context().newCDPSession(page);
-  // Thread time is less sensitive to other load on the machine than wall-clock time.
-  await session.send("Performance.enable", { timeDomain: "threadTicks" });
-  const busySeconds = async () => {
-    const { metrics } = await session.send("Performance.getMetrics");
-    return metrics.find(({ name }) => name === "TaskDuration").value;
-  };
+  const busySeconds = await startBusyClock(page);
   await page.waitForTimeout(WARM_UP_MS);
   const before = await busySeconds();
   const { frames, elapsedMs } = await page.evaluate(countFrames, SAMPLE_DURATION_MS);

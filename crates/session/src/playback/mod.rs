@@ -83,10 +83,7 @@ impl Playback {
             .counterexample()
             .map_or(1.0, |replay| replay.speed_factor(active.now()));
         let deadline = Deadline::after(FRAME_BUDGET_MS, clock);
-        let mut in_flight = active.in_flight.iter();
-        let has_foreground_traffic = in_flight
-            .any(|message| !message.background && message.lost.is_none())
-            || active.panels.cluster.is_animating();
+        let has_foreground_traffic = has_foreground_traffic(active);
         let has_traffic = !active.in_flight.is_empty();
         let paced_ms = self.speed_control.paced_frame_ms(frame_ms);
         let paced_time = active.pacing.min_time(active.now(), paced_ms);
@@ -110,6 +107,19 @@ impl Playback {
             }
         }
         in_flight_messages(run, &mut active.in_flight);
+    }
+
+    /// Returns `true` if [`Self::advance`] would not move time, and the panels have caught up.
+    pub(crate) fn is_at_rest(&self, active: &ActiveRun) -> bool {
+        let has_more_to_play = active.run.next_event_at().is_some()
+            || active.next_stop().is_some()
+            || active.next_caption_at().is_some()
+            || active.pacing.covers(active.now())
+            || active.may_hold()
+            || has_foreground_traffic(active);
+        let is_shown = active.panels.revision == active.run.revision()
+            && active.inspector_time == active.now();
+        !has_more_to_play && is_shown && self.speed_control.rests_without_events()
     }
 
     /// Returns `true` if the panels may be updated again.
@@ -158,6 +168,12 @@ impl Playback {
             self.speed_control.start_slow_motion();
         }
     }
+}
+
+fn has_foreground_traffic(active: &ActiveRun) -> bool {
+    let mut in_flight = active.in_flight.iter();
+    in_flight.any(|message| !message.background && message.lost.is_none())
+        || active.panels.cluster.is_animating()
 }
 
 /// Pauses at the first property violation since `before`, rewinding if playback has passed it.

@@ -75,6 +75,10 @@ impl Pacing {
         })
     }
 
+    pub(crate) fn covers(&self, now: Micros) -> bool {
+        self.interval_at(now).is_some()
+    }
+
     fn interval_at(&self, now: Micros) -> Option<&PacedInterval> {
         let mut intervals = self.intervals.iter();
         intervals.find(|interval| (interval.from..interval.to).contains(&now))

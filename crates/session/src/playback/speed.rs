@@ -132,6 +132,11 @@ impl SpeedControl {
         }
     }
 
+    /// Returns `true` if a frame has no effect while no event is pending.
+    pub(crate) fn rests_without_events(&self) -> bool {
+        self.automatic && self.speed != Speed::Max && self.slow_motion_ms == 0.0
+    }
+
     /// Returns the simulated time to advance to after a frame of `frame_ms` real milliseconds.
     pub(crate) fn next_time(&mut self, frame_ms: f64, activity: NetworkActivity) -> Micros {
         let frame_ms = frame_ms.clamp(0.0, MAX_FRAME_MS);

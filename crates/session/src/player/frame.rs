@@ -75,13 +75,20 @@ impl Player {
     /// Returns `true` if another frame is needed even without input.
     pub fn is_busy(&self) -> bool {
         let active = &self.active_run;
-        active.playing
+        self.is_advancing()
             || self.node_motion().is_some()
             || active.is_replaying()
             || active.comparison.is_behind()
             || self.is_probing()
             || active.constraints.is_busy
             || self.toasts.has_transient()
+    }
+
+    /// Returns `true` if the run is playing and has something left to play or show. Otherwise time
+    /// stands still until the user acts.
+    pub fn is_advancing(&self) -> bool {
+        let active = &self.active_run;
+        active.playing && (self.tour().is_some() || !self.playback.is_at_rest(active))
     }
 
     /// Returns `true` while a run's availability is being diagnosed by simulating ahead.

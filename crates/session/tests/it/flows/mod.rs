@@ -3,6 +3,7 @@
 
 mod demo;
 mod first_visit;
+mod idle;
 mod modes;
 mod one_click_search;
 mod replay;
