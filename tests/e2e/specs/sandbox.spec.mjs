@@ -50,7 +50,7 @@ test("the top bar switches between the modes of the majority vote", async ({ pag
 });
 
 // Each protocol's id, and the first letters of its name, which select it in the list.
-for (const [protocol, typed] of [["vote", "Majority vote: L"], ["raft", "Raft"], ["paxos", "Paxos"], ["register", "Read"]]) {
+for (const [protocol, typed] of [["vote", "Leaderless"], ["raft", "Raft"], ["paxos", "Paxos"], ["register", "Read"]]) {
   test(`the partition demo works by keyboard alone: ${protocol}`, SOAK, async ({ page }) => {
     const activate = async (target) => {
       await tabTo(page, target);
