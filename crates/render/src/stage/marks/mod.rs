@@ -130,8 +130,10 @@ impl NodeMark {
     pub(super) fn value_text(&self) -> Option<Shape> {
         let Disc { center, r } = self.disc;
         let value = self.value.as_ref().filter(|_| r >= MIN_VALUE_RADIUS)?;
-        // A long value loses the name of its key.
-        let texts = [value, value.rsplit(' ').next()?].map(str::to_owned);
+        // A long value loses the name of its key. A unit alone would be read with the node's number.
+        let last_word = value.rsplit(' ').next();
+        let short = last_word.filter(|word| !word.chars().all(char::is_alphabetic));
+        let texts = [value.as_str()].into_iter().chain(short).map(str::to_owned);
         let (text, size) = first_fitting(texts, (0.46 * r).max(MIN_FONT_SIZE), 1.6 * r)?;
         Some(centered_text(
             center + point(0.0, 0.34 * r),
@@ -192,4 +194,29 @@ pub(super) fn hatch_rect(rect: Rect) -> impl Iterator<Item = (Point, Point)> {
         let right = rect.right().min(sum - rect.y);
         (point(left, sum - left), point(right, sum - right))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn value_keeps_its_number_at_every_size() {
+        for value in ["10 ms", "10 毫秒", "x = 10"] {
+            let text_at = |r: u8| {
+                let disc = Disc {
+                    center: point(0.0, 0.0),
+                    r: r.into(),
+                };
+                let mark = NodeMark::new(disc, "1".into(), Some(value.into()), Fill::Hatched);
+                match mark.value_text()? {
+                    Shape::Text { text, .. } => Some(text),
+                    _ => None,
+                }
+            };
+            let texts: Vec<String> = (10..60).filter_map(text_at).collect();
+            assert_eq!(texts.last().unwrap(), value);
+            assert!(texts.iter().all(|text| text.contains("10")), "{texts:?}");
+        }
+    }
 }
