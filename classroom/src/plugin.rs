@@ -80,7 +80,7 @@ fn render(app: &App, slot: Slot, own: Html) -> Html {
                 { figure::ui::origin_bar(app) }
                 { homework::ui::check_caption(app) }
                 { own }
-                { articles::ui::conclusion(app) }
+                if app.session().is_at_conclusion() { { articles::ui::conclusion(app) } }
             </>
         },
         Slot::Stage => figure::ui::stage(app).unwrap_or(own),

@@ -109,3 +109,16 @@ test("on a phone, an article's Python run plays on the stage and ends with the r
   await expect(page.getByTestId("caption")).toHaveCount(0);
   await expect(page.getByTestId("stage")).toBeInViewport();
 });
+
+test("a lesson step that is opened from an article ends with the row's verdict", async ({ page }) => {
+  await openApp(page, "?page=article-4");
+  await page.getByTestId("run-needs-a-leader-2").click();
+  await expect(page.getByTestId("lesson-question")).toBeVisible();
+  await expect(page.getByTestId("article-verdict")).toHaveCount(0);
+  await page.getByTestId("option-1").click();
+  await expect(page.getByTestId("article-verdict")).toContainText("needs a designated leader");
+  await page.getByTestId("learn-next").click();
+  await page.getByTestId("option-1").click();
+  await expect(page.getByTestId("lesson-outcome")).toBeVisible();
+  await expect(page.getByTestId("article-verdict")).toHaveCount(0);
+});

@@ -92,17 +92,15 @@ pub(crate) fn back_link(app: &App) -> Option<Html> {
     })
 }
 
-/// Renders what the article says and our verdict, at the conclusion of a row's run.
+/// Renders what the article says and our verdict, if the run was opened from a row.
 pub(crate) fn conclusion(app: &App) -> Option<Html> {
-    let (session, context) = (app.session(), app.context());
-    let row = session.classroom().article_row()?;
+    let context = app.context();
+    let row = app.session().classroom().article_row()?;
     let claim = msg!("article.says", text = row.text.in_lang(context.lang));
-    session.is_at_conclusion().then(|| {
-        html! {
-            <p class="article-verdict" data-testid="article-verdict">
-                { render(&claim, context.lang) }{ " " }{ verdict(row, &context) }
-            </p>
-        }
+    Some(html! {
+        <p class="article-verdict" data-testid="article-verdict">
+            { render(&claim, context.lang) }{ " " }{ verdict(row, &context) }
+        </p>
     })
 }
 

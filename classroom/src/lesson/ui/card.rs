@@ -31,6 +31,8 @@ pub(crate) struct LessonCardProps {
     pub is_run_unchanged: bool,
     /// The run has stopped at the question.
     pub awaiting_answer: bool,
+    /// What follows the explanation.
+    pub conclusion: Option<Html>,
 }
 
 #[component]
@@ -40,7 +42,7 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
     let lesson = &position.lesson;
     let content = match position.step() {
         _ if !props.is_run_unchanged => changed_run_notice(context),
-        Some(step) if position.answer_shown => explanation(step, lesson, position, context),
+        Some(step) if position.answer_shown => explanation(step, props, context),
         Some(step) => question(step, position.answer, props.awaiting_answer, context),
         None => html! { <LessonEnd key={lesson.id.clone()} position={position.clone()} /> },
     };
@@ -117,14 +119,9 @@ pub(crate) fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> 
     html! { <div class="options">{ for step.question.options.iter().enumerate().map(option) }</div> }
 }
 
-fn explanation(
-    step: &LessonStep,
-    lesson: &Lesson,
-    position: &CoursePosition,
-    context: &AppContext,
-) -> Html {
-    let lang = context.lang;
-    let next = match lesson.steps.get(position.step_index + 1) {
+fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext) -> Html {
+    let (position, lang) = (&props.position, context.lang);
+    let next = match position.lesson.steps.get(position.step_index + 1) {
         None => key!("learn.finish"),
         Some(next) if next.has_question() => key!("learn.next_question"),
         Some(_) => key!("learn.next"),
@@ -144,6 +141,7 @@ fn explanation(
                     <Button id="learn-experiment" class="link" intent={Intent::Panel(Some(experiments::state::panel(experiment)))}>{ context.t(key!("learn.open_experiment")) }</Button>
                 }) }
             </div>
+            { props.conclusion.clone() }
             <Button id="learn-next" class="primary large" intent={Intent::from(LearnIntent::Next)}>{ context.t(next) }</Button>
             <p class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }

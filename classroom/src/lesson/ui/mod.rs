@@ -12,6 +12,7 @@ use quorate_core::key;
 use quorate_session::View;
 use yew::prelude::*;
 
+use crate::articles;
 use crate::extension::ClassroomSession as _;
 use card::LessonCard;
 
@@ -24,7 +25,8 @@ pub(crate) fn card(app: &App) -> Html {
     html! {
         <aside class="lesson-card floating left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
             if is_mounted {
-                <LessonCard position={scene.position.clone()} is_run_unchanged={scene.is_step_unchanged()} awaiting_answer={scene.is_asking()} />
+                <LessonCard position={scene.position.clone()} is_run_unchanged={scene.is_step_unchanged()} awaiting_answer={scene.is_asking()}
+                    conclusion={articles::ui::conclusion(app).filter(|_| is_visible)} />
                 { lint_warnings(key!("lesson.has_errors"), &scene.position.failed_assertions, session.lang()) }
             }
         </aside>
