@@ -1,5 +1,5 @@
-//! The client history as bars. The list below it has the same operations and actions for keyboards
-//! and screen readers.
+//! The client history as bars. The Check tab also lists the same operations and actions, for
+//! keyboards and screen readers.
 
 use quorate_core::key;
 use quorate_render::history::{Bar, FONT_SIZE, HistoryLayout};
@@ -14,12 +14,12 @@ use crate::context::{AppContext, use_app_context};
 const NAMES_WIDTH: f64 = 20.0;
 
 #[derive(PartialEq, Properties)]
-pub(super) struct HistoryChartProps {
+pub struct HistoryChartProps {
     pub history: Vec<ClientOp>,
 }
 
 #[component]
-pub(super) fn HistoryChart(HistoryChartProps { history }: &HistoryChartProps) -> Html {
+pub fn HistoryChart(HistoryChartProps { history }: &HistoryChartProps) -> Html {
     let context = use_app_context();
     let layout = HistoryLayout::new(history, context.lang);
     let height = layout.height.to_string();

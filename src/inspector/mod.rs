@@ -3,7 +3,7 @@
 mod byzantine;
 pub mod client;
 mod fields;
-mod history_chart;
+pub mod history_chart;
 mod link;
 pub mod message;
 pub mod node;

@@ -76,6 +76,9 @@ pub struct Lesson {
     pub planned: Option<LocalizedString>,
 }
 
+/// The step whose question is about a history drawn as bars.
+pub const HISTORY_STEP: &str = "linearizability/5";
+
 /// The zero-based position of a step among the built-in lessons. One past a lesson's last step
 /// denotes its end screen.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]

@@ -122,3 +122,10 @@ test("a lesson step that is opened from an article ends with the row's verdict",
   await expect(page.getByTestId("lesson-outcome")).toBeVisible();
   await expect(page.getByTestId("article-verdict")).toHaveCount(0);
 });
+
+test("the question on client histories draws its history", async ({ page }) => {
+  await openApp(page, "?page=practice");
+  await page.getByTestId("topic-histories").click();
+  await expect(page.getByTestId("learn-reveal")).toBeVisible();
+  await expect(page.getByTestId("card").getByTestId("history-bar")).toHaveCount(4);
+});

@@ -14,14 +14,12 @@ use crate::figure::state::{ACCEPTORS, FIGURE_7, FIGURE_8, FigureIntent};
 use crate::homework::state::progress::ProgressIntent;
 use crate::homework::state::task::TaskIntent;
 use crate::lesson::state::LearnIntent;
-use crate::lesson::{self, StepIndex};
+use crate::lesson::{self, HISTORY_STEP, StepIndex};
 use crate::practice::Topic;
 use crate::practice::state::PracticeIntent;
 
 /// The lessons on topics that exams ask about.
 const EXAM_LESSONS: [&str; 3] = ["figure-8", "two-phase-commit", "joint-consensus"];
-/// The step whose question is about a history drawn as bars.
-const HISTORY_STEP: &str = "linearizability/5";
 
 pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     html! {

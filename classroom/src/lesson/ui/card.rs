@@ -31,6 +31,8 @@ pub(crate) struct LessonCardProps {
     pub is_run_unchanged: bool,
     /// The run has stopped at the question.
     pub awaiting_answer: bool,
+    /// A picture that the question is about.
+    pub figure: Option<Html>,
     /// What follows the explanation.
     pub conclusion: Option<Html>,
 }
@@ -43,7 +45,7 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
     let content = match position.step() {
         _ if !props.is_run_unchanged => changed_run_notice(context),
         Some(step) if position.answer_shown => explanation(step, props, context),
-        Some(step) => question(step, position.answer, props.awaiting_answer, context),
+        Some(step) => question(step, props, context),
         None => html! { <LessonEnd key={lesson.id.clone()} position={position.clone()} /> },
     };
     html! {
@@ -76,14 +78,9 @@ fn progress_dots(lesson: &Lesson, current: usize) -> Html {
     html! { <span class="steps" aria-hidden="true">{ for (0..lesson.steps.len()).map(step) }</span> }
 }
 
-fn question(
-    step: &LessonStep,
-    answer: Option<Answer>,
-    awaiting_answer: bool,
-    context: &AppContext,
-) -> Html {
-    let lang = context.lang;
-    let is_waiting = answer.is_none() && awaiting_answer;
+fn question(step: &LessonStep, props: &LessonCardProps, context: &AppContext) -> Html {
+    let (answer, lang) = (props.position.answer, context.lang);
+    let is_waiting = answer.is_none() && props.awaiting_answer;
     let prompt = match answer {
         None if is_waiting => key!("learn.waiting_for_guess"),
         None => key!("learn.watch"),
@@ -92,6 +89,7 @@ fn question(
     html! {
         <>
             <p data-testid="lesson-card">{ inline_markup(step.card.in_lang(lang)) }</p>
+            { props.figure.clone() }
             <h2 class="question" data-testid="lesson-question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { options(step, answer, lang) }
             // The buttons are on opposite sides of the prompt, so that a late click on Skip cannot
@@ -129,6 +127,7 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
     html! {
         <>
             <h2 class="question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
+            { props.figure.clone() }
             { outcome(step, position.answer, context) }
             <div>
                 <h3>{ context.t(key!("learn.happened")) }</h3>

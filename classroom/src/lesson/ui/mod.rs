@@ -7,11 +7,13 @@ mod exercise;
 
 use quorate_app::app::App;
 use quorate_app::app::files::lint_warnings;
+use quorate_app::inspector::history_chart::HistoryChart;
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_session::View;
+use quorate_session::{Session, View};
 use yew::prelude::*;
 
+use super::{HISTORY_STEP, StepIndex};
 use crate::articles;
 use crate::extension::ClassroomSession as _;
 use card::LessonCard;
@@ -26,11 +28,19 @@ pub(crate) fn card(app: &App) -> Html {
         <aside class="lesson-card floating left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
             if is_mounted {
                 <LessonCard position={scene.position.clone()} is_run_unchanged={scene.is_step_unchanged()} awaiting_answer={scene.is_asking()}
-                    conclusion={articles::ui::conclusion(app).filter(|_| is_visible)} />
+                    figure={history_chart(session)} conclusion={articles::ui::conclusion(app).filter(|_| is_visible)} />
                 { lint_warnings(key!("lesson.has_errors"), &scene.position.failed_assertions, session.lang()) }
             }
         </aside>
     }
+}
+
+/// Renders the client history so far, in the step that asks about it.
+fn history_chart(session: &Session) -> Option<Html> {
+    let step = session.scene().position.built_in_step()?;
+    let history = &session.active_run().panels.history;
+    (step == StepIndex::from_name(HISTORY_STEP)? && !history.is_empty())
+        .then(|| html! { <HistoryChart history={history.to_vec()} /> })
 }
 
 /// Renders the goal of a challenge and, in an embedded page, the question.
