@@ -3,6 +3,7 @@
 
 mod keywords;
 mod query;
+mod terms;
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::localized::LocalizedString;

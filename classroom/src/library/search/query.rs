@@ -1,14 +1,11 @@
-//! Matches a search query against text in English and Chinese.
+//! Ranks entries in English and Chinese by how well they match a term or a question.
+//!
+//! Entries that contain the whole query come first. The others are scored by its [`Term`]s with
+//! BM25, so that a rare term counts for more than a common one.
 
-/// How well an entry matches a query. Better matches sort first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Relevance {
-    PhraseInTitle,
-    PhraseInText,
-    AllWords,
-}
+use super::terms::{self, Term, count_whole, normalize};
 
-/// Abbreviations and the terms that they stand for. A search for either also finds the other.
+/// Terms that mean the same. A search for either also finds the other.
 const SYNONYMS: &[(&str, &str)] = &[
     ("2PC", "two-phase commit"),
     ("BFT", "Byzantine"),
@@ -16,88 +13,156 @@ const SYNONYMS: &[(&str, &str)] = &[
     ("ISR", "in-sync replica"),
     ("LWW", "last write wins"),
     ("PoW", "proof of work"),
+    ("die", "crash"),
+    ("挂", "宕机"),
+    ("数据", "值"),
 ];
+
+/// Each term takes a pass over all text.
+const MAX_TERMS: usize = 32;
+/// BM25's k1: how much the repetition of a term can add.
+const SATURATION: f64 = 0.8;
+/// BM25's b: how much an occurrence loses in a long text.
+const LENGTH_PENALTY: f64 = 0.5;
+/// A term in a title counts as this many in the text.
+const TITLE_WEIGHT: f64 = 4.0;
+/// The weight of the start of a longer word, which the user may still be typing.
+const PREFIX_WEIGHT: f64 = 0.2;
+/// A partial match needs this fraction of the best score.
+const MIN_RELATIVE_SCORE: f64 = 0.5;
+
+/// Where an entry has the whole query. Better matches sort first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum PhraseMatch {
+    InTitle,
+    InText,
+    /// The last word of the query is only the start of a word.
+    Prefix,
+    Missing,
+}
+
+/// The [normalized](normalize) text of an entry.
+struct Document {
+    title: String,
+    text: String,
+}
 
 /// A search query.
 pub(super) struct Query {
-    /// The query as it was typed, followed by its variants with synonyms. Each is a list of
-    /// [normalized](normalize) words.
-    variants: Vec<Vec<String>>,
+    /// The [normalized](normalize) query, followed by its variants with synonyms.
+    phrases: Vec<String>,
+    terms: Vec<Term>,
 }
 
 impl Query {
     pub(super) fn new(text: &str) -> Query {
-        let words = text.split_whitespace().map(normalize);
-        let words: Vec<String> = words.filter(|word| !word.is_empty()).collect();
-        let phrase = words.concat();
-        let pairs = SYNONYMS.iter().flat_map(|&(a, b)| [(a, b), (b, a)]);
-        let synonyms = pairs.filter(|(term, _)| normalize(term) == phrase);
-        let synonyms = synonyms.map(|(_, synonym)| vec![normalize(synonym)]);
-        Query {
-            variants: [words].into_iter().chain(synonyms).collect(),
+        let phrase = normalize(text);
+        let (mut phrases, mut terms) = (vec![phrase.clone()], terms::split(text));
+        for (term, synonym) in SYNONYMS.iter().flat_map(|&(a, b)| [(a, b), (b, a)]) {
+            let term = normalize(term);
+            if count_whole(&phrase, &term) > 0 {
+                phrases.push(phrase.replace(&term, &normalize(synonym)));
+                terms.extend(terms::split(synonym));
+            }
         }
+        terms.sort();
+        terms.dedup();
+        terms.truncate(MAX_TERMS);
+        Query { phrases, terms }
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.variants[0].is_empty()
+        self.phrases[0].is_empty()
     }
 
-    /// Returns the entries that contain every word of the query, best match first. `describe`
-    /// returns an entry's title and the rest of its text.
+    /// Returns the entries that match, best first. Those with the query in their title keep their
+    /// order. `describe` returns an entry's title and the rest of its text.
     pub(super) fn select<T>(
         &self,
         entries: impl IntoIterator<Item = T>,
         describe: impl Fn(&T) -> (String, String),
     ) -> Vec<T> {
-        let matches = entries.into_iter().filter_map(|entry| {
-            let (title, text) = describe(&entry);
-            Some((self.relevance(&title, &text)?, entry))
-        });
-        let mut matches: Vec<(Relevance, T)> = matches.collect();
-        matches.sort_by_key(|(relevance, _)| *relevance);
-        matches.into_iter().map(|(_, entry)| entry).collect()
-    }
-
-    fn relevance(&self, title: &str, text: &str) -> Option<Relevance> {
-        let (title, text) = (normalize(title), normalize(text));
-        let relevance = |words: &Vec<String>| {
-            let phrase = words.concat();
-            if title.contains(&phrase) {
-                return Some(Relevance::PhraseInTitle);
+        let entries: Vec<T> = entries.into_iter().collect();
+        let documents: Vec<Document> = entries.iter().map(describe).map(Document::new).collect();
+        let scores = self.scores(&documents);
+        let best = scores.iter().copied().fold(0.0, f64::max);
+        let mut matches = Vec::new();
+        for ((entry, document), score) in entries.into_iter().zip(&documents).zip(scores) {
+            match self.phrase_match(document) {
+                PhraseMatch::Missing if score <= MIN_RELATIVE_SCORE * best => {}
+                PhraseMatch::InTitle => matches.push((PhraseMatch::InTitle, best, entry)),
+                place => matches.push((place, score, entry)),
             }
-            if text.contains(&phrase) {
-                return Some(Relevance::PhraseInText);
-            }
-            let occurs = |word: &String| title.contains(word) || text.contains(word);
-            words.iter().all(occurs).then_some(Relevance::AllWords)
-        };
-        self.variants.iter().filter_map(relevance).min()
-    }
-}
-
-/// Splits `text` into lowercase tokens and puts a space before each, so that "3f+1" equals "3F + 1",
-/// and "lease" is part of "leases" but not of "release". A token is an English word, a number, a
-/// term such as "2t", a Chinese character or a plus sign. Other punctuation is dropped.
-fn normalize(text: &str) -> String {
-    let mut tokens = String::new();
-    let mut previous = ' ';
-    for c in text.chars().map(|c| to_half_width(c).to_ascii_lowercase()) {
-        let continues_token = (c.is_ascii_alphabetic() && previous.is_ascii_alphanumeric())
-            || (c.is_ascii_digit() && previous.is_ascii_digit());
-        if c.is_alphanumeric() || c == '+' {
-            tokens.extend((!continues_token).then_some(' '));
-            tokens.push(c);
         }
-        previous = c;
+        matches.sort_by(|a, b| a.0.cmp(&b.0).then(b.1.total_cmp(&a.1)));
+        matches.into_iter().map(|(.., entry)| entry).collect()
     }
-    tokens
+
+    fn phrase_match(&self, document: &Document) -> PhraseMatch {
+        let has_phrase = |text| self.phrases.iter().any(|it| count_whole(text, it) > 0);
+        if has_phrase(&document.title) {
+            PhraseMatch::InTitle
+        } else if has_phrase(&document.text) {
+            PhraseMatch::InText
+        } else if document.contains(&self.phrases[0]) {
+            PhraseMatch::Prefix
+        } else {
+            PhraseMatch::Missing
+        }
+    }
+
+    fn scores(&self, documents: &[Document]) -> Vec<f64> {
+        let mut scores = vec![0.0; documents.len()];
+        // Almost any Chinese sentence shares some character with some entry.
+        let mut words = self
+            .terms
+            .iter()
+            .filter(|term| !matches!(term, Term::Character(_)));
+        if !words.any(|term| documents.iter().any(|it| it.contains(term.text()))) {
+            return scores;
+        }
+        let count = documents.len() as f64;
+        let mean_len = documents.iter().map(Document::len).sum::<f64>() / count;
+        for term in &self.terms {
+            let frequency = |document: &Document| document.frequency(term.text(), mean_len);
+            let frequencies: Vec<f64> = documents.iter().map(frequency).collect();
+            let found_in = frequencies.iter().filter(|it| **it > 0.0).count() as f64;
+            let rarity = libm::log((count + 1.0) / (found_in + 0.5));
+            for (score, frequency) in scores.iter_mut().zip(frequencies) {
+                *score += term.weight() * rarity * frequency / (frequency + SATURATION);
+            }
+        }
+        scores
+    }
 }
 
-/// Converts the full-width letters, digits and signs of Chinese input methods to ASCII.
-fn to_half_width(c: char) -> char {
-    match c {
-        '！'..='～' => char::from((u32::from(c) - u32::from('！')) as u8 + b'!'),
-        _ => c,
+impl Document {
+    fn new((title, text): (String, String)) -> Document {
+        Document {
+            title: normalize(&title),
+            text: normalize(&text),
+        }
+    }
+
+    fn len(&self) -> f64 {
+        (self.title.len() + self.text.len()) as f64
+    }
+
+    fn contains(&self, term: &str) -> bool {
+        self.title.contains(term) || self.text.contains(term)
+    }
+
+    /// Returns the weighted number of occurrences of `term`.
+    fn frequency(&self, term: &str, mean_len: f64) -> f64 {
+        let count = |text: &str| {
+            if text.contains(term) {
+                PREFIX_WEIGHT.max(count_whole(text, term) as f64)
+            } else {
+                0.0
+            }
+        };
+        let dilution = 1.0 + LENGTH_PENALTY * (self.len() / mean_len - 1.0);
+        TITLE_WEIGHT * count(&self.title) + count(&self.text) / dilution
     }
 }
 
@@ -118,6 +183,12 @@ mod tests {
         let entries = [("Release", ""), ("Leases", ""), ("锁", "租约lease")];
         assert_eq!(titles("LEASE", &entries), ["Leases", "锁"]);
         assert_eq!(titles("约", &entries), ["锁"]);
+    }
+
+    #[test]
+    fn whole_word_ranks_above_the_start_of_a_word() {
+        let entries = [("Capacity", ""), ("Partitions", "the CAP theorem")];
+        assert_eq!(titles("cap", &entries), ["Partitions", "Capacity"]);
     }
 
     #[test]

@@ -17,7 +17,7 @@ use super::search::{Entry, search};
 use super::state::LibraryIntent;
 use crate::extension::dialogs;
 
-/// Queries to try, shown while the field is empty.
+/// Queries to try, shown while there are no results.
 fn suggestions(lang: Lang) -> [&'static str; 5] {
     match lang {
         Lang::En => [
@@ -90,10 +90,11 @@ fn Search(props: &SearchProps) -> Html {
                     placeholder={context.t(key!("library.find"))} aria-label={context.t(key!("library.find"))} />
             </div>
             <div class="library-body">
-                if query.trim().is_empty() {
+                if results.is_empty() {
+                    if !query.trim().is_empty() {
+                        <p class="muted" data-testid="library-no-results">{ context.t(key!("library.no_results")) }</p>
+                    }
                     <p class="library-suggestions">{ for suggestions(context.lang).map(suggestion) }</p>
-                } else if results.is_empty() {
-                    <p class="muted" data-testid="library-no-results">{ context.t(key!("library.no_results")) }</p>
                 } else {
                     <ol data-testid="library-results" aria-label={context.t(key!("library.results"))}>{ for results.iter().map(result) }</ol>
                 }

@@ -193,6 +193,55 @@ fn textbook_terms_find_the_entries_that_demonstrate_them() {
 }
 
 #[test]
+fn everyday_questions_have_an_answer_among_the_first_three_results() {
+    let user = open_with_query(&[]);
+    let cases = [
+        ("防止脑裂", "row-at-least-half"),
+        ("旧数据", "preset-register-stale-read"),
+        ("状态机", "lesson-log-replication"),
+        ("主节点挂了怎么办", "lesson-async-replication"),
+        ("CAP", "lesson-partitions"),
+        ("为什么节点数要是奇数", "lesson-even-cluster-sizes"),
+        ("网络断了还能写吗", "lesson-partitions"),
+        ("怎么选出领导者", "lesson-leader-election"),
+        ("有节点撒谎怎么办", "row-byzantine-two-of-five"),
+        ("Redis 会丢数据吗", "preset-redis-cluster"),
+        ("分布式锁过期了会怎样", "system-use-lock"),
+        (
+            "what happens when the leader dies?",
+            "preset-raft-queue-leader-crash",
+        ),
+        ("why did I read an old value?", "preset-register-stale-read"),
+        ("can Kafka lose messages?", "system-kafka"),
+        (
+            "is an even number of nodes bad?",
+            "lesson-even-cluster-sizes",
+        ),
+        (
+            "how do I add a node to the cluster",
+            "row-easy-to-add-nodes",
+        ),
+    ];
+    let mut misses = Vec::new();
+    for (query, answer) in cases {
+        let mut first = found(&user, query);
+        first.truncate(3);
+        if !first.iter().any(|id| id == answer) {
+            misses.push(format!("{query} finds {first:?}, not {answer}"));
+        }
+    }
+    assert!(misses.is_empty(), "{misses:#?}");
+}
+
+#[test]
+fn unrelated_query_finds_nothing() {
+    let user = open_with_query(&[]);
+    for query in ["今天天气怎么样", "what is a pizza?"] {
+        assert!(found(&user, query).is_empty(), "{query}");
+    }
+}
+
+#[test]
 fn protocol_terms_do_not_find_other_protocols() {
     let user = open_with_query(&[]);
     let protocols = search(user.session.presets(), "AppendEntries")
