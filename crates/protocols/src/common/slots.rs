@@ -14,13 +14,8 @@ use quorate_protocol_api::inspect::LogView;
 use quorate_protocol_api::writes::WriteForm;
 use quorate_protocol_api::{Outbox, Protocol, ProtocolEvent, Slot, SlotContent};
 
+use super::LogLimits;
 use super::state_machine::KvStateMachine;
-
-/// The default number of applied slots that stay uncompacted, so that lagging nodes can catch up.
-pub(crate) const RETAINED_SLOTS: Slot = 64;
-
-/// Values are accepted only in this many slots, counted from the first unapplied slot.
-const MAX_SLOTS_AHEAD: Slot = 192;
 
 /// The value accepted in a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -48,19 +43,25 @@ pub struct SlotLog<Ballot> {
     entries: VecDeque<Option<Entry<Ballot>>>,
     /// The state after all decided slots up to the first gap.
     applied_state: Snapshot,
+    limits: LogLimits,
 }
 
-impl<Ballot> Default for SlotLog<Ballot> {
+impl<Ballot: Copy + Ord> Default for SlotLog<Ballot> {
     fn default() -> Self {
-        SlotLog {
-            snapshot: Snapshot::default(),
-            entries: VecDeque::new(),
-            applied_state: Snapshot::default(),
-        }
+        SlotLog::new(LogLimits::default())
     }
 }
 
 impl<Ballot: Copy + Ord> SlotLog<Ballot> {
+    pub(crate) fn new(limits: LogLimits) -> Self {
+        SlotLog {
+            snapshot: Snapshot::default(),
+            entries: VecDeque::new(),
+            applied_state: Snapshot::default(),
+            limits,
+        }
+    }
+
     /// Returns the first uncompacted slot.
     pub(crate) fn first_slot(&self) -> Slot {
         self.snapshot.end
@@ -103,7 +104,7 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
     /// The window starts at the first unapplied slot rather than at the snapshot, so a node that
     /// has learned another node's decided slots can accept everything that node has accepted.
     pub(crate) fn is_open(&self, slot: Slot) -> bool {
-        slot < self.applied_end() + MAX_SLOTS_AHEAD && !self.is_decided(slot)
+        slot < self.applied_end() + self.limits.window && !self.is_decided(slot)
     }
 
     /// Stores an accepted value. Panics if the slot is not open.
@@ -118,7 +119,7 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
         }
         self.entries[index] = Some(entry);
         debug_assert!(
-            self.entries.len() <= (RETAINED_SLOTS + MAX_SLOTS_AHEAD) as usize,
+            self.entries.len() <= (self.limits.retained + self.limits.window) as usize,
             "the log size is bounded"
         );
     }
@@ -245,11 +246,10 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
         }
     }
 
-    /// Applies decided slots up to the first gap, then compacts all but the last `retain` applied
+    /// Applies decided slots up to the first gap, then compacts all but the retained
     /// slots. Calls `on_applied` with each command and the response for its client, if any.
     pub(crate) fn apply_decided(
         &mut self,
-        retain: Slot,
         mut on_applied: impl FnMut(LogCommand, Option<Response>),
     ) {
         let previous_end = self.applied_end();
@@ -258,7 +258,7 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
             on_applied(entry.log_command, response);
             self.applied_state.end += 1;
         }
-        while self.applied_end() - self.first_slot() > retain {
+        while self.applied_end() - self.first_slot() > self.limits.retained {
             let oldest = self.entries.pop_front().flatten();
             let oldest = oldest.expect("an applied slot has an entry");
             self.snapshot.state_machine.apply(oldest.log_command);
@@ -324,7 +324,7 @@ mod tests {
         for slot in 0..count {
             log.insert(slot, write(slot + 1, slot * 10));
             log.decide(slot);
-            log.apply_decided(RETAINED_SLOTS, |_, _| {});
+            log.apply_decided(|_, _| {});
         }
         log
     }
@@ -335,7 +335,7 @@ mod tests {
         let mut applied_count = 0;
         log.insert(1, write(2, 20));
         log.decide(1);
-        log.apply_decided(RETAINED_SLOTS, |_, _| applied_count += 1);
+        log.apply_decided(|_, _| applied_count += 1);
         assert_eq!(
             (applied_count, log.applied_end()),
             (0, 0),
@@ -343,16 +343,19 @@ mod tests {
         );
         log.insert(0, write(1, 10));
         log.decide(0);
-        log.apply_decided(RETAINED_SLOTS, |_, _| applied_count += 1);
+        log.apply_decided(|_, _| applied_count += 1);
         assert_eq!((applied_count, log.applied_end()), (2, 2));
         assert_eq!(log.state_machine().value(Key(0)), Some(20));
-        assert!(log.is_open(2) && !log.is_open(1) && !log.is_open(2 + MAX_SLOTS_AHEAD));
+        assert!(log.is_open(2) && !log.is_open(1) && !log.is_open(2 + log.limits.window));
     }
 
     #[test]
     fn lagging_log_catches_up_from_snapshot_and_entries() {
         let log = decided(200);
-        assert_eq!((log.first_slot(), log.end()), (200 - RETAINED_SLOTS, 200));
+        assert_eq!(
+            (log.first_slot(), log.end()),
+            (200 - log.limits.retained, 200)
+        );
         assert_eq!(log.slot_content(0), SlotContent::Compacted);
         for prefix_len in [0, 10, 150, 200] {
             let mut lagging = decided(prefix_len);
@@ -366,7 +369,7 @@ mod tests {
             for (slot, entry) in log.entries_from(lagging.applied_end()) {
                 lagging.insert(slot, entry);
             }
-            lagging.apply_decided(RETAINED_SLOTS, |_, _| {});
+            lagging.apply_decided(|_, _| {});
             assert_eq!(lagging.applied_end(), 200);
             assert_eq!(
                 lagging.state_machine(),

@@ -18,6 +18,7 @@ use super::multi::MultiPaxos;
 use super::quorums::{QuorumSystem, Quorums};
 use super::single::SinglePaxos;
 use super::{AcceptedValue, Ballot, Config, Defects, rules};
+use crate::common::LogLimits;
 
 /// The properties at risk when a proposer can miss a chosen value.
 const SAFETY_PROPERTIES: &[PropertyId] = &[
@@ -83,6 +84,7 @@ where
             allow_disjoint,
         },
         back_off: reader.switch(param!(paxos, back_off), true)?,
+        limits: LogLimits::default(),
         defects: Defects {
             forget_promise,
             ignore_accepted,

@@ -40,6 +40,7 @@ use quorate_core::op::LogCommand;
 use quorate_protocol_api::{Property, PropertyId};
 
 use self::quorums::Quorums;
+use crate::common::LogLimits;
 pub use inspect::{DEFINITION, build};
 
 /// A proposal number, ordered by round and then by node. The node id makes it unique.
@@ -82,6 +83,8 @@ pub struct Config {
     /// Whether a rejected proposer waits for a random time before trying a higher ballot.
     pub back_off: bool,
     pub defects: Defects,
+    /// Applies only to Multi-Paxos.
+    pub limits: LogLimits,
     /// The retransmission timeout. All other timeouts are multiples of it.
     pub timeout: Micros,
 }

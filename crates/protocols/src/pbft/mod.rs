@@ -39,6 +39,7 @@ use quorate_protocol_api::{
 };
 
 use crate::StepContext;
+use crate::common::LogLimits;
 use crate::common::slots::{SlotLog, Snapshot};
 pub use inspect::{DEFINITION, build};
 
@@ -234,9 +235,13 @@ impl Protocol for Pbft {
     }
 
     fn initial_durable(&self) -> Durable {
-        let view = 1;
+        let limits = LogLimits {
+            retained: self.retained_slots.into(),
+            ..LogLimits::default()
+        };
         Durable {
-            view,
+            view: 1,
+            log: SlotLog::new(limits),
             ..Durable::default()
         }
     }

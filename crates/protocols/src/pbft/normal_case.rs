@@ -293,23 +293,20 @@ impl StepContext<'_, Pbft> {
     pub(crate) fn execute_committed(&mut self) {
         let (pending, out) = (&mut self.volatile.pending, &mut self.out);
         let before = self.durable.log.applied_end();
-        self.durable.log.apply_decided(
-            self.config.retained_slots.into(),
-            |log_command, response| {
-                let Some(id) = log_command.request else {
-                    return;
-                };
-                if pending
-                    .get(&id.client)
-                    .is_some_and(|(number, _)| *number <= id.number)
-                {
-                    pending.remove(&id.client);
-                }
-                if let Some(response) = response {
-                    out.respond(id, response);
-                }
-            },
-        );
+        self.durable.log.apply_decided(|log_command, response| {
+            let Some(id) = log_command.request else {
+                return;
+            };
+            if pending
+                .get(&id.client)
+                .is_some_and(|(number, _)| *number <= id.number)
+            {
+                pending.remove(&id.client);
+            }
+            if let Some(response) = response {
+                out.respond(id, response);
+            }
+        });
         if self.durable.log.applied_end() == before {
             return;
         }

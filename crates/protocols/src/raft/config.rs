@@ -8,6 +8,7 @@ use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule};
 
 use super::{Raft, rules};
+use crate::common::LogLimits;
 
 /// How election timeouts are chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -84,6 +85,8 @@ pub struct Config {
     pub reconfig_mode: ReconfigMode,
     /// When the log holds this many committed entries, the older half of them is compacted.
     pub compaction_threshold: u32,
+    /// The leader rejects requests while this many entries are uncommitted. Only tests change it.
+    pub max_uncommitted: u32,
     /// Whether a new leader appends a no-op (§8). Without it, entries of earlier terms stay
     /// uncommitted until the next request.
     pub no_op: bool,
@@ -195,6 +198,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Raft, ParamError> {
         read_mode,
         reconfig_mode,
         compaction_threshold,
+        max_uncommitted: LogLimits::default().window,
         no_op,
         batch_size,
         sessions,
@@ -231,6 +235,7 @@ impl Config {
             read_mode: ReadMode::Log,
             reconfig_mode: ReconfigMode::SingleServer,
             compaction_threshold: 64,
+            max_uncommitted: LogLimits::default().window,
             no_op: true,
             batch_size: MAX_BATCH_SIZE,
             sessions: true,

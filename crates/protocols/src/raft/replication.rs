@@ -10,9 +10,6 @@ use super::{
     FollowerProgress, HEARTBEAT_PERCENT, Message, Raft, ReadMode, Role, StepContext, Timer,
 };
 
-/// The leader rejects requests while this many entries are uncommitted.
-const MAX_UNCOMMITTED: Slot = 192;
-
 /// After this many rejections in a row at a follower's match index, the leader no longer trusts that
 /// index. A few can be delayed replies. Any more mean that a broken rule has made the index too high,
 /// and the leader would otherwise resend the same entries forever.
@@ -33,7 +30,7 @@ impl StepContext<'_, Raft> {
             unreachable!("only a leader proposes")
         };
         let uncommitted = self.durable.log.end() - self.volatile.commit_index;
-        if leader.transferee.is_some() || uncommitted >= MAX_UNCOMMITTED {
+        if leader.transferee.is_some() || uncommitted >= self.config.0.max_uncommitted {
             return self.out.respond(id, Response::Busy);
         }
         // A retry of a pending request is answered when the original is committed.

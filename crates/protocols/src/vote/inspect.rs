@@ -19,6 +19,7 @@ use quorate_protocol_api::{
 use super::ballotless::BallotlessVote;
 use super::coordinator::CoordinatorVote;
 use super::{Config, Defects, Mode, rules};
+use crate::common::LogLimits;
 
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     keywords: "majority quorum, voting, coordinator 多数派 法定人数 投票 协调者",
@@ -76,6 +77,7 @@ where
         defects: Defects::default(),
         timeout,
         give_up_timeout: gives_up.then_some(give_up_timeout),
+        limits: LogLimits::default(),
     };
     let at_risk = safety_properties(&config);
     config.defects = Defects {

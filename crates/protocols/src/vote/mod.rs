@@ -43,6 +43,8 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::quorum::Threshold;
 use quorate_protocol_api::{Capabilities, Property, PropertyId, TimerDuration};
 
+use crate::common::LogLimits;
+
 /// Determines which nodes propose values and count votes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Mode {
@@ -74,6 +76,7 @@ pub struct Config {
     pub nodes: u8,
     pub threshold: Threshold,
     pub defects: Defects,
+    pub limits: LogLimits,
     /// The retransmission timeout. Election and anti-entropy timeouts are multiples of it.
     pub timeout: Micros,
     /// How long a proposer tries to reach a quorum before it answers "failed". Must be `None` except

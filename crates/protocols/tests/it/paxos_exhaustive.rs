@@ -8,6 +8,7 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::budget::BudgetKind;
+use quorate_protocols::common::LogLimits;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
 use quorate_protocols::paxos::{Config, Defects};
@@ -39,6 +40,7 @@ fn config(q1: u8, q2: u8) -> Config {
             allow_disjoint: false,
         },
         back_off: true,
+        limits: LogLimits::default(),
         defects: Defects::default(),
         timeout: Micros::from_millis(250),
     }

@@ -4,6 +4,7 @@ use quorate_core::ids::{ClientId, Micros};
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::quorum::Threshold;
 use quorate_protocol_api::{Input, Output, ProtocolEvent};
+use quorate_protocols::common::LogLimits;
 use quorate_protocols::vote::coordinator::{CoordinatorVote, Message, Timer, Volatile};
 use quorate_protocols::vote::{Config, Defects, Mode};
 
@@ -18,6 +19,7 @@ fn node(me: u8) -> TestNode<CoordinatorVote> {
         defects: Defects::default(),
         timeout: Micros::from_millis(250),
         give_up_timeout: None,
+        limits: LogLimits::default(),
     };
     TestNode::new(me, CoordinatorVote(config))
 }

@@ -14,6 +14,7 @@ use quorate_protocol_api::rules::{Rule, RuleOverride};
 use quorate_protocol_api::{
     Input, Outbox, Output, Property, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent, State,
 };
+use quorate_protocols::common::LogLimits;
 use quorate_protocols::vote::ballotless::{BallotlessVote, Durable, Message, Timer, Volatile};
 use quorate_protocols::vote::{Config, Defects, Mode, rules};
 use quorate_run::catalog;
@@ -138,6 +139,7 @@ fn leaderless(defects: Defects) -> BallotlessVote {
         defects,
         timeout: Micros::from_millis(250),
         give_up_timeout: Some(Micros::from_millis(1_000)),
+        limits: LogLimits::default(),
     };
     BallotlessVote(config)
 }

@@ -152,7 +152,7 @@ impl Protocol for MultiPaxos {
         Durable {
             max_round: 0,
             promised: Ballot::NONE,
-            log: SlotLog::default(),
+            log: SlotLog::new(self.0.limits),
         }
     }
 

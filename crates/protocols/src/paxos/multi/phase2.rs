@@ -8,7 +8,7 @@ use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{Slot, TimerDuration};
 
 use super::{Message, MultiPaxos, Proposal, StepContext, Timer, Volatile};
-use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
+use crate::common::slots::{Entry, Snapshot};
 use crate::paxos::{Ballot, HEARTBEAT_PERCENT, rules};
 
 impl StepContext<'_, MultiPaxos> {
@@ -167,14 +167,11 @@ impl StepContext<'_, MultiPaxos> {
     fn apply(&mut self) {
         let is_leader = matches!(self.volatile, Volatile::Leader { .. });
         let out = &mut *self.out;
-        self.durable
-            .log
-            .apply_decided(RETAINED_SLOTS, |log_command, response| {
-                if let (true, Some(id), Some(response)) = (is_leader, log_command.request, response)
-                {
-                    out.respond(id, response);
-                }
-            });
+        self.durable.log.apply_decided(|log_command, response| {
+            if let (true, Some(id), Some(response)) = (is_leader, log_command.request, response) {
+                out.respond(id, response);
+            }
+        });
     }
 
     pub(super) fn on_retransmit_timeout(&mut self) {

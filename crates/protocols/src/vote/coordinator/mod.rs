@@ -183,7 +183,7 @@ impl Protocol for CoordinatorVote {
         Durable {
             current_term: 1,
             voted_for: Some(NodeId(0)),
-            log: SlotLog::default(),
+            log: SlotLog::new(self.0.limits),
             is_refusing: false,
         }
     }

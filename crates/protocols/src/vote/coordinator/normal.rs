@@ -9,7 +9,7 @@ use quorate_protocol_api::tally::Outcome;
 
 use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
 use crate::StepContext;
-use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
+use crate::common::slots::{Entry, Snapshot};
 use crate::vote::{HEARTBEAT_PERCENT, RETRANSMIT_PERCENT, own_vote, rules};
 
 /// The response to a request whose client has moved on to a later one, and so ignores it.
@@ -130,13 +130,11 @@ impl StepContext<'_, CoordinatorVote> {
     fn apply(&mut self) {
         let is_coordinator = matches!(self.volatile, Volatile::Coordinator { .. });
         let out = &mut *self.out;
-        self.durable
-            .log
-            .apply_decided(RETAINED_SLOTS, |log_command, response| {
-                if let (true, Some(id)) = (is_coordinator, log_command.request) {
-                    out.respond(id, response.unwrap_or(SUPERSEDED));
-                }
-            });
+        self.durable.log.apply_decided(|log_command, response| {
+            if let (true, Some(id)) = (is_coordinator, log_command.request) {
+                out.respond(id, response.unwrap_or(SUPERSEDED));
+            }
+        });
     }
 
     /// Resends proposals to the nodes that have not voted.

@@ -3,6 +3,7 @@
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{AdminCommand, Key};
 use quorate_protocol_api::quorum::{Threshold, majority};
+use quorate_protocols::common::LogLimits;
 use quorate_protocols::paxos::multi::MultiPaxos;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
@@ -59,6 +60,7 @@ pub fn vote_config(mode: vote::Mode, nodes: u8) -> vote::Config {
         defects: vote::Defects::default(),
         timeout: TIMEOUT,
         give_up_timeout: None,
+        limits: LogLimits::default(),
     }
 }
 
@@ -85,6 +87,7 @@ pub fn paxos_config(nodes: u8, system: QuorumSystem) -> paxos::Config {
             allow_disjoint: false,
         },
         back_off: true,
+        limits: LogLimits::default(),
         defects: paxos::Defects::default(),
         timeout: TIMEOUT,
     }

@@ -6,6 +6,7 @@ mod single_decree;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{Input, Outbox, Output, Protocol, ProtocolEvent};
+use quorate_protocols::common::LogLimits;
 use quorate_protocols::common::slots::Entry;
 use quorate_protocols::paxos::multi::{self, MultiPaxos};
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
@@ -25,6 +26,7 @@ fn config() -> Config {
             allow_disjoint: false,
         },
         back_off: true,
+        limits: LogLimits::default(),
         defects: Defects::default(),
         timeout: Micros::from_millis(250),
     }
