@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use quorate_check::consistency::ConsistencyMonitor;
+use quorate_check::history::ClientOperation;
 use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
@@ -30,6 +31,8 @@ pub struct FaultHarness<P: Protocol> {
     pub monitor: Monitor,
     /// The actions applied so far.
     pub actions: Vec<TimedAction>,
+    /// The requests of all clients, in the order in which they were sent.
+    pub history: Vec<ClientOperation>,
     /// Checks the client history.
     pub consistency: ConsistencyMonitor,
     /// Whether clients issue reads in addition to writes.
@@ -159,6 +162,7 @@ impl<P: Inspect> FaultHarness<P> {
             world,
             monitor: Monitor::default(),
             actions: Vec::new(),
+            history: Vec::new(),
             consistency: ConsistencyMonitor::default(),
             reads: false,
             swaps: false,
@@ -186,11 +190,21 @@ impl<P: Inspect> FaultHarness<P> {
         stepped
     }
 
+    /// Processes the events of the next `duration`.
+    pub fn run_for(&mut self, duration: Micros) {
+        let end = self.world.now().saturating_add(duration);
+        while self.world.next_event_time().is_some_and(|next| next <= end) {
+            self.step();
+        }
+        self.world.advance_to(end);
+    }
+
     fn process(&mut self, observed: Observations<P>) {
         self.monitor.observe(&self.world, &observed.monitor_events);
         self.consistency
             .observe(&self.world, &observed.monitor_events);
         for event in &observed.monitor_events {
+            self.record_operation(event);
             // An append that overflows the value is legitimately both decided and rejected.
             if let MonitorEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) = event
                 && let Some(id) = log_command.request
@@ -214,6 +228,26 @@ impl<P: Inspect> FaultHarness<P> {
             if first != message && !byzantine.contains(from) && self.equivocation.is_none() {
                 self.equivocation = Some((from, [first, message]));
             }
+        }
+    }
+
+    fn record_operation(&mut self, event: &MonitorEvent) {
+        let now = self.world.now();
+        match *event {
+            MonitorEvent::Invoked(id, command) => self.history.push(ClientOperation {
+                id,
+                command,
+                invoked_at: now,
+                answered: None,
+            }),
+            MonitorEvent::Completed(id, response) => {
+                let operation = self
+                    .history
+                    .iter_mut()
+                    .rfind(|operation| operation.id == id);
+                operation.expect("the request was sent").answered = Some((now, response));
+            }
+            _ => {}
         }
     }
 
@@ -251,17 +285,22 @@ impl<P: Inspect> FaultHarness<P> {
     pub fn heal(&mut self) {
         self.act(Action::HealAll);
         for node in (0..self.world.protocol.size()).map(NodeId) {
-            match self.world.nodes[node.index()].status {
-                NodeStatus::Up => {}
-                NodeStatus::Paused => {
-                    self.act(Action::Resume(node));
-                }
-                NodeStatus::Down => {
-                    self.act(Action::Restart(node));
-                }
-            }
-            self.act(Action::Skew { node, permille: 0 });
+            self.repair(node);
         }
+    }
+
+    /// Resumes or restarts a node, and resets its clock skew.
+    pub fn repair(&mut self, node: NodeId) {
+        match self.world.nodes[node.index()].status {
+            NodeStatus::Up => {}
+            NodeStatus::Paused => {
+                self.act(Action::Resume(node));
+            }
+            NodeStatus::Down => {
+                self.act(Action::Restart(node));
+            }
+        }
+        self.act(Action::Skew { node, permille: 0 });
     }
 
     /// Runs until every request is answered, and returns the highest latency. Returns `None` if a

@@ -1,0 +1,203 @@
+//! Every protocol keeps its promises to clients through long outages.
+//!
+//! This file mirrors the table of promises in `docs/protocols.md`. A protocol promises everything
+//! unless it is listed here, and each exemption needs a reason in that table.
+
+use quorate_core::ids::{Micros, NodeSet};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::{PropertyId, Protocol};
+use quorate_protocols::common::LogLimits;
+use quorate_protocols::nakamoto::Attack;
+use quorate_run::any::{AnyDurable, AnyProtocol};
+use quorate_run::build_protocol;
+use quorate_sim::rng::{KeyedRng, RngPurpose};
+use quorate_sim::world::World;
+use quorate_test_support::any_scenario::random_scenario_with;
+use quorate_test_support::{all_protocols, millis, par_map, tier};
+
+use super::final_value::FinalValue;
+use super::outages::OutageRun;
+
+pub struct Promises {
+    pub final_value: FinalValue,
+    pub progress: Progress,
+    /// The time within which a bare quorum acknowledges a write.
+    pub max_wait: Micros,
+}
+
+/// When a bare quorum acknowledges writes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Progress {
+    /// Whatever faults the other nodes and links have.
+    Always,
+    /// If it is cut off from the other nodes in both directions.
+    IfUndisturbed,
+    NotPromised,
+}
+
+impl Promises {
+    pub fn of(protocol: &AnyProtocol) -> Promises {
+        Promises {
+            final_value: final_value(protocol),
+            progress: progress(protocol),
+            max_wait: match protocol {
+                AnyProtocol::BallotlessVote(vote) if vote.0.give_up_timeout.is_some() => {
+                    millis(10_000)
+                }
+                AnyProtocol::Pbft(_) | AnyProtocol::Nakamoto(_) => {
+                    protocol.info().response_deadline
+                }
+                // These work off their backlog one write at a time.
+                AnyProtocol::FencedLock(_) | AnyProtocol::WorkQueue(_) => millis(300_000),
+                _ => millis(25_000),
+            },
+        }
+    }
+}
+
+fn claims(protocol: &AnyProtocol, property: PropertyId) -> bool {
+    protocol.properties().contains(&property.guaranteed())
+}
+
+fn final_value(protocol: &AnyProtocol) -> FinalValue {
+    use AnyProtocol::{
+        Bracha, Nakamoto, Pbft, PrimaryBackup, Raft, Register, SinglePaxos, WorkQueue,
+    };
+
+    match protocol {
+        Register(_) if !protocol.info().unsafe_settings.is_empty() => FinalValue::NotPromised,
+        Register(register) if !register.anti_entropy => FinalValue::OnSomeReplica,
+        PrimaryBackup(_) | Nakamoto(_) if !claims(protocol, PropertyId::DecisionDurability) => {
+            FinalValue::NotPromised
+        }
+        Raft(_) if !claims(protocol, PropertyId::ReplicasConverge) => FinalValue::NotPromised,
+        Bracha(_) => FinalValue::NotPromised,
+        SinglePaxos(_) | Pbft(_) | WorkQueue(_) => FinalValue::OnSomeReplica,
+        _ => FinalValue::OnEveryReplica,
+    }
+}
+
+fn progress(protocol: &AnyProtocol) -> Progress {
+    use AnyProtocol::{
+        CoordinatorVote, KafkaIsr, MultiPaxos, Nakamoto, PrimaryBackup, Raft, SinglePaxos, Zab,
+    };
+
+    match protocol {
+        SinglePaxos(_) | MultiPaxos(_) | Raft(_)
+            if !claims(protocol, PropertyId::RequestsAnswered) =>
+        {
+            Progress::NotPromised
+        }
+        Nakamoto(chain) if chain.attack != Attack::None || chain.inactivity_leak => {
+            Progress::NotPromised
+        }
+        Raft(raft) if !(raft.0.pre_vote && raft.0.check_quorum) => Progress::IfUndisturbed,
+        CoordinatorVote(_) | MultiPaxos(_) | KafkaIsr(_) | PrimaryBackup(_) | Zab(_)
+        | Nakamoto(_) => Progress::IfUndisturbed,
+        _ => Progress::Always,
+    }
+}
+
+/// Returns whether `group` is a quorum. In Kafka, it must include a member of the ISR.
+pub fn can_serve(world: &World<AnyProtocol>, group: NodeSet) -> bool {
+    let eligible_leaders = match world.nodes.last().map(|node| &node.durable) {
+        Some(AnyDurable::KafkaIsr(controller)) => controller.leader_and_isr.isr,
+        _ => group,
+    };
+    world.protocol.can_serve(group) && !group.intersection(eligible_leaders).is_empty()
+}
+
+/// Shrinks the window and the retention of the log to a few entries.
+fn shrink_limits(protocol: &mut AnyProtocol, seed: u64) {
+    let mut rng = KeyedRng::new(seed, RngPurpose::Command, 8, 0);
+    let limits = LogLimits {
+        retained: rng.between(2, 8) as u32,
+        window: rng.between(2, 8) as u32,
+    };
+    match protocol {
+        AnyProtocol::CoordinatorVote(vote) => vote.0.limits = limits,
+        AnyProtocol::BallotlessVote(vote) => vote.0.limits = limits,
+        AnyProtocol::MultiPaxos(paxos) => paxos.0.limits = limits,
+        AnyProtocol::Raft(raft) => {
+            raft.0.compaction_threshold = 2 * limits.retained;
+            raft.0.max_uncommitted = limits.window;
+        }
+        _ => {}
+    }
+}
+
+/// The parameters that keep their defaults. The promises assume intersecting vote quorums,
+/// deduplicated requests, and timeouts that suit the network.
+const DEFAULT_PARAMS: &[&str] = &[
+    "threshold",
+    "sessions",
+    "timeout_ms",
+    "give_up_ms",
+    "lease_ms",
+    "block_interval_ms",
+];
+
+/// Checks random configurations that have the `fixed` parameters. Every other one has small limits.
+fn check(id: &str, fixed: &[(&str, &str)]) {
+    let results = par_map(tier::seed_range(16, 300), |seed| {
+        let mut scenario = random_scenario_with(id, fixed, seed, DEFAULT_PARAMS);
+        if id == "raft" {
+            scenario.params.remove("voters"); // Every node is a member.
+        }
+        let mut protocol = build_protocol(&scenario).expect("the scenario is valid");
+        if seed % 2 == 1 {
+            shrink_limits(&mut protocol, seed);
+        }
+        let result = OutageRun::new(protocol, seed).run();
+        result.map_err(|error| format!("{id}, seed {seed}: {error}, with {:?}", scenario.params))
+    });
+    let runs = results.len();
+    let writes: usize = results.iter().flatten().sum();
+    let failures: Vec<String> = results.into_iter().filter_map(Result::err).collect();
+    assert!(
+        failures.is_empty(),
+        "{} of {runs} runs failed:\n{}",
+        failures.len(),
+        failures.join("\n")
+    );
+    assert!(writes >= runs, "{id}: only {writes} writes succeeded");
+}
+
+/// Defines one test for each family of configurations, and one that no protocol is left out.
+macro_rules! families {
+    ($($name:ident: $id:literal, $fixed:expr;)*) => {
+        $(#[test]
+        fn $name() {
+            check($id, &$fixed);
+        })*
+
+        #[test]
+        fn every_built_in_protocol_is_checked() {
+            for id in all_protocols().iter().map(|protocol| protocol.id) {
+                assert!(id == "python" || [$($id),*].contains(&id), "{id}");
+            }
+        }
+    };
+}
+
+families! {
+    coordinator_vote: "vote", [("mode", "coordinator")];
+    coordinator_vote_with_long_timeout: "vote", [("mode", "coordinator"), ("timeout_ms", "500")];
+    peer_vote: "vote", [("mode", "peer")];
+    leaderless_vote: "vote", [("mode", "leaderless")];
+    leaderless_vote_that_gives_up: "vote", [("mode", "leaderless"), ("give_up_ms", "1200")];
+    register: "register", [];
+    single_decree_paxos: "paxos", [("mode", "single"), ("back_off", "yes")];
+    multi_paxos: "paxos", [("mode", "multi"), ("back_off", "yes")];
+    multi_paxos_with_long_timeout: "paxos", [("mode", "multi"), ("back_off", "yes"), ("timeout_ms", "500")];
+    raft: "raft", [];
+    raft_with_pre_vote_and_check_quorum: "raft", [("pre_vote", "yes"), ("check_quorum", "yes")];
+    kafka: "kafka_isr", [];
+    primary_backup: "primary_backup", [];
+    zab: "zab", [];
+    pbft: "pbft", [];
+    broadcast: "broadcast", [];
+    blockchain: "blockchain", [];
+    lock: "lock", [];
+    queue: "queue", [];
+}
