@@ -101,10 +101,11 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
 
     /// Returns whether a value may be accepted in `slot`.
     ///
-    /// The window starts at the first unapplied slot rather than at the snapshot, so a node that
-    /// has learned another node's decided slots can accept everything that node has accepted.
+    /// The window starts at the first undecided slot, so it moves with each decision that a node
+    /// learns. A node can therefore take in the whole log of another, however far behind it is.
     pub(crate) fn is_open(&self, slot: Slot) -> bool {
-        slot < self.applied_end() + self.limits.window && !self.is_decided(slot)
+        let undecided = (self.applied_end()..self.end()).find(|slot| !self.is_decided(*slot));
+        slot < undecided.unwrap_or(self.end()) + self.limits.window && !self.is_decided(slot)
     }
 
     /// Stores an accepted value. Panics if the slot is not open.
@@ -118,10 +119,6 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
             self.entries.push_back(None);
         }
         self.entries[index] = Some(entry);
-        debug_assert!(
-            self.entries.len() <= (self.limits.retained + self.limits.window) as usize,
-            "the log size is bounded"
-        );
     }
 
     /// Marks the value accepted in `slot` as decided.
@@ -266,6 +263,10 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
         }
         debug_assert!(
             self.applied_end() >= previous_end && self.first_slot() <= self.applied_end()
+        );
+        debug_assert!(
+            self.entries.len() <= (self.limits.retained + self.limits.window) as usize,
+            "the log size is bounded"
         );
     }
 
