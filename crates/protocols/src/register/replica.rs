@@ -62,6 +62,8 @@ impl StepContext<'_, Register> {
         let Some(intended_for) = intended_for else {
             return self.store_local(key, versioned);
         };
+        // While there are hints, the timer is running. Restarting it would let load starve it.
+        let is_scheduled = !self.durable.hints.is_empty();
         let mut hints = self.durable.hints.iter_mut();
         match hints.find(|hint| (hint.intended_for, hint.key) == (intended_for, key)) {
             Some(hint) => hint.versioned = hint.versioned.max(versioned),
@@ -72,7 +74,9 @@ impl StepContext<'_, Register> {
             }),
         }
         self.persist_key(key);
-        self.schedule_handoff();
+        if !is_scheduled {
+            self.schedule_handoff();
+        }
     }
 
     /// Persists a change to the values or hints for `key`.

@@ -61,6 +61,7 @@ impl StepContext<'_, MultiPaxos> {
         if !log.is_open(slot) {
             return; // the window is full; the client will retry
         }
+        let is_oldest = proposals.is_empty();
         let accepted_by = NodeSet::EMPTY;
         let previous = proposals.insert(
             slot,
@@ -81,8 +82,9 @@ impl StepContext<'_, MultiPaxos> {
             log_command,
         };
         self.out.broadcast(self.me, self.config.0.nodes(), &message);
-        let timeout = TimerDuration::Exactly(self.config.0.timeout);
-        self.out.set_timer(Timer::Retransmit, timeout);
+        if is_oldest {
+            self.restart_retransmit_timer();
+        }
         self.count_acceptance(self.me, slot);
     }
 
@@ -156,6 +158,8 @@ impl StepContext<'_, MultiPaxos> {
         proposals.remove(&slot);
         if proposals.is_empty() {
             self.out.cancel_timer(Timer::Retransmit);
+        } else if proposals.range(..slot).next().is_none() {
+            self.restart_retransmit_timer();
         }
         self.durable.log.commit(slot, self.out);
         let message = Message::Chosen { ballot, slot };
@@ -195,6 +199,12 @@ impl StepContext<'_, MultiPaxos> {
                 self.out.send(to, message.clone());
             }
         }
+        self.restart_retransmit_timer();
+    }
+
+    /// The timer runs for the oldest open proposal. If every proposal restarted it, a steady load
+    /// would keep it from firing.
+    fn restart_retransmit_timer(&mut self) {
         let timeout = TimerDuration::Exactly(self.config.0.timeout);
         self.out.set_timer(Timer::Retransmit, timeout);
     }

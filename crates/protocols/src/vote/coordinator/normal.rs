@@ -51,6 +51,7 @@ impl StepContext<'_, CoordinatorVote> {
             return; // the window is full; the client will retry
         }
         let (voters, refused_by) = own_vote(self.me, self.durable.is_refusing);
+        let is_oldest = proposals.is_empty();
         proposals.push(Proposal {
             slot,
             voters,
@@ -64,10 +65,9 @@ impl StepContext<'_, CoordinatorVote> {
             log_command,
         };
         self.out.broadcast(self.me, self.config.0.nodes, &message);
-        self.out.set_timer(
-            Timer::Retransmit,
-            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
-        );
+        if is_oldest {
+            self.restart_retransmit_timer();
+        }
         self.maybe_commit(slot, self.config.0.quorum_size());
     }
 
@@ -117,6 +117,8 @@ impl StepContext<'_, CoordinatorVote> {
         proposals.remove(index);
         if proposals.is_empty() {
             self.out.cancel_timer(Timer::Retransmit);
+        } else if index == 0 {
+            self.restart_retransmit_timer();
         }
         self.report_proposal(proposal, quorum_size, Outcome::Committed);
         self.durable.log.commit(slot, self.out);
@@ -135,6 +137,15 @@ impl StepContext<'_, CoordinatorVote> {
                 out.respond(id, response.unwrap_or(SUPERSEDED));
             }
         });
+    }
+
+    /// The timer runs for the oldest open proposal. If every proposal restarted it, a steady load
+    /// would keep it from firing.
+    fn restart_retransmit_timer(&mut self) {
+        self.out.set_timer(
+            Timer::Retransmit,
+            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
+        );
     }
 
     /// Resends proposals to the nodes that have not voted.
@@ -163,10 +174,7 @@ impl StepContext<'_, CoordinatorVote> {
                 );
             }
         }
-        self.out.set_timer(
-            Timer::Retransmit,
-            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
-        );
+        self.restart_retransmit_timer();
         for proposal in pending {
             let replies = proposal.voters.union(proposal.refused_by).len();
             self.maybe_commit(
