@@ -12,12 +12,22 @@ use super::{
     key_index,
 };
 
-/// The coordinator gives up on an operation after this many timeouts.
-pub(super) const MAX_ATTEMPTS: u8 = 4;
+/// Within one data center, the coordinator gives up on an operation after this many timeouts.
+const MAX_ATTEMPTS: u8 = 4;
 /// The delay before a speculative retry, as a percentage of the timeout.
 const SPECULATION_PERCENT: u64 = 40;
 /// How long late replies can still trigger read repair, as a percentage of the timeout.
 const LATE_REPLY_PERCENT: u64 = 200;
+
+impl Register {
+    /// Returns the number of timeouts after which a coordinator gives up. It allows for those that
+    /// expire in each of the two phases before a reply from the other data center can arrive.
+    pub(super) fn max_attempts(&self) -> u8 {
+        let round_trip = 2 * self.wan_delay.unwrap_or_default().0;
+        let premature = 2 * (round_trip / self.timeout.0);
+        u8::try_from(u64::from(MAX_ATTEMPTS) + premature).unwrap_or(u8::MAX)
+    }
+}
 
 impl StepContext<'_, Register> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
@@ -341,7 +351,7 @@ impl StepContext<'_, Register> {
         }
         op.timeouts += 1;
         self.demote_unresponsive(op.unanswered());
-        if op.timeouts == MAX_ATTEMPTS {
+        if op.timeouts == self.config.max_attempts() {
             return self.give_up(&op);
         }
         let config = self.config;

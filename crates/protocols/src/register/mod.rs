@@ -187,7 +187,7 @@ impl Protocol for Register {
         // An attempt can time out, and queue behind every client at the slowest replica. The second
         // phase restarts the timer, which adds up to one more.
         let queueing = self.service_time.0 * u64::from(self.slow_factor) * u64::from(MAX_CLIENTS);
-        let attempts = u64::from(coordinator::MAX_ATTEMPTS) + 1;
+        let attempts = u64::from(self.max_attempts()) + 1;
         Capabilities {
             max_response_time: Micros(attempts * (self.timeout.0 + queueing)),
             has_service_times: self.service_time > Micros::ZERO,
