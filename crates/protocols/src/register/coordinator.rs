@@ -92,6 +92,9 @@ impl StepContext<'_, Register> {
     fn send_request(&mut self, op: &mut Operation, to: NodeId, intended_for: Option<NodeId>) {
         let (id, key) = (op.id, op.key);
         op.contacted.insert(to);
+        if let (OpPhase::Store(_), Some(replica)) = (op.phase, intended_for) {
+            op.substitutes.insert(to, replica);
+        }
         let is_direct = to == self.me && self.config.service_time == Micros::ZERO;
         match op.phase {
             _ if is_direct && self.ignores(key) => {}
@@ -300,6 +303,7 @@ impl StepContext<'_, Register> {
     fn finish(&mut self, mut op: Operation, versioned: Option<VersionedValue>) {
         let client = op.id.client;
         self.stop_timers(client);
+        self.spread_hints(&mut op);
         if op.value.is_some() {
             let command = op.command();
             self.out.emit(ProtocolEvent::WriteCommitted { command });
@@ -323,10 +327,26 @@ impl StepContext<'_, Register> {
         }
     }
 
-    /// Sends the newest value that the operation has seen to `nodes`.
+    /// Several nodes of a sloppy quorum can stand for the same replica, since nobody knows in
+    /// advance which will reply. Gives each surplus substitute a hint for a replica that has none.
+    fn spread_hints(&mut self, op: &mut Operation) {
+        let (mut covered, mut surplus) = (op.replied, NodeSet::EMPTY);
+        for (&substitute, &replica) in &op.substitutes {
+            if op.replied.contains(substitute) && !covered.insert(replica) {
+                surplus.insert(substitute);
+            }
+        }
+        let uncovered = self.replicas_to_ask(op).difference(covered);
+        for (substitute, replica) in surplus.iter().zip(uncovered.iter()) {
+            self.send_request(op, substitute, Some(replica));
+        }
+    }
+
+    /// Sends the newest value that the operation has seen to the replicas among `nodes`. A
+    /// substitute would keep its copy forever.
     fn repair(&mut self, op: &Operation, nodes: NodeSet) {
         let Some(versioned) = op.newest() else { return };
-        for to in nodes.iter() {
+        for to in nodes.intersection(self.replicas_to_ask(op)).iter() {
             if to == self.me {
                 self.store_local(op.key, versioned);
             } else {

@@ -1,5 +1,7 @@
 //! The state of a read or write in progress at its coordinator.
 
+use std::collections::BTreeMap;
+
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 
@@ -30,6 +32,8 @@ pub struct Operation {
     pub replied: NodeSet,
     /// The replies of the query phase, sorted by node.
     pub replies: Vec<(NodeId, Option<VersionedValue>)>,
+    /// The replica for which each substitute was last asked to hold the value.
+    pub substitutes: BTreeMap<NodeId, NodeId>,
     /// The number of timeouts so far.
     pub timeouts: u8,
 }
@@ -44,6 +48,7 @@ impl Operation {
             contacted: NodeSet::EMPTY,
             replied: NodeSet::EMPTY,
             replies: Vec::new(),
+            substitutes: BTreeMap::new(),
             timeouts: 0,
         }
     }
