@@ -136,14 +136,22 @@ impl StepContext<'_, PrimaryBackup> {
         }
     }
 
-    /// Becomes primary after an election, or resumes as primary after a restart. Only `peers` count
-    /// as reachable before they have answered a heartbeat.
+    /// Resumes the role after a restart. The peers have one timeout to show that they are reachable.
+    pub(super) fn resume_as_primary(&mut self) {
+        for node in self.config.monitored_nodes().without(self.me).iter() {
+            self.out.set_timer(Timer::PeerTimeout(node), PEER_TIMEOUT);
+        }
+        self.become_primary(NodeSet::EMPTY);
+    }
+
+    /// Becomes primary. Only `peers` count as reachable before they have answered a heartbeat.
     pub(super) fn become_primary(&mut self, peers: NodeSet) {
         let replicas = vec![ReplicaProgress::default(); self.config.nodes.into()];
         self.volatile.role = Role::Primary {
             replicas,
             reachable: NodeSet::EMPTY.with(self.me),
             degraded: false,
+            inherited_end: self.durable.log.end(),
         };
         self.volatile.primary_suspected = false;
         self.durable.primary = Some(self.me);

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{
     Entry, FetchReplies, MAX_UNCOMMITTED, Message, MessageBody, PrimaryBackup, ReadConcern, Role,
@@ -56,14 +56,19 @@ impl StepContext<'_, PrimaryBackup> {
     }
 
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
-        let Role::Primary { reachable, .. } = &self.volatile.role else {
+        let Role::Primary {
+            reachable,
+            inherited_end,
+            ..
+        } = &self.volatile.role
+        else {
             let primary = self.durable.primary;
             return self
                 .out
                 .respond(id, primary.map_or(Response::Busy, Response::Redirect));
         };
         if let Command::Read { key } = command {
-            let response = self.read(key);
+            let response = self.read(key, *inherited_end);
             return self.out.respond(id, response);
         }
         if let Some(response) = self.volatile.state_machine.cached_response(id) {
@@ -84,7 +89,7 @@ impl StepContext<'_, PrimaryBackup> {
         self.append(LogCommand { request, command });
     }
 
-    fn read(&self, key: Key) -> Response {
+    fn read(&self, key: Key, inherited_end: Slot) -> Response {
         let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
         let mut state_machine = self.volatile.state_machine.clone();
         match self.config.reads {
@@ -96,6 +101,8 @@ impl StepContext<'_, PrimaryBackup> {
             {
                 return Response::Busy;
             }
+            // After a restart, it has also forgotten which entries of its own term it committed.
+            ReadConcern::Committed if commit_index < inherited_end => return Response::Busy,
             ReadConcern::Committed => {}
             ReadConcern::Local => log.entries_from(commit_index).for_each(|entry| {
                 state_machine.apply(entry.log_command);

@@ -136,6 +136,8 @@ pub enum Role {
         /// The semi-synchronous wait timed out. Writes commit without acknowledgments until the
         /// replicas catch up.
         degraded: bool,
+        /// The end of the log when the node took this role. Any earlier entry may be committed.
+        inherited_end: Slot,
     },
 }
 
@@ -342,7 +344,11 @@ impl Protocol for PrimaryBackup {
         };
         let mut cx = StepContext::new(self, me, state, out);
         if cx.durable.primary == Some(me) {
-            cx.become_primary(self.monitored_nodes());
+            if restarted {
+                cx.resume_as_primary();
+            } else {
+                cx.become_primary(self.monitored_nodes());
+            }
         } else {
             cx.reset_election_timer();
         }
