@@ -55,7 +55,8 @@ impl StepContext<'_, PrimaryBackup> {
         if log.term_before(end) == Some(last_term) && generation == Some(log.snapshot().extra) {
             replica.end = replica.end.max(end);
             replica.fetch_pending = true;
-            *degraded &= end < log.end();
+            let caught_up = replicas.iter().filter(|replica| replica.end == log.end());
+            *degraded &= caught_up.count() < self.config.required_acks.into();
             self.advance_commit_index();
             self.complete_fetches(FetchReplies::WithNewEntries);
         } else {
@@ -101,7 +102,7 @@ impl StepContext<'_, PrimaryBackup> {
         }
     }
 
-    /// Falls back to asynchronous replication until a replica has caught up.
+    /// Falls back to asynchronous replication until enough replicas have caught up.
     pub(super) fn on_ack_timeout(&mut self) {
         if let Role::Primary { degraded, .. } = &mut self.volatile.role {
             *degraded = true;
