@@ -179,7 +179,9 @@ impl StepContext<'_, KafkaIsr> {
         };
         let replicas = NodeSet::all(self.config.nodes);
         let isr: NodeSet = replicas.iter().filter(is_in_sync).collect();
-        if isr != state.isr {
+        // An unanswered proposal may have been lost. Only a new version of the ISR lets the leader
+        // stop waiting for the replicas that it would have added.
+        if isr != state.isr || !pending_isr.difference(isr).is_empty() {
             *pending_isr = pending_isr.union(isr);
             let version = state.version;
             let controller = self.config.controller();
