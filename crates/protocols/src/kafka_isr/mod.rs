@@ -379,7 +379,7 @@ impl StepContext<'_, KafkaIsr> {
             return self.out.respond(id, Response::Done { value });
         }
         if let Some(response) = self.volatile.state_machine.cached_response(id) {
-            return self.out.respond(id, response);
+            return self.acknowledge(id, response);
         }
         if self.volatile.state_machine.is_superseded(id) || self.durable.log.slot_of(id).is_some() {
             // The request is obsolete or already being replicated.
@@ -400,6 +400,17 @@ impl StepContext<'_, KafkaIsr> {
         self.out.persist();
         self.send_new_records();
         self.advance_high_watermark();
+    }
+
+    /// Answers a committed write. The ISR may have shrunk below the minimum since it was accepted.
+    fn acknowledge(&mut self, id: RequestId, response: Response) {
+        let has_min_isr = self.durable.leader_and_isr.isr.len() >= self.config.min_insync_replicas;
+        let response = if has_min_isr {
+            response
+        } else {
+            Response::Indeterminate
+        };
+        self.out.respond(id, response);
     }
 
     /// Appends an entry to the log. The caller must persist it.

@@ -1,7 +1,6 @@
 //! Fetching, log truncation, ISR maintenance and the high watermark.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::Response;
 use quorate_protocol_api::tally::Requirement;
 use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
@@ -236,7 +235,6 @@ impl StepContext<'_, KafkaIsr> {
     /// Applies the records below `target`. A leader also answers their clients.
     fn commit_up_to(&mut self, target: Slot) {
         let is_leader = matches!(self.volatile.role, Role::Leader { .. });
-        let has_min_isr = self.durable.leader_and_isr.isr.len() >= self.config.min_insync_replicas;
         while self.volatile.high_watermark < target {
             let slot = self.volatile.high_watermark;
             let log_command = self
@@ -249,13 +247,7 @@ impl StepContext<'_, KafkaIsr> {
             let response = self.volatile.state_machine.apply(log_command);
             self.volatile.high_watermark += 1;
             if let (true, Some(id), Some(response)) = (is_leader, log_command.request, response) {
-                // The ISR may have shrunk below the minimum since the write was accepted.
-                let response = if has_min_isr {
-                    response
-                } else {
-                    Response::Indeterminate
-                };
-                self.out.respond(id, response);
+                self.acknowledge(id, response);
             }
         }
         let high_watermark = self.volatile.high_watermark;
