@@ -276,8 +276,10 @@ impl StepContext<'_, Bracha> {
                 let slot = self.config.next_slot(self.me, self.durable);
                 self.on_vote(self.me, VoteKind::Initial, slot, log_command);
             }
-            Some(None) => {}
-            Some(Some(_)) => self.out.respond(id, Response::Done { value: None }),
+            Some(Some(_)) if !self.config.byzantine => {
+                self.out.respond(id, Response::Done { value: None });
+            }
+            Some(_) => {}
         }
     }
 
