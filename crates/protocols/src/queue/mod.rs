@@ -206,7 +206,11 @@ impl LocateWrites for WorkQueue {
 impl StepContext<'_, WorkQueue> {
     /// Enqueues a job and answers the client without waiting for the job to run.
     fn on_request(&mut self, id: RequestId, command: Command) {
-        if matches!(command, Command::Read { .. }) {
+        // The answer is sent before the job runs, so it cannot carry a result.
+        if matches!(
+            command,
+            Command::Read { .. } | Command::CompareAndSwap { .. }
+        ) {
             return self.out.respond(id, Response::Failed);
         }
         let durable = &mut *self.durable;
