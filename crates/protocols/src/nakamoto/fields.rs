@@ -62,7 +62,7 @@ impl ListFields for Nakamoto {
             Message::Payment(payment) => fields! {
                 "transaction": "blockchain.field.transaction" => payment.command(),
             },
-            Message::Chain(tip) => fields! {
+            Message::Chain(tip) | Message::BetterChain(tip) => fields! {
                 "height": "blockchain.field.height" => tip.height,
                 "miner": "blockchain.field.miner" => tip.miner,
                 "transaction": "blockchain.field.transaction" => tip.payment.map(Payment::command),

@@ -209,7 +209,7 @@ impl Inspect for Nakamoto {
                 "blockchain.message.vote",
                 height = target.height
             ),
-            Message::Chain(tip) => match tip.payment {
+            Message::Chain(tip) | Message::BetterChain(tip) => match tip.payment {
                 Some(payment) => message_report!(
                     Proposal,
                     CONFIRM_PHASE,

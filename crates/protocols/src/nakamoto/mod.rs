@@ -92,6 +92,8 @@ pub enum Message {
     Payment(Payment),
     /// The tip of a chain, which links to all its ancestors.
     Chain(Rc<Block>),
+    /// The reply to a chain that loses to that of the recipient. It is never answered in turn.
+    BetterChain(Rc<Block>),
     /// A vote for a target checkpoint. The source is the last justified checkpoint of the target's
     /// chain.
     Vote(Rc<Block>),
@@ -147,7 +149,7 @@ impl Protocol for Nakamoto {
         let is_final = self.finality && !self.inactivity_leak;
         // An attacker that mines in private does not announce its public chain. If only that chain
         // has the latest justified checkpoint, the attacker never adopts the honest one.
-        let may_diverge = self.finality && self.attack == Attack::DoubleSpend;
+        let may_diverge = self.finality && self.attack != Attack::None;
         let mut properties = vec![
             PropertyId::NoDoubleSpend.guaranteed(),
             PropertyId::PaymentFinality.guaranteed_if(is_final),
@@ -196,7 +198,8 @@ impl Protocol for Nakamoto {
             Input::Request { id, command } => cx.on_request(id, command),
             Input::Message { from, message } => match message {
                 Message::Payment(payment) => cx.on_payment(payment),
-                Message::Chain(tip) => cx.on_chain(tip),
+                Message::Chain(tip) => cx.on_chain(from, tip),
+                Message::BetterChain(tip) => cx.on_better_chain(tip),
                 Message::Vote(target) => {
                     cx.volatile.votes.insert(from, target);
                 }
@@ -311,7 +314,26 @@ impl StepContext<'_, Nakamoto> {
         self.out.broadcast(self.me, self.config.nodes, &message);
     }
 
-    fn on_chain(&mut self, tip: Rc<Block>) {
+    /// Handles an announcement. An honest node tells a sender that is on a losing branch.
+    fn on_chain(&mut self, from: NodeId, tip: Rc<Block>) {
+        let own = &self.durable.tip;
+        let is_losing = weight(&tip) < weight(own) && own.common_height(&tip) < tip.height;
+        if is_losing && self.config.attacker() != Some(self.me) {
+            self.out.send(from, Message::BetterChain(own.clone()));
+        }
+        self.receive_chain(tip);
+    }
+
+    /// Passes the chain on, since other nodes may be on the same losing branch.
+    fn on_better_chain(&mut self, tip: Rc<Block>) {
+        if weight(&tip) > weight(&self.durable.tip) {
+            let message = Message::Chain(tip.clone());
+            self.out.broadcast(self.me, self.config.nodes, &message);
+        }
+        self.receive_chain(tip);
+    }
+
+    fn receive_chain(&mut self, tip: Rc<Block>) {
         let slashable = self.durable.tip.slashable_validators(&tip);
         self.volatile.slashed = self.volatile.slashed.union(slashable);
         if self.try_adopt(tip) {
@@ -321,10 +343,8 @@ impl StepContext<'_, Nakamoto> {
 
     /// Applies the fork choice rule and returns whether `tip` became the new best chain.
     ///
-    /// The chain with the later justified checkpoint wins, and among equals the longer one.
     /// Switching branches reverts the payments of the abandoned blocks.
     fn try_adopt(&mut self, tip: Rc<Block>) -> bool {
-        let weight = |tip: &Block| (tip.finality.justified, tip.height);
         if weight(&tip) <= weight(&self.durable.tip) {
             return false;
         }
@@ -378,4 +398,9 @@ impl StepContext<'_, Nakamoto> {
         self.vote();
         true
     }
+}
+
+/// Ranks a chain. The one with the later justified checkpoint wins, and among equals the longer one.
+fn weight(tip: &Block) -> (Slot, Slot) {
+    (tip.finality.justified, tip.height)
 }

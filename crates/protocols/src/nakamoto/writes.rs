@@ -35,7 +35,9 @@ impl LocateWrites for Nakamoto {
         let id = write.request?;
         match message {
             Message::Payment(payment) if payment.id == id => Some(WriteForm::Request),
-            Message::Chain(tip) => tip.height_of(id).map(|_| WriteForm::Entry),
+            Message::Chain(tip) | Message::BetterChain(tip) => {
+                tip.height_of(id).map(|_| WriteForm::Entry)
+            }
             _ => None,
         }
     }
