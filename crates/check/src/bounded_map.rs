@@ -2,7 +2,7 @@
 //!
 //! It is a sorted vector because it is small and is cloned with every snapshot.
 
-/// The maximum number of entries. Older slots have long been compacted.
+/// The maximum number of entries.
 pub(crate) const MAX_ENTRIES: usize = 128;
 
 /// A map from `u32` keys that evicts its lowest key when it exceeds [`MAX_ENTRIES`] entries.
@@ -39,13 +39,12 @@ impl<T> BoundedMap<T> {
     }
 
     /// Inserts `value` unless the key is present, and evicts the lowest key if the map overflows.
-    pub(crate) fn insert(&mut self, key: u32, value: T) {
+    /// Returns the evicted entry.
+    pub(crate) fn insert(&mut self, key: u32, value: T) -> Option<(u32, T)> {
         if let Err(index) = self.find(key) {
             self.0.insert(index, (key, value));
         }
-        if self.0.len() > MAX_ENTRIES {
-            self.0.remove(0);
-        }
+        (self.0.len() > MAX_ENTRIES).then(|| self.0.remove(0))
     }
 
     pub(crate) fn remove(&mut self, key: u32) {

@@ -7,6 +7,7 @@
 //! global view of all durable state and records the first violation of each property. Violations are
 //! plain data, so monitoring a protocol needs none of its display code.
 
+mod archive;
 mod events;
 mod monitored_run;
 mod violation;
@@ -17,6 +18,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::{PropertyId, Protocol, ProtocolEvent, Slot, SlotContent};
 use quorate_sim::world::World;
 
+use self::archive::DecisionArchive;
 pub use self::events::{MonitorEvent, MonitorEvents};
 pub use self::monitored_run::MonitoredRun;
 pub use self::violation::{Decision, Violation, ViolationKind};
@@ -38,6 +40,8 @@ struct DecidedSlot {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Monitor {
     decided: BoundedMap<DecidedSlot>,
+    /// The slots that are too old for `decided`. They are checked only for agreement.
+    archive: DecisionArchive,
     /// The first violation of each property, in order of occurrence.
     violations: Vec<Violation>,
     /// The violations in the step being observed. Empty between steps.
@@ -198,6 +202,13 @@ impl Monitor {
         {
             self.decided.remove(slot);
         }
+        if self
+            .archive
+            .get(slot)
+            .is_some_and(|decision| decision.value == log_command)
+        {
+            self.archive.set(slot, None);
+        }
         if lost {
             self.found.push(ViolationKind::Reverted {
                 node,
@@ -241,6 +252,17 @@ impl Monitor {
         slot: Slot,
         value: LogCommand,
     ) {
+        let second = Decision { node, value };
+        if let Some(first) = self.archive.get(slot) {
+            if first.value != value {
+                self.found.push(ViolationKind::Disagreement {
+                    slot,
+                    first,
+                    second,
+                });
+            }
+            return;
+        }
         if let Some(decision) = self.decided.get(slot) {
             if decision.value == value {
                 return;
@@ -251,7 +273,7 @@ impl Monitor {
                     node: decision.decided_by,
                     value: decision.value,
                 },
-                second: Decision { node, value },
+                second,
             });
             if world
                 .protocol
@@ -265,7 +287,7 @@ impl Monitor {
             self.decided.remove_from(slot);
         }
         if self.decided.is_too_old(slot) {
-            return; // older than every tracked slot
+            return self.archive.set(slot, Some(second));
         }
         self.commits += 1;
         self.decided_writes += u64::from(value.command.is_write());
@@ -273,7 +295,7 @@ impl Monitor {
         let holders = nodes
             .filter(|&n| preserves(durable_content(world, n, slot), value))
             .collect();
-        self.decided.insert(
+        let evicted = self.decided.insert(
             slot,
             DecidedSlot {
                 value,
@@ -282,6 +304,10 @@ impl Monitor {
                 ever_held_by: holders,
             },
         );
+        if let Some((old_slot, old)) = evicted {
+            let (node, value) = (old.decided_by, old.value);
+            self.archive.set(old_slot, Some(Decision { node, value }));
+        }
         self.check_durability(world, slot);
     }
 
