@@ -30,6 +30,8 @@ pub struct Capabilities {
     pub has_service_times: bool,
     /// Whether the keys are spread over the cluster, so that each has a quorum of its own.
     pub is_sharded: bool,
+    /// Whether compaction leaves no snapshot from which a lagging node could catch up.
+    pub discards_old_slots: bool,
     /// Whether nodes interpret a program that the user wrote, so that a step can take milliseconds.
     pub runs_program: bool,
 }
@@ -47,6 +49,7 @@ impl Default for Capabilities {
             confirmation_depth: None,
             has_service_times: false,
             is_sharded: false,
+            discards_old_slots: false,
             runs_program: false,
         }
     }

@@ -178,6 +178,7 @@ impl Protocol for Bracha {
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             max_byzantine: self.f,
+            discards_old_slots: true,
             ..Capabilities::default()
         }
     }

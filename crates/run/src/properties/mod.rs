@@ -12,7 +12,7 @@ use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{PropertyInfo, UnsafeSetting};
-use quorate_protocol_api::{PropertyId, Protocol};
+use quorate_protocol_api::{PropertyId, Protocol, SlotContent};
 
 use crate::cursor::Cursor;
 use crate::prospect::{Obstacle, Prospect, prospect};
@@ -304,6 +304,16 @@ impl Run {
             other_node = node_b,
             other_value = value_b
         );
+        let mut first_slots = world
+            .nodes
+            .iter()
+            .map(|sim_node| self.protocol.slot_content(&sim_node.durable, 0));
+        if self.protocol.capabilities().discards_old_slots
+            && first_slots.any(|content| content == SlotContent::Compacted)
+        {
+            let reason = msg!("property.diverged_after_discard", reason = reason);
+            return (PropertyStatus::NotGuaranteed, reason, None);
+        }
         let all_up = world
             .nodes
             .iter()
