@@ -6,6 +6,7 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
@@ -115,6 +116,11 @@ impl Run {
     /// Returns the time of the next event or scheduled action, if any.
     pub fn next_event_at(&self) -> Option<Micros> {
         self.cursor.next_at(&self.branch().schedule)
+    }
+
+    /// Returns an error if a message storm has ended the run at the cursor.
+    pub fn check_message_storm(&self) -> Result<(), LocalizedMsg> {
+        self.cursor.world.check_message_storm()
     }
 
     /// Returns the step number of the oldest retained event.

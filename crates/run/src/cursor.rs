@@ -66,6 +66,13 @@ impl Cursor {
         }
     }
 
+    /// Moves the displayed time forward to `at`, unless a message storm has ended the run.
+    pub(crate) fn wait_until(&mut self, at: Micros) {
+        if !self.world.has_message_storm() {
+            self.at = self.at.max(at);
+        }
+    }
+
     /// Returns the time of the next simulator event or scheduled action, whichever is earlier.
     pub(crate) fn next_at(&self, schedule: &[TimedAction]) -> Option<Micros> {
         Stepper::resume(schedule, self.next_action_index).next_time(&self.world)

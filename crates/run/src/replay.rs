@@ -140,7 +140,7 @@ impl Replay {
             run.seek_to_step(target.step);
             // The target may lie just before the first event that is due at its time.
             if !run.has_event_due_by(target.at.saturating_sub(Micros(1))) {
-                run.cursor.at = run.cursor.at.max(target.at);
+                run.cursor.wait_until(target.at);
             }
         }
         let position = run.position();
@@ -179,7 +179,7 @@ impl Run {
         let is_due = |run: &Run| run.has_event_due_by(until);
         let is_done = self.execute_while(is_due, deadline, &mut max_events);
         if is_done {
-            self.cursor.at = self.cursor.at.max(until);
+            self.cursor.wait_until(until);
         }
         self.update_branch_end();
         is_done
@@ -239,7 +239,7 @@ impl Run {
         };
         let is_done = self.execute_while(is_before_end, deadline, events_left);
         if is_done {
-            self.cursor.at = self.cursor.at.max(end.at);
+            self.cursor.wait_until(end.at);
         }
         self.branches[index].end = self.cursor.clone();
         self.select_branch_end(current);

@@ -157,7 +157,7 @@ impl Run {
         {
             self.execute_next();
         }
-        self.cursor.at = self.cursor.at.max(at);
+        self.cursor.wait_until(at);
         self.update_branch_end();
     }
 
@@ -216,7 +216,7 @@ impl Run {
             // The branch has not been simulated that far yet.
             self.advance_to(at);
         }
-        self.cursor.at = self.cursor.at.max(at);
+        self.cursor.wait_until(at);
     }
 
     /// Seeks to just before scheduled action `index`, which must have been executed and still be
@@ -264,6 +264,7 @@ impl Run {
         // clone that has executed those events, so that a rejected action leaves the run unchanged.
         let mut scratch = self.cursor.clone();
         scratch.run_due_events(&mut self.monitor_events);
+        scratch.world.check_message_storm()?;
         scratch.world.validate_action(&action)?;
         scratch.world.check_changes_links(&action)?;
         let in_the_past = scratch.world.steps() < self.branch().trace.steps();

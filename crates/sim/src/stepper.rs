@@ -64,7 +64,7 @@ impl<'a> Stepper<'a> {
     pub fn next_action<P: Protocol>(&self, world: &World<P>) -> Option<&'a TimedAction> {
         let action = self.schedule.get(self.next_action_index)?;
         let is_first = world.next_event_time().is_none_or(|due| action.at < due);
-        is_first.then_some(action)
+        (is_first && !world.has_message_storm()).then_some(action)
     }
 
     /// Returns the time of the next step, or `None` if no event or action is left.

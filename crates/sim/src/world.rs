@@ -6,6 +6,8 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::rules::RuleOverride;
@@ -23,6 +25,11 @@ use crate::queue::{EventQueue, PendingEvent, QueuedEvent};
 use crate::rng::{KeyedRng, RngPurpose};
 use crate::scenario::{ClientSettings, Scenario};
 use crate::service::ServiceQueue;
+
+/// A run ends when more messages than this are in flight, plus an allowance for each pair of nodes.
+const MAX_IN_FLIGHT: usize = 50_000;
+/// Leaves room for every client's request to make all nodes write to each other several times.
+const MAX_IN_FLIGHT_PER_LINK: usize = 64;
 
 /// A node's protocol state together with its status, clock and timers.
 #[derive(Clone, Debug)]
@@ -235,9 +242,29 @@ impl<P: Protocol> World<P> {
         self.message_count
     }
 
+    pub fn in_flight_count(&self) -> usize {
+        self.in_flight.len() - self.free_indices.len()
+    }
+
+    /// Returns whether so many messages are in flight that the run has ended, before it could
+    /// exhaust the memory. No event or action follows.
+    pub fn has_message_storm(&self) -> bool {
+        self.in_flight_count() > MAX_IN_FLIGHT + MAX_IN_FLIGHT_PER_LINK * self.nodes.len().pow(2)
+    }
+
+    /// Returns an error if a message storm has ended the run.
+    pub fn check_message_storm(&self) -> Result<(), LocalizedMsg> {
+        if self.has_message_storm() {
+            let count = self.in_flight_count() as u32;
+            return Err(msg!("error.message_storm", time = self.now, count = count));
+        }
+        Ok(())
+    }
+
     /// Returns the time of the next pending event.
     pub fn next_event_time(&self) -> Option<Micros> {
-        self.queue.peek().map(|entry| entry.at)
+        let next = self.queue.peek().filter(|_| !self.has_message_storm());
+        next.map(|entry| entry.at)
     }
 
     /// Returns the messages in flight, except those that were lost when sent.
@@ -267,6 +294,9 @@ impl<P: Protocol> World<P> {
 
     /// Processes the next event. Returns `false` if there is none.
     pub fn step(&mut self, observer: &mut impl Observer<P>) -> bool {
+        if self.has_message_storm() {
+            return false;
+        }
         let Some(entry) = self.queue.pop() else {
             return false;
         };

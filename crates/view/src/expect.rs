@@ -20,6 +20,9 @@ use crate::status::diagnosed_status;
 pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<LocalizedMsg> {
     run.advance_to(expect.until);
     run.seek_to_time(expect.until);
+    if let Err(storm) = run.check_message_storm() {
+        return vec![storm];
+    }
     let assertions = expect.assertions.iter();
     let mut failures: Vec<LocalizedMsg> = assertions
         .flat_map(|assertions| check_assertions_at(run, assertions, expect.until))

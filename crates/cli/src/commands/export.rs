@@ -75,5 +75,8 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         Some(path) if path.as_os_str() != "-" => output::write_file(path, &text)?,
         _ => out.write_all(text.as_bytes())?,
     }
+    out.flush()?;
+    run.check_message_storm()
+        .map_err(|message| args.scenario.error(&message, lang))?;
     Ok(Status::Success)
 }

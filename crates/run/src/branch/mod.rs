@@ -33,6 +33,9 @@ const INITIAL_SNAPSHOT_INTERVAL: u64 = 512;
 /// can each take milliseconds to replay.
 const PROGRAM_SNAPSHOT_INTERVAL: u64 = 32;
 const MAX_SNAPSHOTS: usize = 256;
+/// A snapshot copies the messages in flight. Snapshots are spaced so that they copy at most this many
+/// for each event, which bounds their total size.
+const MAX_COPIES_PER_EVENT: u64 = 6;
 
 /// One linear execution within a run.
 #[derive(Debug)]
@@ -129,7 +132,8 @@ impl Branch {
     /// Takes a snapshot if one is due, and returns whether it did.
     pub(crate) fn snapshot_if_due(&mut self, cursor: &Cursor) -> bool {
         let last = self.snapshots.last().map_or(0, |last| last.world.steps());
-        if cursor.world.steps() < last + self.snapshot_interval {
+        let min_interval = cursor.world.in_flight_count() as u64 / MAX_COPIES_PER_EVENT;
+        if cursor.world.steps() < last + self.snapshot_interval.max(min_interval) {
             return false;
         }
         self.snapshots.push(cursor.clone());

@@ -12,7 +12,7 @@ use crate::Fate;
 /// Whether the cluster is available, which repairs would help, and which failures it tolerates.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
 pub struct Diagnosis {
-    /// The protocol accepts no writes, so there is nothing to diagnose.
+    /// The protocol accepts no writes or the run has ended, so there is nothing to diagnose.
     pub not_applicable: bool,
     /// The cluster answers no requests.
     pub blocked: bool,

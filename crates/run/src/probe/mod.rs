@@ -155,7 +155,7 @@ impl Probe {
     }
 
     fn diagnose(&mut self) -> Result<Diagnosis, OutOfBudget> {
-        if !self.world.protocol.capabilities().accepts_writes {
+        if !self.world.protocol.capabilities().accepts_writes || self.world.has_message_storm() {
             return Ok(Diagnosis {
                 not_applicable: true,
                 ..Diagnosis::default()

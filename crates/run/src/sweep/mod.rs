@@ -102,6 +102,7 @@ impl Sweep {
         run.advance_to(self.from);
         let before = run.messages_sent();
         run.advance_to(self.until);
+        run.check_message_storm()?;
         let history = run.client_operations();
         let latencies = history
             .iter()

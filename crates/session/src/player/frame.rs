@@ -30,7 +30,7 @@ impl Player {
         has_changed
     }
 
-    /// Advances the run that is playing. Returns `true` if its caption has changed.
+    /// Advances the run that is playing. Returns `true` if its caption has changed or it has ended.
     fn play_frame(&mut self, frame_ms: f64) -> bool {
         let next_caption = self.active_run.next_caption_at();
         let mut has_changed = false;
@@ -42,6 +42,12 @@ impl Player {
         }
         let active = &mut self.active_run;
         active.pause_at_requested_stop();
+        if let Err(storm) = active.run.check_message_storm() {
+            active.playing = false;
+            active.rebuild_panels(None);
+            self.toasts.add_persistent(storm);
+            has_changed = true;
+        }
         active.comparison.sync(&active.run, self.clock);
         has_changed || active.next_caption_at() != next_caption
     }

@@ -22,8 +22,9 @@ impl Player {
         if self.active_run.resume_replay(self.clock) == Some(ReplayOutcome::NotReached) {
             self.active_run.playing = false;
             let time = self.active_run.now();
+            let storm = self.active_run.run.check_message_storm().err();
             self.toasts
-                .add_persistent(msg!("replay.not_reached", time = time));
+                .add_persistent(storm.unwrap_or_else(|| msg!("replay.not_reached", time = time)));
         }
         if !self.active_run.is_replaying() {
             self.active_run.pause_at_requested_stop();

@@ -71,6 +71,9 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     } else {
         report.write_text(out)?;
     }
+    out.flush()?;
+    run.check_message_storm()
+        .map_err(|message| args.scenario.error(&message, lang))?;
     Ok(Status::from_passed(passed))
 }
 
