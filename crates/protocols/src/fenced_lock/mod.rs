@@ -201,13 +201,17 @@ impl StepContext<'_, FencedLock> {
     /// Queues a request for the lock.
     ///
     /// A request from the current holder means that it missed the grant or has restarted. It
-    /// receives a new token, because a write with the old one may still be in flight.
+    /// receives a new token, because a write with the old one may still be in flight. Its lease is
+    /// not extended while others wait, or a worker that can only send would keep the lock forever.
     fn on_acquire(&mut self, from: NodeId) {
         let waiting = &mut self.volatile.waiting;
         if self.durable.holder == Some(from) {
+            if !waiting.is_empty() {
+                return self.issue_token(from);
+            }
             self.durable.holder = None;
-            waiting.insert(0, from);
-        } else if !waiting.contains(&from) {
+        }
+        if !waiting.contains(&from) {
             waiting.push(from);
         }
         self.grant_next();
@@ -224,14 +228,18 @@ impl StepContext<'_, FencedLock> {
     fn grant_next(&mut self) {
         if self.durable.holder.is_none() && !self.volatile.waiting.is_empty() {
             let next = self.volatile.waiting.remove(0);
-            self.durable.last_token += 1;
-            self.durable.holder = Some(next);
-            self.out.persist();
-            self.out
-                .send(next, Message::Granted(self.durable.last_token));
+            self.issue_token(next);
             let lease = TimerDuration::Exactly(self.config.lease);
             self.out.set_timer(Timer::Lease, lease);
         }
+    }
+
+    fn issue_token(&mut self, holder: NodeId) {
+        self.durable.last_token += 1;
+        self.durable.holder = Some(holder);
+        self.out.persist();
+        self.out
+            .send(holder, Message::Granted(self.durable.last_token));
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
