@@ -14,11 +14,11 @@ mod fields;
 mod inspect;
 mod writes;
 
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot,
-    SlotContent, State, TimerDuration,
+    Capabilities, Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent,
+    Slot, SlotContent, State, TimerDuration,
 };
 
 use crate::StepContext;
@@ -95,6 +95,8 @@ pub enum Timer {
 
 const PREPARE_TIME: TimerDuration = TimerDuration::Exactly(Micros::from_millis(300));
 const RETRY_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(400));
+/// A generous bound on the time for which a healthy worker holds the lock.
+const MAX_TURN_TIME: Micros = Micros::from_millis(1_000);
 
 impl FencedLock {
     pub(crate) fn service(&self) -> NodeId {
@@ -121,6 +123,15 @@ impl Protocol for FencedLock {
             PropertyId::NoStaleTokenWrite.guaranteed(),
             PropertyId::SomeValueCommitted.guaranteed(),
         ]
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        // Retries can leave a request of every client at every worker, and each takes one turn.
+        let turns = u64::from(self.workers) * u64::from(MAX_CLIENTS);
+        Capabilities {
+            max_response_time: Micros(turns * MAX_TURN_TIME.0),
+            ..Capabilities::default()
+        }
     }
 
     fn initial_durable(&self) -> Durable {
