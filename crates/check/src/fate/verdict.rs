@@ -101,6 +101,22 @@ impl FateTracker {
             return Copies::Committed(NodeSet::EMPTY);
         }
 
+        // If a Byzantine node was the first to decide the slot, the others may have received it in a
+        // snapshot, and so report no decision. An acknowledgment shows what that snapshot contains.
+        let byzantine = world.byzantine_nodes();
+        if write.is_acknowledged() && self.are_decisions_final && !byzantine.is_empty() {
+            let has_compacted = |node: &NodeId| {
+                usable().any(|placement| {
+                    durable_content(world, *node, placement.slot) == SlotContent::Compacted
+                })
+            };
+            let holders: NodeSet = all_nodes(world).filter(has_compacted).collect();
+            let holders = holders.difference(byzantine);
+            if !holders.is_empty() {
+                return Copies::Committed(holders);
+            }
+        }
+
         let is_viable =
             usable().any(|placement| is_recoverable(placement.slot, holders_of(placement)));
         let holders = usable().map(holders_of).reduce(NodeSet::union);
