@@ -15,7 +15,7 @@
 //! unavailable.
 
 mod candidates;
-mod connectivity;
+pub(crate) mod connectivity;
 mod diagnosis;
 mod first_stage;
 mod outlook;

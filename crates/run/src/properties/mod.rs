@@ -15,6 +15,7 @@ use quorate_protocol_api::view_model::{PropertyInfo, UnsafeSetting};
 use quorate_protocol_api::{PropertyId, Protocol, SlotContent};
 
 use crate::cursor::Cursor;
+use crate::probe::connectivity::Connectivity;
 use crate::prospect::{Obstacle, Prospect, prospect};
 use crate::tree::Run;
 use crate::{PropertyStatus, RunPosition};
@@ -353,6 +354,15 @@ impl Run {
         timeout.max(Micros(client_timeout.0 * attempts))
     }
 
+    /// Returns whether there are elections, and a running node that reaches others without hearing
+    /// any of them.
+    fn can_disrupt_elections(&self) -> bool {
+        let links = Connectivity::of(&self.cursor.world);
+        let can_only_send =
+            |node| links.neighborhood(node).len() == 1 && links.receivers(node).len() > 1;
+        self.protocol.info().has_leader && links.running.iter().any(can_only_send)
+    }
+
     fn response_status(&self) -> Evaluation {
         let world = &self.cursor.world;
         let waiting = world
@@ -399,6 +409,11 @@ impl Run {
         let due = |invoked_at: Micros| invoked_at.max(stable_since).saturating_add(timeout);
         let overdue = unanswered.find(|operation| due(operation.invoked_at) <= self.cursor.at);
         match overdue {
+            Some(_) if self.can_disrupt_elections() => (
+                PropertyStatus::NotGuaranteed,
+                msg!("property.disrupted", count = pending),
+                None,
+            ),
             Some(operation) => {
                 let reason = msg!(
                     "property.overdue",
