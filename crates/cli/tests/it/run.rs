@@ -3,7 +3,7 @@
 use predicates::str::contains;
 use serde_json::json;
 
-use crate::support::{AssertExt, parse_json, quorate, read, scenario};
+use crate::support::{AssertExt, parse_json, quorate, read, repo_path, scenario};
 
 #[test]
 fn violation_is_reported_and_exits_with_1() {
@@ -176,4 +176,31 @@ fn placement_and_load_are_reported_only_where_they_apply() {
     }
     assert_eq!(report("register-stale-read").get("load"), None);
     assert_eq!(report("raft-basic").get("placement"), None);
+}
+
+fn run_fixture(name: &str) -> assert_cmd::assert::Assert {
+    let path = repo_path(&format!("crates/run/tests/fixtures/{name}.json"));
+    quorate(&["run", "--json"]).arg(path).assert()
+}
+
+#[test]
+fn message_storm_is_an_error_after_the_report_of_the_run_so_far() {
+    let run = run_fixture("message-storm").code(2);
+    let report = run.stderr(contains("Message storm")).json();
+    let end = report["at_us"].as_u64().unwrap();
+    assert!((10_000_000..20_000_000).contains(&end), "{end}");
+}
+
+#[test]
+fn busy_lock_is_not_blocked() {
+    let report = run_fixture("scenarios/lock-false-blocked-under-load").json();
+    assert_eq!(report["advice"]["blocked"], false);
+}
+
+#[test]
+fn write_that_arrives_in_a_snapshot_is_committed() {
+    let report = run_fixture("scenarios/pbft-false-lost").json();
+    let mut history = report["history"].as_array().unwrap().iter();
+    let write = history.find(|operation| operation["command"]["write"]["value"] == 36);
+    assert_eq!(write.unwrap()["fate"], "committed");
 }

@@ -351,6 +351,24 @@ mod tests {
     }
 
     #[test]
+    fn empty_log_learns_decisions_beyond_its_first_window() {
+        let mut ahead = decided(60);
+        let last = 60 + ahead.limits.window - 1;
+        ahead.insert(last, write(61, 7));
+        ahead.decide(last);
+        let entries: Vec<_> = ahead.entries_from(0).collect();
+
+        let mut log = SlotLog::default();
+        log.learn(
+            NodeId(0),
+            None,
+            &entries,
+            &mut Outbox::<crate::vote::coordinator::CoordinatorVote>::default(),
+        );
+        assert!(log.is_decided(last));
+    }
+
+    #[test]
     fn lagging_log_catches_up_from_snapshot_and_entries() {
         let log = decided(200);
         assert_eq!(

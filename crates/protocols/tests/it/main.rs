@@ -2,6 +2,7 @@
 
 #![cfg(not(target_arch = "wasm32"))]
 
+mod blockchain;
 mod byzantine;
 mod fault_injection;
 mod known_bugs;

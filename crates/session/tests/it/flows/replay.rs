@@ -165,3 +165,21 @@ fn compared_run_catches_up_over_several_frames() {
         second_time(session) == now
     });
 }
+
+#[test]
+fn message_storm_stops_replay_and_playback_and_keeps_the_run() {
+    let scenario = quorate_test_support::fixture_scenario("../message-storm");
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
+    go_to_time(&mut user, END);
+    finish_replay(&mut user);
+    let (end, hash) = (user.now(), user.hash());
+    assert!(end < END);
+    assert_eq!(user.toast_key(), Some(key!("error.message_storm")));
+
+    go_to_time(&mut user, end.saturating_sub(Micros::from_millis(1)));
+    assert_ne!(user.hash(), hash);
+    user.dispatch(Intent::Play(true));
+    user.wait_for("playback to stop", |session| !session.active_run().playing);
+    assert_eq!((user.now(), user.hash()), (end, hash));
+}
