@@ -59,13 +59,19 @@ fn claims(protocol: &AnyProtocol, property: PropertyId) -> bool {
     protocol.properties().contains(&property.guaranteed())
 }
 
+/// Of a register's unsafe settings, only a missing write-back leaves the order of writes intact.
+fn can_misorder_writes(register: &AnyProtocol) -> bool {
+    let mut settings = register.info().unsafe_settings.into_iter();
+    settings.any(|setting| setting.params != ["write_back"])
+}
+
 fn final_value(protocol: &AnyProtocol) -> FinalValue {
     use AnyProtocol::{
         Bracha, Nakamoto, Pbft, PrimaryBackup, Raft, Register, SinglePaxos, WorkQueue,
     };
 
     match protocol {
-        Register(_) if !protocol.info().unsafe_settings.is_empty() => FinalValue::NotPromised,
+        Register(_) if can_misorder_writes(protocol) => FinalValue::NotPromised,
         Register(register) if !register.anti_entropy => FinalValue::OnSomeReplica,
         PrimaryBackup(_) | Nakamoto(_) if !claims(protocol, PropertyId::DecisionDurability) => {
             FinalValue::NotPromised
