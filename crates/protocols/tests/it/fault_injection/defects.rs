@@ -80,9 +80,9 @@ fn defects() -> Vec<Defect> {
         weak_register("sloppy quorums", Register { nodes: 5, replicas: 3, sloppy: true, ..atomic }, &[0]),
 
         paxos(Decrees::Single, majority, "forget_promise", ALL, 2_100, &[3, 40, 286]),
-        paxos(Decrees::Multi, majority, "forget_promise", ALL, 700, &[0, 12, 34]),
+        paxos(Decrees::Multi, majority, "forget_promise", ALL, 700, &[0, 11, 80]),
         paxos(Decrees::Single, majority, "ignore_accepted_values", ALL, 1_500, &[40, 684]),
-        paxos(Decrees::Multi, majority, "ignore_accepted_values", ALL, 500, &[0, 11]),
+        paxos(Decrees::Multi, majority, "ignore_accepted_values", ALL, 500, &[8]),
         paxos(Decrees::Single, majority, "disjoint_quorums", ALL, 150, &[0, 17, 55]),
         paxos(Decrees::Multi, majority, "disjoint_quorums", ALL, 50, &[0, 1]),
         paxos(Decrees::Single, sizes, "disjoint_quorums", LOST_AND_REPLACED, 900, &[0, 862]),
@@ -109,12 +109,12 @@ fn defects() -> Vec<Defect> {
         // model checker.
         variants("kafka_isr", "unclean_election", &[0]),
         variants("kafka_isr", "truncate_to_high_watermark", &[8]),
-        variants("primary_backup", "vote_twice", &[6, 34]),
+        variants("primary_backup", "vote_twice", &[6, 42]),
         variants("primary_backup", "vote_for_anyone", &[0]),
         variants("zab", "skip_sync", &[34, 40]),
         variants("zab", "ignore_zxid", &[0, 4]),
         variants("blockchain", "skip_validation", &[0]),
-        variants("blockchain", "half_stake_quorum", &[0, 18]),
+        variants("blockchain", "half_stake_quorum", &[0, 6]),
         variants("lock", "no_fencing", &[0]),
         variants("queue", "no_deduplication", &[0]),
     ]
