@@ -44,7 +44,7 @@ use quorate_protocol_api::{
 
 use super::{Config, Mode, RETRANSMIT_PERCENT, rules};
 use crate::StepContext;
-use vote_log::{DecisionSet, MAX_SLOTS, VoteLog};
+use vote_log::{DecisionSet, VoteLog};
 
 /// The delay of the first anti-entropy round after a restart, as a percentage of the base timeout.
 const RESTART_SYNC_PERCENT: u64 = 10;
@@ -168,12 +168,17 @@ pub enum Timer {
 }
 
 impl Volatile {
-    /// Returns the tally of a value in a slot. Starting one drops those that are far older.
-    fn tally_mut(&mut self, slot: Slot, log_command: LogCommand) -> &mut SlotTally {
+    /// Returns the tally of a value in a slot. Starting one drops those that are `max_slots` older.
+    fn tally_mut(
+        &mut self,
+        slot: Slot,
+        log_command: LogCommand,
+        max_slots: Slot,
+    ) -> &mut SlotTally {
         let tallies = &mut self.tallies;
         let is_match = |tally: &SlotTally| (tally.slot, tally.log_command) == (slot, log_command);
         let index = tallies.iter().position(is_match).unwrap_or_else(|| {
-            tallies.retain(|tally| tally.slot + MAX_SLOTS > slot);
+            tallies.retain(|tally| tally.slot + max_slots > slot);
             tallies.push(SlotTally {
                 slot,
                 log_command,
@@ -254,7 +259,7 @@ impl Protocol for BallotlessVote {
     }
 
     fn initial_durable(&self) -> Durable {
-        VoteLog::default()
+        VoteLog::new(self.0.limits)
     }
 
     fn start(

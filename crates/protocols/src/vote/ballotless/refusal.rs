@@ -75,7 +75,7 @@ impl StepContext<'_, BallotlessVote> {
             }
         } else if self.config.broadcasts_votes() && !self.durable.is_decided(slot) {
             self.volatile
-                .tally_mut(slot, log_command)
+                .tally_mut(slot, log_command, self.durable.max_slots())
                 .refused_by
                 .insert(from);
             self.report_votes(slot, log_command, quorum_size, Outcome::Open);

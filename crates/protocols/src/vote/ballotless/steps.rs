@@ -207,7 +207,9 @@ impl StepContext<'_, BallotlessVote> {
         if self.durable.is_decided(slot) {
             return;
         }
-        let tally = self.volatile.tally_mut(slot, log_command);
+        let tally = self
+            .volatile
+            .tally_mut(slot, log_command, self.durable.max_slots());
         tally.voters.insert(voter);
         let (config, votes) = (&self.config.0, tally.voters);
         let quorum_size = config.quorum_size();

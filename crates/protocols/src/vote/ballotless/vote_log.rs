@@ -14,12 +14,7 @@ use quorate_protocol_api::{Slot, SlotContent};
 
 use super::merged_state::{MergedState, raise};
 use super::open_votes::{ClosedSlots, OpenVotes};
-
-/// The number of slots that stay uncompacted, so that lagging nodes can catch up.
-const RETAINED_SLOTS: Slot = 64;
-
-/// The number of slots that stay uncompacted while nothing is decided.
-pub(super) const MAX_SLOTS: Slot = 3 * RETAINED_SLOTS;
+use crate::common::LogLimits;
 
 /// A node's vote for a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -54,9 +49,22 @@ pub struct VoteLog {
     reserved_end: Slot,
     /// The node has been told to vote no.
     pub(super) is_refusing: bool,
+    limits: LogLimits,
 }
 
 impl VoteLog {
+    pub(super) fn new(limits: LogLimits) -> VoteLog {
+        VoteLog {
+            limits,
+            ..VoteLog::default()
+        }
+    }
+
+    /// Returns the number of slots that stay uncompacted while nothing is decided.
+    pub(super) fn max_slots(&self) -> Slot {
+        3 * self.limits.retained
+    }
+
     /// Returns the first uncompacted slot.
     pub(crate) fn first_slot(&self) -> Slot {
         self.first_slot
@@ -119,11 +127,11 @@ impl VoteLog {
         entry.decided = true;
         self.current.apply(slot, entry.log_command);
         self.open_votes.remove_overwritten(&self.current);
-        self.compact_below(self.end().saturating_sub(RETAINED_SLOTS));
+        self.compact_below(self.end().saturating_sub(self.limits.retained));
     }
 
     fn make_room_for(&mut self, slot: Slot) {
-        self.compact_below((slot + 1).saturating_sub(MAX_SLOTS));
+        self.compact_below((slot + 1).saturating_sub(self.max_slots()));
     }
 
     fn compact_below(&mut self, slot: Slot) {
@@ -275,7 +283,7 @@ mod tests {
         let decided =
             |count| vote_log_with((0..count).map(|slot| (slot, write(0, slot + 1, slot * 10))));
         let vote_log = decided(200);
-        assert_eq!(vote_log.first_slot(), 200 - RETAINED_SLOTS);
+        assert_eq!(vote_log.first_slot(), 200 - vote_log.limits.retained);
         assert_eq!(vote_log.slot_content(0), SlotContent::Compacted);
         assert!(vote_log.is_decided(0) && vote_log.is_decided(199) && !vote_log.is_decided(200));
         let mut lagging = decided(10);
@@ -297,7 +305,7 @@ mod tests {
         let mut vote_log = vote_log_with([(0, write(0, 1, 10))]);
         for slot in (1..1_000).chain([100_000]) {
             vote_log.insert(slot, write(0, slot + 1, 20));
-            assert!(vote_log.entries.len() <= MAX_SLOTS as usize);
+            assert!(vote_log.entries.len() <= vote_log.max_slots() as usize);
         }
         assert_eq!(vote_log.compacted.deduplicated_value(Key(0)), Some(10));
     }
@@ -305,7 +313,7 @@ mod tests {
     #[test]
     fn late_decision_for_compacted_slot_takes_effect() {
         let first = (0, write(1, 1, 90));
-        let rest = || (1..=RETAINED_SLOTS).map(|slot| (slot, LogCommand::NOOP));
+        let rest = || (1..=LogLimits::default().retained).map(|slot| (slot, LogCommand::NOOP));
         let (mut lagging, up_to_date) = (vote_log_with(rest()), vote_log_with([first]));
         assert_eq!(lagging.state().deduplicated_value(Key(0)), None);
         assert!(lagging.merge_compacted(&up_to_date.decisions()));
