@@ -144,17 +144,17 @@ pub fn wasm_split(sh: &Shell) -> Result<PathBuf> {
 /// - `wasm-opt`, because Debian's Binaryen is too old for the compiler's output.
 /// - `terser`, because Trunk's minifier cannot parse wasm-bindgen's script.
 pub fn npm_tools(sh: &Shell) -> Result<PathBuf> {
-    const LOCK_FILE: &str = "xtask/npm/package-lock.json";
+    let _dir = sh.push_dir(paths::root().join("xtask/npm"));
     system::install(sh, &[system::NODE])?;
-    let hash = Sha256::digest(sh.read_file(LOCK_FILE)?);
+    let hash = Sha256::digest(sh.read_file("package-lock.json")?);
     let root = paths::tool("npm", &format!("{hash:.16x}"))?;
     if !root.is_dir() {
         step("Install wasm-opt and terser", || {
             // npm does not lock its prefix, so install elsewhere and then move the result into place.
             let staging = tempfile::tempdir_in(sh.create_dir(paths::tool_cache()?)?)?;
             let prefix = sh.create_dir(staging.path().join("npm"))?;
-            sh.copy_file("xtask/npm/package.json", &prefix)?;
-            sh.copy_file(LOCK_FILE, &prefix)?;
+            sh.copy_file("package.json", &prefix)?;
+            sh.copy_file("package-lock.json", &prefix)?;
             npm_ci(sh, &prefix)?;
             match fs::rename(&prefix, &root) {
                 // Another process has finished first.
