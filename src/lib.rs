@@ -19,6 +19,7 @@
 //! - `status-line`: the status line. `data-kind` is `idle`, `working`, `committed`, `blocked`,
 //!   `timed_out`, `violated`, `lost`, or `quiz` while a quiz question is open. Contains `status-headline` and
 //!   `status-body`, `second-headline` and `second-body` if there are two lines, and `status-detail`.
+//! - `requests`: the row of requests in the status line. Contains each `request`, and `requests-folded`.
 //! - `sequence-row`: a row of the sequence diagram. `data-kind` is `message`, `reply`, `decision`,
 //!   `shortfall`, `network` or `note`, `data-fold` is `closed` or `open` if it stands for a story, and
 //!   `data-lost` counts its lost messages.

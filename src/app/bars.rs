@@ -86,7 +86,6 @@ impl App {
                 Selection::Node(node) => Some(node),
                 _ => None,
             },
-            choice: active.shown_attempt,
         };
         Callback::from(move |on_done: Callback<bool>| {
             if let Some(text) = flowchart(&cluster, focus, lang) {

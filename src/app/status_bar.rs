@@ -55,7 +55,8 @@ impl App {
             .map(|second| hidden.conceal(&second.active_run.panels.status, active.now()));
         html! {
             <>
-                <StatusLineView status={active.status()} {audience_prompt} toast={session.toasts().latest().cloned()} />
+                <StatusLineView status={active.status()} {audience_prompt} toast={session.toasts().latest().cloned()}
+                    chosen_request={active.panels.chosen_request} is_interactive={self.parent.is_none()} />
                 if let Some(status) = second { <StatusLineView {status} {audience_prompt} /> }
             </>
         }

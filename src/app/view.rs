@@ -173,7 +173,7 @@ impl App {
         html! {
             <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout}
                 selection={active.selection} partitioning={active.pointer.is_partitioning()} {requests} has_action_bar={self.parent.is_some()}
-                shown_attempt={active.shown_attempt} selected_key={active.selected_key} has_tool={active.pointer.armed().is_some()}
+                selected_key={active.selected_key} has_tool={active.pointer.armed().is_some()}
                 played_node={chrome.played_node} incoming_message={chrome.incoming_message}
                 slide={session.node_motion()} paused={!active.playing} reduced_motion={session.reduced_motion()} is_under_load={active.is_under_load()}
                 overlay={self.slot(Slot::StageOverlay, Html::default())} />

@@ -8,6 +8,7 @@ mod logo;
 mod menu;
 mod replay_progress;
 mod replica_bar;
+mod request_row;
 pub mod skeleton;
 pub mod status_line;
 mod tab_list;

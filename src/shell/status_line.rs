@@ -2,12 +2,14 @@
 
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::key;
+use quorate_core::op::RequestId;
 use quorate_session::Intent;
 use quorate_session::toast::{Toast, ToastKind};
 use quorate_view::spotlight::Severity;
 use quorate_view::status::{LineText, Status, StatusLine};
 use yew::prelude::*;
 
+use super::request_row::RequestRowView;
 use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::non_breaking;
@@ -21,6 +23,12 @@ pub struct StatusLineProps {
     /// A toast. It replaces the advice, so that it covers nothing else.
     #[prop_or_default]
     pub toast: Option<Toast>,
+    /// The request that is shown at the user's choice.
+    #[prop_or_default]
+    pub chosen_request: Option<RequestId>,
+    /// The status is that of the active run, so that its requests can be chosen.
+    #[prop_or_default]
+    pub is_interactive: bool,
 }
 
 #[component]
@@ -52,6 +60,7 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
         <div class={classes!("status-line", severity_class(props.status.severity()))} data-testid="status-line" data-kind={kind}>
             <div class={classes!("status-text", (text.lines.len() > 1).then_some("two-lines"))}>
                 { for lines.map(|(line, test_ids)| line_view(line, test_ids, lang)) }
+                <RequestRowView row={props.status.requests.clone()} chosen={props.chosen_request} is_interactive={props.is_interactive} />
                 <div class="status-detail">
                     <p hidden={props.toast.is_some()} data-testid="status-detail">
                         if let Some(remarks) = &text.remarks {

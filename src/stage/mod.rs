@@ -7,7 +7,6 @@
 
 mod action_bar;
 mod aria_labels;
-mod attempt_chip;
 mod client_buttons;
 pub(crate) mod compare;
 mod endpoint_button;

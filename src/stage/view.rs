@@ -15,13 +15,11 @@ use quorate_run::MessageId;
 use quorate_session::Selection;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::ClusterView;
-use quorate_view::flow::AttemptChoice;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 use super::action_bar::ActionBar;
 use super::aria_labels::{client_aria_label, drawn_node_aria_label};
-use super::attempt_chip::AttemptChip;
 use super::client_buttons::{ClientButtons, ClientRequests, button_height_px};
 use super::endpoint_button::{EndpointButton, endpoint_key};
 use super::gesture::Drag;
@@ -41,9 +39,6 @@ pub struct StageViewProps {
     pub cluster: Rc<ClusterView>,
     pub selection: Selection,
     pub layout: LayoutName,
-    /// The attempt that the user has chosen to see in the flowchart.
-    #[prop_or_default]
-    pub shown_attempt: Option<AttemptChoice>,
     /// The key whose replicas are outlined.
     #[prop_or_default]
     pub selected_key: Option<Key>,
@@ -97,7 +92,6 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let focus = Focus {
         selected: selected_node,
         played: props.played_node,
-        attempt: props.shown_attempt,
         key: props.selected_key,
     };
     let stage_layout = use_layout(props, size, focus);
@@ -156,12 +150,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
         let groups = backdrop
             .iter()
             .filter(move |group| group.kind.is_ground() == is_ground);
-        groups.map(|group| match group.owner {
-            GroupOwner::Attempt(attempt) => {
-                html! { <AttemptChip {attempt} group={group.clone()} /> }
-            }
-            _ => html! { <ShapeGroups groups={Rc::new(vec![group.clone()])} /> },
-        })
+        groups.map(|group| html! { <ShapeGroups groups={Rc::new(vec![group.clone()])} /> })
     };
     // The shape groups of a node or client are contiguous, and the first is its body.
     let body = |groups: &[ShapeGroup]| {
@@ -259,10 +248,14 @@ fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>, focus: Focus) ->
             (
                 cluster.chart_collector(side, focus.into()),
                 cluster.chart_hub(side, focus.into()),
-                cluster.chart_past_phase(side, focus.into()),
+                cluster.chart_past_phase(side),
             )
         });
-        (flow.counting, collectors.collect::<Vec<_>>())
+        (
+            flow.counting,
+            flow.grid_width,
+            collectors.collect::<Vec<_>>(),
+        )
     });
     let layout = use_memo(
         (

@@ -107,8 +107,12 @@ async fn play_partition_demo(tallies: &[&str]) {
         let label = format!("node-{node}[aria-label*='x = 2']");
         find(&label).await;
     }
-    find_text("second-headline", "Will never commit").await;
+    find_text("requests", "x = 2 committed · on all 7").await;
+    expect_none("second-headline").await;
+    click("request[class='is-failure']").await;
+    find_text("status-headline", "Will never commit").await;
     write('B', 4, "ok").await;
+    find_text("status-body", "x = 4").await;
 }
 
 #[wasm_bindgen_test]

@@ -65,7 +65,7 @@ async fn write_blocks_without_a_majority_and_commits_once_it_is_back(layout: Lay
         expect_node(node, "down").await;
     }
     click("write-A").await;
-    find_text("status-headline", "Not committed").await;
+    find_text("status-headline", "Outcome unknown").await;
     expect_verdict("timed_out").await;
     find_text("status-body", "x = 8 got only 2 of 5 votes: no majority").await;
 

@@ -233,6 +233,7 @@ macro_rules! protocol_info {
             goal: quorate_core::key!("flow.result.at_rest"),
             refusal_reason: None,
             has_write_once_keys: false,
+            orders_writes: true,
         }
     };
 }

@@ -16,8 +16,6 @@ use crate::any::AnyProtocol;
 #[derive(Clone, Debug, Default)]
 pub struct FaultHistory {
     pub last_change: Option<Change>,
-    /// The step of the last change that was no repair.
-    pub last_fault_step: Option<u64>,
     pub(crate) last_partition: Option<Partition>,
     stopped_nodes: usize,
     refusing_nodes: u8,
@@ -68,7 +66,6 @@ impl FaultHistory {
             || refusing_nodes > self.refusing_nodes
             || cut_links > self.cut_links
         {
-            self.last_fault_step = Some(step);
             ChangeKind::Fault
         } else if stopped_nodes < self.stopped_nodes || refusing_nodes < self.refusing_nodes {
             ChangeKind::Revival

@@ -75,8 +75,7 @@ fn marks(group: &ShapeGroup) -> Vec<Mark> {
         | GroupKind::Collector
         | GroupKind::EmptyCount
         | GroupKind::Tally
-        | GroupKind::Quorum
-        | GroupKind::Chip => {
+        | GroupKind::Quorum => {
             let name = match group.owner {
                 GroupOwner::Endpoint(endpoint) => {
                     format!("the {:?} of {}", group.kind, endpoint.short_label())

@@ -1,7 +1,7 @@
 //! Builds the view of the cluster at the cursor: nodes, clients, faults and messages in flight.
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Key, Response};
+use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{MessageKind, MessageViewModel, NodeViewModel};
 use quorate_protocol_api::{MessageBody, Protocol};
@@ -41,6 +41,15 @@ pub fn cluster_view(run: &Run) -> ClusterView {
 
 /// Returns the cluster at the cursor, with prospects that take a probe's result into account.
 pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> ClusterView {
+    cluster_view_showing(run, diagnosis, None)
+}
+
+/// Like [`diagnosed_cluster_view`], but shows the attempt for a request that the user has `chosen`.
+pub fn cluster_view_showing(
+    run: &Run,
+    diagnosis: Option<&Diagnosis>,
+    chosen: Option<RequestId>,
+) -> ClusterView {
     let world = &run.cursor().world;
     let cluster = cluster_snapshot(world);
     let tallies = Tallies::new(run);
@@ -57,7 +66,7 @@ pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> Clust
         recent: &requests,
         diagnosis: diagnosis.filter(|diagnosis| !diagnosis.not_applicable),
     };
-    let spotlight = Spotlight::new(&tallies, &assessor);
+    let spotlight = Spotlight::new(&tallies, &assessor, chosen);
     let labeler = NodeLabeler {
         run,
         info: &info,

@@ -23,6 +23,7 @@ mod node_labels;
 pub mod phases;
 pub mod protocol_choices;
 mod received_values;
+pub mod request_row;
 pub mod rules;
 pub mod sequence;
 pub mod shards;
@@ -49,7 +50,7 @@ pub use quorate_sim::observer::{DeliveryStatus, LossReason};
 use quorate_sim::scenario::file::LayoutName;
 
 use blocktree::Blocktree;
-pub use cluster::{cluster_view, diagnosed_cluster_view, in_flight_messages};
+pub use cluster::{cluster_view, cluster_view_showing, diagnosed_cluster_view, in_flight_messages};
 use flow::FlowView;
 pub use history::{arrows, last_event, message_detail, retained_event, timeline};
 use load::LoadView;

@@ -171,7 +171,8 @@ test("a live presentation is large, shows its tools on demand and survives a ref
   const widthShare = async (testId) => (await page.getByTestId(testId).boundingBox()).width / PROJECTOR.width;
   expect(await widthShare("stage")).toBeCloseTo(0.6, 1);
   expect(await widthShare("sequence")).toBeCloseTo(0.4, 1);
-  expect(await findSmallText(page.getByTestId("status-line"), 34)).toEqual([]);
+  expect(await findSmallText(page.locator(".status-main").first(), 34)).toEqual([]);
+  expect(await findSmallText(page.getByTestId("requests"), 25)).toEqual([]);
   expect(await findSmallText(page.getByTestId("run"), 22)).toEqual([]);
   await expect(page.getByTestId("step-counter").or(page.getByTestId("caption"))).toHaveCount(0);
 
@@ -201,7 +202,7 @@ test("a presentation shows the longest lines of the status in full", async ({ pa
   await page.getByTestId("write-B").click();
   await page.getByTestId("hold-time-out").click();
   await page.getByTestId("status-why").click();
-  await expectText(page.getByTestId("status-reasons"), /(no majority.* (gave up|doesn't know this).*){2}/);
+  await expectText(page.getByTestId("status-reasons"), /(only 2 (of 5|nodes).*){2}/);
   await expectAccessible(page);
   await page.getByTestId("status-why").click();
   await expect(page.getByTestId("status-reasons")).toBeHidden();

@@ -57,12 +57,13 @@ test("a line between two diamonds gives each side a chart", async ({ page }) => 
   await expect(page.getByTestId("tally")).toContainText([/is committed/, /No majority/]);
 });
 
-test("a chip shows the other of two overlapping writes", async ({ page }) => {
+test("the row of requests shows the other of two overlapping writes", async ({ page }) => {
   const write = (at, node, value) => ({ at, action: { request: { client: "AB"[value - 2], node, command: { write: { key: "x", value } } } } });
   await openFlow(page, [write(0, 1, 2), write(60_000, 5, 3)]);
   await setMaxSpeed(page);
-  const chip = page.getByTestId("attempt-chip");
-  await expect(chip).toContainText("Earlier: x = 2 was committed");
+  const chip = page.getByTestId("request").first();
+  await expect(page.getByTestId("tally")).toContainText("x = 3 is committed");
+  await expect(chip).toContainText("A: x = 2 committed");
   await expectAccessible(page);
   await chip.click();
   await expect(page.getByTestId("tally")).toContainText("x = 2 was committed");

@@ -103,9 +103,12 @@ fn exports_hide_answer_to_open_question() {
     };
     let hidden = picture(&user, user.session.active_run().hidden().question_time());
     assert!(hidden.contains("Make your guess first."), "{hidden}");
-    assert!(!hidden.contains("no majority"), "{hidden}");
     assert!(
-        picture(&user, None).contains("no majority"),
+        !hidden.contains("no majority") && !hidden.contains("Blocked"),
+        "{hidden}"
+    );
+    assert!(
+        picture(&user, None).contains("Blocked"),
         "the unrestricted export should show the answer"
     );
     // The exported animation still pauses at each caption, but the captions are blank until the

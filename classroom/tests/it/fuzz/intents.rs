@@ -42,7 +42,6 @@ use quorate_session::{
 };
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::all_protocols;
-use quorate_view::flow::{AttemptId, ChartFocus};
 
 use super::generator::{Generator, any_variant};
 
@@ -85,7 +84,7 @@ impl Generator<'_> {
             6 => Undo,
             4 => Redo,
             2 => Layout(*self.pick(&LayoutName::ALL)),
-            2 => ShowAttempt(other_attempt(session)),
+            2 => ShowRequest(session.active_run().run().requests().nth(self.below(4)).map(|request| request.id)),
             3 => PartitionMode(self.bool()),
             3 => ArmTool(any_variant!(self, PendingTool { 1 => Kill, 1 => VoteNo, 1 => Cut, })),
             2 => DisarmTool,
@@ -425,15 +424,4 @@ impl Generator<'_> {
             1 => SetWeight(2 + self.below(6) as u8),
         })
     }
-}
-
-/// Returns the attempt of the first chip below the flowchart, or else one that does not exist.
-fn other_attempt(session: &Session) -> AttemptId {
-    let chart = session
-        .active_run()
-        .panels
-        .cluster
-        .chart(0, ChartFocus::default());
-    let attempt = chart.and_then(|chart| Some(chart.chips.first()?.attempt));
-    attempt.unwrap_or_default()
 }

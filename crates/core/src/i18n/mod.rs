@@ -319,8 +319,8 @@ mod tests {
             "status.quoted_request",
             command = Command::Read { key: Key(0) }
         );
-        let message = msg!("status.stored", holders = node_set(&[1]), request = request);
-        assert_eq!(render(&message, Lang::Zh), "节点 1 已存下“读 x”。");
+        let message = msg!("status.stored", request = request);
+        assert_eq!(render(&message, Lang::Zh), "集群已记录“读 x”。");
     }
 
     #[test]

@@ -189,6 +189,8 @@ pub struct ProtocolInfo {
     pub refusal_reason: Option<TextKey>,
     /// Whether the protocol decides one value for each key, and refuses further writes to it.
     pub has_write_once_keys: bool,
+    /// Whether writes are meant to take effect in the same order everywhere.
+    pub orders_writes: bool,
 }
 
 impl ProtocolInfo {

@@ -75,6 +75,7 @@ impl Inspect for Bracha {
             phases: PHASES.to_vec(),
             supports_read: false,
             has_leader: false,
+            orders_writes: false,
             intersections: vec![QuorumIntersection {
                 max_byzantine: self.f,
                 ..QuorumIntersection::for_votes(self.quorum(), self.size())

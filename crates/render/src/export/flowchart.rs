@@ -109,11 +109,6 @@ impl Graph<'_> {
             None,
             is_settled.then(|| color(tone)),
         );
-        for (index, chip) in chart.chips.iter().enumerate() {
-            let id = format!("other{number}_{index}");
-            self.add_box(&id, ["([", "])"], chip.text.first(), Fill::Empty);
-            self.add_edge([&result, &id], "~~~", None, None);
-        }
         if is_partitioned {
             self.statements.push("end".to_owned());
             self.statements

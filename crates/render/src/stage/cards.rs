@@ -97,7 +97,6 @@ pub(super) fn draw(
     groups
 }
 
-/// Draws a side's condition, above one small line about its last attempt.
 fn draw_condition(
     cluster: &ClusterView,
     side: usize,
@@ -113,18 +112,10 @@ fn draw_condition(
     };
     let title = render_capitalized(&title, lang);
     let (mut group, middle, footer) = card(GroupKind::Condition, bounds, &title, color);
-    let earlier = cluster.first_chip(side).and_then(|chip| {
-        flow::text::line(&chip.text, lang, footer, MIN_FONT_SIZE, ColorToken::Muted)
-    });
-    let height = if earlier.is_some() {
-        middle.h
-    } else {
-        middle.h + footer.h - PADDING
-    };
     let band = Rect {
         x: middle.x + PADDING,
         w: middle.w - 2.0 * PADDING,
-        h: height,
+        h: middle.h + footer.h - PADDING,
         ..middle
     };
     group.draw(Outline::Rect(band, PADDING), fill.paint(color, 1.0));
@@ -135,7 +126,7 @@ fn draw_condition(
         VERDICT_FONT_SIZE,
         fill.ink(),
     );
-    group.shapes.extend(verdict.into_iter().chain(earlier));
+    group.shapes.extend(verdict);
     Some(group)
 }
 

@@ -108,7 +108,7 @@ fn reply(client: &ClientDetail, caveat: Option<Caveat>, lang: Lang) -> (Vec<Stri
                 key!("client.outcome_unknown.short"),
             ];
             let reason = match caveat {
-                Some(Caveat::NodeGaveUp(_)) => msg!("client.node_gave_up"),
+                Some(Caveat::NodeGaveUp) => msg!("client.node_gave_up"),
                 Some(Caveat::Undelivered) => msg!("client.undelivered"),
                 _ => msg!("client.timed_out"),
             };

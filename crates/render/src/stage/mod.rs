@@ -27,7 +27,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::op::Key;
 use quorate_view::ClusterView;
-use quorate_view::flow::{AttemptChoice, AttemptId, ChartFocus};
+use quorate_view::flow::ChartFocus;
 
 use crate::geometry::outline::Outline;
 use crate::layout::StageLayout;
@@ -49,8 +49,6 @@ pub enum GroupOwner {
     Endpoint(Endpoint),
     /// A link, with the smaller endpoint first.
     Link(Endpoint, Endpoint),
-    /// An attempt that a flowchart can show.
-    Attempt(AttemptId),
 }
 
 impl From<NodeId> for GroupOwner {
@@ -87,8 +85,6 @@ pub enum GroupKind {
     Collector,
     /// The count and the result of a flowchart that has no tally.
     EmptyCount,
-    /// One line about an attempt that a flowchart does not show.
-    Chip,
     /// The lines from a tally's collector to its voters.
     Spokes,
     /// The card of a tally that has not reached its quorum.
@@ -168,7 +164,6 @@ impl GroupKind {
             GroupKind::Steps => "flow-steps",
             GroupKind::Collector => "flow-collector",
             GroupKind::EmptyCount => "flow-count",
-            GroupKind::Chip => "flow-chip",
             GroupKind::Spokes => "spokes",
             GroupKind::Tally => "tally",
             GroupKind::Quorum => "tally quorum",
@@ -245,8 +240,6 @@ pub struct Focus {
     pub selected: Option<NodeId>,
     /// The node whose decisions the user makes.
     pub played: Option<NodeId>,
-    /// The attempt that the user has chosen to see in the flowchart.
-    pub attempt: Option<AttemptChoice>,
     /// The key whose replicas are outlined, if keys are sharded.
     pub key: Option<Key>,
 }
@@ -255,7 +248,6 @@ impl From<Focus> for ChartFocus {
     fn from(focus: Focus) -> ChartFocus {
         ChartFocus {
             selected: focus.selected,
-            choice: focus.attempt,
         }
     }
 }

@@ -63,15 +63,12 @@ pub(super) fn place<'a>(
     placed
 }
 
-/// Returns the tallies that want a card in an area. One from before the last fault or repair keeps its
-/// card only to show the order of two writes.
+/// Returns the tallies that want a card in an area.
 pub(super) fn with_cards(cluster: &ClusterView, area: TallyArea) -> Vec<&ShownTally> {
     let spotlight = &cluster.spotlight;
     let wants_card = |shown: &&ShownTally| {
         let scene = &spotlight.scenes[shown.side];
-        area.collectors.contains(shown.tally.collector)
-            && scene.shown_condition().is_none()
-            && (!shown.is_past || shown.succession.is_some() && scene.request().is_some())
+        area.collectors.contains(shown.tally.collector) && scene.shown_condition().is_none()
     };
     spotlight.tallies.iter().filter(wants_card).collect()
 }
@@ -82,12 +79,7 @@ fn least_important(tallies: &[&ShownTally]) -> usize {
     let rank = |index: &usize| {
         let shown = tallies[*index];
         let on_side = tallies.iter().filter(|other| other.side == shown.side);
-        (
-            on_side.count(),
-            shown.side,
-            shown.fate != Some(Fate::Lost),
-            shown.priority,
-        )
+        (on_side.count(), shown.side, shown.fate != Some(Fate::Lost))
     };
     (0..tallies.len())
         .max_by_key(rank)
@@ -113,9 +105,6 @@ fn succeeds(later: &ShownTally, earlier: &ShownTally) -> bool {
     };
     let is_conflict = slot(later).is_some() && slot(later) == slot(earlier)
         || later.tally.subject.is_election() && later.tally.subject == earlier.tally.subject;
-    if later.succession.is_some() && earlier.succession.is_some() {
-        return later.priority < earlier.priority;
-    }
     later.step > earlier.step && !earlier.tally.outcome.is_open() && !is_moot(later) && !is_conflict
 }
 

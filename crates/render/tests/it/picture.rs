@@ -173,11 +173,9 @@ impl DrawnStage<'_> {
             let tallies = self.cluster.spotlight.tallies.iter();
             let tallies = tallies.filter(|shown| area.collectors.contains(shown.tally.collector));
             let scenes = &self.cluster.spotlight.scenes;
-            let current = tallies
-                .filter(|shown| !shown.is_past && scenes[shown.side].shown_condition().is_none());
-            let tally = current
-                .min_by_key(|shown| shown.priority)
-                .map(|first| first.title.clone());
+            let mut current =
+                tallies.filter(|shown| scenes[shown.side].shown_condition().is_none());
+            let tally = current.next().map(|first| first.title.clone());
             // The card of the keys takes the place of a condition.
             let condition = scenes
                 .iter()

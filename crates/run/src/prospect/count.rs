@@ -84,7 +84,6 @@ pub struct QuorumShortage {
     pub reachable: NodeSet,
     pub voters: NodeSet,
     pub electorate: Electorate,
-    pub needs_majority: bool,
 }
 
 /// Which of the nodes have a vote.
@@ -130,12 +129,11 @@ impl Cursor {
         let Some(reach) = command.key().and_then(|key| self.key_reach(key, side)) else {
             return self.shortage_in(side);
         };
-        let (needed, voters) = (reach.quorum_for(command), reach.placement.replicas);
+        let voters = reach.placement.replicas;
         (!reach.can_serve(command)).then_some(QuorumShortage {
             reachable: reach.reachable,
             voters,
             electorate: Electorate::Replicas,
-            needs_majority: needed == majority(voters.len()),
         })
     }
 
@@ -161,7 +159,6 @@ impl Cursor {
             } else {
                 Electorate::AllNodes
             },
-            needs_majority: self.is_decided_by_majority(nodes),
         })
     }
 

@@ -38,8 +38,6 @@ pub enum Prospect {
 pub enum Obstacle {
     /// This tally is short of its threshold.
     TooFewVotes(TallyView),
-    /// As `TooFewVotes`, and the collector acts as leader although `successor` has been elected since.
-    StaleLeader { view: TallyView, successor: NodeId },
     /// The shortage at the cursor, or at the moment when the request's client stopped waiting.
     TooFewNodes(QuorumShortage),
     /// A quorum stores the write, but too few nodes are left to find that out.
@@ -71,7 +69,7 @@ impl Obstacle {
     /// Returns the tally that has too few votes, if that is the obstacle.
     pub fn tally(&self) -> Option<&TallyView> {
         match self {
-            Obstacle::TooFewVotes(view) | Obstacle::StaleLeader { view, .. } => Some(view),
+            Obstacle::TooFewVotes(view) => Some(view),
             Obstacle::TooFewNodes(_)
             | Obstacle::Unconfirmed(_)
             | Obstacle::Undelivered(_)
@@ -179,7 +177,7 @@ impl<'a> Situation<'a> {
         let short = self.short_open_tally().filter(is_final);
         self.rejection()
             .map(Obstacle::Rejected)
-            .or_else(|| short.map(|view| self.too_few_votes(view)))
+            .or_else(|| short.cloned().map(Obstacle::TooFewVotes))
             .or_else(|| self.doubt().map(Obstacle::InDoubt))
             .or_else(|| self.undelivered())
             .or(self.shortage.map(|shortage| self.too_few_nodes(shortage)))
@@ -203,7 +201,8 @@ impl<'a> Situation<'a> {
             None => self.shortage,
         };
         short
-            .map(|view| self.too_few_votes(view))
+            .cloned()
+            .map(Obstacle::TooFewVotes)
             .or_else(|| self.doubt().map(Obstacle::InDoubt))
             .or_else(|| self.undelivered())
             .or(shortage.map(|shortage| self.too_few_nodes(shortage)))
@@ -260,17 +259,6 @@ impl<'a> Situation<'a> {
             Obstacle::Unconfirmed(shortage)
         } else {
             Obstacle::TooFewNodes(shortage)
-        }
-    }
-
-    fn too_few_votes(&self, view: &TallyView) -> Obstacle {
-        let (run, collector, view) = (self.run, view.tally.collector, view.clone());
-        let successor = run
-            .successor_of(&view.tally)
-            .filter(|successor| run.acts_as_leader(*successor) && run.acts_as_leader(collector));
-        match successor {
-            Some(successor) => Obstacle::StaleLeader { view, successor },
-            None => Obstacle::TooFewVotes(view),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Picks the requests that the status reports.
+//! Picks the requests that `status` assertions, probes and the hold are about.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};

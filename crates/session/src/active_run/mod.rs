@@ -9,6 +9,7 @@ mod panel_data;
 pub(crate) mod pointer;
 pub mod presets;
 pub(crate) mod replay;
+mod request_choice;
 pub mod sandbox;
 mod step_rules;
 
@@ -25,7 +26,6 @@ use quorate_run::probe::{CombinedRepair, Diagnosis};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
-use quorate_view::flow::AttemptChoice;
 use quorate_view::{InFlightMessage, in_flight_messages, message_detail};
 
 use crate::extension::{Constraints, ScenarioKind};
@@ -42,6 +42,7 @@ use compare::Comparison;
 use pointer::PointerMode;
 use presets::Presets;
 use replay::PendingReplay;
+use request_choice::RequestChoice;
 use step_rules::StepRulesCache;
 
 pub use panel_data::PanelData;
@@ -102,8 +103,7 @@ pub struct ActiveRun {
     replay: Option<PendingReplay>,
 
     pub layout: LayoutName,
-    /// The attempt that the user has chosen to see in the flowchart.
-    pub shown_attempt: Option<AttemptChoice>,
+    request_choice: Option<RequestChoice>,
     /// The key that the user has chosen, if keys are sharded.
     pub selected_key: Option<Key>,
     pub selection: Selection,
@@ -142,7 +142,7 @@ impl ActiveRun {
             probe_driver: ProbeDriver::default(),
             replay: None,
             layout: LayoutName::default(),
-            shown_attempt: None,
+            request_choice: None,
             selected_key: None,
             selection: Selection::Nothing,
             pointer: PointerMode::Select,
@@ -407,6 +407,7 @@ impl ActiveRun {
         let is_stale = self.run.revision() != panels.revision
             || diagnosis != panels.diagnosis
             || self.hidden() != panels.hidden
+            || self.chosen_request() != panels.chosen_request
             || now < panels.position.at
             || (now > panels.position.at && panels.cluster.is_animating());
         is_stale.then(|| self.rebuild_panels(diagnosis))
@@ -414,7 +415,7 @@ impl ActiveRun {
 
     /// Rebuilds the panel data, and returns the data it replaced.
     pub fn rebuild_panels(&mut self, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
-        let mut panels = PanelData::capture(&self.run, diagnosis);
+        let mut panels = PanelData::capture_showing(&self.run, diagnosis, self.chosen_request());
         panels.hide(self.hidden());
         self.inspector_time = panels.position.at;
         in_flight_messages(&self.run, &mut self.in_flight);

@@ -4,13 +4,14 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
+use quorate_core::op::RequestId;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
 use quorate_run::probe::Diagnosis;
 use quorate_run::{BranchId, BranchSummary, ClientOp, PropertyState, Run, RunPosition};
 use quorate_view::spotlight::Spotlight;
 use quorate_view::status::{Status, status};
-use quorate_view::{ClusterView, NodeLabels, Side, UnappliedWrite, diagnosed_cluster_view};
+use quorate_view::{ClusterView, NodeLabels, Side, UnappliedWrite, cluster_view_showing};
 
 use crate::Hidden;
 
@@ -41,12 +42,22 @@ pub struct PanelData {
     pub branch: BranchId,
     /// What was hidden at the time of the snapshot.
     pub hidden: Hidden,
+    /// The request that is shown at the user's choice.
+    pub chosen_request: Option<RequestId>,
 }
 
 impl PanelData {
     pub fn capture(run: &Run, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
+        PanelData::capture_showing(run, diagnosis, None)
+    }
+
+    pub(super) fn capture_showing(
+        run: &Run,
+        diagnosis: Option<Rc<Diagnosis>>,
+        chosen_request: Option<RequestId>,
+    ) -> PanelData {
         let properties = run.properties();
-        let cluster = diagnosed_cluster_view(run, diagnosis.as_deref());
+        let cluster = cluster_view_showing(run, diagnosis.as_deref(), chosen_request);
         let status = status(run, &cluster, &properties);
         PanelData {
             revision: run.revision(),
@@ -62,6 +73,7 @@ impl PanelData {
             branches: Rc::new(run.branch_summaries()),
             branch: run.current_branch_id(),
             hidden: Hidden::Nothing,
+            chosen_request,
         }
     }
 

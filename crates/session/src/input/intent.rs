@@ -6,13 +6,12 @@ use std::rc::Rc;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::Key;
+use quorate_core::op::{Key, RequestId};
 use quorate_render::interaction::hit::HitTarget;
 use quorate_run::{BranchId, MessageId};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::flow::AttemptId;
 use serde::{Deserialize, Serialize};
 
 use crate::download::DownloadIntent;
@@ -198,8 +197,8 @@ pub enum Intent {
     Undo,
     Redo,
     Layout(LayoutName),
-    /// Shows another of the recent attempts in the flowchart.
-    ShowAttempt(AttemptId),
+    /// Shows the attempt for a request until the next action, or returns to the present.
+    ShowRequest(Option<RequestId>),
     /// Enters or leaves the mode in which nodes are selected for a partition.
     PartitionMode(bool),
     /// Activates a tool, or deactivates it if it is active.

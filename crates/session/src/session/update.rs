@@ -159,10 +159,7 @@ impl Session {
                 player.effects.push(BrowserEffect::ApplyPreferences);
             }
             Intent::Layout(layout) => player.choose_layout(layout),
-            Intent::ShowAttempt(attempt) => {
-                let flow = active.panels.cluster.flow.as_ref();
-                active.shown_attempt = flow.and_then(|flow| flow.choose(attempt));
-            }
+            Intent::ShowRequest(id) => active.show_request(id),
             // Only an extension has anything to show in the guided view.
             Intent::View(View::Guided) => player.switch_view(View::Explore),
             Intent::View(view) => player.switch_view(view),

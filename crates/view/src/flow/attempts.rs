@@ -1,4 +1,4 @@
-//! Pairs the tallies and requests of the spotlight into the attempts of one side.
+//! Pairs the tally and the request of a side's scene into the attempt that its chart shows.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::op::{RequestId, Response};
@@ -7,14 +7,12 @@ use quorate_protocol_api::view_model::Counting;
 use quorate_run::prospect::{Obstacle, Prospect};
 use quorate_run::{RequestState, Run};
 
-use super::AttemptId;
 use super::traffic::{ClientTraffic, VoteTraffic};
 use crate::spotlight::{Caveat, DiscardCause, Progress, ShownTally, Spotlight, Topic};
 
 /// A vote, a request, or both.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Attempt {
-    pub id: AttemptId,
     /// `None` if no node has counted anything for the request.
     pub vote: Option<(ShownTally, VoteTraffic)>,
     /// The request that the vote is for, or that waits for it.
@@ -37,77 +35,49 @@ pub(super) struct Request {
     pub refusal: Option<TextKey>,
 }
 
-/// The attempts of one side, in the order of their outcomes.
-#[derive(Clone, PartialEq, Debug)]
-pub(super) struct SideAttempts {
-    pub all: Vec<Attempt>,
-    /// The index of the one that is shown, unless the user chooses another.
-    main: Option<usize>,
-}
-
-impl SideAttempts {
-    pub(super) fn new(
+impl Attempt {
+    /// Returns `None` if the side shows the cluster.
+    pub(super) fn of_side(
         run: &Run,
         spotlight: &Spotlight,
         side: usize,
         counting: Counting,
-    ) -> SideAttempts {
-        let topic = spotlight.scenes[side].topic;
-        let mut uncounted = match topic {
-            Topic::Request {
-                id,
-                is_counted: false,
-            } => run.request(id),
-            _ => None,
+    ) -> Option<Attempt> {
+        let vote = || {
+            let shown = spotlight.first_tally(side)?;
+            Some((shown.clone(), VoteTraffic::new(run, shown, counting)))
         };
-        let mut all: Vec<Attempt> = Vec::new();
-        for shown in spotlight.tallies.iter().filter(|shown| shown.side == side) {
-            let traffic = VoteTraffic::new(run, shown, counting);
-            let state = match shown.tally.request {
-                Some(id) => run.request(id),
-                None => uncounted.take_if(|request| waits_for(run, request, shown, &traffic)),
-            };
-            // What happens to a request is independent of the election that it waits for.
-            let counted =
-                (!shown.tally.subject.is_election()).then_some((traffic.first_step, shown.step));
-            let request = state.map(|state| Request::new(run, spotlight, state, counted));
-            all.push(Attempt::new(run, Some((shown.clone(), traffic)), request));
-        }
-        let request = uncounted.map(|state| Request::new(run, spotlight, state, None));
-        all.extend(request.map(|request| Attempt::new(run, None, Some(request))));
-        let main = all.iter().position(|attempt| match topic {
-            Topic::Cluster => false,
+        let (vote, state) = match spotlight.scenes[side].topic {
+            Topic::Cluster => return None,
             Topic::Request {
                 id,
                 is_counted: false,
-            } => attempt
-                .request
-                .as_ref()
-                .is_some_and(|request| request.state.id == id),
-            Topic::Request { .. } | Topic::Vote => {
-                attempt.tally().is_some_and(|shown| shown.priority == 0)
+            } => {
+                let state = run.request(id)?;
+                let vote = vote().filter(|(shown, traffic)| waits_for(run, &state, shown, traffic));
+                (vote, Some(state))
             }
-        });
-        SideAttempts { all, main }
+            Topic::Request { .. } | Topic::Vote => {
+                let (shown, traffic) = vote()?;
+                let state = shown.tally.request.and_then(|id| run.request(id));
+                (Some((shown, traffic)), state)
+            }
+        };
+        // What happens to a request is independent of the election that it waits for.
+        let counted = vote
+            .as_ref()
+            .filter(|(shown, _)| !shown.tally.subject.is_election())
+            .map(|(shown, traffic)| (traffic.first_step, shown.step));
+        let request = state.map(|state| Request::new(run, spotlight, state, counted));
+        Some(Attempt::new(run, vote, request))
     }
 
-    pub(super) fn main(&self) -> Option<&Attempt> {
-        self.all.get(self.main?)
-    }
-
-    pub(super) fn get(&self, id: AttemptId) -> Option<&Attempt> {
-        self.all.iter().find(|attempt| attempt.id == id)
-    }
-}
-
-impl Attempt {
     fn new(
         run: &Run,
         vote: Option<(ShownTally, VoteTraffic)>,
         request: Option<Request>,
     ) -> Attempt {
         let tally = vote.as_ref().map(|(shown, _)| &shown.tally);
-        let internal = tally.filter(|tally| tally.request.is_none());
         let request_id = request.as_ref().map(|request| request.state.id);
         let is_resent = request_id.is_some_and(|id| {
             let client = &run.cursor().world.clients[id.client.index()].client;
@@ -119,10 +89,6 @@ impl Attempt {
             tally.subject.is_election() && tally.subject.term() > 1 && tally.outcome.is_open()
         };
         Attempt {
-            id: AttemptId {
-                request: request_id.filter(|_| internal.is_none()),
-                vote: internal.map(|tally| (tally.collector, tally.subject)),
-            },
             is_recovery: is_resent || tally.is_some_and(is_failover),
             vote,
             request,

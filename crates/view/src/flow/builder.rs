@@ -13,10 +13,7 @@ use quorate_protocol_api::view_model::{Counting, RoleKind};
 use super::attempts::{Attempt, Request};
 use super::traffic::VoteTraffic;
 use super::voters::may_vote;
-use super::{
-    AttemptId, Chart, ChartFocus, Chip, Collector, FlowView, Passage, RequestEdges, Tone, Wordings,
-    text,
-};
+use super::{Chart, ChartFocus, Collector, FlowView, Passage, RequestEdges, Tone, Wordings, text};
 use crate::spotlight::{Scene, ShownTally, Verdict};
 use crate::{ClusterView, NodeDetail};
 
@@ -48,7 +45,7 @@ impl<'a> ChartBuilder<'a> {
             flow,
             side,
             nodes,
-            attempt: flow.shown(side, focus).map(as_selected),
+            attempt: flow.shown(side).map(as_selected),
         })
     }
 
@@ -72,9 +69,8 @@ impl<'a> ChartBuilder<'a> {
                 .collect(),
             cut_off: voters.difference(self.nodes).len(),
             count: self.count(),
-            result: self.result(self.attempt.as_deref()),
+            result: self.result(),
             steps: self.steps(),
-            chips: self.chips(),
         }
     }
 
@@ -278,31 +274,6 @@ impl<'a> ChartBuilder<'a> {
         let lacks_leader =
             self.cluster.has_leader && !collector.is_some_and(|node| self.leads(node));
         is_honest && (lacks_leader || request.is_stuck || request.is_over())
-    }
-
-    pub(super) fn chips(&self) -> Vec<Chip> {
-        let shown = self.attempt.as_ref().map(|attempt| attempt.id);
-        let all = &self.flow.sides[self.side].all;
-        let others = all.iter().filter(|attempt| Some(attempt.id) != shown);
-        let chip = |attempt: &Attempt| {
-            let result = self.result(Some(attempt));
-            Chip {
-                attempt: attempt.id,
-                text: text::chip(attempt.tally(), result.text),
-                tone: if attempt.tally().is_some_and(|shown| shown.is_past) {
-                    Tone::Neutral
-                } else {
-                    result.tone
-                },
-            }
-        };
-        let is_looking_back = shown.is_some() && self.flow.sides[self.side].main().is_none();
-        let way_back = is_looking_back.then(|| Chip {
-            attempt: AttemptId::default(),
-            text: vec![msg!("flow.chip.now")],
-            tone: Tone::Reached,
-        });
-        others.map(chip).chain(way_back).collect()
     }
 }
 

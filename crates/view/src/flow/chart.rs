@@ -4,7 +4,6 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
-use super::AttemptId;
 use crate::spotlight::{Severity, ShownTally};
 
 /// Ways to say one thing, from the longest to the shortest.
@@ -28,8 +27,6 @@ pub struct Chart {
     pub result: ResultBox,
     /// One entry for each of [`FlowView::steps`](super::FlowView::steps).
     pub steps: Vec<StepState>,
-    /// The side's other recent attempts, in the order of their outcomes.
-    pub chips: Vec<Chip>,
 }
 
 /// The edge from a client to the collector, and the one from the result back to the client.
@@ -108,7 +105,7 @@ pub enum Tone {
     Open,
     /// A vote that has not decided anything, or an attempt whose outcome is unknown.
     Pending,
-    /// A quorum for something other than a value, such as an election.
+    /// A quorum for something other than a value, such as an election, or one in the past.
     Reached,
     Decided,
     Failed,
@@ -148,14 +145,6 @@ pub enum StepState {
     Done,
     /// The attempt has failed or is stuck in this step.
     Halted,
-}
-
-/// One line about an attempt that the chart does not show.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Chip {
-    pub attempt: AttemptId,
-    pub text: Wordings,
-    pub tone: Tone,
 }
 
 impl From<Severity> for Tone {

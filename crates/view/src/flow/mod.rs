@@ -18,23 +18,20 @@ mod voters;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
-use quorate_core::op::RequestId;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::quorum::{Quorum, majority};
-use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
 use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_protocol_api::{MessageBody, Protocol as _};
-use quorate_run::fault_history::Change;
 use quorate_run::{MessageId, Run};
 
 use crate::ClusterView;
 use crate::spotlight::{QuorumSize, Spotlight};
-use attempts::{Attempt, SideAttempts};
+use attempts::Attempt;
 use builder::ChartBuilder;
 pub use chart::{
-    Chart, Chip, Collector, CountBox, Passage, RequestEdges, ResultBox, Seats, StepState, Tone,
-    Vote, Voter, Wordings,
+    Chart, Collector, CountBox, Passage, RequestEdges, ResultBox, Seats, StepState, Tone, Vote,
+    Voter, Wordings,
 };
 
 /// What the flowcharts of a cluster are built from.
@@ -44,8 +41,7 @@ pub struct FlowView {
     pub steps: Vec<TextKey>,
     pub counting: Counting,
     /// One entry for each of [`ClusterView::sides`].
-    sides: Vec<SideAttempts>,
-    last_change: Option<Change>,
+    sides: Vec<Option<Attempt>>,
     /// The yes votes that a write needs and the number of voters, if they are fixed.
     threshold: Option<(u8, u8)>,
     /// The number of matching replies that a client waits for.
@@ -56,29 +52,11 @@ pub struct FlowView {
     term_name: TextKey,
 }
 
-/// Identifies an attempt while its count changes. The default stands for no attempt.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct AttemptId {
-    request: Option<RequestId>,
-    /// The collector and the subject of a vote that belongs to no request.
-    vote: Option<(NodeId, Subject)>,
-}
-
-/// The user's choice of an attempt. It lapses with the next fault or repair, and once another attempt
-/// becomes the most important one.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct AttemptChoice {
-    shown: AttemptId,
-    instead_of: Option<AttemptId>,
-    after: Option<Change>,
-}
-
 /// What the user wants to see in the charts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ChartFocus {
     /// Where every node counts, this node's count is shown.
     pub selected: Option<NodeId>,
-    pub choice: Option<AttemptChoice>,
 }
 
 impl FlowView {
@@ -90,9 +68,8 @@ impl FlowView {
             steps: phases.chain([key!("flow.step.recover")]).collect(),
             counting,
             sides: (0..spotlight.scenes.len())
-                .map(|side| SideAttempts::new(run, spotlight, side, counting))
+                .map(|side| Attempt::of_side(run, spotlight, side, counting))
                 .collect(),
-            last_change: run.cursor().faults.last_change,
             threshold: threshold(run, info, spotlight),
             replies_needed: run.protocol().capabilities().replies_needed,
             goal: match run.protocol().write_storage() {
@@ -104,24 +81,8 @@ impl FlowView {
         })
     }
 
-    /// Returns the choice that shows an attempt, unless the attempt is no longer recent.
-    pub fn choose(&self, attempt: AttemptId) -> Option<AttemptChoice> {
-        let side = self.sides.iter().find(|side| side.get(attempt).is_some())?;
-        Some(AttemptChoice {
-            shown: attempt,
-            instead_of: side.main().map(|main| main.id),
-            after: self.last_change,
-        })
-    }
-
-    fn shown(&self, side: usize, focus: ChartFocus) -> Option<&Attempt> {
-        let side = self.sides.get(side)?;
-        let choice = focus
-            .choice
-            .filter(|choice| self.choose(choice.shown) == Some(*choice));
-        choice
-            .and_then(|choice| side.get(choice.shown))
-            .or(side.main())
+    fn shown(&self, side: usize) -> Option<&Attempt> {
+        self.sides.get(side)?.as_ref()
     }
 
     fn step_of(&self, phase: Phase) -> Option<usize> {
@@ -140,21 +101,15 @@ impl ClusterView {
         ChartBuilder::new(self, side, focus)?.collector_node()
     }
 
-    /// Returns the first chip of a side's chart.
-    pub fn first_chip(&self, side: usize) -> Option<Chip> {
-        let builder = ChartBuilder::new(self, side, ChartFocus::default())?;
-        builder.chips().into_iter().next()
-    }
-
     /// Returns the client whose request a chart shows.
-    pub fn chart_client(&self, side: usize, focus: ChartFocus) -> Option<ClientId> {
-        let request = self.flow.as_ref()?.shown(side, focus)?.request.as_ref()?;
+    pub fn chart_client(&self, side: usize) -> Option<ClientId> {
+        let request = self.flow.as_ref()?.shown(side)?.request.as_ref()?;
         Some(request.state.id.client)
     }
 
     /// Returns the last phase of a chart's attempt whose round is over, if it has several rounds.
-    pub fn chart_past_phase(&self, side: usize, focus: ChartFocus) -> Option<usize> {
-        let (_, traffic) = self.flow.as_ref()?.shown(side, focus)?.vote.as_ref()?;
+    pub fn chart_past_phase(&self, side: usize) -> Option<usize> {
+        let (_, traffic) = self.flow.as_ref()?.shown(side)?.vote.as_ref()?;
         traffic.earlier_rounds.last().map(|round| round.phase)
     }
 }

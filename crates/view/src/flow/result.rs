@@ -9,18 +9,18 @@ use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::Fate;
 
-use super::attempts::{Attempt, Request};
+use super::attempts::Request;
 use super::builder::ChartBuilder;
 use super::traffic::VoteTraffic;
 use super::{CountBox, ResultBox, Seats, Tone, Wordings, text};
-use crate::spotlight::{Condition, ShownTally, Succession, Verdict};
+use crate::spotlight::{Condition, ShownTally, Verdict};
 
 /// Returns the color of a tally's result. A program does not say what its replies amount to.
 pub(super) fn tone(shown: &ShownTally) -> Tone {
     match shown.verdict {
         Verdict::Counting => Tone::Open,
         _ if matches!(shown.tally.subject, Subject::Replies { .. }) => Tone::Neutral,
-        Verdict::Committed if shown.tally.is_decision() => Tone::Decided,
+        Verdict::Committed if shown.tally.is_decision() && !shown.is_past => Tone::Decided,
         Verdict::Committed | Verdict::Reached | Verdict::Elected => Tone::Reached,
         Verdict::DecidedLater | Verdict::NotSwapped => Tone::Neutral,
         Verdict::Stored | Verdict::Abandoned | Verdict::Unsupported { .. } => Tone::Pending,
@@ -81,10 +81,9 @@ impl ChartBuilder<'_> {
         }
     }
 
-    pub(super) fn result(&self, attempt: Option<&Attempt>) -> ResultBox {
-        let request = attempt.and_then(|attempt| attempt.request.as_ref());
-        let vote = attempt.and_then(|attempt| attempt.vote.as_ref());
-        let (text, tone) = match (vote, request) {
+    pub(super) fn result(&self) -> ResultBox {
+        let request = self.request();
+        let (text, tone) = match (self.vote(), request) {
             (_, Some(request)) if request.is_stale_read => {
                 let full = read_result(request).map(|read| msg!("flow.result.stale", read = read));
                 (
@@ -110,7 +109,7 @@ impl ChartBuilder<'_> {
         match condition.verdict(self.cluster.leader_name) {
             Some(verdict) => {
                 let full = msg!(
-                    "flow.chip.titled",
+                    "flow.result.titled",
                     title = title.clone(),
                     result = verdict.clone()
                 );
@@ -201,9 +200,7 @@ impl ChartBuilder<'_> {
                 },
                 msg!("flow.result.already_decided.short", decided = decided),
             ),
-            Verdict::Abandoned | Verdict::Discarded
-                if shown.has_collector_crashed && !shown.is_past =>
-            {
+            Verdict::Abandoned | Verdict::Discarded if shown.has_collector_crashed => {
                 vec![
                     msg!("flow.result.crashed", node = node),
                     msg!("stage.verdict.abandoned"),
@@ -355,18 +352,11 @@ impl ChartBuilder<'_> {
         let (tally, decided) = (&shown.tally, shown.decision_verb);
         let mut wordings = Vec::from_iter(request.and_then(read_result));
         if let Some(command) = command_name(tally) {
-            if shown.is_replaced() {
+            if shown.is_past {
                 wordings.push(msg!(
-                    "flow.result.replaced",
+                    "flow.result.was_decided",
                     command = command.clone(),
                     decided = decided
-                ));
-            } else if let Some(Succession::Overtaken { by }) = shown.succession {
-                wordings.push(msg!(
-                    "flow.result.overtaken",
-                    command = command.clone(),
-                    decided = decided,
-                    other = by
                 ));
             } else if is_decided_alone(tally) && self.cluster.nodes.len() > 1 {
                 wordings.push(msg!(
@@ -374,12 +364,6 @@ impl ChartBuilder<'_> {
                     command = command.clone(),
                     decided = decided,
                     node = tally.collector
-                ));
-            } else if shown.is_past {
-                wordings.push(msg!(
-                    "flow.result.was_decided",
-                    command = command.clone(),
-                    decided = decided
                 ));
             }
             wordings.push(msg!(
@@ -395,7 +379,7 @@ impl ChartBuilder<'_> {
     fn elected(&self, shown: &ShownTally) -> LocalizedMsg {
         let (node, term) = (shown.tally.collector, shown.tally.subject.term());
         let name = self.flow.term_name;
-        if self.leads(node) && !shown.is_past {
+        if self.leads(node) {
             msg!("flow.result.leads", node = node, name = name, term = term)
         } else {
             msg!("flow.result.won", node = node, name = name, term = term)

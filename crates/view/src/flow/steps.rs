@@ -7,7 +7,7 @@ use super::attempts::Request;
 use super::builder::ChartBuilder;
 use super::traffic::VoteTraffic;
 use super::{Passage, StepState, Tone, result};
-use crate::spotlight::{Severity, ShownTally, Succession};
+use crate::spotlight::{Severity, ShownTally};
 
 impl ChartBuilder<'_> {
     pub(super) fn steps(&self) -> Vec<StepState> {
@@ -134,18 +134,11 @@ fn light_vote(phases: &mut [StepState], shown: &ShownTally) {
 fn has_recovered(shown: &ShownTally, traffic: &VoteTraffic) -> bool {
     let tally = &shown.tally;
     let is_failover = tally.subject.is_election() && tally.subject.term() > 1;
-    let is_retry = matches!(
-        shown.succession,
-        Some(Succession::Second {
-            was_retried: true,
-            ..
-        })
-    );
     let was_asked_again = |node| {
         let exchange = traffic.exchange(node);
         exchange.loss.is_some() && exchange.ask == Passage::Delivered
     };
-    tally.outcome.is_success() && (is_failover || is_retry || tally.yes.iter().any(was_asked_again))
+    tally.outcome.is_success() && (is_failover || tally.yes.iter().any(was_asked_again))
 }
 
 fn reply_state(request: &Request) -> StepState {

@@ -1,4 +1,4 @@
-//! The words for a chart's count, rounds, edges and chips.
+//! The words for a chart's count, rounds and edges.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
@@ -12,7 +12,7 @@ use super::Wordings;
 use super::result::is_decided_alone;
 use super::traffic::VoteTraffic;
 use crate::node::describe_response;
-use crate::spotlight::{ShownTally, Succession, Verdict};
+use crate::spotlight::ShownTally;
 
 /// Says what the collector has received, and what it needs. A finished count is in the past tense.
 pub(super) fn count(shown: &ShownTally, has_leader: bool) -> Wordings {
@@ -248,31 +248,4 @@ pub(super) fn replies_needed(count: u8) -> Wordings {
             msg!("flow.reply.needed.short", count = count),
         ],
     }
-}
-
-/// Prefixes a result with its relation to the attempt that the chart shows, or with the title of a
-/// vote that is not about a value.
-pub(super) fn chip(shown: Option<&ShownTally>, result: Wordings) -> Wordings {
-    let (Some(shown), Some(full), Some(short)) = (shown, result.first(), result.last()) else {
-        return result;
-    };
-    let prefixed = match shown.succession {
-        _ if shown.is_past => msg!("flow.chip.earlier", result = full.clone()),
-        Some(Succession::First { .. }) => msg!("flow.chip.earlier", result = full.clone()),
-        Some(Succession::Second { .. } | Succession::Overtaken { .. }) => {
-            msg!("flow.chip.later", result = full.clone())
-        }
-        None if (shown.tally.subject.command().is_some()
-            && !matches!(shown.verdict, Verdict::Conflict { .. }))
-            || shown.verdict == Verdict::Elected =>
-        {
-            msg!("flow.chip.other", result = full.clone())
-        }
-        None => msg!(
-            "flow.chip.titled",
-            title = shown.title.clone(),
-            result = short.clone()
-        ),
-    };
-    [prefixed].into_iter().chain(result).collect()
 }

@@ -2,42 +2,31 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Response};
+use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
-use quorate_protocol_api::{Protocol, SlotContent};
 use quorate_run::probe::Diagnosis;
 use quorate_run::prospect::{Obstacle, Prospect, prospect};
-use quorate_run::{Fate, RequestState, Run, WriteFate, WritePosition};
+use quorate_run::{Fate, RequestState, Run, WriteFate};
 
-use super::choice::first_proposer;
-use super::scene::response_step;
-use super::tally::{has_collector_crashed, is_same_vote};
-use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, Succession, caveat};
-use crate::cluster::RECENT_REQUESTS;
+use super::tally::is_same_vote;
+use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, caveat};
 
 /// Everything that the screen says about a request.
 #[derive(Clone, PartialEq, Debug)]
 pub struct RequestAccount {
     pub state: RequestState,
-    /// The node at which it is or was handled.
-    pub node: Option<NodeId>,
-    /// The index of that node's network component. The largest comes first.
+    /// The index of the network component in which it is or was handled. The largest comes first.
     pub component: usize,
     pub prospect: Prospect,
     pub progress: Progress,
     pub caveat: Option<Caveat>,
-    /// Present if the requests in focus are two writes that took effect one after the other.
-    pub succession: Option<Succession>,
-    /// It is a write that has been lost since the latest request was made.
-    pub is_new_loss: bool,
-    /// Its outcome was settled before the last fault.
-    pub precedes_fault: bool,
 }
 
 impl RequestAccount {
-    pub(super) fn new(
+    pub(crate) fn new(
         run: &Run,
         state: RequestState,
         shown: &[ShownTally],
@@ -56,26 +45,12 @@ impl RequestAccount {
         };
         RequestAccount {
             state,
-            node: run.handling_node(&state),
             component,
             progress: facts.progress(),
             prospect,
             caveat: caveat::of_request(run, &state),
-            succession: None,
-            is_new_loss: false,
-            precedes_fault: precedes_fault(run, &state),
         }
     }
-}
-
-fn precedes_fault(run: &Run, request: &RequestState) -> bool {
-    let Some(fault_step) = run.cursor().faults.last_fault_step else {
-        return false;
-    };
-    let is_settled =
-        |write: WriteFate| write.fate != Fate::Pending && write.since_step <= fault_step;
-    response_step(run, request).is_some_and(|step| step < fault_step)
-        && request.fate.is_none_or(is_settled)
 }
 
 /// Returns the most advanced tally of a request. Where every node counts, it is the count that the
@@ -99,7 +74,7 @@ fn quote_shown_attempt(prospect: &mut Prospect, shown: &[ShownTally], components
     let (Prospect::Stuck(Some(obstacle)) | Prospect::Ended(Some(obstacle))) = prospect else {
         return;
     };
-    let (Obstacle::TooFewVotes(view) | Obstacle::StaleLeader { view, .. }) = obstacle else {
+    let Obstacle::TooFewVotes(view) = obstacle else {
         return;
     };
     let tally = &view.tally;
@@ -143,12 +118,9 @@ impl Facts<'_> {
                     cause,
                     obstacle: obstacle.cloned(),
                     lacks_quorum: self.run.shortage_around(self.state).is_some(),
-                    is_client_unaware: self.response() == Some(Response::Indeterminate),
                 }
             }
-            Fate::Lost => Progress::Lost {
-                replaced_by: write.replaced_by,
-            },
+            Fate::Lost => Progress::Lost,
         }
     }
 
@@ -214,53 +186,13 @@ impl Facts<'_> {
         let obstacle = self.prospect.obstacle();
         // A collector that answers "failed" has ended the write itself, because of the obstacle.
         let was_aborted = has_failed && obstacle.is_some();
-        let cause = match write.replaced_by {
+        match write.replaced_by {
             Some(other) if other.is_write() && was_outvoted => {
-                return (DiscardCause::Replaced(other), None);
+                (DiscardCause::Replaced(other), None)
             }
-            Some(other) if other.is_write() && !was_aborted => DiscardCause::Replaced(other),
-            _ if write.peak_holders.is_empty() => DiscardCause::NeverStored,
-            _ if was_aborted => DiscardCause::Aborted,
-            Some(_) => DiscardCause::Displaced,
-            None if tally.is_some_and(|tally| self.run.successor_of(tally).is_some()) => {
-                DiscardCause::PassedOver
-            }
-            None if let Some(node) = self.crashed_collector() => {
-                return (DiscardCause::CollectorCrashed(node), None);
-            }
-            None => DiscardCause::Other,
-        };
-        match (cause, self.winner_elsewhere(write)) {
-            (DiscardCause::Replaced(_) | DiscardCause::Displaced, Some(winner)) => {
-                (DiscardCause::Outvoted(winner), obstacle)
-            }
-            _ => (cause, obstacle),
+            Some(other) if !was_aborted => (DiscardCause::Replaced(other), obstacle),
+            _ => (DiscardCause::Other, obstacle),
         }
-    }
-
-    /// Returns the node that crashed while it counted, if that is the quoted one or the proposer.
-    fn crashed_collector(&self) -> Option<NodeId> {
-        let (run, steps) = (self.run, self.run.position().step);
-        let quoted = self.tally.as_ref().map(|view| view.tally.collector);
-        let mut collectors = first_proposer(run, self.state).into_iter().chain(quoted);
-        collectors.find(|node| {
-            let mut attempts = run.trace().tallies.attempts(*node, steps);
-            let last = attempts.find(|record| record.tally.request == Some(self.state.id));
-            last.is_some_and(|record| has_collector_crashed(run, record.step))
-        })
-    }
-
-    /// Returns the command that was decided in a write's slot, if some node still has the write there.
-    fn winner_elsewhere(&self, write: WriteFate) -> Option<Command> {
-        let (cursor, own) = (self.run.cursor(), Some(self.state.id));
-        let slot = self.tally.as_ref()?.tally.subject.slot()?;
-        let winner = cursor.monitor.decided_value(slot)?;
-        let is_stored = write.peak_holders.iter().any(|node| {
-            let durable = &cursor.world.nodes[node.index()].durable;
-            let content = self.run.protocol().slot_content(durable, slot);
-            matches!(content, SlotContent::Value(value) if value.request == own)
-        });
-        (is_stored && winner.request != own).then_some(winner.command)
     }
 
     fn commit(&self, write: WriteFate) -> Commit {
@@ -270,9 +202,6 @@ impl Facts<'_> {
         if let Some(risk) = self.risk_of_loss(write.holders) {
             return risk;
         }
-        if let Some(rival) = self.outranking_write(write) {
-            return Commit::Outranked(rival);
-        }
         // A count would mislead if the collector needed no vote but its own.
         let quorum = self
             .tally
@@ -281,7 +210,7 @@ impl Facts<'_> {
         match quorum {
             _ if self.response() == Some(Response::Indeterminate) => Commit::AfterTimeout,
             Some(view) => Commit::Quorum(view.clone()),
-            None => Commit::Stored(write.holders),
+            None => Commit::Stored,
         }
     }
 
@@ -307,28 +236,6 @@ impl Facts<'_> {
             }
             _ => None,
         }
-    }
-
-    /// Returns an earlier write that is still pending, and whose version would win. One that its
-    /// client has given up on may even get its version later.
-    fn outranking_write(&self, write: WriteFate) -> Option<Command> {
-        let own @ WritePosition::Version(_) = write.position? else {
-            return None;
-        };
-        let newest_first = self.run.requests().rev();
-        let mut earlier = newest_first
-            .skip_while(|other| other.id != self.state.id)
-            .take(RECENT_REQUESTS);
-        let rival = earlier.find(|other| {
-            let outranks = |fate: WriteFate| {
-                fate.fate == Fate::Pending
-                    && fate
-                        .position
-                        .map_or(other.answered.is_some(), |position| position > own)
-            };
-            other.command.key() == self.state.command.key() && other.fate.is_some_and(outranks)
-        });
-        rival.map(|rival| rival.command)
     }
 
     /// Returns the greatest depth of a payment's block in the chain of any node that has it.

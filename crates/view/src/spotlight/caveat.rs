@@ -1,7 +1,7 @@
 //! What must be said about a client's result, so that it is not misread.
 
 use quorate_check::history::ClientOperation;
-use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::ids::ClientId;
 use quorate_core::op::{Command, Response};
 use quorate_run::record::Operation;
 use quorate_run::{RequestState, Run};
@@ -13,11 +13,10 @@ const MAX_REQUESTS_SEARCHED: usize = 64;
 pub enum Caveat {
     /// The read has missed this write, which was acknowledged before it began.
     Stale(Command),
-    /// The outcome is unknown because no response came. `deposed` led when it took the request, and
-    /// has been replaced as leader since.
-    TimedOut { deposed: Option<NodeId> },
-    /// The outcome is unknown because this node has answered that it cannot tell.
-    NodeGaveUp(NodeId),
+    /// The outcome is unknown because no response came.
+    TimedOut,
+    /// The outcome is unknown because a node has answered that it cannot tell.
+    NodeGaveUp,
     /// No response came, because the request has reached no node.
     Undelivered,
 }
@@ -51,17 +50,12 @@ pub(crate) fn missed_write(run: &Run, operation: &Operation) -> Option<Command> 
 
 fn uncertainty(run: &Run, request: &RequestState) -> Caveat {
     let response = run.response_message(request.id.client, request.id.number);
-    let responder = response.and_then(|id| run.trace().message(id.0)?.key.from.node());
-    if let Some(node) = responder {
-        return Caveat::NodeGaveUp(node);
-    }
-    if run.unreached_node(request).is_some() {
-        return Caveat::Undelivered;
-    }
-    let tally = run.tally_for(request.id).map(|view| view.tally);
-    let deposed = tally.filter(|tally| run.successor_of(tally).is_some());
-    Caveat::TimedOut {
-        deposed: deposed.map(|tally| tally.collector),
+    if response.is_some() {
+        Caveat::NodeGaveUp
+    } else if run.unreached_node(request).is_some() {
+        Caveat::Undelivered
+    } else {
+        Caveat::TimedOut
     }
 }
 

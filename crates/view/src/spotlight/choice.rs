@@ -21,11 +21,11 @@ use crate::cluster::{message_kind, messages_since};
 const MAX_INTERNAL_VOTES: usize = 64;
 
 /// Returns the honest nodes' attempts for requests, since the oldest of `requests`, newest first.
-pub(super) fn attempts_for<'a>(
+pub(super) fn attempts_for<'a, 'r>(
     tallies: &Tallies<'a>,
-    requests: &[RequestState],
+    requests: impl Iterator<Item = &'r RequestState>,
 ) -> Vec<&'a TallyRecord> {
-    let first_step = requests.iter().map(|request| request.invoke_step).min();
+    let first_step = requests.map(|request| request.invoke_step).min();
     let (history, steps) = (&tallies.run.trace().tallies, tallies.run.position().step);
     history
         .attempts_since(first_step.unwrap_or(steps), steps)
@@ -218,10 +218,8 @@ impl<'a> SideTallies<'a> {
             is_collector_deposed: self.run.successor_of(tally).is_some(),
             view,
             side: 0,
-            priority: 0,
             is_past: false,
             verdict,
-            succession: None,
             arrivals: arrivals(self.run, tally, record.step),
             promises: self
                 .promises(tally)
@@ -303,7 +301,7 @@ fn internal_attempts<'a>(tallies: &Tallies<'a>, nodes: NodeSet) -> Vec<&'a Tally
 }
 
 /// Returns the node that first proposed a request's command to the others.
-pub(super) fn first_proposer(run: &Run, request: &RequestState) -> Option<NodeId> {
+fn first_proposer(run: &Run, request: &RequestState) -> Option<NodeId> {
     let proposal = messages_since(run, request.invoke_step).find(|message| match &message.body {
         MessageBody::Protocol(body) => {
             run.protocol().command_in(body) == Some(request.command)

@@ -1,18 +1,15 @@
-//! What the screen is about: the requests and attempts in focus, their prospects, and the order of
-//! their outcomes.
+//! What the screen is about: for each side of the network, one request, a vote or its condition.
 //!
 //! The stage, the status, the client cards, the top bar and the exporters all read the [`Spotlight`],
 //! and never each other, so they cannot tell different stories.
 //!
 //! It is built in one direction: the `condition` of each side, what that side shows (`scene`) and the
-//! tallies that go with it (`choice`), an account of each request (`account`, `progress`), and last
-//! their order (`order`).
+//! tallies that go with it (`choice`), and an account of each request (`account`, `progress`).
 
 mod account;
 mod caveat;
 mod choice;
 mod condition;
-mod order;
 mod progress;
 mod quorum;
 mod scene;
@@ -24,7 +21,7 @@ use quorate_protocol_api::view_model::{Counting, TallyView};
 use quorate_run::probe::Diagnosis;
 use quorate_run::record::TallyRecord;
 use quorate_run::tallies::Tallies;
-use quorate_run::{Fate, RequestState, Run};
+use quorate_run::{RequestState, Run};
 
 use crate::Side;
 pub use account::RequestAccount;
@@ -33,28 +30,20 @@ pub(crate) use caveat::missed_write;
 use choice::SideTallies;
 pub(crate) use condition::Assessor;
 pub use condition::{Condition, Spread, Standing};
-pub use order::Succession;
-pub(crate) use order::compare_outcomes;
 pub use progress::{Commit, DiscardCause, Progress, Severity};
 pub use quorum::QuorumSize;
 use scene::SceneBuilder;
 pub use scene::{Scene, Topic};
+pub(crate) use scene::{effect_step, response_step};
 pub use tally::{ShownTally, Verdict};
-
-/// The number of requests that can be in focus.
-const MAX_REQUESTS: usize = 2;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Spotlight {
     /// What each of the cluster's sides shows.
     pub scenes: Vec<Scene>,
-    /// The requests in focus: the latest, and at most one that competes with it. Those that have
-    /// taken effect come first, in the order in which they did.
+    /// The requests that the scenes are about.
     pub requests: Vec<RequestAccount>,
-    /// The other requests that scenes are about, such as a read that has followed.
-    other_requests: Vec<RequestAccount>,
-    /// At most two for each side of a partition. Within a side, they are ordered like `requests`,
-    /// and votes that no client asked for come last.
+    /// At most two for each side: that of its topic, and then a rival or an election under way.
     pub tallies: Vec<ShownTally>,
     /// What qualifies the last result of a client, for the clients that have such a result.
     pub caveats: Vec<(ClientId, Caveat)>,
@@ -66,31 +55,26 @@ pub struct Spotlight {
 }
 
 impl Spotlight {
-    /// Returns the spotlight at the cursor.
-    pub(crate) fn new(tallies: &Tallies, assessor: &Assessor) -> Spotlight {
+    /// Returns the spotlight at the cursor. A request that the user has `chosen` is the topic of its side.
+    pub(crate) fn new(
+        tallies: &Tallies,
+        assessor: &Assessor,
+        chosen: Option<RequestId>,
+    ) -> Spotlight {
         let (run, diagnosis) = (tallies.run, assessor.diagnosis);
-        let lost = run.newly_lost_write();
-        let in_focus = requests_in_focus(run, lost);
-        let (scenes, mut shown) = build_scenes(tallies, assessor, lost, &in_focus);
-        let account = |state: RequestState| RequestAccount {
-            is_new_loss: Some(state) == lost,
-            ..RequestAccount::new(run, state, &shown, diagnosis)
-        };
-        let mut requests: Vec<RequestAccount> = in_focus.iter().copied().map(account).collect();
-        let topics = scenes
+        let chosen = chosen.and_then(|id| run.request(id));
+        let (scenes, mut shown) = build_scenes(tallies, assessor, chosen);
+        let requests: Vec<RequestAccount> = scenes
             .iter()
-            .filter_map(|scene| run.request(scene.request()?));
-        let others = topics.filter(|request| !in_focus.contains(request));
-        let other_requests = others.map(account).collect();
-        order::arrange_requests(run, &mut requests);
+            .filter_map(|scene| run.request(scene.request()?))
+            .map(|state| RequestAccount::new(run, state, &shown, diagnosis))
+            .collect();
         for tally in &mut shown {
             tally.adopt(&requests);
         }
-        order::arrange_tallies(run, &requests, &mut shown);
         Spotlight {
             scenes,
             requests,
-            other_requests,
             quorum_sizes: quorum::sizes(run, &shown),
             tallies: shown,
             caveats: caveat::of_all_clients(run),
@@ -98,17 +82,15 @@ impl Spotlight {
         }
     }
 
-    /// Returns the account of a request that is in focus or the topic of a scene.
+    /// Returns the account of a request that is the topic of a scene.
     pub fn account(&self, id: RequestId) -> Option<&RequestAccount> {
-        let mut accounts = self.requests.iter().chain(&self.other_requests);
+        let mut accounts = self.requests.iter();
         accounts.find(|account| account.state.id == id)
     }
 
     /// Returns the most important tally of a side.
     pub fn first_tally(&self, side: usize) -> Option<&ShownTally> {
-        self.tallies
-            .iter()
-            .find(|shown| (shown.side, shown.priority) == (side, 0))
+        self.tallies.iter().find(|shown| shown.side == side)
     }
 
     /// Removes the conditions of the sides, which would answer a question about the next request.
@@ -144,12 +126,12 @@ impl Spotlight {
 fn build_scenes(
     tallies: &Tallies,
     assessor: &Assessor,
-    lost: Option<RequestState>,
-    in_focus: &[RequestState],
+    chosen: Option<RequestState>,
 ) -> (Vec<Scene>, Vec<ShownTally>) {
     let (run, sides) = (tallies.run, assessor.sides);
+    let lost = run.newly_lost_write();
     let recent: Vec<RequestState> = lost.iter().chain(assessor.recent).copied().collect();
-    let attempts = choice::attempts_for(tallies, assessor.recent);
+    let attempts = choice::attempts_for(tallies, recent.iter().chain(&chosen));
     let is_count_shared = assessor.info.counting == Some(Counting::EveryNode);
     let (mut scenes, mut all_shown) = (Vec::new(), Vec::new());
     for (index, side) in sides.iter().enumerate() {
@@ -160,9 +142,9 @@ fn build_scenes(
             tallies: SideTallies::new(tallies, &attempts, side.nodes, is_count_shared),
             condition: assessor.condition(side),
             requests: recent.iter().copied().filter(is_here).collect(),
-            in_focus,
+            running: side.nodes.intersection(run.running_nodes()),
         };
-        let (scene, shown) = builder.build();
+        let (scene, shown) = builder.build(chosen.filter(is_here));
         scenes.push(scene);
         all_shown.extend(shown.into_iter().map(|shown| ShownTally {
             side: index,
@@ -184,17 +166,6 @@ fn is_on_side(run: &Run, request: &RequestState, attempts: &[&TallyRecord], side
     } else {
         !collectors.intersection(side.nodes).is_empty()
     }
-}
-
-/// Returns the latest requests, after a write that has just been `lost`.
-fn requests_in_focus(run: &Run, lost: Option<RequestState>) -> Vec<RequestState> {
-    let mut latest = run.reported_requests();
-    if let Some(lost) = lost {
-        latest.retain(|request| request.id != lost.id);
-        // What has survived says most about a loss.
-        latest.sort_by_key(|request| request.write_fate() != Some(Fate::Committed));
-    }
-    lost.into_iter().chain(latest).take(MAX_REQUESTS).collect()
 }
 
 fn is_under_way(view: &TallyView) -> bool {

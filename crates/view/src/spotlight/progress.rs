@@ -53,22 +53,18 @@ pub enum Progress {
         obstacle: Option<Obstacle>,
         /// The nodes on its side still lack a quorum.
         lacks_quorum: bool,
-        /// Its client has stopped waiting without learning the outcome.
-        is_client_unaware: bool,
     },
-    Lost {
-        replaced_by: Option<Command>,
-    },
+    Lost,
 }
 
 /// The most important fact about a committed write.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::large_enum_variant, reason = "only two requests are in focus")]
+#[expect(clippy::large_enum_variant, reason = "a side shows only one request")]
 pub enum Commit {
     /// This tally committed it.
     Quorum(TallyView),
-    /// It needed no other node's vote. These nodes store it, unless a later write has replaced it.
-    Stored(NodeSet),
+    /// It needed no other node's vote.
+    Stored,
     /// It is a compare-and-set whose comparison failed, so it changed nothing.
     NotSwapped,
     /// Its client had already given up.
@@ -77,8 +73,6 @@ pub enum Commit {
     Provisional { confirmations: Option<u32> },
     /// Only these nodes store it, and the others can carry on without it.
     Exposed(NodeSet),
-    /// This earlier write can still take effect, with a higher version.
-    Outranked(Command),
     /// The newest leader does not store it, and does not recover it from other nodes.
     MissingFromLeader(NodeId),
 }
@@ -89,20 +83,8 @@ pub enum Commit {
 pub enum DiscardCause {
     /// Its client was told that it failed, for the reason that the protocol gives.
     Refused(TextKey),
-    /// No node ever stored it.
-    NeverStored,
-    /// Some node still stores it, but this command has been decided in the same slot.
-    Outvoted(Command),
-    /// This write took its place.
+    /// This command, which may be a new leader's no-op, has won its slot or key.
     Replaced(Command),
-    /// An entry other than a write, such as a new leader's no-op, took its place.
-    Displaced,
-    /// The leader that proposed it has been succeeded by one that does not have it.
-    PassedOver,
-    /// Its collector has given up, and told the client that it failed.
-    Aborted,
-    /// This node crashed while it counted, and no other node asks for the missing votes.
-    CollectorCrashed(NodeId),
     /// Nothing more is known.
     Other,
 }
@@ -116,7 +98,7 @@ impl Progress {
             | Progress::Voting(_)
             | Progress::Confirming(_)
             | Progress::Acknowledged { has_fate: true }
-            | Progress::Committed(Commit::Exposed(_) | Commit::Outranked(_)) => Severity::Pending,
+            | Progress::Committed(Commit::Exposed(_)) => Severity::Pending,
             Progress::Blocked(_)
             | Progress::TimedOut { .. }
             | Progress::Failed
@@ -125,7 +107,7 @@ impl Progress {
             Progress::Committed(_) | Progress::Acknowledged { has_fate: false } => {
                 Severity::Success
             }
-            Progress::Lost { .. } => Severity::Violation,
+            Progress::Lost => Severity::Violation,
         }
     }
 }

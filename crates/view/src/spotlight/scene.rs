@@ -1,22 +1,19 @@
-//! Decides what each side of the network shows. There is one rule: **answer the last action.**
+//! Decides what each side of the network shows. It answers the last action.
 //!
 //! After a request, a side shows that request. After a fault or repair, it shows a request that this
 //! has blocked or unblocked, or the election that it has caused, and otherwise its present condition.
-//! No fault or repair displaces a lost write, a conflict or a violated guarantee.
+//! No fault or repair displaces a lost write, a conflict or a violated guarantee. All other requests
+//! are left to the [row](crate::request_row).
 
-use std::cmp::Ordering;
-
-use quorate_core::op::{Command, RequestId};
+use quorate_core::ids::NodeSet;
+use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::tally::Subject;
 use quorate_run::record::TallyRecord;
 use quorate_run::{Fate, RequestState, Run};
 
 use super::choice::SideTallies;
-use super::order::{compare_positions, effect_step};
 use super::{Caveat, Condition, ShownTally, Standing, caveat};
-
-/// The number of tallies that one side can show.
-const MAX_TALLIES_PER_SIDE: usize = 2;
+use crate::request_row::MAX_LISTED_REQUESTS;
 
 /// What one side of the network shows.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -53,100 +50,106 @@ impl Scene {
     }
 }
 
-/// Applies the rule to one side.
+/// Builds the scene of one side.
 pub(super) struct SceneBuilder<'a> {
     pub run: &'a Run,
     pub tallies: SideTallies<'a>,
     pub condition: Option<Condition>,
     /// The side's recent requests, newest first, after one that has just been lost.
     pub requests: Vec<RequestState>,
-    /// The requests in focus, on any side.
-    pub in_focus: &'a [RequestState],
+    /// The side's running nodes.
+    pub running: NodeSet,
 }
 
 impl<'a> SceneBuilder<'a> {
     /// Returns the scene and its tallies, the most important first.
-    pub(super) fn build(&self) -> (Scene, Vec<ShownTally>) {
+    pub(super) fn build(&self, chosen: Option<RequestState>) -> (Scene, Vec<ShownTally>) {
         let (request, vote) = (self.current_request(), self.tallies.internal_vote());
-        let count = request.and_then(|request| self.tallies.of_request(request.id));
         let leading_vote = vote.filter(|vote| {
             self.is_current_vote(vote) && request.is_none_or(|it| self.gives_way(it, vote))
         });
-        let (topic, main) = match (leading_vote, request) {
-            (Some(vote), _) => (Topic::Vote, Some(vote)),
-            (None, Some(request)) => {
-                let (id, is_counted) = (request.id, count.is_some());
-                (Topic::Request { id, is_counted }, count)
-            }
-            (None, None) => (Topic::Cluster, None),
+        let (topic, main) = match (&chosen, leading_vote, request) {
+            (Some(chosen), ..) => self.request_topic(chosen, None),
+            (None, Some(vote), _) => (Topic::Vote, Some(vote)),
+            (None, None, Some(request)) => self.request_topic(request, vote),
+            (None, None, None) => (Topic::Cluster, None),
         };
-        let mut chosen: Vec<&TallyRecord> = Vec::new();
-        for record in main.into_iter().chain(self.companions(main, vote)) {
-            let record = self.tallies.last_phase(record);
-            if !chosen.iter().any(|other| std::ptr::eq(*other, record)) {
-                chosen.push(record);
-            }
-        }
-        chosen.truncate(MAX_TALLIES_PER_SIDE);
-        let shown = chosen
-            .into_iter()
-            .enumerate()
-            .map(|(priority, record)| ShownTally {
-                priority,
-                is_past: (priority > 0 || main.is_none()) && self.is_past(record),
-                ..self.tallies.show(record)
-            });
+        let rival = main.and_then(|main| self.tallies.rival(main));
+        let second = rival.or(vote.filter(|vote| self.tallies.is_under_way(vote)));
+        let mut records: Vec<&TallyRecord> = main.into_iter().chain(second).collect();
+        records.dedup_by(|a, b| std::ptr::eq(*a, *b));
+        let is_looking_back = chosen.is_some_and(|chosen| request != Some(&chosen));
+        let shown = records.into_iter().map(|record| ShownTally {
+            is_past: is_looking_back && record.tally.request.is_some(),
+            ..self.tallies.show(self.tallies.last_phase(record))
+        });
         let condition = self.condition;
         (Scene { topic, condition }, shown.collect())
     }
 
-    /// Returns the tallies that may be shown beside `main`, the most important first.
-    fn companions(
+    /// Returns a request as the topic, with its own tally, or else a `vote` that it may depend on.
+    fn request_topic(
         &self,
-        main: Option<&'a TallyRecord>,
+        request: &RequestState,
         vote: Option<&'a TallyRecord>,
-    ) -> impl Iterator<Item = &'a TallyRecord> {
-        let tally_of = |request: &RequestState| self.tallies.of_request(request.id);
-        let latest = self.requests.iter().find_map(tally_of);
-        // Elections that cannot be won add nothing to a request that is stuck with them.
-        let is_news = |vote: &&TallyRecord| {
-            latest.is_none_or(|latest| {
-                vote.step > latest.step
-                    && (vote.tally.outcome.is_success() || !self.tallies.has_failed(latest))
-            })
-        };
-        let rival = main.and_then(|main| self.tallies.rival(main));
-        rival
-            .into_iter()
-            .chain(vote.filter(|vote| self.tallies.is_under_way(vote)))
-            .chain(latest.filter(|it| !self.is_past(it) || self.is_latest_overall(it)))
-            .chain(self.in_focus.iter().filter_map(tally_of))
-            .chain(vote.filter(is_news))
+    ) -> (Topic, Option<&'a TallyRecord>) {
+        let count = self.tallies.of_request(request.id);
+        let vote =
+            vote.filter(|vote| vote.step > request.invoke_step || vote.tally.outcome.is_open());
+        let (id, is_counted) = (request.id, count.is_some());
+        (Topic::Request { id, is_counted }, count.or(vote))
     }
 
-    /// Returns whether a tally is for the last request on any side.
-    fn is_latest_overall(&self, record: &TallyRecord) -> bool {
-        record.tally.request == self.run.requests().next_back().map(|request| request.id)
-    }
-
-    /// Returns the latest request that answers the last action. Of two such writes that are both
-    /// committed, returns the one whose value stays.
+    /// Returns the request that answers the last action, if a single one does.
     fn current_request(&self) -> Option<&RequestState> {
         let mut current = self.requests.iter().filter(|it| self.is_current(it));
-        let latest = current.next()?;
-        let prevails = |other: &&RequestState| {
-            self.in_focus.contains(other)
-                && compare_positions(other, latest) == Some(Ordering::Greater)
+        let latest = current.clone().next()?;
+        let is_released = self.condition.is_some_and(|condition| {
+            condition.cause.is_repair() && latest.invoke_step < condition.cause.step
+        });
+        if self.is_anomaly(latest) {
+            Some(latest)
+        } else if is_released && current.clone().count() > 1 {
+            current.find(|it| is_unsettled(it) && !self.is_overwritten(it))
+        } else if self.is_overwritten(latest) {
+            current.find(|it| it.write_fate() == Some(Fate::Committed) && !self.is_overwritten(it))
+        } else {
+            Some(latest)
+        }
+    }
+
+    /// Returns whether a write is committed, and a node on this side has a later one to its key.
+    fn is_overwritten(&self, request: &RequestState) -> bool {
+        let Some(own) = request.fate.filter(|write| write.fate == Fate::Committed) else {
+            return false;
         };
-        current.find(prevails).or(Some(latest))
+        let is_on = |write: &RequestState, node| {
+            // The store of a queue applies a write without keeping its entry.
+            let is_applied = matches!(write.command, Command::Write { key, value } if self.run.local_value(node, key) == Some(value));
+            is_applied || write.fate.is_some_and(|fate| fate.holders.contains(node))
+        };
+        let mut others = self.run.requests().rev().take(MAX_LISTED_REQUESTS);
+        others.any(|other| {
+            other.command.key() == request.command.key()
+                && other
+                    .fate
+                    .is_some_and(|write| write.position > own.position)
+                && self.running.iter().any(|node| is_on(&other, node))
+        })
     }
 
     fn is_current(&self, request: &RequestState) -> bool {
         let Some(condition) = &self.condition else {
-            return self
-                .in_focus
-                .iter()
-                .any(|other| other.invoke_step <= request.invoke_step);
+            // Without a condition to take its place, the last request outlasts a fault or repair.
+            let since = self
+                .run
+                .cursor()
+                .faults
+                .last_change
+                .map(|change| change.step);
+            return response_step(self.run, request).is_none_or(|step| Some(step) > since)
+                || self.run.requests().next_back().as_ref() == Some(request)
+                || self.is_anomaly(request);
         };
         let since = condition.cause.step;
         if request.invoke_step > since || self.is_anomaly(request) {
@@ -220,22 +223,27 @@ impl<'a> SceneBuilder<'a> {
         );
         end.is_some_and(|end| end < vote.step) && !is_routine && !self.is_anomaly(request)
     }
-
-    /// Returns whether a tally belongs to the time before the last fault or repair.
-    fn is_past(&self, record: &TallyRecord) -> bool {
-        let Some(condition) = &self.condition else {
-            return false;
-        };
-        let tally = &record.tally;
-        match tally.request.and_then(|id| self.run.request(id)) {
-            Some(request) => !self.is_current(&request) && self.tallies.conflict(tally).is_none(),
-            None => record.step <= condition.cause.step && !tally.outcome.is_open(),
-        }
-    }
 }
 
 /// Returns the step at which a request's client stopped waiting, if it has.
-pub(super) fn response_step(run: &Run, request: &RequestState) -> Option<u64> {
+pub(crate) fn response_step(run: &Run, request: &RequestState) -> Option<u64> {
     request.answered?;
     Some(run.operation(request.id)?.response_step)
+}
+
+/// Returns the number of events after which a write was committed, or another request had succeeded.
+pub(crate) fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
+    match (request.fate, request.answered) {
+        (Some(write), _) if matches!(write.fate, Fate::Committed | Fate::Lost) => {
+            write.commit_step.or(Some(write.since_step))
+        }
+        (None, Some((_, Response::Done { .. } | Response::Swapped { .. }))) => {
+            Some(response_step(run, request)? + 1)
+        }
+        _ => None,
+    }
+}
+
+fn is_unsettled(request: &RequestState) -> bool {
+    request.answered.is_none() || request.write_fate() == Some(Fate::Pending)
 }

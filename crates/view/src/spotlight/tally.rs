@@ -14,7 +14,7 @@ use quorate_run::{Fate, Run};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
-use super::{RequestAccount, Succession};
+use super::RequestAccount;
 
 /// A tally on the stage, with the facts that its card adds to the count.
 #[derive(Clone, PartialEq, Debug)]
@@ -22,17 +22,13 @@ pub struct ShownTally {
     pub view: TallyView,
     /// The index of its collector's side of a partition.
     pub side: usize,
-    /// 0 for the most important tally on that side.
-    pub priority: usize,
-    /// It belongs to the time before the last fault or repair, and gets only one small line.
+    /// It is shown only because the user has chosen to look back at its request.
     pub is_past: bool,
     /// The count was ended by a crash of its collector.
     pub has_collector_crashed: bool,
     /// The collector counted as the leader, and another node has been elected since.
     pub is_collector_deposed: bool,
     pub verdict: Verdict,
-    /// Present if it has decided one of two successive writes.
-    pub succession: Option<Succession>,
     /// The yes voters in the order in which they were counted.
     pub arrivals: Vec<NodeId>,
     /// In Paxos, the promises that allowed the proposer to ask for these acceptances.
@@ -130,7 +126,6 @@ impl ShownTally {
         else {
             return;
         };
-        self.succession = account.succession.filter(|_| self.tally.is_decision());
         // A probe can know that the missing votes will never come.
         let obstacle = account.prospect.obstacle().and_then(Obstacle::tally);
         if self.verdict == Verdict::Counting && obstacle == Some(&self.view) {
@@ -160,26 +155,9 @@ impl ShownTally {
         !self.tally.outcome.is_open() || self.verdict.is_destroyed()
     }
 
-    /// Returns whether a later write has overwritten the one that this tally decided.
-    pub fn is_replaced(&self) -> bool {
-        matches!(
-            self.succession,
-            Some(Succession::First {
-                replaced_by: Some(_)
-            })
-        )
-    }
-
-    /// Returns the title, with the place in a succession and, if several nodes count, the collector.
+    /// Returns the title, with the collector if several nodes count.
     pub fn heading(&self) -> LocalizedMsg {
         let title = self.title.clone();
-        let title = match self.succession {
-            Some(Succession::First { .. }) => msg!("stage.tally.first", title = title),
-            Some(Succession::Second { .. } | Succession::Overtaken { .. }) => {
-                msg!("stage.tally.second", title = title)
-            }
-            None => title,
-        };
         if self.peers.is_empty() {
             return title;
         }
@@ -199,9 +177,6 @@ impl ShownTally {
             Verdict::NotSwapped => return msg!("message.not_swapped"),
             Verdict::Lost => return msg!("stage.verdict.lost"),
             Verdict::DecidedLater => return msg!("stage.verdict.decided_later", decided = decided),
-            Verdict::Committed if self.is_replaced() => {
-                return msg!("stage.verdict.replaced", decided = decided);
-            }
             Verdict::Unsupported { .. } => msg!("stage.verdict.unsupported"),
             Verdict::Stored => msg!("area.stored"),
             Verdict::NoQuorum if tally.subject.is_election() => {

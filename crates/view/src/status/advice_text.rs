@@ -44,9 +44,6 @@ impl Advice {
                 };
                 with_blocker(blocker, advice)
             }
-            Advice::Doomed { command, .. } => {
-                msg!("diagnosis.doomed", request = request_name(command))
-            }
             Advice::Settled(key) => msg!("diagnosis.settled", key = key.letter().to_string()),
             Advice::Available {
                 serving,

@@ -3,7 +3,7 @@
 use quorate_core::msg;
 
 use super::Vocabulary;
-use super::text::{Wording, sentences};
+use super::text::Wording;
 use crate::spotlight::{Condition, Standing};
 
 pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary) -> Wording {
@@ -48,17 +48,5 @@ pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary)
         (_, Some(verdict)) => (verdict, census),
         (_, None) => (msg!("status.degraded"), census),
     };
-    let leader = condition.leader.map(|node| {
-        if condition.is_blocked()
-            || condition.is_partitioned && condition.standing == Standing::Unknown
-        {
-            msg!("status.stale_leader.short", node = node, role = role)
-        } else {
-            msg!("status.idle.with_leader", node = node, role = role)
-        }
-    });
-    (
-        sentence(headline),
-        leader.into_iter().fold(sentence(body), sentences),
-    )
+    (sentence(headline), sentence(body))
 }

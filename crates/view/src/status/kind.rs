@@ -5,23 +5,33 @@
 
 use std::cmp::Reverse;
 
+use quorate_run::Run;
+
+use super::derive::{lost_keys, obstruction};
 use super::{StatusKind, StatusLine};
 use crate::ClusterView;
 use crate::spotlight::{Commit, Progress, RequestAccount};
 
-/// Returns the kind of a status without a violation or a new loss. `obstruction` is what keeps the
-/// cluster from serving requests.
-pub(super) fn derive(cluster: &ClusterView, obstruction: Option<&StatusLine>) -> StatusKind {
-    let of_cluster = obstruction.map(|line| match line {
+pub(super) fn derive(run: &Run, cluster: &ClusterView, is_violated: bool) -> StatusKind {
+    if run.newly_lost_write().is_some() {
+        return StatusKind::Lost;
+    }
+    if is_violated {
+        return StatusKind::Violated;
+    }
+    let obstruction = obstruction(run, cluster);
+    let of_cluster = obstruction.as_ref().map(|line| match line {
         StatusLine::AllDown | StatusLine::Unavailable => StatusKind::Blocked,
         _ => StatusKind::Working,
     });
     if cluster.load.is_some() {
         return of_cluster.unwrap_or(StatusKind::Working);
     }
-    let requests = &cluster.spotlight.requests;
+    let diagnosis = cluster.spotlight.diagnosis.as_ref();
+    let account = |state| RequestAccount::new(run, state, &[], diagnosis);
+    let requests: Vec<_> = run.reported_requests().into_iter().map(account).collect();
     let Some(request) = requests.iter().min_by_key(|request| rank(request)) else {
-        let outage = super::derive::lost_keys(cluster).map(|_| StatusKind::Blocked);
+        let outage = lost_keys(cluster).map(|_| StatusKind::Blocked);
         return of_cluster.or(outage).unwrap_or(StatusKind::Idle);
     };
     let own = of_progress(&request.progress);
@@ -68,6 +78,6 @@ fn of_progress(progress: &Progress) -> StatusKind {
         Progress::Committed(_) | Progress::Acknowledged { has_fate: false } => {
             StatusKind::Committed
         }
-        Progress::Lost { .. } => StatusKind::Lost,
+        Progress::Lost => StatusKind::Lost,
     }
 }

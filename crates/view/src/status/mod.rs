@@ -1,4 +1,4 @@
-//! The status: one or two lines that answer the last action, and a line of advice.
+//! The status: one or two lines that answer the last action, the row of requests, and advice.
 //!
 //! [`status`] is its only source, for the app, the exports and the command line. `derive` turns the
 //! [spotlight](crate::spotlight) and the violations into a [`Status`], and `text` and the other
@@ -20,28 +20,27 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{Counting, TallyView};
-use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_run::probe::{Blocker, Remedy, diagnose};
-use quorate_run::{PropertyState, Run};
+use quorate_run::{PropertyState, PropertyStatus, Run};
 pub use quorate_sim::scenario::assertions::StatusKind;
 pub(crate) use reason_text::shortfall_reason;
 pub use text::{LineText, StatusText};
 
 use crate::load::LoadView;
+use crate::request_row::RequestRow;
 use crate::shards::KeyReach;
-use crate::spotlight::{Caveat, Condition, Progress, Severity, Succession};
+use crate::spotlight::{Caveat, Condition, Progress, Severity};
 use crate::{ClusterView, diagnosed_cluster_view};
 
 /// What the cluster is doing, and what the user can do about it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Status {
-    /// One or two lines. Requests are in the order of their outcomes.
+    /// One or two lines: at most one for each side, and one for a violation.
     pub lines: Vec<StatusLine>,
+    pub requests: RequestRow,
     /// What the lines leave open about the present.
     pub remarks: Vec<Remark>,
     pub advice: Option<Advice>,
-    /// Those of the lines that say what the stage shows: at most one for each side.
-    main_lines: Vec<StatusLine>,
     kind: StatusKind,
     vocabulary: Vocabulary,
 }
@@ -52,9 +51,6 @@ struct Vocabulary {
     leader: TextKey,
     /// The headline of a decision, such as "Committed." or "Chosen."
     decided: LocalizedMsg,
-    decision_verb: TextKey,
-    /// The places of values are the indices of a leader's log, rather than independent slots.
-    has_indices: bool,
     phases: Vec<TextKey>,
     /// Every node keeps its own count, so a count must say whose it is.
     names_collector: bool,
@@ -93,7 +89,6 @@ pub enum StatusLine {
         command: Command,
         progress: Progress,
         caveat: Option<Caveat>,
-        succession: Option<Succession>,
     },
     Violated {
         state: PropertyState,
@@ -117,14 +112,7 @@ pub struct Dissent {
 /// A fact about the present that the lines do not give.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Remark {
-    /// After competing writes, every running node has the value that this one wrote.
-    Converged {
-        write: Command,
-        all_up: bool,
-    },
     Dissent(Dissent),
-    /// This write is committed, although a node on a blocked side shows it as undecided.
-    StillCommitted(Command),
     /// As [`StatusLine::PartlyAvailable`].
     LostKeys(Vec<KeyReach>),
 }
@@ -146,8 +134,6 @@ pub enum Advice {
         /// A write that the status reports has failed or cannot be rescued, so it must be repeated.
         write_again: bool,
     },
-    /// This pending write is discarded, even if every fault is repaired now.
-    Doomed { id: RequestId, command: Command },
     /// The protocol has decided the only value of this key, so no repair lets another write succeed.
     Settled(Key),
     /// The cluster answers requests.
@@ -172,19 +158,16 @@ pub enum Tolerance {
 /// Returns the status at the cursor, where `cluster` and `properties` describe the cursor too.
 /// Unless `cluster` was built with a diagnosis, there is no advice.
 pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) -> Status {
-    let derive::Report {
-        lines,
-        main_lines,
-        kind,
-    } = derive::report(run, cluster, properties);
-    let is_violated = lines
+    let violation = properties
         .iter()
-        .any(|line| matches!(line, StatusLine::Violated { .. }));
+        .find(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
+    let is_violated = violation.is_some();
+    let lines = derive::lines(run, cluster, violation);
     let (remarks, advice) = if is_violated {
         (Vec::new(), None)
     } else {
         (
-            derive::remarks(run, cluster, &lines),
+            derive::remarks(cluster, &lines),
             derive::advice(run, cluster, properties),
         )
     };
@@ -193,14 +176,12 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
         lines,
         remarks,
         advice,
-        main_lines,
-        kind,
+        requests: RequestRow::new(run, &info),
+        kind: kind::derive(run, cluster, is_violated),
         vocabulary: Vocabulary {
             leader: info.leader_name,
             names_collector: info.counting == Some(Counting::EveryNode),
             decided: run.protocol().labels().decision_headline(),
-            decision_verb: info.decision_verb,
-            has_indices: run.protocol().write_storage() == WriteStorage::Log,
             phases: info.phases.iter().map(|phase| phase.name).collect(),
             is_sharded: cluster.shards.is_some(),
         },
@@ -238,6 +219,7 @@ impl Status {
             self.replaced_by(StatusLine::Quiz)
         } else {
             Status {
+                requests: RequestRow::default(),
                 remarks: Vec::new(),
                 advice: None,
                 ..self
@@ -250,7 +232,7 @@ impl Status {
     pub fn replaced_by(self, line: StatusLine) -> Status {
         Status {
             kind: StatusKind::Idle,
-            main_lines: vec![line.clone()],
+            requests: RequestRow::default(),
             lines: vec![line],
             remarks: Vec::new(),
             advice: None,

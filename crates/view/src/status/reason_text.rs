@@ -2,13 +2,13 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::Command;
 use quorate_core::{key, msg};
-use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, VoteKind};
 use quorate_run::prospect::{Doubt, Electorate, Obstacle, QuorumShortage};
 
 use super::Vocabulary;
-use super::text::{request_name, sentences};
+use super::text::request_name;
 use crate::spotlight::DiscardCause;
 
 /// Whether an obstacle is that of a waiting request, or may have been removed since.
@@ -24,89 +24,37 @@ pub(super) fn describe_discard(
     request: LocalizedMsg,
     vocabulary: &Vocabulary,
 ) -> LocalizedMsg {
-    let role = vocabulary.leader;
-    let with_ending = |reason: LocalizedMsg| match ending(cause, vocabulary) {
-        Some(ending) => msg!("status.reason.and", reason = reason, ending = ending),
-        None => reason,
-    };
-    let describe_tally = |tally: &Tally| {
-        describe_short_tally(tally, request.clone(), with_ending(shortfall_reason(tally)))
-    };
-    match (obstacle, cause) {
-        (Some(Obstacle::TooFewVotes(view)), _) => describe_tally(&view.tally),
-        (Some(Obstacle::StaleLeader { view, .. }), _) => sentences(
-            describe_tally(&view.tally),
-            msg!(
-                "status.stale_leader.short",
-                node = view.tally.collector,
-                role = role
-            ),
+    match (cause, obstacle) {
+        (DiscardCause::Refused(reason), _) => msg!(
+            "status.discarded.refused",
+            request = request,
+            reason = reason
         ),
-        (Some(Obstacle::TooFewNodes(shortage)), _) => {
-            let reason = with_ending(shortage_reason(*shortage));
-            describe_shortage(*shortage, request, reason, Tense::Past)
+        (DiscardCause::Replaced(_), Some(Obstacle::TooFewVotes(view))) => {
+            let reason = msg!(
+                "status.reason.and_replaced",
+                reason = shortfall_reason(&view.tally)
+            );
+            describe_short_tally(&view.tally, request, reason)
         }
-        (Some(obstacle), _) => describe_obstacle(obstacle, request, Tense::Past, vocabulary),
-        (None, DiscardCause::Refused(reason)) => {
-            msg!(
-                "status.discarded.refused",
-                request = request,
-                reason = reason
-            )
+        (DiscardCause::Replaced(winner), _) => describe_replacement(request, winner),
+        (DiscardCause::Other, Some(obstacle)) => {
+            describe_obstacle(obstacle, request, Tense::Past, vocabulary)
         }
-        (None, DiscardCause::CollectorCrashed(node)) => sentences(
-            msg!("status.discarded.crashed", node = node, request = request),
-            msg!("status.discarded.uncounted"),
-        ),
-        (None, DiscardCause::NeverStored) => {
-            msg!("status.discarded.never_stored", request = request)
-        }
-        (None, _) => match ending(cause, vocabulary) {
-            Some(ending) => msg!(
-                "status.discarded.because",
-                request = request,
-                ending = ending
-            ),
-            None => msg!("status.discarded.body", request = request),
-        },
+        (DiscardCause::Other, None) => msg!("status.discarded.body", request = request),
     }
 }
 
-/// Returns the clause that says why a write is gone for good.
-fn ending(cause: DiscardCause, vocabulary: &Vocabulary) -> Option<LocalizedMsg> {
-    let (role, decided) = (vocabulary.leader, vocabulary.decision_verb);
-    Some(match cause {
-        DiscardCause::Outvoted(winner) => {
-            let other = if winner.is_write() {
-                msg!("status.ending.other_write", command = winner)
-            } else {
-                msg!("status.ending.other_entry")
-            };
-            if vocabulary.has_indices {
-                msg!(
-                    "status.ending.outvoted.index",
-                    other = other,
-                    decided = decided
-                )
-            } else {
-                msg!(
-                    "status.ending.outvoted.slot",
-                    other = other,
-                    decided = decided
-                )
-            }
-        }
-        DiscardCause::NeverStored => msg!("status.ending.never_stored"),
-        DiscardCause::Replaced(other) => {
-            msg!("status.ending.replaced", other = request_name(other))
-        }
-        DiscardCause::Displaced => msg!("status.ending.displaced"),
-        DiscardCause::PassedOver => msg!("status.ending.passed_over", role = role),
-        DiscardCause::Aborted => msg!("status.ending.aborted", role = role),
-        DiscardCause::Refused(_) | DiscardCause::CollectorCrashed(_) | DiscardCause::Other => {
-            return None;
-        }
-    })
+pub(super) fn describe_replacement(request: LocalizedMsg, winner: Command) -> LocalizedMsg {
+    if winner.is_write() {
+        msg!(
+            "status.discarded.replaced",
+            request = request,
+            other = request_name(winner)
+        )
+    } else {
+        msg!("status.discarded.displaced", request = request)
+    }
 }
 
 pub(super) fn describe_obstacle(
@@ -119,18 +67,7 @@ pub(super) fn describe_obstacle(
         Obstacle::TooFewVotes(view) => {
             describe_short_tally(&view.tally, request, shortfall_reason(&view.tally))
         }
-        Obstacle::StaleLeader { view, successor } => sentences(
-            describe_short_tally(&view.tally, request, shortfall_reason(&view.tally)),
-            msg!(
-                "status.stale_leader",
-                node = view.tally.collector,
-                role = vocabulary.leader,
-                successor = *successor
-            ),
-        ),
-        Obstacle::TooFewNodes(shortage) => {
-            describe_shortage(*shortage, request, shortage_reason(*shortage), tense)
-        }
+        Obstacle::TooFewNodes(shortage) => describe_shortage(*shortage, request, tense),
         Obstacle::Unconfirmed(_) => msg!("status.unconfirmed", request = request),
         Obstacle::Undelivered(node) => msg!("status.undelivered", request = request, node = *node),
         Obstacle::NoLeader => {
@@ -195,18 +132,6 @@ fn joint_kind(tally: &Tally) -> Option<JointKind> {
     }
 }
 
-/// Says why the reachable nodes are too few.
-fn shortage_reason(shortage: QuorumShortage) -> LocalizedMsg {
-    if shortage.needs_majority {
-        msg!(
-            "status.reason.majority_takes",
-            count = majority(shortage.voters.len())
-        )
-    } else {
-        msg!("status.reason.no_quorum")
-    }
-}
-
 fn describe_short_tally(
     tally: &Tally,
     request: LocalizedMsg,
@@ -224,7 +149,6 @@ fn describe_short_tally(
 fn describe_shortage(
     shortage: QuorumShortage,
     request: LocalizedMsg,
-    reason: LocalizedMsg,
     tense: Tense,
 ) -> LocalizedMsg {
     // A tally beside this sentence may have fewer votes, so this count must not look like one.
@@ -239,19 +163,13 @@ fn describe_shortage(
     };
     match tense {
         Tense::Present => {
-            msg!(
-                "status.too_few_nodes",
-                request = request,
-                nodes = nodes,
-                reason = reason
-            )
+            msg!("status.too_few_nodes", request = request, nodes = nodes)
         }
         Tense::Past => {
             msg!(
                 "status.too_few_nodes.past",
                 request = request,
-                nodes = nodes,
-                reason = reason
+                nodes = nodes
             )
         }
     }

@@ -7,12 +7,11 @@ use quorate_core::op::Command;
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::blocktree::Confirmation;
 use quorate_run::properties::violations::describe_value;
-use quorate_run::prospect::Obstacle;
 
 use super::Vocabulary;
 use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
-use super::text::{Wording, describe_vote, request_name, sentences};
-use crate::spotlight::{Caveat, Commit, Progress, Succession};
+use super::text::{Wording, describe_vote, request_name};
+use crate::spotlight::{Caveat, Commit, Progress};
 
 pub(super) fn describe_progress(
     progress: &Progress,
@@ -29,7 +28,7 @@ pub(super) fn describe_progress(
         ),
         Progress::Waiting { node: None } => (
             msg!("status.waiting"),
-            msg!("status.waiting.body", client = client, request = request),
+            msg!("status.no_result", request = request),
         ),
         Progress::Waiting { node: Some(node) } => (
             msg!("status.waiting"),
@@ -46,23 +45,16 @@ pub(super) fn describe_progress(
         ),
         Progress::Blocked(None) => (
             msg!("status.blocked"),
-            msg!("status.blocked.body", request = request),
+            msg!("status.no_result", request = request),
         ),
         Progress::TimedOut { obstacle, has_fate } => {
-            let headline = match has_fate {
-                true => msg!("status.not_committed"),
-                false if command.is_write() => msg!("status.outcome_unknown"),
-                false => msg!("status.timed_out"),
+            let headline = if command.is_write() {
+                msg!("status.outcome_unknown")
+            } else {
+                msg!("status.timed_out")
             };
             let body = match obstacle {
-                Some(obstacle @ Obstacle::StaleLeader { .. }) => {
-                    describe_obstacle(obstacle, request, Tense::Past, vocabulary)
-                }
-                Some(obstacle) => sentences(
-                    describe_obstacle(obstacle, request, Tense::Past, vocabulary),
-                    explain_silence(caveat, client)
-                        .unwrap_or(msg!("status.gave_up", client = client)),
-                ),
+                Some(obstacle) => describe_obstacle(obstacle, request, Tense::Past, vocabulary),
                 None if *has_fate => {
                     msg!("status.still_pending", client = client, request = request)
                 }
@@ -106,31 +98,15 @@ pub(super) fn describe_progress(
         ),
         Progress::Committed(commit) => describe_commit(commit, client, request, vocabulary),
         Progress::Discarded {
-            cause,
-            obstacle,
-            is_client_unaware,
-            ..
-        } => {
-            let mut body = describe_discard(*cause, obstacle.as_ref(), request, vocabulary);
-            // The sentence about a stale leader fills the line.
-            let is_full = matches!(obstacle, Some(Obstacle::StaleLeader { .. }));
-            if *is_client_unaware && !is_full {
-                let unaware = msg!("status.client_unaware", client = client);
-                body = sentences(body, explain_silence(caveat, client).unwrap_or(unaware));
-            }
-            (msg!("status.discarded"), body)
-        }
-        Progress::Lost { replaced_by } => {
-            let body = match replaced_by.filter(|other| other.is_write()) {
-                Some(other) => msg!(
-                    "status.lost.replaced",
-                    request = request,
-                    other = request_name(other)
-                ),
-                None => msg!("status.lost.body", request = request),
-            };
-            (msg!("status.lost"), body)
-        }
+            cause, obstacle, ..
+        } => (
+            msg!("status.discarded"),
+            describe_discard(*cause, obstacle.as_ref(), request, vocabulary),
+        ),
+        Progress::Lost => (
+            msg!("status.lost"),
+            msg!("status.lost.body", request = request),
+        ),
     }
 }
 
@@ -143,13 +119,7 @@ fn describe_commit(
     let decided = vocabulary.decided.clone();
     match *commit {
         Commit::Quorum(ref view) => (decided, describe_quorum(&view.tally, request, vocabulary)),
-        Commit::Stored(holders) if holders.is_empty() => {
-            (decided, msg!("status.took_effect", request = request))
-        }
-        Commit::Stored(holders) => (
-            decided,
-            msg!("status.stored", holders = holders, request = request),
-        ),
+        Commit::Stored => (decided, msg!("status.stored", request = request)),
         Commit::NotSwapped => (
             msg!("status.not_swapped"),
             msg!("status.not_swapped.body", request = request),
@@ -178,14 +148,6 @@ fn describe_commit(
             decided,
             msg!("status.exposed", holders = holders, request = request),
         ),
-        Commit::Outranked(other) => (
-            decided,
-            msg!(
-                "status.outranked",
-                request = request,
-                other = request_name(other)
-            ),
-        ),
         Commit::MissingFromLeader(node) => {
             let role = vocabulary.leader;
             let body = msg!(
@@ -195,54 +157,6 @@ fn describe_commit(
                 request = request
             );
             (msg!("status.at_risk"), body)
-        }
-    }
-}
-
-/// Describes one of two writes that took effect one after the other.
-pub(super) fn describe_successive(
-    commit: &Commit,
-    succession: Succession,
-    client: ClientId,
-    command: Command,
-    vocabulary: &Vocabulary,
-) -> Wording {
-    let request = request_name(command);
-    let was_retried = matches!(
-        succession,
-        Succession::Second {
-            was_retried: true,
-            ..
-        }
-    );
-    let body = match commit {
-        Commit::Quorum(view) if was_retried => msg!(
-            "status.quorum.retried",
-            request = request,
-            count = view.tally.count_label(),
-            unit = vote_unit(&view.tally)
-        ),
-        Commit::Quorum(view) => describe_quorum(&view.tally, request, vocabulary),
-        Commit::AfterTimeout => msg!("status.after_timeout", client = client, request = request),
-        _ => msg!("status.written_by", client = client, request = request),
-    };
-    match succession {
-        Succession::First { .. } => (msg!("status.first"), body),
-        Succession::Overtaken { by } => (
-            msg!("status.overtaken"),
-            msg!(
-                "status.overtaken.body",
-                request = request_name(command),
-                other = request_name(by)
-            ),
-        ),
-        Succession::Second { replaces: None, .. } => (msg!("status.second"), body),
-        Succession::Second {
-            replaces: Some(other),
-            ..
-        } => {
-            let replacement = msg!("status.replaces", other = request_name(other));
-            (msg!("status.second"), sentences(body, replacement))
         }
     }
 }
@@ -270,17 +184,6 @@ fn describe_quorum(tally: &Tally, request: LocalizedMsg, vocabulary: &Vocabulary
             unit = unit,
             nodes = nodes
         )
-    }
-}
-
-/// Says why a client has not learned the outcome, if there is more to it than a timeout.
-fn explain_silence(caveat: Option<Caveat>, client: ClientId) -> Option<LocalizedMsg> {
-    match caveat? {
-        Caveat::TimedOut {
-            deposed: Some(node),
-        } => Some(msg!("status.deposed", node = node, client = client)),
-        Caveat::NodeGaveUp(node) => Some(msg!("status.node_gave_up", node = node, client = client)),
-        Caveat::TimedOut { deposed: None } | Caveat::Undelivered | Caveat::Stale(_) => None,
     }
 }
 

@@ -10,9 +10,9 @@ use quorate_protocol_api::view_model::TallyView;
 use super::brief_text::describe_briefly;
 use super::condition_text::describe_condition;
 use super::load_text::{describe_load, describe_outage};
-use super::request_text::{describe_progress, describe_successive};
+use super::request_text::describe_progress;
 use super::{Dissent, Remark, Status, StatusLine, Vocabulary};
-use crate::spotlight::{Progress, Severity};
+use crate::spotlight::Severity;
 
 /// A status in one language.
 #[derive(Clone, PartialEq, Debug)]
@@ -28,7 +28,7 @@ pub struct LineText {
     pub severity: Severity,
     /// A few words, such as "Blocked."
     pub headline: String,
-    /// The sentences that explain the headline.
+    /// The sentence that explains the headline.
     pub body: String,
 }
 
@@ -52,8 +52,8 @@ impl Status {
 
     /// Returns at most one short sentence for each side, without reasons or advice.
     pub fn brief_text(&self, lang: Lang) -> StatusText {
-        let lines = self.main_lines.iter().map(|line| {
-            let (headline, body) = describe_briefly(line, &self.remarks, &self.vocabulary);
+        let lines = self.lines.iter().map(|line| {
+            let (headline, body) = describe_briefly(line, &self.vocabulary);
             LineText {
                 severity: line.severity(),
                 headline: render_capitalized(&headline, lang),
@@ -77,14 +77,6 @@ impl Status {
 
     fn remarks_message(&self) -> Option<LocalizedMsg> {
         let remarks = self.remarks.iter().map(|remark| match *remark {
-            Remark::Converged {
-                write,
-                all_up: true,
-            } => msg!("status.converged", value = write),
-            Remark::Converged { write, .. } => msg!("status.converged.running", value = write),
-            Remark::StillCommitted(write) => {
-                msg!("status.still_committed", request = request_name(write))
-            }
             Remark::Dissent(dissent) => describe_dissent(dissent),
             Remark::LostKeys(ref lost) => describe_outage(lost),
         });
@@ -114,10 +106,9 @@ pub(super) fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wordi
         StatusLine::NoQuorumAnywhere => (msg!("status.blocked"), msg!("status.no_side")),
         StatusLine::AllDown => (msg!("status.blocked"), msg!("status.all_down")),
         StatusLine::Unavailable => (msg!("status.blocked"), msg!("status.unavailable")),
-        StatusLine::PartlyAvailable(lost) => (
-            msg!("status.partly_available"),
-            sentences(describe_outage(lost), msg!("status.keys_lost.elsewhere")),
-        ),
+        StatusLine::PartlyAvailable(lost) => {
+            (msg!("status.partly_available"), describe_outage(lost))
+        }
         StatusLine::UnderLoad { load, running } => {
             (msg!("status.under_load"), describe_load(load, *running))
         }
@@ -132,18 +123,10 @@ pub(super) fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wordi
         StatusLine::Vote(view) => describe_vote(view, vocabulary),
         StatusLine::Dissent(dissent) => (msg!("status.waiting"), describe_dissent(*dissent)),
         StatusLine::Request {
-            command,
-            progress: Progress::Committed(commit),
-            succession: Some(succession),
-            id,
-            ..
-        } => describe_successive(commit, *succession, id.client, *command, vocabulary),
-        StatusLine::Request {
             id,
             command,
             progress,
             caveat,
-            ..
         } => describe_progress(progress, *caveat, id.client, *command, vocabulary),
         StatusLine::Violated { state, is_earlier } => {
             let headline = if *is_earlier {

@@ -3,17 +3,19 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
-use quorate_run::prospect::Prospect;
-use quorate_run::{Run, catalog};
+use quorate_run::prospect::{Prospect, prospect};
+use quorate_run::{Fate, Run, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, open_scenario, scenario_with};
 use quorate_view::cluster_sizes::ClusterSizes;
 use quorate_view::cluster_view;
 use quorate_view::flow::ChartFocus;
-use quorate_view::spotlight::{Caveat, Verdict};
+use quorate_view::spotlight::Caveat;
 use quorate_view::status::{Remark, diagnosed_status};
 
-use crate::write_status::{A, B, Setup, act, cluster, cut_off_leader, lines, wait, write};
+use crate::write_status::{
+    A, B, Setup, act, cluster, cut_off_leader, lines, row, wait, write, write_command,
+};
 
 const VOTE: Setup = ("vote", &[("mode", "leaderless"), ("give_up_ms", "2000")]);
 
@@ -38,10 +40,6 @@ fn cards(run: &Run) -> Vec<String> {
     cards.collect()
 }
 
-fn remarks(run: &Run) -> Option<String> {
-    diagnosed_status(run).text(Lang::En).remarks
-}
-
 fn open_pbft() -> Run {
     let mut scenario = scenario_with("pbft", &[]);
     scenario.schedule.clear();
@@ -54,23 +52,11 @@ fn retried_write_is_second_and_replaces_the_first() {
     let mut run = cluster(("vote", &[("mode", "leaderless")]), 5);
     write_on_both_sides_and_heal(&mut run, 2, 500);
     wait(&mut run, 5_000);
-    let lines = lines(&run);
-    assert!(
-        lines[0].starts_with("Took effect first. x = 3 "),
-        "{lines:?}"
-    );
     assert_eq!(
-        lines[1],
-        "Took effect second. x = 2 was retried and got 3 of 5 votes. It replaced x = 3."
+        row(&run)[1..],
+        ["A: x = 3 committed", "B: x = 2 committed · on all 5"]
     );
-    assert_eq!(
-        cards(&run),
-        [
-            "1st: Votes for x = 3 | committed first",
-            "2nd: Votes for x = 2 | committed at 3 of 5"
-        ]
-    );
-    assert_eq!(remarks(&run).as_deref(), Some("Every node now has x = 2."));
+    assert_eq!(cards(&run), ["Votes for x = 2 | committed at 3 of 5"]);
 }
 
 #[test]
@@ -86,18 +72,17 @@ fn order_is_told_whichever_side_writes_first_and_however_long_the_pause() {
             wait(&mut run, 500);
             act(&mut run, Action::HealAll);
             wait(&mut run, 5_000);
-            let lines = lines(&run);
-            let case = format!("{first:?} first, {pause_ms} ms: {lines:?}");
-            assert!(lines[0].starts_with("Took effect first. x = 2 "), "{case}");
-            assert!(lines[1].starts_with("Took effect second. "), "{case}");
-            assert!(lines[1].ends_with("It replaced x = 2."), "{case}");
-            assert_eq!(remarks(&run).as_deref(), Some("Every node now has x = 3."));
+            let row = row(&run);
+            let case = format!("{first:?} first, {pause_ms} ms: {row:?}");
+            assert_eq!(row[1], "A: x = 2 committed", "{case}");
+            assert!(row[2].starts_with("B: x = 3 "), "{case}");
+            assert!(row[2].ends_with("committed · on all 7"), "{case}");
         }
     }
 }
 
 #[test]
-fn late_broadcast_with_a_lower_slot_is_second_and_replaces_nothing() {
+fn broadcasts_are_listed_without_an_order() {
     let mut scenario = scenario_with("broadcast", &[]);
     scenario.schedule.clear();
     scenario.clients.count = 2;
@@ -120,16 +105,9 @@ fn late_broadcast_with_a_lower_slot_is_second_and_replaces_nothing() {
     }
     act(&mut run, Action::HealAll);
     wait(&mut run, 10_000);
-    let lines = lines(&run);
-    assert!(
-        lines[0].starts_with("Took effect first. ") && lines[0].contains("x = 2"),
-        "{lines:?}"
-    );
-    assert_eq!(
-        lines[1],
-        "Committed second. x = 3 has a lower sequence number than x = 2, so it did not replace it."
-    );
-    assert_eq!(remarks(&run).as_deref(), Some("Every node now has x = 2."));
+    assert_eq!(lines(&run), ["Healed. All 4 have x = 2."]);
+    assert!(!diagnosed_status(&run).requests.is_ordered);
+    assert!(row(&run)[1].ends_with("on all 4"), "{:?}", row(&run));
 }
 
 #[test]
@@ -150,11 +128,6 @@ fn both_failed_writes_are_reported_until_the_heal() {
                 assert!(lines.iter().any(|line| line.starts_with(start)), "{case}");
             }
             assert_eq!(cards(&run).len(), 2, "{case}");
-            assert_eq!(
-                lines[1].contains("its coordinator gave up"),
-                setup == VOTE,
-                "{case}"
-            );
 
             act(&mut run, Action::HealAll);
             wait(&mut run, 5_000);
@@ -165,17 +138,9 @@ fn both_failed_writes_are_reported_until_the_heal() {
                 render(&chart.result.text[0], Lang::En),
                 "6 of 7 up: a majority"
             );
-            let mut chips: Vec<String> = chart
-                .chips
-                .iter()
-                .map(|chip| render(&chip.text[0], Lang::En))
-                .collect();
-            chips.sort();
-            assert!(
-                chips[0].starts_with("Earlier: x = 2 was")
-                    && chips[1].starts_with("Earlier: x = 3 was"),
-                "{chips:?}"
-            );
+            let entries = diagnosed_status(&run).requests.entries;
+            let fates = Vec::from_iter(entries[1..].iter().map(|entry| entry.fate));
+            assert_eq!(fates, [Some(Fate::Discarded); 2], "{case}");
         }
     }
 }
@@ -187,15 +152,14 @@ fn discarded_writes_are_not_shown_as_undecided() {
     write_on_both_sides_and_heal(&mut run, 2, 5_000);
     wait(&mut run, 3_000);
     let cluster = cluster_view(&run);
-    let verdicts = cluster.spotlight.tallies.iter().map(|shown| shown.verdict);
-    assert_eq!(verdicts.collect::<Vec<_>>(), [Verdict::Discarded; 2]);
+    assert_eq!(row(&run)[1..], ["B: x = 2 failed", "A: x = 3 failed"]);
     for node in &cluster.nodes[..4] {
         assert_eq!(node.labels.write, None);
     }
 }
 
 #[test]
-fn commit_is_not_final_while_an_earlier_write_has_a_higher_version() {
+fn unfinished_write_with_a_higher_version_is_listed_last() {
     let mut run = cluster(("register", &[("anti_entropy", "yes")]), 5);
     let (client, node, value) = (B, NodeId(4), 2);
     act(&mut run, Action::PlaceClient { client, node });
@@ -215,8 +179,11 @@ fn commit_is_not_final_while_an_earlier_write_has_a_higher_version() {
     write(&mut run, A, 3);
     wait(&mut run, 5_000);
     assert_eq!(
-        lines(&run)[0],
-        "Committed. x = 3 can still be replaced by x = 2, an earlier write that is unfinished."
+        row(&run)[1..],
+        [
+            "A: x = 3 committed · on 4 nodes",
+            "B: x = 2 timed out, but pending · on 1 node"
+        ]
     );
     act(&mut run, Action::HealAll);
     wait(&mut run, 10_000);
@@ -229,7 +196,7 @@ fn write_is_not_written_off_while_it_can_get_its_votes() {
     cut_off_leader(&mut run, 2);
     write(&mut run, B, 2);
     wait(&mut run, 7_000);
-    let prospect = |run: &Run| cluster_view(run).spotlight.requests[0].prospect.clone();
+    let prospect = |run: &Run| prospect(run, &run.reported_requests()[0], None);
     assert!(prospect(&run).is_stuck());
     act(&mut run, Action::HealAll);
     assert_eq!(prospect(&run), Prospect::Proceeding);
@@ -241,7 +208,12 @@ fn view_change_that_no_one_joins_is_explained() {
     write_on_both_sides_and_heal(&mut run, 1, 8_000);
     wait(&mut run, 5_000);
     let cards = cards(&run);
-    assert!(cards[1].ends_with("1 of 4: no one else asks"), "{cards:?}");
+    assert!(
+        cards
+            .iter()
+            .any(|card| card.ends_with("1 of 4: no one else asks")),
+        "{cards:?}"
+    );
     let remarks = diagnosed_status(&run).remarks;
     let is_dissent =
         |remark: &Remark| matches!(remark, Remark::Dissent(dissent) if dissent.node == NodeId(0));
@@ -249,18 +221,13 @@ fn view_change_that_no_one_joins_is_explained() {
 }
 
 #[test]
-fn silence_of_a_deposed_leader_is_explained() {
+fn write_to_a_deposed_leader_is_listed_with_its_timeout() {
     let mut run = cluster(("raft", &[]), 5);
-    let deposed = run.newest_leader();
     write_on_both_sides_and_heal(&mut run, 2, 6_000);
     wait(&mut run, 3_000);
     let caveat = cluster_view(&run).spotlight.caveat(B);
-    assert_eq!(caveat, Some(Caveat::TimedOut { deposed }));
-    let lines = lines(&run);
-    assert!(
-        lines[1].ends_with("was deposed and never answered B."),
-        "{lines:?}"
-    );
+    assert_eq!(caveat, Some(Caveat::TimedOut));
+    assert_eq!(row(&run)[2], "B: x = 2 timed out, discarded");
 }
 
 #[test]
@@ -312,14 +279,8 @@ fn top_bar_follows_joint_consensus() {
 }
 
 #[test]
-fn write_is_not_called_replaced_while_the_minority_stores_it() {
-    for (setup, reason) in [
-        (("raft", &[][..]), "another entry is committed at its index"),
-        (
-            ("paxos", &[("mode", "multi")][..]),
-            "x = 3 is chosen in its slot",
-        ),
-    ] {
+fn discarded_write_is_not_blamed_on_its_votes_alone() {
+    for setup in [("raft", &[][..]), ("paxos", &[("mode", "multi")][..])] {
         let mut run = cluster(setup, 5);
         cut_off_leader(&mut run, 2);
         write(&mut run, B, 2);
@@ -327,10 +288,59 @@ fn write_is_not_called_replaced_while_the_minority_stores_it() {
         write(&mut run, A, 3);
         wait(&mut run, 4_000);
         let during = lines(&run);
-        assert!(during[1].contains(reason), "{during:?}");
-        act(&mut run, Action::HealAll);
-        wait(&mut run, 3_000);
-        let after = lines(&run);
-        assert!(after[1].contains("took its place"), "{after:?}");
+        assert!(
+            during[1].contains("another entry has won its place"),
+            "{during:?}"
+        );
     }
+}
+
+#[test]
+fn cluster_is_shown_once_several_released_writes_have_settled() {
+    let mut run = cluster(("vote", &[("mode", "leaderless")]), 4);
+    write_on_both_sides_and_heal(&mut run, 2, 500);
+    assert!(cluster_view(&run).spotlight.scenes[0].request().is_some());
+    wait(&mut run, 10_000);
+    let value = run.local_value(NodeId(0), Key(0)).expect("x has a value");
+    assert_eq!(lines(&run), [format!("Healed. All 4 have x = {value}.")]);
+    let last = &row(&run)[2];
+    assert!(
+        last.contains(&format!("x = {value} ")) && last.ends_with("on all 4"),
+        "{last}"
+    );
+}
+
+#[test]
+fn write_that_a_dead_node_holds_folds_last() {
+    let mut run = cluster(VOTE, 5);
+    act(&mut run, Action::Kill(NodeId(4)));
+    for value in 2..=5 {
+        write(&mut run, A, value);
+        wait(&mut run, 1_000);
+    }
+    let row = diagnosed_status(&run)
+        .requests
+        .folded_until(|row| row.entries.len() <= 3);
+    let commands = Vec::from_iter(row.entries.iter().map(|entry| entry.command));
+    assert_eq!(commands, [1, 4, 5].map(write_command));
+    assert_eq!(row.folded, 2);
+}
+
+#[test]
+fn row_is_absent_before_an_answer_and_under_load() {
+    let run = cluster(VOTE, 5);
+    for is_asked in [false, true] {
+        assert_eq!(
+            diagnosed_status(&run)
+                .before_answer(is_asked)
+                .requests
+                .entries,
+            []
+        );
+    }
+    let mut scenario = run.scenario();
+    scenario.clients.request_interval = Some(millis(100));
+    let mut run = open_scenario(&scenario);
+    wait(&mut run, 1_000);
+    assert!(run.requests().next().is_some() && row(&run).is_empty());
 }

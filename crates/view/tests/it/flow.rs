@@ -12,7 +12,7 @@ use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
 use quorate_view::flow::{Chart, ChartFocus, Passage, StepState, Tone, Vote, Wordings};
-use quorate_view::{Side, cluster_view};
+use quorate_view::{Side, cluster_view, cluster_view_showing};
 
 use crate::write_status::{self, act, request_at, wait, write_command};
 
@@ -43,19 +43,14 @@ pub fn chart_of(run: &Run, side: usize) -> Chart {
     chart.expect("the protocol has a flowchart")
 }
 
-/// Returns the chart of the first attempt that has a chip, as after a click on it.
-fn earlier_chart(run: &Run) -> Chart {
-    let (cluster, attempt) = (cluster_view(run), chart_of(run, 0).chips[0].attempt);
-    let choice = cluster.flow.as_ref().and_then(|flow| flow.choose(attempt));
-    cluster
-        .chart(
-            0,
-            ChartFocus {
-                choice,
-                selected: None,
-            },
-        )
-        .expect("the protocol has a flowchart")
+/// Returns the chart of the write of `value`, as after a click on it in the row of requests.
+pub fn chart_of_write(run: &Run, value: u32) -> Chart {
+    let request = run
+        .requests()
+        .find(|request| request.command == write_command(value));
+    let id = request.expect("the value was written").id;
+    let chart = cluster_view_showing(run, None, Some(id)).chart(0, ChartFocus::default());
+    chart.expect("the protocol has a flowchart")
 }
 
 /// Advances the run until its chart meets a condition, and returns that chart.
@@ -151,25 +146,8 @@ fn each_side_has_its_own_result_and_a_heal_keeps_both() {
 
     act(&mut run, Action::HealAll);
     wait(&mut run, 3_000);
-    let (cluster, chart) = (cluster_view(&run), chart_of(&run, 0));
-    let choice = cluster
-        .flow
-        .as_ref()
-        .and_then(|flow| flow.choose(chart.chips[0].attempt));
-    let focus = ChartFocus {
-        choice,
-        selected: None,
-    };
-    assert_eq!(chart.collector.node, Some(NodeId(4)));
-    assert_eq!(cluster.chart_collector(0, focus), Some(NodeId(0)));
-
-    // The choice lapses with the next request.
-    write(&mut run, 0, NodeId(2), 3);
-    wait(&mut run, 500);
-    assert_eq!(
-        cluster_view(&run).chart_collector(0, focus),
-        Some(NodeId(2))
-    );
+    assert_eq!(chart_of(&run, 0).collector.node, Some(NodeId(4)));
+    assert_eq!(chart_of_write(&run, 1).collector.node, Some(NodeId(0)));
 }
 
 #[test]
@@ -179,7 +157,7 @@ fn cross_of_a_lost_message_goes_once_its_cause_is_repaired() {
     write(&mut run, 0, NodeId(0), 7);
     wait(&mut run, 500);
     act(&mut run, Action::Restart(NodeId(4)));
-    let voter = &earlier_chart(&run).voters[4];
+    let voter = &chart_of_write(&run, 7).voters[4];
     assert_eq!(voter.ask, Some(Passage::Moot));
     assert_eq!(english(&voter.remark), "was down");
 }
@@ -195,8 +173,8 @@ fn crash_of_the_leader_shows_the_vacancy_and_then_the_election() {
     assert!(chart.collector.is_vacant);
     assert_eq!(english(&chart.result.text), "4 of 5 up: no leader yet");
     assert_eq!(
-        english(&chart.chips[0].text),
-        "Earlier: x = 7 was committed"
+        english(&chart_of_write(&run, 7).result.text),
+        "x = 7 was committed"
     );
 
     let election = play_until(&mut run, |chart| chart.collector.node.is_some());
@@ -228,13 +206,7 @@ fn selected_node_is_the_collector_where_every_node_counts() {
     wait(&mut run, 500);
     let cluster = cluster_view(&run);
     for selected in cluster.nodes.iter().map(|node| Some(node.id)) {
-        let chart = cluster.chart(
-            0,
-            ChartFocus {
-                selected,
-                choice: None,
-            },
-        );
+        let chart = cluster.chart(0, ChartFocus { selected });
         let chart = chart.expect("PBFT has a flowchart");
         assert_eq!(chart.collector.node, selected);
         assert!(chart.count.is_one_of_many);
@@ -263,7 +235,7 @@ fn primary_is_the_collector_throughout_unless_a_node_is_selected() {
         }
         act(&mut run, Action::Kill(primary));
         assert_eq!(
-            earlier_chart(&run).collector.node,
+            chart_of_write(&run, 7).collector.node,
             Some(primary),
             "{protocol}"
         );
@@ -329,7 +301,7 @@ fn refusal_of_a_stale_leader_is_drawn_however_long_the_partition_lasted() {
         let (from, to, both) = (stale.into(), follower.into(), true);
         act(&mut run, Action::Heal { from, to, both });
         wait(&mut run, 500);
-        let chart = earlier_chart(&run);
+        let chart = chart_of_write(&run, 7);
         assert_eq!(chart.collector.node, Some(stale));
         let voter = &chart.voters[follower.index()];
         assert_eq!(

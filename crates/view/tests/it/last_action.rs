@@ -7,12 +7,12 @@ use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_view::flow::{StepState, Tone};
 use quorate_view::sequence::{Detail, SequenceLog, SequenceRow, sequence};
-use quorate_view::status::{Remark, StatusKind, diagnosed_status};
+use quorate_view::status::{StatusKind, diagnosed_status};
 use quorate_view::{UnappliedWrite, cluster_view};
 
-use crate::flow::chart_of;
+use crate::flow::{chart_of, chart_of_write};
 use crate::write_status::{
-    A, B, Setup, act, cluster, cut_off_leader, lines, request_at, wait, write, write_command,
+    A, B, Setup, act, cluster, cut_off_leader, lines, request_at, row, wait, write, write_command,
 };
 
 const VOTE: Setup = ("vote", &[("mode", "leaderless")]);
@@ -114,7 +114,7 @@ fn votes_that_a_crashed_coordinator_has_not_counted_decide_nothing() {
             VOTE,
             "Node 1 crashed while counting",
             Tone::Failed,
-            "Node 1 crashed before it had counted",
+            "x = 2 can no longer take effect",
         ),
         (
             PEERS,
@@ -206,7 +206,7 @@ fn peer_that_loses_a_slot_retries_its_own_write() {
 }
 
 #[test]
-fn reply_that_arrives_after_its_sender_crashed_says_so() {
+fn response_is_drawn_above_a_later_crash_of_its_sender() {
     let mut run = cluster(VOTE, 5);
     request_at(&mut run, A, 0, write_command(2));
     while run.local_value(NodeId(0), Key(0)) != Some(2) {
@@ -215,9 +215,9 @@ fn reply_that_arrives_after_its_sender_crashed_says_so() {
     act(&mut run, Action::Kill(NodeId(0)));
     wait(&mut run, 200);
     let rows = diagram(&run);
-    let reply = rows.iter().rfind(|row| row.starts_with("ok"));
+    let place = |text| rows.iter().rposition(|row| row == text);
     assert!(
-        reply.is_some_and(|reply| reply.contains("sent earlier")),
+        place("write x = 2") < place("ok") && place("ok") < place("Node 1 crashes"),
         "{rows:?}"
     );
 }
@@ -279,12 +279,7 @@ fn commit_that_a_restarted_node_has_forgotten_is_said_to_stand() {
         act(&mut run, Action::Kill(node));
     }
     act(&mut run, Action::Restart(NodeId(0)));
-    assert_eq!(
-        diagnosed_status(&run).remarks,
-        [Remark::StillCommitted(write_command(1))]
-    );
-    let brief = diagnosed_status(&run).brief_text(Lang::En);
-    assert!(brief.lines[0].body.starts_with("x = 1 stays committed"));
+    assert_eq!(row(&run), ["A: x = 1 committed · on 2 nodes"]);
     act(&mut run, Action::Restart(NodeId(1)));
     wait(&mut run, 8_000);
     let rows = diagram(&run);
@@ -395,10 +390,9 @@ fn register_write_with_a_lower_version_is_not_said_to_be_rolled_back() {
     act(&mut run, Action::HealAll);
     request_at(&mut run, B, 0, READ);
     wait(&mut run, 5_000);
-    let chip = cluster_view(&run).first_chip(0).expect("there is a chip");
     assert_eq!(
-        render(&chip.text[0], Lang::En),
-        "Earlier: x = 2 has a higher version than x = 3"
+        render(&chart_of_write(&run, 3).result.text[0], Lang::En),
+        "x = 2 has a higher version than x = 3"
     );
 }
 
@@ -442,9 +436,10 @@ fn two_writes_that_one_heal_destroys_are_both_reported() {
     wait(&mut run, 8_000);
     act(&mut run, Action::HealAll);
     wait(&mut run, 3_000);
-    let lines = lines(&run);
-    let losses = lines.iter().filter(|line| line.starts_with("Lost."));
-    assert_eq!(losses.count(), 2, "{lines:?}");
+    assert!(lines(&run)[0].starts_with("Lost."));
+    let row = row(&run);
+    let losses = row.iter().filter(|entry| entry.ends_with("ok, then lost"));
+    assert_eq!(losses.count(), 2, "{row:?}");
 }
 
 #[test]
@@ -458,10 +453,7 @@ fn blocked_write_ends_because_its_proposer_crashes() {
         act(&mut run, Action::Kill(NodeId(2)));
         wait(&mut run, 200);
         let line = &lines(&run)[0];
-        assert!(
-            line.starts_with("Will never commit. Node 3 crashed"),
-            "{line}"
-        );
+        assert!(line.starts_with("Will never commit. x = 2 "), "{line}");
     }
 }
 

@@ -183,8 +183,14 @@ fn an_election_is_not_mistaken_for_a_write() {
         .iter()
         .map(|shown| describe(shown))
         .collect();
-    assert_eq!(shown[0], "Votes for x = 3: 4 of 7");
-    assert!(shown[1].starts_with("Election of node"), "{shown:?}");
+    assert_eq!(shown, ["Votes for x = 3: 4 of 7"]);
+    let attempts = (4..7).flat_map(|node| run.tallies_of(NodeId(node)));
+    let last = describe(
+        &attempts
+            .max_by_key(|view| view.step)
+            .expect("the minority has voted"),
+    );
+    assert!(last.starts_with("Election of node"), "{last}");
 }
 
 #[test]

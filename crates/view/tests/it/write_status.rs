@@ -1,17 +1,17 @@
 //! Tests of what the status says about writes that are blocked, discarded or lost.
 
-use quorate_core::i18n::Lang;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::view_model::RoleKind;
-use quorate_run::{Run, catalog, open};
+use quorate_run::probe::diagnose;
+use quorate_run::{Fate, Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_view::cluster_view;
 use quorate_view::spotlight::Severity;
 use quorate_view::status::{Advice, StatusKind, StatusLine, Tolerance, diagnosed_status, status};
+use quorate_view::{cluster_view, cluster_view_showing};
 
 pub const A: ClientId = ClientId(0);
 pub const B: ClientId = ClientId(1);
@@ -106,8 +106,19 @@ pub fn lines(run: &Run) -> Vec<String> {
     text.lines().map(str::to_owned).collect()
 }
 
+/// Returns the entries of the row of requests.
+pub fn row(run: &Run) -> Vec<String> {
+    let entries = status(run, &cluster_view(run), &[]).requests.entries;
+    let texts = entries.iter().map(|entry| {
+        [entry.title(), entry.summary()]
+            .map(|text| render(&text, Lang::En))
+            .join(" ")
+    });
+    texts.collect()
+}
+
 #[test]
-fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
+fn each_side_of_a_partition_has_a_line_until_it_heals() {
     for setup in MAJORITY_PROTOCOLS {
         let mut run = cluster(setup, 7);
         cut_off_leader(&mut run, 3);
@@ -124,24 +135,16 @@ fn each_side_of_a_partition_has_a_line_before_and_after_healing() {
             during[1].contains("x = 3 got only 3 of 7") && during[1].contains(": no majority"),
             "{setup:?}: {during:?}"
         );
-        let cluster = cluster_view(&run);
-        let roles = cluster.nodes.iter().map(|node| node.view.kind);
-        assert_eq!(
-            during[1].contains("still acts as"),
-            roles.filter(|role| *role == RoleKind::Leader).count() == 2,
-            "{setup:?}: {during:?}"
-        );
 
         act(&mut run, Action::HealAll);
         wait(&mut run, 20_000);
         let after = lines(&run);
-        assert!(
-            after[0].starts_with("Healed. All 7 have x = 2."),
-            "{setup:?}: {after:?}"
-        );
-        assert!(
-            after[1].starts_with("Will never commit. x = 3"),
-            "{setup:?}: {after:?}"
+        assert_eq!(after, ["Healed. All 7 have x = 2."], "{setup:?}");
+        let blocked = &diagnosed_status(&run).requests.entries[1];
+        assert_eq!(
+            (blocked.command, blocked.fate),
+            (write_command(3), Some(Fate::Discarded)),
+            "{setup:?}"
         );
     }
 }
@@ -217,14 +220,11 @@ fn observers_are_not_counted_as_progress_toward_a_quorum() {
     let mut run = open(&scenario).expect("the scenario is valid");
     wait(&mut run, 20_000);
     let lines = lines(&run);
-    assert_eq!(
-        lines,
-        ["Blocked. x = 9 can reach only 1 voting node: no majority (2 needed)."]
-    );
+    assert_eq!(lines, ["Blocked. x = 9 can reach only 1 voting node."]);
 }
 
 #[test]
-fn write_that_found_no_leader_keeps_its_reason_after_healing() {
+fn write_that_found_no_leader_is_listed_after_healing() {
     for setup in [("raft", &[][..]), ("paxos", &[("mode", "multi")][..])] {
         let mut run = cluster(setup, 7);
         cut_off_leader(&mut run, 4);
@@ -237,15 +237,13 @@ fn write_that_found_no_leader_keeps_its_reason_after_healing() {
             Some("To commit x = 3, heal the network.")
         );
         wait(&mut run, 30_000);
+        assert_eq!(
+            lines(&run)[0],
+            "Will never commit. x = 3 had only 3 nodes within reach."
+        );
         act(&mut run, Action::HealAll);
         wait(&mut run, 5_000);
-        assert_eq!(
-            lines(&run)[1..],
-            [
-                "Will never commit. x = 3 had only 3 nodes within reach: no majority (4 needed), \
-                 and no node stored it. Client A doesn't know this."
-            ]
-        );
+        assert_eq!(row(&run)[1], "A: x = 3 timed out, discarded");
     }
 }
 
@@ -256,12 +254,9 @@ fn write_on_the_minority_side_says_why_it_will_never_commit() {
     for (setup, reason) in [
         (
             ("raft", &[][..]),
-            "acks: no majority, and another entry is committed at its index.",
+            "acks: no majority, and another entry has won its place.",
         ),
-        (
-            register,
-            "replies in its read phase: no majority, and no node stored it.",
-        ),
+        (register, "replies in its read phase: no majority."),
     ] {
         let mut run = cluster(setup, 5);
         cut_off_leader(&mut run, 2);
@@ -315,7 +310,11 @@ fn refusal_or_a_missing_leader_is_explained() {
     ] {
         let mut run = open(&catalog::by_id(id).expect("the scenario exists")).expect("it is valid");
         wait(&mut run, 130_000);
-        let lines = lines(&run);
+        let diagnosis = diagnose(&run);
+        let lines = Vec::from_iter(run.requests().map(|request| {
+            let cluster = cluster_view_showing(&run, Some(&diagnosis), Some(request.id));
+            status(&run, &cluster, &[]).to_plain_text(Lang::En)
+        }));
         assert!(lines.concat().contains(reason), "{id}: {lines:?}");
     }
 }
@@ -384,8 +383,8 @@ fn lost_write_comes_first_until_the_next_request() {
     write(&mut run, A, 2);
     wait(&mut run, 2_000);
     let during = lines(&run);
-    assert!(during[0].starts_with("Write at risk."), "{during:?}");
-    assert!(during[1].ends_with("now have x = 2."), "{during:?}");
+    assert!(during[1].starts_with("Write at risk."), "{during:?}");
+    assert!(during[0].ends_with("has recorded x = 2."), "{during:?}");
 
     act(&mut run, Action::HealAll);
     wait(&mut run, 20_000);

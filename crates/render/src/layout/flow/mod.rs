@@ -89,7 +89,6 @@ pub struct ChartLayout {
     pub frame: Option<Rect>,
     pub count: Rect,
     pub result: Rect,
-    pub chips: Option<Rect>,
     /// The area of the boxes and diamonds, between the two lanes.
     pub(crate) bounds: Rect,
     /// The y coordinates at which the edges to the voters fork, and those from them join.
@@ -139,8 +138,8 @@ impl StageLayout {
             chart.collector_node = cluster.chart_collector(chart.side, focus);
             chart.hub = cluster.chart_hub(chart.side, focus);
             chart.bystanders = bystanders;
-            chart.client = cluster.chart_client(chart.side, focus);
-            chart.past_phase = cluster.chart_past_phase(chart.side, focus);
+            chart.client = cluster.chart_client(chart.side);
+            chart.past_phase = cluster.chart_past_phase(chart.side);
             chart.is_count_shared = counting == Some(Counting::EveryNode);
         }
     }
@@ -203,7 +202,6 @@ impl StageLayout {
                 frame: None,
                 count: narrowed(rows.count, MAX_COUNT_WIDTH),
                 result: narrowed(rows.result, MAX_BOX_WIDTH),
-                chips: rows.chips,
                 bounds: area,
                 fork: rows.fork,
                 join: rows.join,

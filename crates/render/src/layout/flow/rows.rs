@@ -17,8 +17,6 @@ const HEIGHTS: [(f64, f64); 10] = [
 ];
 /// How far the rows grow on a tall stage. At 1, they have their preferred heights.
 const MAX_STRETCH: f64 = 1.7;
-const CHIP_HEIGHT: f64 = 22.0;
-const CHIP_GAP: f64 = 5.0;
 
 /// The rows of one chart. Each has the full width of the chart.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -31,8 +29,6 @@ pub(super) struct Rows {
     pub join: f64,
     pub count: Rect,
     pub result: Rect,
-    /// `None` if the stage is too low for chips.
-    pub chips: Option<Rect>,
 }
 
 impl Rows {
@@ -40,13 +36,7 @@ impl Rows {
     pub(super) fn fit(area: Rect) -> Option<Rows> {
         let smallest: f64 = HEIGHTS.iter().map(|(smallest, _)| smallest).sum();
         let preferred: f64 = HEIGHTS.iter().map(|(_, preferred)| preferred).sum();
-        let has_chips = area.h >= smallest + CHIP_GAP + CHIP_HEIGHT;
-        let reserved = if has_chips {
-            CHIP_GAP + CHIP_HEIGHT
-        } else {
-            0.0
-        };
-        let stretch = (area.h - reserved - smallest) / (preferred - smallest);
+        let stretch = (area.h - smallest) / (preferred - smallest);
         if stretch < 0.0 {
             return None;
         }
@@ -58,11 +48,6 @@ impl Rows {
                 (row, rest) = rest.split_top(smallest + extra);
                 row
             });
-        let chips = Rect {
-            y: result.bottom() + CHIP_GAP,
-            h: CHIP_HEIGHT,
-            ..area
-        };
         Some(Rows {
             collector,
             fork: trunk.bottom(),
@@ -70,7 +55,6 @@ impl Rows {
             join: votes.bottom(),
             count,
             result,
-            chips: has_chips.then_some(chips),
         })
     }
 }

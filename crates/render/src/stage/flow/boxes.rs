@@ -1,10 +1,9 @@
-//! Draws the boxes of a flowchart: the collector, the result, and the chips of other attempts.
+//! Draws the boxes of a flowchart: the collector and the result.
 
 use quorate_protocol_api::host::NodeStatus;
-use quorate_view::flow::{Chip, Tone};
+use quorate_view::flow::Tone;
 
-use super::{ChartPainter, color, fill, text};
-use crate::geometry::Rect;
+use super::{ChartPainter, fill, text};
 use crate::geometry::outline::Outline;
 use crate::picture::{ColorToken, Paint, Shape};
 use crate::stage::marks::{Fill, HATCH_PAINT, hatch_rect};
@@ -16,9 +15,6 @@ const TITLE_SIZE: f64 = 19.0;
 /// The sizes of the collector's title and its second line, if it has one.
 const TWO_LINE_SIZES: [f64; 2] = [17.0, 13.0];
 const RESULT_SIZE: f64 = 23.0;
-const CHIP_SIZE: f64 = 13.0;
-const MAX_CHIP_WIDTH: f64 = 330.0;
-const CHIP_GAP: f64 = 6.0;
 /// The border of a box that nothing fills yet.
 const VACANT_PAINT: Paint = Paint::fill(ColorToken::Panel)
     .with_stroke(ColorToken::Inactive, 1.6)
@@ -79,28 +75,5 @@ impl ChartPainter<'_> {
         let mut shapes = vec![Shape::Path(Outline::Rect(bounds, CORNER_RADIUS), paint)];
         shapes.extend(text::line(&result.text, self.lang, bounds, size, ink));
         shapes
-    }
-
-    pub(super) fn draw_chips(&self) -> Vec<ShapeGroup> {
-        let (Some(row), count) = (self.places.chips, self.chart.chips.len()) else {
-            return Vec::new();
-        };
-        let width = ((row.w + CHIP_GAP) / count as f64 - CHIP_GAP).min(MAX_CHIP_WIDTH);
-        let chips = self.chart.chips.iter().enumerate();
-        chips
-            .filter_map(|(index, chip)| {
-                self.draw_chip(chip, row.cell_in_row(index, count, width, CHIP_GAP))
-            })
-            .collect()
-    }
-
-    fn draw_chip(&self, chip: &Chip, bounds: Rect) -> Option<ShapeGroup> {
-        let color = color(chip.tone);
-        let text = text::line(&chip.text, self.lang, bounds, CHIP_SIZE, color)?;
-        let paint = Paint::fill(ColorToken::Panel).with_stroke(color, 1.2);
-        let mut group = ShapeGroup::new(GroupOwner::Attempt(chip.attempt), GroupKind::Chip)
-            .with_shape(Outline::Rect(bounds, bounds.h / 2.0), paint);
-        group.shapes.push(text);
-        Some(group)
     }
 }

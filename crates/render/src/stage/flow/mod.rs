@@ -56,7 +56,6 @@ pub(super) fn draw(nodes: &NodePainter, flow: &FlowLayout) -> Vec<ShapeGroup> {
         }
         groups.extend([painter.draw_collector(), painter.draw_count_and_result()]);
     }
-    groups.extend(painters.iter().flat_map(ChartPainter::draw_chips));
     let summaries = layout.summaries.iter();
     groups.extend(summaries.filter_map(|(members, place)| nodes.draw_summary(*members, *place)));
     let clients = cluster.clients.iter();

@@ -58,6 +58,11 @@ fn status_text(session: &Session) -> String {
     session.active_run().status().to_plain_text(Lang::En)
 }
 
+fn row_contains(session: &Session, text: &str) -> bool {
+    let mut entries = session.active_run().status().requests.entries.into_iter();
+    entries.any(|entry| render(&entry.summary(), Lang::En).contains(text))
+}
+
 impl Presenter {
     /// Goes from a first visit to a protocol's sandbox.
     fn open(protocol: &'static str) -> Presenter {
@@ -140,12 +145,12 @@ impl Presenter {
         self.click(Intent::ApplyActions(heal_all(self.cluster())));
     }
 
-    /// Watches until all nodes store `value` and the status contains `text`.
+    /// Watches until all nodes store `value` and the status or an entry of its row contains `text`.
     fn watch_convergence(&mut self, value: u32, text: &str) {
         let description = format!("x = {value} and {text:?}: {}", self.context());
         self.watch(&description, |session| {
             values(session).iter().all(|stored| *stored == Some(value))
-                && status_text(session).contains(text)
+                && (status_text(session).contains(text) || row_contains(session, text))
         });
         let properties = self.user.session.active_run().panels.properties.iter();
         let mut statuses = properties.map(|state| state.status);
@@ -216,8 +221,7 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
         matches!(lines[..], [first, second]
             if first.contains(&format!("x = {committed} got 4 of 7"))
                 && second.contains(&format!("x = {blocked} "))
-                && (second.contains("only 3 of 7") || second.contains("only 3 nodes"))
- && second.contains(": no majority")),
+                && (second.contains(": no majority") && second.contains("only 3 of 7") || second.contains("only 3 nodes"))),
         "{status}: {}",
         presenter.context()
     );
@@ -241,7 +245,12 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
     if protocol == "register" && status_text(&presenter.user.session).contains(&took_effect) {
         presenter.watch_convergence(blocked, &took_effect);
     } else {
-        presenter.watch_convergence(committed, "Will never commit.");
+        let ending = if protocol == "vote" {
+            "failed"
+        } else {
+            "discarded"
+        };
+        presenter.watch_convergence(committed, ending);
     }
     assert!(presenter.inputs <= MAX_INPUTS);
     assert!(
@@ -410,7 +419,7 @@ fn failed_votes_neither_take_effect_nor_block_later_writes() {
             presenter.write_without_majority(presenter.client_on(minority));
         }
         presenter.heal();
-        presenter.watch_convergence(committed, "Will never commit.");
+        presenter.watch_convergence(committed, "failed");
 
         // The rest of the former majority now needs a vote from the former minority.
         let last = NodeId(NODE_COUNT - 1);

@@ -9,7 +9,7 @@ use quorate_render::layout::StageLayout;
 use quorate_render::stage::{Focus, GroupKind, StageFrame, draw_cluster};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::cluster_view;
+use quorate_view::{cluster_view, cluster_view_showing};
 
 use super::bounds::{RenderedStage, texts};
 use super::states::Demo;
@@ -122,7 +122,10 @@ fn write_that_is_cut_off_before_its_reply_keeps_its_tally() {
         }
     };
     demo.act(Action::Partition(voters));
-    let shown = cluster_view(&demo.run).spotlight.tallies;
+    let write = demo.run.requests().next_back().map(|request| request.id);
+    let shown = cluster_view_showing(&demo.run, None, write)
+        .spotlight
+        .tallies;
     assert!(
         shown
             .iter()

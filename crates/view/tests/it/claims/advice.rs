@@ -120,13 +120,6 @@ fn check_advice(run: &Run, advice: &Advice, rng: &mut KeyedRng) -> Result<(), St
             });
             ensure!(helps, "{remedy:?} does not restore the cluster");
         }
-        Advice::Doomed { command, .. } => {
-            let is_doomed = in_some_future(run, |copy| {
-                repair_everything(copy);
-                !takes_effect(copy, command)
-            });
-            ensure!(is_doomed, "repairing everything rescues the write");
-        }
         Advice::Settled(key) => {
             let mut copy = run.copy_to_cursor();
             repair_everything(&mut copy);

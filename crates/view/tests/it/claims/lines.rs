@@ -9,7 +9,6 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::{ClientOp, Fate, PropertyState, Run};
-use quorate_sim::action::Action;
 use quorate_view::spotlight::{Commit, DiscardCause, Progress};
 use quorate_view::status::StatusLine;
 use quorate_view::{ClusterView, retained_event};
@@ -167,56 +166,30 @@ impl Evidence<'_> {
                 self.check_commit(write, response, commit)?;
             }
             Progress::Discarded {
-                cause,
-                obstacle,
-                is_client_unaware,
-                ..
+                cause, obstacle, ..
             } => {
                 ensure!(!is_acknowledged(request), "it was acknowledged");
-                ensure!(
-                    *is_client_unaware == (response == Some(Response::Indeterminate)),
-                    "the client was told {response:?}"
-                );
                 if let Some(obstacle) = obstacle {
                     check_obstacle(self, id, obstacle)?;
                 }
                 match cause {
-                    DiscardCause::Refused(_) | DiscardCause::Aborted => {
+                    DiscardCause::Refused(_) => {
                         ensure!(response == Some(Response::Failed), "it has not failed");
                     }
-                    DiscardCause::NeverStored => {
-                        let past_holders = self.disks.past_holders(self.run, write);
-                        ensure!(past_holders.is_empty(), "{past_holders:?} stored it");
+                    DiscardCause::Replaced(other) if other.is_write() => {
+                        self.check_replacement(write, *other)?;
                     }
-                    DiscardCause::Outvoted(_) => {
-                        let holders = self.disks.holders(self.run, write);
-                        ensure!(!holders.is_empty(), "no node stores it");
-                        ensure!(holders != all_nodes(self.run), "every node stores it");
-                    }
-                    DiscardCause::Replaced(other) => self.check_replacement(write, *other)?,
-                    DiscardCause::Displaced | DiscardCause::PassedOver => {
+                    DiscardCause::Replaced(_) => {
                         let holders = self.disks.holders(self.run, write);
                         ensure!(holders != all_nodes(self.run), "every node stores it");
-                    }
-                    DiscardCause::CollectorCrashed(node) => {
-                        let crashes = [Action::Kill(*node), Action::LoseDisk(*node)];
-                        let mut schedule = self.run.schedule().iter();
-                        ensure!(
-                            schedule.any(|entry| entry.at >= request.invoked_at
-                                && crashes.contains(&entry.action)),
-                            "{node:?} has not crashed"
-                        );
                     }
                     DiscardCause::Other => {}
                 }
             }
-            Progress::Lost { replaced_by } => {
+            Progress::Lost => {
                 ensure!(is_acknowledged(request), "it was not acknowledged");
                 let holders = self.disks.holders(self.run, write);
                 ensure!(holders != all_nodes(self.run), "every node stores it");
-                if let Some(other) = replaced_by.filter(|other| other.is_write()) {
-                    self.check_replacement(write, other)?;
-                }
             }
         }
         Ok(())
@@ -246,22 +219,12 @@ impl Evidence<'_> {
                     "the votes are too few"
                 );
             }
-            Commit::Stored(claimed) => {
-                ensure!(
-                    claimed.difference(holders).is_empty(),
-                    "{holders:?} store it"
-                );
+            Commit::Stored => {
+                let past_holders = self.disks.past_holders(self.run, write);
+                ensure!(!past_holders.is_empty(), "no node stored it");
             }
             Commit::Exposed(claimed) => {
                 ensure!(claimed == holders, "{holders:?} store it");
-            }
-            Commit::Outranked(other) => {
-                let mut requests = self.run.requests();
-                let rival = requests.find(|request| request.command == other);
-                ensure!(
-                    rival.is_some_and(|rival| rival.write_fate() == Some(Fate::Pending)),
-                    "{other:?} is not pending"
-                );
             }
             Commit::NotSwapped => {
                 ensure!(
@@ -350,7 +313,7 @@ impl Evidence<'_> {
             matches!(
                 line,
                 StatusLine::Request {
-                    progress: Progress::Lost { .. },
+                    progress: Progress::Lost,
                     ..
                 }
             )

@@ -3,7 +3,6 @@
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::RequestId;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::Run;
 use quorate_run::prospect::Electorate;
@@ -26,17 +25,6 @@ pub fn check_obstacle(
             let mut counts = view.tally.counts().into_iter();
             let is_short = counts.any(|count| Some(count.votes) < count.required);
             ensure!(is_short, "the votes are enough");
-        }
-        Obstacle::StaleLeader { view, successor } => {
-            check_obstacle(evidence, id, &Obstacle::TooFewVotes(view.clone()))?;
-            let [stale, newer] = [view.tally.collector, *successor].map(|node| {
-                let durable = &run.cursor().world.nodes[node.index()].durable;
-                let leads = evidence.cluster.nodes[node.index()].view.kind == RoleKind::Leader;
-                leads.then(|| run.cursor().world.protocol.term(durable))
-            });
-            ensure!(stale.is_some() && newer.is_some(), "only one of them leads");
-            let is_ordered = stale < newer || stale == Some(None);
-            ensure!(is_ordered, "the terms are {stale:?} and {newer:?}");
         }
         Obstacle::TooFewNodes(shortage) | Obstacle::Unconfirmed(shortage) => {
             let past = rewound_to_answer(run, id);
@@ -84,7 +72,6 @@ fn check_shortage(run: &Run, shortage: QuorumShortage) -> Result<(), String> {
         reachable,
         voters,
         electorate,
-        needs_majority,
     } = shortage;
     let running = nodes_with_status(run, NodeStatus::Up).intersection(voters);
     let mut sides = run.cursor().world.network.components().into_iter();
@@ -97,8 +84,6 @@ fn check_shortage(run: &Run, shortage: QuorumShortage) -> Result<(), String> {
         _ => sides.any(|side| side.intersection(running) == reachable),
     };
     ensure!(is_a_side, "no side has these running voters");
-    let has_majority = 2 * reachable.len() > voters.len();
-    ensure!(!(needs_majority && has_majority), "they are a majority");
     ensure!(
         (electorate == Electorate::AllNodes) == (voters == all_nodes(run)),
         "the voters are {voters:?}"

@@ -6,17 +6,16 @@ use std::collections::BTreeMap;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::msg;
-use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
-use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::{Fate, Run};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::cluster_sizes::ClusterSizes;
-use quorate_view::spotlight::{Commit, Progress, QuorumSize, Succession, Verdict};
+use quorate_view::spotlight::{Commit, Progress, QuorumSize, Verdict};
 use quorate_view::status::{Status, StatusLine, status};
 use quorate_view::{ClusterView, ShownTally, UnappliedWrite, cluster_view};
 use serde_json::json;
@@ -44,14 +43,9 @@ fn screen_tells_one_story_at_every_step() {
 /// Follows a run as a student would, and remembers what the screen has said.
 struct Reader {
     info: ProtocolInfo,
-    has_versions: bool,
     next_value: u32,
     /// For each node and key, the values that it has had since it last started, oldest first.
     values: BTreeMap<(NodeId, Key), Vec<u32>>,
-    /// The step at which each write was first seen to be committed.
-    commit_steps: BTreeMap<RequestId, u64>,
-    /// The step at which each write was first seen to be acknowledged.
-    acknowledgment_steps: BTreeMap<RequestId, u64>,
     /// Whether each write was said to have taken effect, or never to, since the last action.
     final_words: BTreeMap<RequestId, bool>,
     has_seen_succession: bool,
@@ -61,11 +55,8 @@ impl Reader {
     fn new(run: &Run) -> Reader {
         Reader {
             info: run.protocol_info(),
-            has_versions: run.protocol().write_storage() == WriteStorage::Versions,
             next_value: 1,
             values: BTreeMap::new(),
-            commit_steps: BTreeMap::new(),
-            acknowledgment_steps: BTreeMap::new(),
             final_words: BTreeMap::new(),
             has_seen_succession: false,
         }
@@ -98,10 +89,6 @@ impl Reader {
         if random.run.act(Action::Partition(cut_off)).is_err() {
             return Ok(());
         }
-        // An earlier request that is still open can rightly take the place of one of the two writes.
-        let is_settled = random.run.requests().all(|request| {
-            request.answered.is_some() && request.write_fate() != Some(Fate::Pending)
-        });
         for (client, side) in (0..).map(ClientId).zip(sides) {
             let protocol = &random.run.cursor().world.protocol;
             let Some(node) = side.iter().find(|node| protocol.accepts_requests(*node)) else {
@@ -120,15 +107,8 @@ impl Reader {
         }
         let duration = random.rng.between(100, 2_500);
         self.watch(random, duration)?;
-        let requests_in_focus = |run: &Run| cluster_view(run).spotlight.requests.len();
-        let before = requests_in_focus(&random.run);
         repair_everything(&mut random.run);
-        self.watch(random, 800)?;
-        ensure!(
-            !is_settled || requests_in_focus(&random.run) >= before,
-            "the heal has made a write disappear"
-        );
-        Ok(())
+        self.watch(random, 800)
     }
 
     fn next_write(&mut self, key: Key) -> Command {
@@ -158,12 +138,12 @@ impl Reader {
         check_top_bar(&self.info, &cluster)
             .and_then(|()| check_counts(&cluster, &status))
             .and_then(|()| check_losses(&cluster, &status))
-            .and_then(|()| self.check_order(&cluster, &status))
+            .and_then(|()| self.check_order(&status))
             .and_then(|()| self.check_finality(&status))
             .map_err(|error| format!("{error}, with {:?}", status.to_plain_text(Lang::En)))
     }
 
-    /// Records what the nodes have applied and what is committed, without asking the spotlight.
+    /// Records what the nodes have applied, without asking the spotlight.
     fn observe(&mut self, run: &Run) {
         for node in all_nodes(run).iter() {
             for key in [Key(0), Key(1)] {
@@ -175,96 +155,27 @@ impl Reader {
                 }
             }
         }
-        for request in run.requests() {
-            let step = run.position().step;
-            if request.write_fate() == Some(Fate::Committed) {
-                self.commit_steps.entry(request.id).or_insert(step);
-            }
-            if let Some((_, Response::Done { .. })) = request.answered {
-                self.acknowledgment_steps.entry(request.id).or_insert(step);
-            }
-        }
     }
 
-    fn check_order(&mut self, cluster: &ClusterView, status: &Status) -> Result<(), String> {
-        let lines: Vec<_> = request_lines(status).collect();
-        let [
-            (first_id, first, first_progress),
-            (second_id, second, second_progress),
-        ] = lines[..]
-        else {
+    /// The row must list the committed writes to a key in the order in which the nodes apply them.
+    fn check_order(&mut self, status: &Status) -> Result<(), String> {
+        if !status.requests.is_ordered || !self.keeps_commits() {
             return Ok(());
+        }
+        let listed = |key, value| {
+            let mut entries = status.requests.entries.iter();
+            entries.position(|entry| {
+                entry.command == Command::Write { key, value }
+                    && entry.fate == Some(Fate::Committed)
+            })
         };
-        let on_stage = |id| {
-            let mut tallies = cluster.spotlight.tallies.iter().enumerate();
-            tallies.find(|(_, shown)| shown.tally.request == Some(id))
-        };
-        let cards = on_stage(first_id).zip(on_stage(second_id));
-        let cards = cards.filter(|((_, a), (_, b))| a.side == b.side);
-        ensure!(
-            cards.is_none_or(|((a, _), (b, _))| a < b),
-            "the tallies are in the other order"
-        );
-        if !is_safely_committed(second_progress) {
-            return Ok(());
-        }
-        ensure!(
-            matches!(
-                first_progress,
-                Progress::Committed(_) | Progress::Lost { .. } | Progress::Read(_)
-            ),
-            "a write that has not taken effect comes first"
-        );
-        if !is_safely_committed(first_progress) || !self.keeps_commits() {
-            return Ok(());
-        }
-        // A register's write takes effect with its first copy, which can be long before its commit.
-        let acknowledged = self.acknowledgment_steps.get(&second_id);
-        ensure!(
-            self.has_versions
-                || acknowledged.is_none_or(|step| self.commit_steps[&first_id] <= *step),
-            "the second was acknowledged before the first was committed"
-        );
-        let is_overtaken = cluster
-            .spotlight
-            .requests
-            .iter()
-            .any(|account| matches!(account.succession, Some(Succession::Overtaken { .. })));
-        if let (
-            Command::Write {
-                key,
-                value: earlier,
-            },
-            Command::Write { value: later, .. },
-        ) = (first, second)
-            && second.key() == Some(key)
-            && !is_overtaken
-        {
-            for (&(node, _), values) in &self.values {
-                let position = |value| values.iter().position(|other| *other == value);
-                let is_reversed = position(later)
-                    .zip(position(earlier))
-                    .is_some_and(|(a, b)| a < b);
-                ensure!(!is_reversed, "{node:?} applied them in the other order");
-            }
-        } else {
+        for (&(node, key), values) in &self.values {
+            let places = Vec::from_iter(values.iter().filter_map(|value| listed(key, *value)));
             ensure!(
-                self.commit_steps[&first_id] <= self.commit_steps[&second_id],
-                "they were committed in the other order"
+                places.is_sorted(),
+                "{node:?} applied {values:?}, which the row has at {places:?}"
             );
-        }
-        if let Some(((_, a), (_, b))) = cards
-            && [a, b]
-                .iter()
-                .all(|shown| shown.verdict == Verdict::Committed)
-            && cluster.components.len() == 1
-        {
-            let is_numbered = |shown: &ShownTally| shown.succession.is_some();
-            ensure!(
-                is_numbered(a) && is_numbered(b),
-                "two quorums look simultaneous"
-            );
-            self.has_seen_succession = true;
+            self.has_seen_succession |= places.len() > 1;
         }
         Ok(())
     }
@@ -273,7 +184,7 @@ impl Reader {
         for (id, command, progress) in request_lines(status) {
             let takes_effect = match progress {
                 Progress::Committed(_) => Some(true),
-                Progress::Discarded { .. } | Progress::Lost { .. } => Some(false),
+                Progress::Discarded { .. } | Progress::Lost => Some(false),
                 _ => None,
             };
             let said = self.final_words.get(&id).copied();
@@ -323,7 +234,7 @@ fn request_lines(status: &Status) -> impl Iterator<Item = (RequestId, Command, &
 fn is_safely_committed(progress: &Progress) -> bool {
     matches!(
         progress,
-        Progress::Committed(Commit::Quorum(_) | Commit::Stored(_) | Commit::AfterTimeout)
+        Progress::Committed(Commit::Quorum(_) | Commit::Stored | Commit::AfterTimeout)
     )
 }
 
@@ -426,8 +337,7 @@ fn check_counts(cluster: &ClusterView, status: &Status) -> Result<(), String> {
 /// The stage and the status must name the same lost write, and no node may show a write as undecided
 /// that a card calls discarded.
 fn check_losses(cluster: &ClusterView, status: &Status) -> Result<(), String> {
-    let lost =
-        request_lines(status).filter(|(.., progress)| matches!(progress, Progress::Lost { .. }));
+    let lost = request_lines(status).filter(|(.., progress)| matches!(progress, Progress::Lost));
     let lost: Vec<RequestId> = lost.map(|(id, ..)| id).collect();
     let cards = cluster.spotlight.tallies.iter();
     let mut lost_cards = cards

@@ -1,0 +1,205 @@
+//! The row of requests: what has become of each one, and which writes the nodes hold.
+//!
+//! It lists facts, and gives no reasons or predictions.
+
+mod text;
+
+use std::cmp::Reverse;
+
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
+use quorate_protocol_api::{PropertyId, Protocol as _};
+use quorate_run::{Fate, RequestState, Run, WritePosition};
+
+use crate::spotlight::{effect_step, missed_write, response_step};
+
+/// Older requests are only counted.
+pub(crate) const MAX_LISTED_REQUESTS: usize = 32;
+
+/// The requests up to the cursor. It is empty under generated load.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct RequestRow {
+    /// The settled requests in the order in which they took effect or ended, and then the others.
+    pub entries: Vec<RequestEntry>,
+    /// The number of requests that are not listed.
+    pub folded: usize,
+    /// The nodes agree on one order of the writes.
+    pub is_ordered: bool,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct RequestEntry {
+    pub id: RequestId,
+    pub command: Command,
+    /// What its client has concluded.
+    pub response: Option<Response>,
+    /// Present for a write that the protocol can locate.
+    pub fate: Option<Fate>,
+    /// The nodes, running or not, whose value is that of this plain write.
+    pub holders: NodeSet,
+    pub tone: EntryTone,
+    cluster_size: u8,
+    decision_verb: TextKey,
+}
+
+/// The meaning of an entry's color.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EntryTone {
+    /// The last committed write to its key, which some node holds.
+    Current,
+    /// Any other write that has succeeded.
+    Done,
+    Read,
+    Pending,
+    /// It has failed, is lost, or is a stale read.
+    Failed,
+}
+
+impl RequestRow {
+    pub(crate) fn new(run: &Run, info: &ProtocolInfo) -> RequestRow {
+        if run.initial_scenario().clients.request_interval.is_some() {
+            return RequestRow::default();
+        }
+        let recent: Vec<RequestState> = run.requests().rev().take(MAX_LISTED_REQUESTS).collect();
+        let is_ordered = has_single_order(run, info);
+        let mut listed: Vec<&RequestState> = recent.iter().collect();
+        listed.sort_by_cached_key(|request| {
+            // A write takes effect before those that replace it, even if it is committed after them.
+            let later = successors(request, &recent).filter(|_| is_ordered);
+            let steps = later
+                .chain([*request])
+                .filter_map(|it| settling_step(run, it));
+            (
+                steps.min().unwrap_or(u64::MAX),
+                committed_position(request),
+                request.invoke_step,
+            )
+        });
+        let entries = listed.into_iter().map(|request| {
+            let holders = holders(run, request, &recent);
+            let is_current = !holders.is_empty() && successors(request, &recent).next().is_none();
+            RequestEntry {
+                id: request.id,
+                command: request.command,
+                response: response(request),
+                fate: request.write_fate(),
+                holders,
+                tone: tone(run, request, is_current),
+                cluster_size: run.protocol().size(),
+                decision_verb: info.decision_verb,
+            }
+        });
+        let (operations, steps) = (&run.trace().operations, run.position().step);
+        let total = operations.partition_point(|operation| operation.is_invoked_by(steps));
+        RequestRow {
+            entries: entries.collect(),
+            folded: total - recent.len(),
+            is_ordered,
+        }
+    }
+
+    /// Folds the oldest entries into the count until the row `fits`. The writes that nodes hold fold
+    /// last, together with the final entry.
+    #[must_use]
+    pub fn folded_until(mut self, fits: impl Fn(&RequestRow) -> bool) -> RequestRow {
+        while let Some((_, older)) = self.entries.split_last()
+            && !fits(&self)
+        {
+            let unheld = older.iter().position(|entry| entry.holders.is_empty());
+            self.entries.remove(unheld.unwrap_or(0));
+            self.folded += 1;
+        }
+        self
+    }
+}
+
+fn has_single_order(run: &Run, info: &ProtocolInfo) -> bool {
+    let protocol = run.protocol();
+    let may_fork = info.may_lose_commits() || protocol.capabilities().confirmation_depth.is_some();
+    info.orders_writes
+        && protocol.write_storage() != WriteStorage::Opaque
+        && run
+            .cursor()
+            .monitor
+            .violation(PropertyId::Agreement)
+            .is_none()
+        && !(may_fork && run.components().len() > 1)
+}
+
+fn response(request: &RequestState) -> Option<Response> {
+    request.answered.map(|(_, response)| response)
+}
+
+/// Returns the step at which a request took effect or ended, unless its outcome is still open.
+fn settling_step(run: &Run, request: &RequestState) -> Option<u64> {
+    match request.fate {
+        Some(write) if write.fate == Fate::Pending => None,
+        write => effect_step(run, request)
+            .or_else(|| response_step(run, request))
+            .or(write.map(|write| write.since_step)),
+    }
+}
+
+fn committed_position(request: &RequestState) -> Option<WritePosition> {
+    request
+        .fate
+        .filter(|write| write.fate == Fate::Committed)?
+        .position
+}
+
+/// Returns the committed writes that the protocol orders after a committed write to the same key.
+fn successors<'a>(
+    request: &'a RequestState,
+    all: &'a [RequestState],
+) -> impl Iterator<Item = &'a RequestState> {
+    let own = committed_position(request);
+    all.iter().filter(move |other| {
+        own.is_some()
+            && committed_position(other) > own
+            && other.command.key() == request.command.key()
+            && response(other) != Some(Response::Swapped { succeeded: false })
+    })
+}
+
+fn holders(run: &Run, request: &RequestState, all: &[RequestState]) -> NodeSet {
+    let (Command::Write { key, value }, Some(_)) = (request.command, request.fate) else {
+        return NodeSet::EMPTY;
+    };
+    // Of several writes of one value, the nodes are taken to hold the last that was committed.
+    let equal = all.iter().filter(|other| other.command == request.command);
+    let source = equal.max_by_key(|other| (committed_position(other), Reverse(other.invoke_step)));
+    if source != Some(request) {
+        return NodeSet::EMPTY;
+    }
+    let has_value = |node: &NodeId| {
+        !run.cursor().world.nodes[node.index()].disk_lost
+            && run.local_value(*node, key) == Some(value)
+    };
+    NodeSet::all(run.protocol().size())
+        .iter()
+        .filter(has_value)
+        .collect()
+}
+
+fn tone(run: &Run, request: &RequestState, is_current: bool) -> EntryTone {
+    let is_stale = || {
+        let operation = run.operation(request.id);
+        operation.is_some_and(|operation| missed_write(run, operation).is_some())
+    };
+    match (request.write_fate(), response(request)) {
+        (Some(Fate::Committed), _) if is_current => EntryTone::Current,
+        (Some(Fate::Committed), _) => EntryTone::Done,
+        (Some(Fate::Discarded | Fate::Lost), _) | (None, Some(Response::Failed)) => {
+            EntryTone::Failed
+        }
+        (Some(Fate::Pending), _) | (None, None | Some(Response::Indeterminate)) => {
+            EntryTone::Pending
+        }
+        _ if request.command.is_write() => EntryTone::Done,
+        _ if is_stale() => EntryTone::Failed,
+        _ => EntryTone::Read,
+    }
+}

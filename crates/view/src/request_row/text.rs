@@ -1,0 +1,83 @@
+//! Words the row of requests.
+
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::Response;
+use quorate_run::Fate;
+
+use super::{EntryTone, RequestEntry, RequestRow};
+
+impl RequestRow {
+    /// Counts the requests that are not listed, if there are any.
+    pub fn folded_label(&self) -> Option<LocalizedMsg> {
+        match self.folded as u32 {
+            0 => None,
+            count if self.entries.is_empty() => Some(msg!("requests.count", count = count)),
+            count => Some(msg!("requests.more", count = count)),
+        }
+    }
+}
+
+impl RequestEntry {
+    /// Names the client and the operation, such as "A: x = 1".
+    pub fn title(&self) -> LocalizedMsg {
+        msg!(
+            "requests.title",
+            client = self.id.client,
+            command = self.command
+        )
+    }
+
+    /// Gives the outcome and counts the holders, such as "committed · on all 5".
+    pub fn summary(&self) -> LocalizedMsg {
+        let outcome = self.outcome();
+        match self.holders.len() {
+            0 => outcome,
+            count @ 2.. if count == self.cluster_size => {
+                msg!("requests.on_all", outcome = outcome, count = count)
+            }
+            count => msg!("requests.on_some", outcome = outcome, count = count),
+        }
+    }
+
+    /// Gives the fate, and what the client has concluded only where that differs.
+    fn outcome(&self) -> LocalizedMsg {
+        let decided = self.decision_verb;
+        match (self.fate, self.response) {
+            (_, Some(Response::Swapped { succeeded: false })) => msg!("message.not_swapped"),
+            (Some(Fate::Lost), _) => msg!("requests.lost"),
+            (Some(Fate::Committed), Some(Response::Indeterminate)) => {
+                msg!("requests.despite_timeout", fate = decided)
+            }
+            (Some(Fate::Committed), Some(Response::Failed)) => {
+                msg!("requests.despite_failure", fate = decided)
+            }
+            (Some(Fate::Committed), _) => decided.into(),
+            (Some(Fate::Pending), Some(Response::Indeterminate)) => {
+                msg!("requests.despite_timeout", fate = msg!("requests.pending"))
+            }
+            (Some(Fate::Pending), Some(Response::Failed)) => {
+                msg!("requests.despite_failure", fate = msg!("requests.pending"))
+            }
+            (Some(Fate::Pending), Some(_)) => msg!("requests.acknowledged_early"),
+            (Some(Fate::Pending) | None, None) => msg!("requests.pending"),
+            (_, Some(Response::Failed)) => msg!("client.failed"),
+            (Some(Fate::Discarded), Some(_)) => msg!("requests.discarded_unnoticed"),
+            (Some(Fate::Discarded), None) => msg!("stage.verdict.discarded"),
+            (None, Some(Response::Indeterminate)) => msg!("requests.timed_out"),
+            (None, Some(Response::Done { value })) if !self.command.is_write() => {
+                self.read_result(value)
+            }
+            (None, Some(_)) => msg!("client.ok"),
+        }
+    }
+
+    fn read_result(&self, value: Option<u32>) -> LocalizedMsg {
+        let value = value.map_or(msg!("client.no_value"), |n| msg!("value.number", n = n));
+        let result = msg!("requests.read", value = value);
+        match self.tone {
+            EntryTone::Failed => msg!("client.stale", value = result),
+            _ => result,
+        }
+    }
+}
