@@ -84,7 +84,7 @@ impl QuorumIntersection {
                 let without_weighted = votes.minimal_from((1..self.nodes).chain(0..1).map(NodeId));
                 vec![with_weighted, without_weighted]
             }
-            Quorum::Sets(sets) => sets.clone(),
+            Quorum::Grid(grid) => grid.lines.clone(),
         };
         let pairs = candidates
             .into_iter()
@@ -107,9 +107,10 @@ impl QuorumIntersection {
                 let inside = weighted_first().filter(|node| group.contains(*node));
                 votes.minimal_from(outside.chain(inside))
             }
-            Quorum::Sets(sets) => {
+            Quorum::Grid(grid) => {
                 let shared = |set: &&NodeSet| set.intersection(group).len();
-                *sets
+                *grid
+                    .lines
                     .iter()
                     .min_by_key(shared)
                     .expect("there is at least one quorum")

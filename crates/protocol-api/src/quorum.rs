@@ -46,8 +46,23 @@ pub enum Quorum {
     /// Any set with at least `required` votes. `NodeId(0)` has `weight` votes; other nodes have
     /// one.
     Votes { required: u8, weight: u8 },
-    /// Any superset of one of these sets, such as the rows of a grid.
-    Sets(Vec<NodeSet>),
+    /// Any superset of a row, or of a column.
+    Grid(Grid),
+}
+
+/// The rows or the columns of a grid that the nodes fill row by row.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Grid {
+    pub lines: Vec<NodeSet>,
+    pub orientation: Orientation,
+    /// The number of columns.
+    pub width: u8,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Orientation {
+    Rows,
+    Columns,
 }
 
 impl Quorum {
@@ -63,7 +78,10 @@ impl Quorum {
     pub fn is_met(&self, group: NodeSet) -> bool {
         match self {
             Quorum::Votes { required, .. } => self.weight_of(group) >= *required,
-            Quorum::Sets(sets) => sets.iter().any(|set| set.difference(group).is_empty()),
+            Quorum::Grid(grid) => grid
+                .lines
+                .iter()
+                .any(|set| set.difference(group).is_empty()),
         }
     }
 
@@ -84,8 +102,8 @@ impl Quorum {
     pub fn min_size(&self) -> u8 {
         match self {
             Quorum::Votes { required, weight } => 1 + required.saturating_sub(*weight),
-            Quorum::Sets(sets) => {
-                let sizes = sets.iter().map(|set| set.len());
+            Quorum::Grid(grid) => {
+                let sizes = grid.lines.iter().map(|set| set.len());
                 sizes.min().expect("there is at least one quorum")
             }
         }

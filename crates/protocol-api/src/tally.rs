@@ -234,7 +234,7 @@ impl Tally {
                 ..
             } | Subject::ViewChange { .. }
         );
-        let is_grid = matches!(self.requirement, Requirement::Quorum(Quorum::Sets(_)));
+        let is_grid = matches!(self.requirement, Requirement::Quorum(Quorum::Grid(_)));
         let count = self.count();
         !is_byzantine
             && !is_grid
@@ -263,12 +263,12 @@ impl Tally {
             Requirement::Quorum(Quorum::Votes { required, .. }) => {
                 vec![count(self.voters, Some(*required))]
             }
-            Requirement::Quorum(Quorum::Sets(sets)) => {
+            Requirement::Quorum(Quorum::Grid(grid)) => {
                 let distance = |set: &&NodeSet| {
                     let is_refused = !set.intersection(self.no).is_empty();
                     (is_refused, set.difference(self.yes).len())
                 };
-                let closest = sets.iter().min_by_key(distance);
+                let closest = grid.lines.iter().min_by_key(distance);
                 let closest = *closest.expect("there is at least one quorum");
                 vec![count(closest, Some(closest.len()))]
             }

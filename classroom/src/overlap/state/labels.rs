@@ -3,12 +3,11 @@
 //! In the formulas, `n` is the number of nodes, `a` and `b` are the two quorum sizes, and `f` is the number
 //! of faulty nodes.
 
-use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::intersection::NamedQuorum;
-use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::quorum::{Orientation, Quorum};
 
 use super::example_run::ExampleOutcome;
 use super::{QuorumPicker, QuorumSystemKind, TutorialStep};
@@ -239,12 +238,6 @@ impl QuorumPicker {
     /// Describes what each of the two quorums requires.
     pub fn requirement_labels(&self) -> [LocalizedMsg; 2] {
         let rule = &self.rule;
-        let is_row = |sets: &[NodeSet]| {
-            sets[0]
-                .iter()
-                .zip(sets[0].iter().skip(1))
-                .all(|(a, b)| a.0 + 1 == b.0)
-        };
         [&rule.first, &rule.second].map(|NamedQuorum { name, quorum }| {
             let name = LocalizedMsg::from(*name);
             match quorum {
@@ -267,8 +260,10 @@ impl QuorumPicker {
                         total = rule.nodes - 1 + weight
                     )
                 }
-                Quorum::Sets(sets) if is_row(sets) => msg!("intersection.need.row", name = name),
-                Quorum::Sets(_) => msg!("intersection.need.column", name = name),
+                Quorum::Grid(grid) if grid.orientation == Orientation::Rows => {
+                    msg!("intersection.need.row", name = name)
+                }
+                Quorum::Grid(_) => msg!("intersection.need.column", name = name),
             }
         })
     }

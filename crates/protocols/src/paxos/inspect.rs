@@ -186,7 +186,7 @@ impl Config {
 /// Names a tally. The count of a grid quorum covers one row or column, so the name says so.
 pub(super) fn tally_title(tally: &Tally) -> LocalizedMsg {
     match tally.requirement {
-        Requirement::Quorum(Quorum::Sets(_)) => msg!("paxos.counts.grid", title = tally.title()),
+        Requirement::Quorum(Quorum::Grid(_)) => msg!("paxos.counts.grid", title = tally.title()),
         _ => tally.title(),
     }
 }

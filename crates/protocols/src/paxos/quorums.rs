@@ -7,7 +7,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
-use quorate_protocol_api::quorum::{Quorum, majority};
+use quorate_protocol_api::quorum::{Grid, Orientation, Quorum, majority};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum QuorumSystem {
@@ -41,7 +41,7 @@ impl Quorums {
             QuorumSystem::Sizes { q1, .. } => (q1, 1),
             // An incomplete last row does not intersect every column, so it normally does not
             // count.
-            QuorumSystem::Grid => return Quorum::Sets(rows(n, self.allow_disjoint)),
+            QuorumSystem::Grid => return self.grid(Orientation::Rows),
             QuorumSystem::Weighted { weight } => {
                 let total_votes = weight + n - 1;
                 let half = (total_votes / 2).clamp(1, (n - 1).max(1));
@@ -67,13 +67,25 @@ impl Quorums {
                 q2.min(n.saturating_sub(q1)).max(1)
             }
             QuorumSystem::Sizes { q2, .. } => q2,
-            QuorumSystem::Grid if !self.allow_disjoint => return Quorum::Sets(columns(n)),
+            QuorumSystem::Grid if !self.allow_disjoint => return self.grid(Orientation::Columns),
             _ => return self.phase1(),
         };
         Quorum::Votes {
             required,
             weight: 1,
         }
+    }
+
+    fn grid(&self, orientation: Orientation) -> Quorum {
+        let lines = match orientation {
+            Orientation::Rows => rows(self.nodes, self.allow_disjoint),
+            Orientation::Columns => columns(self.nodes),
+        };
+        Quorum::Grid(Grid {
+            lines,
+            orientation,
+            width: grid_width(self.nodes),
+        })
     }
 
     /// Returns the intersection requirement between Q1 and Q2.

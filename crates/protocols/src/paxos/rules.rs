@@ -246,6 +246,6 @@ fn quorum_items(quorum: Quorum, nodes: u8) -> Vec<LocalizedMsg> {
                 weight = weight
             )]
         }
-        Quorum::Sets(sets) => sets.iter().copied().filter_map(nodes_label).collect(),
+        Quorum::Grid(grid) => grid.lines.iter().copied().filter_map(nodes_label).collect(),
     }
 }

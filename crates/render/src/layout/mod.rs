@@ -93,6 +93,8 @@ pub struct StageLayout {
     pub flow: Option<FlowLayout>,
     pub log_grid: Option<LogGrid>,
     pub block_tree: Option<BlockTreeLayout>,
+    /// The number of columns, if the quorums are the lines of a grid.
+    grid_width: Option<u8>,
 }
 
 impl StageLayout {
@@ -108,6 +110,7 @@ impl StageLayout {
         let (nodes, clients) = (cluster.nodes.len(), cluster.clients.len());
         let blank = StageLayout {
             datacenter_nodes: cluster.datacenters.clone(),
+            grid_width: cluster.flow.as_ref().and_then(|flow| flow.grid_width),
             ..StageLayout::blank(viewport, &cluster.sides, nodes, clients)
         };
         let mut layout = match (&cluster.blocktree, arrangement) {
@@ -150,6 +153,7 @@ impl StageLayout {
             flow: None,
             log_grid: None,
             block_tree: None,
+            grid_width: None,
         }
     }
 

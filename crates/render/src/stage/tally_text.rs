@@ -210,14 +210,8 @@ fn empty_seat(tally: &Tally, node: NodeId) -> Seat {
 
 /// Returns the width of the grid whose rows or columns are the quorums.
 fn grid_columns(tally: &Tally) -> Option<usize> {
-    let Requirement::Quorum(Quorum::Sets(sets)) = &tally.requirement else {
+    let Requirement::Quorum(Quorum::Grid(grid)) = &tally.requirement else {
         return None;
     };
-    let first = sets.first()?;
-    let is_row = first.contains(NodeId(1));
-    Some(if is_row {
-        first.len().into()
-    } else {
-        sets.len()
-    })
+    Some(grid.width.into())
 }

@@ -40,6 +40,8 @@ pub struct FlowView {
     /// The chain of steps: the protocol's phases, followed by recovery.
     pub steps: Vec<TextKey>,
     pub counting: Counting,
+    /// The number of columns, if the quorums are the lines of a grid.
+    pub grid_width: Option<u8>,
     /// One entry for each of [`ClusterView::sides`].
     sides: Vec<Option<Attempt>>,
     /// The yes votes that a write needs and the number of voters, if they are fixed.
@@ -67,6 +69,13 @@ impl FlowView {
         Some(FlowView {
             steps: phases.chain([key!("flow.step.recover")]).collect(),
             counting,
+            grid_width: info
+                .intersections
+                .iter()
+                .find_map(|quorums| match &quorums.first.quorum {
+                    Quorum::Grid(grid) => Some(grid.width),
+                    Quorum::Votes { .. } => None,
+                }),
             sides: (0..spotlight.scenes.len())
                 .map(|side| Attempt::of_side(run, spotlight, side, counting))
                 .collect(),

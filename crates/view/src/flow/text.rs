@@ -5,7 +5,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Response};
 use quorate_core::{key, msg};
-use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::quorum::{Orientation, Quorum};
 use quorate_protocol_api::tally::{Reply, Requirement, Subject, Tally, VoteKind};
 
 use super::Wordings;
@@ -19,7 +19,7 @@ pub(super) fn count(shown: &ShownTally, has_leader: bool) -> Wordings {
     let (tally, node) = (&shown.tally, shown.tally.collector);
     let (votes, total) = match tally.requirement {
         // The count of a grid covers only its most complete line.
-        Requirement::Quorum(Quorum::Sets(_)) => (tally.yes.len(), tally.voters.len()),
+        Requirement::Quorum(Quorum::Grid(_)) => (tally.yes.len(), tally.voters.len()),
         _ => (tally.count().votes, tally.count().total),
     };
     let (count, short) = match tally.requirement {
@@ -66,8 +66,10 @@ fn needed(tally: &Tally, has_leader: bool) -> Option<LocalizedMsg> {
     let count = tally.count().required?;
     Some(match (&tally.requirement, tally.subject) {
         (Requirement::Joint { .. }, _) => msg!("flow.needed.joint"),
-        (Requirement::Quorum(Quorum::Sets(_)), Subject::Promises { .. }) => msg!("flow.needed.row"),
-        (Requirement::Quorum(Quorum::Sets(_)), _) => msg!("flow.needed.column"),
+        (Requirement::Quorum(Quorum::Grid(grid)), _) => match grid.orientation {
+            Orientation::Rows => msg!("flow.needed.row"),
+            Orientation::Columns => msg!("flow.needed.column"),
+        },
         (_, Subject::Query { .. }) if !has_leader && tally.replies.is_empty() => {
             msg!("flow.needed.read", count = count)
         }

@@ -20,7 +20,7 @@ impl QuorumSize {
     pub(crate) fn votes_of(quorum: &Quorum) -> u8 {
         match quorum {
             Quorum::Votes { required, .. } => *required,
-            Quorum::Sets(_) => quorum.min_size(),
+            Quorum::Grid(_) => quorum.min_size(),
         }
     }
 

@@ -235,7 +235,7 @@ fn primary_is_the_collector_throughout_unless_a_node_is_selected() {
         }
         act(&mut run, Action::Kill(primary));
         assert_eq!(
-            chart_of_write(&run, 7).collector.node,
+            chart_of_write(&run, 3).collector.node,
             Some(primary),
             "{protocol}"
         );
@@ -301,7 +301,7 @@ fn refusal_of_a_stale_leader_is_drawn_however_long_the_partition_lasted() {
         let (from, to, both) = (stale.into(), follower.into(), true);
         act(&mut run, Action::Heal { from, to, both });
         wait(&mut run, 500);
-        let chart = chart_of_write(&run, 7);
+        let chart = chart_of_write(&run, 3);
         assert_eq!(chart.collector.node, Some(stale));
         let voter = &chart.voters[follower.index()];
         assert_eq!(
@@ -474,5 +474,22 @@ fn collector_that_has_applied_a_value_is_not_called_unaware_of_it() {
             result.starts_with(&format!("x = {value} ")) && result.ends_with("does not know yet")
         };
         assert!(!value.is_some_and(is_contradiction), "{result}");
+    }
+}
+
+#[test]
+fn count_of_a_grid_names_the_line_that_it_needs() {
+    for (is_disjoint, line) in [(false, "a full column"), (true, "a full row")] {
+        let mut scenario = scenario_with("paxos", &[("quorums", "grid"), ("nodes", "9")]);
+        scenario.schedule.clear();
+        scenario
+            .disabled_rules
+            .extend(is_disjoint.then(|| "disjoint_quorums".to_owned()));
+        let mut run = open_scenario(&scenario);
+        wait(&mut run, 3_000);
+        write(&mut run, 0, NodeId(0), 7);
+        wait(&mut run, 3_000);
+        let count = english(&chart_of_write(&run, 7).count.text);
+        assert!(count.ends_with(line), "{count}");
     }
 }

@@ -99,12 +99,17 @@ impl StageLayout {
             ..rows.voters
         };
         let inner = frame_of(&charts[0].1).inflate(-FRAME_PADDING);
-        let (mut columns, mut w, mut h) = best_grid(most, inner.w, inner.h);
+        // Any other rows than those of a grid quorum would be mistaken for them.
+        let fixed_columns = self
+            .grid_width
+            .filter(|_| self.sides.len() == 1)
+            .map(usize::from);
+        let (mut columns, mut w, mut h) = best_grid(most, fixed_columns, inner.w, inner.h);
         let has_labels = w >= MIN_CELL.0 && h >= MIN_CELL.1;
         let size = if has_labels {
             DiamondSize::with_labels(w, h)
         } else {
-            (columns, w, h) = best_grid(most, inner.w, inner.h - SUMMARY_HEIGHT);
+            (columns, w, h) = best_grid(most, fixed_columns, inner.w, inner.h - SUMMARY_HEIGHT);
             DiamondSize::without_labels(w, h)
         };
         for (chart, rows) in charts {
@@ -121,7 +126,12 @@ impl StageLayout {
             for (row, nodes) in nodes.chunks(columns).enumerate() {
                 let y = top + row as f64 * h;
                 for (column, node) in nodes.iter().enumerate() {
-                    let cell = Rect { y, h, ..area }.cell_in_row(column, nodes.len(), w, 0.0);
+                    let cell = Rect { y, h, ..area }.cell_in_row(
+                        column,
+                        fixed_columns.unwrap_or(nodes.len()),
+                        w,
+                        0.0,
+                    );
                     self.place_diamond(*node, cell, size);
                 }
             }
@@ -149,9 +159,15 @@ impl StageLayout {
 }
 
 /// Returns the number of columns and the cell size that make `count` diamonds largest.
-fn best_grid(count: usize, width: f64, height: f64) -> (usize, f64, f64) {
+fn best_grid(
+    count: usize,
+    fixed_columns: Option<usize>,
+    width: f64,
+    height: f64,
+) -> (usize, f64, f64) {
     let grid = |rows: usize| {
-        let columns = count.div_ceil(rows);
+        let columns = fixed_columns.unwrap_or(count.div_ceil(rows));
+        let rows = count.div_ceil(columns);
         let w = (width / columns as f64).min(MAX_CELL_WIDTH);
         (
             columns,
