@@ -72,3 +72,14 @@ fn tally_shows_replies_without_a_threshold() {
     let count = shown.tally.count();
     assert!(count.votes > 1 && count.required.is_none(), "{count:?}");
 }
+
+#[test]
+fn unanswered_call_is_not_shown_with_the_replies_to_an_earlier_one() {
+    install_python();
+    let mut run = open_scenario(&catalog::by_id("python-uncounted-votes").unwrap());
+    run.advance_to(millis(890));
+    assert_eq!(
+        english(&chart_of(&run).count.text),
+        "Node 1 got 0 of 2 replies"
+    );
+}

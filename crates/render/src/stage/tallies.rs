@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_protocol_api::tally::Requirement;
 use quorate_run::Fate;
 use quorate_view::{ClusterView, ShownTally};
 
@@ -63,12 +64,15 @@ pub(super) fn place<'a>(
     placed
 }
 
-/// Returns the tallies that want a card in an area.
+/// Returns the tallies that want a card in an area. A program's call has one only while it waits:
+/// afterwards, its replies would be taken for the votes that the program has counted.
 pub(super) fn with_cards(cluster: &ClusterView, area: TallyArea) -> Vec<&ShownTally> {
     let spotlight = &cluster.spotlight;
     let wants_card = |shown: &&ShownTally| {
         let scene = &spotlight.scenes[shown.side];
-        area.collectors.contains(shown.tally.collector) && scene.shown_condition().is_none()
+        area.collectors.contains(shown.tally.collector)
+            && scene.shown_condition().is_none()
+            && !(shown.tally.requirement == Requirement::Unknown && shown.is_finished())
     };
     spotlight.tallies.iter().filter(wants_card).collect()
 }

@@ -173,8 +173,10 @@ impl DrawnStage<'_> {
             let tallies = self.cluster.spotlight.tallies.iter();
             let tallies = tallies.filter(|shown| area.collectors.contains(shown.tally.collector));
             let scenes = &self.cluster.spotlight.scenes;
-            let mut current =
-                tallies.filter(|shown| scenes[shown.side].shown_condition().is_none());
+            let mut current = tallies.filter(|shown| {
+                scenes[shown.side].shown_condition().is_none()
+                    && (shown.tally.count().required.is_some() || !shown.is_finished())
+            });
             let tally = current.next().map(|first| first.title.clone());
             // The card of the keys takes the place of a condition.
             let condition = scenes

@@ -134,6 +134,10 @@ impl<'a> SideTallies<'a> {
     /// Returns the internal vote that is under way, or else the last one that ended.
     pub(super) fn internal_vote(&self) -> Option<&'a TallyRecord> {
         let records = &self.internal;
+        // The calls of a program neither win nor fail, so the latest one stands for them.
+        if let Subject::Replies { .. } = records.first()?.tally.subject {
+            return Some(records[0]);
+        }
         let is_success = |record: &&TallyRecord| record.tally.outcome.is_success();
         let last_success = records.iter().copied().find(is_success);
         let since = last_success.map_or(0, |record| record.step);
