@@ -104,10 +104,10 @@ impl StoryBuilder {
             };
             // A reply gets its arrow when it arrives, since the row of its cause shows when it was
             // sent. Without that row, it would seem to follow whatever its sender has done since.
-            let has_hidden_cause = context.arrival().is_some()
-                && cause.place.is_none()
-                && !group.recipients.nodes.is_empty();
-            let is_deferred = group.is_reply && !has_hidden_cause;
+            let has_hidden_cause = context.arrival().is_some() && cause.place.is_none();
+            // What a node had done when it answered its client is the point of many protocols.
+            let is_to_client = group.recipients.nodes.is_empty();
+            let is_deferred = group.is_reply && !has_hidden_cause && !is_to_client;
             let listing =
                 if !cause.is_news && (is_deferred || self.original_of(topic, &group).is_some()) {
                     Listing::IfNews

@@ -1,7 +1,7 @@
 //! The rows of a sequence diagram, shared by the live view and the Mermaid export.
 //!
-//! A row is a round of messages or a note. A request or broadcast is listed when it is sent, and a
-//! reply when it arrives, unless it answers a message that has no row. Rows form *stories*, such as
+//! A row is a round of messages or a note. A message is listed when it is sent, but a reply to
+//! a node when it arrives, unless it answers a message that has no row. Rows form *stories*, such as
 //! one request or one election, which can fold into a single row.
 //!
 //! `builder` assigns each event to a story, to which `messages`, `arrivals`, `notes` and `verdicts`

@@ -94,8 +94,23 @@ impl StoryBuilder {
         let row = candidates.find(|row| {
             let round = rows[*row].messages();
             round.is_some_and(|round| round.is_same_round(group))
+                && !self.would_misplace_response(Place { story, row: *row }, group)
         })?;
         Some(Place { story, row })
+    }
+
+    /// Returns whether joining the row at `place` would put `group` above an earlier message of its
+    /// sender, where one of the two is a response to a client.
+    fn would_misplace_response(&self, place: Place, group: &MessageGroup) -> bool {
+        let own = group.arrows[0];
+        let rows = self.stories[place.story..]
+            .iter()
+            .flat_map(|story| &story.rows);
+        let below = rows.skip(place.row + 1).filter_map(|row| row.messages());
+        below
+            .filter(|other| other.recipients.nodes.is_empty() || group.recipients.nodes.is_empty())
+            .flat_map(|other| &other.arrows)
+            .any(|arrow| arrow.from == own.from && arrow.message.0 < own.message.0)
     }
 
     /// Returns the latest row on `topic`, or on any topic, whose messages satisfy `predicate`.
