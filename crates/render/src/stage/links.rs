@@ -29,6 +29,8 @@ pub struct NetworkView {
     faulty_links: Vec<(LinkEnds, LinkCondition)>,
     /// The links between clients and the nodes that they are waiting for.
     pending_requests: Vec<LinkEnds>,
+    /// The intact links of the clients that have a cut one, which must not seem to be their only one.
+    spare_links: Vec<LinkEnds>,
     /// The links of Byzantine nodes, grouped by the index of the twin that uses them.
     twin_links: Vec<Vec<LinkEnds>>,
     /// A node whose links are drawn even in a large cluster.
@@ -78,7 +80,25 @@ impl NetworkView {
                 .zip(side(fault.to))
                 .is_none_or(|(a, b)| a == b)
         };
+        let has_cut_link = |client: Endpoint| {
+            cluster
+                .faults
+                .iter()
+                .any(|fault| fault.cut && [fault.from, fault.to].contains(&client))
+        };
+        let clients = cluster
+            .clients
+            .iter()
+            .filter(|client| has_cut_link(client.id.into()));
+        let spare_links = clients.flat_map(|client| {
+            let (own, nodes) = (
+                Endpoint::from(client.id),
+                client.reachable.iter().take(MAX_BOLD_LINK_NODES),
+            );
+            nodes.map(move |node| (own.min(node.into()), own.max(node.into())))
+        });
         NetworkView {
+            spare_links: spare_links.collect(),
             faulty_links: merge_faults(cluster.faults.iter().filter(is_within_side)),
             pending_requests: pending_requests
                 .map(|(a, b): LinkEnds| (a.min(b), a.max(b)))
@@ -106,7 +126,9 @@ impl NetworkView {
 
     fn mesh(&self, layout: &StageLayout) -> impl Iterator<Item = LinkEnds> {
         let links = layout.links(self.selected).into_iter();
-        links.map(|(a, b)| (a.into(), b.into()))
+        links
+            .map(|(a, b)| (a.into(), b.into()))
+            .chain(self.spare_links.iter().copied())
     }
 
     /// Leaves out a link that would seem to end at another node or client.
