@@ -103,14 +103,9 @@ impl ChartLayout {
         (end.y <= self.collector.y).then(|| LabelSlot::beside(end.x, limit, self.above_collector()))
     }
 
-    /// Returns the place beyond the clients' edges, opposite the label of a request from `port`.
-    pub(crate) fn cuts_label(&self, port: Option<&Port>) -> LabelSlot {
-        let (outermost, direction) = match &self.ports[..] {
-            [left, right] if port == Some(left) => (Some(right), 1.0),
-            ports => (ports.first(), -1.0),
-        };
-        let x = outermost.map_or(self.center_x(), |port| self.request_edge(port).end().x);
-        LabelSlot::beside(x, self.limit(direction), self.above_collector())
+    /// Returns the place beside the edges to the voters, which is free unless there is a partition.
+    pub(crate) fn cuts_label(&self) -> LabelSlot {
+        LabelSlot::beside(self.center_x(), self.limit(-1.0), self.above_fork())
     }
 
     fn above_collector(&self) -> f64 {

@@ -23,7 +23,12 @@ impl ChartPainter<'_> {
                 .flat_map(|request| self.client_labels(request)),
         );
         let cuts = self.nodes.cluster.describe_cuts(places.side);
-        let slot = places.cuts_label(self.request_port());
+        let below_count = self.flow.result_label(places, self.request_port());
+        let slot = if self.layout.sides.len() > 1 {
+            below_count
+        } else {
+            places.cuts_label()
+        };
         labels.extend(self.label(&cuts, slot, LABEL_SIZE, ColorToken::Danger));
         if chart.cut_off > 0 {
             let count = chart.cut_off;
@@ -38,17 +43,12 @@ impl ChartPainter<'_> {
                 ColorToken::Danger,
             ));
         }
-        if chart.count.is_one_of_many {
+        if chart.count.is_one_of_many && (cuts.is_empty() || slot != below_count) {
             let wordings = [
                 msg!("flow.everyone_counts"),
                 msg!("flow.everyone_counts.short"),
             ];
-            labels.extend(self.label(
-                &wordings,
-                self.flow.result_label(places, self.request_port()),
-                MIN_FONT_SIZE,
-                ColorToken::Muted,
-            ));
+            labels.extend(self.label(&wordings, below_count, MIN_FONT_SIZE, ColorToken::Muted));
         }
         if places.frame.is_none() {
             labels.extend(
