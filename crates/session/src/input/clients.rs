@@ -48,18 +48,17 @@ pub(crate) fn request(
     }
 }
 
-/// Returns the actions that give each side a client once `group` is partitioned from the other
-/// nodes.
+/// Returns the actions that give each side a client if `actions` partition the network.
 ///
 /// A client stays on the side of the node that it contacts first. A side without a client takes
 /// an idle client from a side that has several, or else gets a new client.
-pub(crate) fn place_clients(cluster: &ClusterView, group: NodeSet) -> Vec<Action> {
+pub(crate) fn place_clients(cluster: &ClusterView, actions: &[Action]) -> Vec<Action> {
     let is_member = |node: &NodeId| !cluster.nodes[node.index()].is_service;
-    let sides = cluster
-        .components
-        .iter()
-        .flat_map(|component| [component.intersection(group), component.difference(group)]);
+    let Some(sides) = sides_after(cluster, actions) else {
+        return Vec::new();
+    };
     let sides: Vec<NodeSet> = sides
+        .into_iter()
         .filter(|side| side.iter().any(|node| is_member(&node)))
         .collect();
     let mut positions = cluster.default_nodes();
@@ -98,6 +97,28 @@ pub(crate) fn place_clients(cluster: &ClusterView, group: NodeSet) -> Vec<Action
             (current != Some(node)).then_some(Action::PlaceClient { client, node })
         });
     placements.collect()
+}
+
+/// Returns the sides that `actions` leave, if there is a partition among them.
+fn sides_after(cluster: &ClusterView, actions: &[Action]) -> Option<Vec<NodeSet>> {
+    let (mut sides, mut has_partition) = (cluster.components.clone(), false);
+    for action in actions {
+        let group = match *action {
+            Action::Partition(group) => group,
+            Action::Isolate(node) => NodeSet::EMPTY.with(node),
+            Action::HealAll => {
+                sides = vec![NodeSet::all(cluster.nodes.len() as u8)];
+                continue;
+            }
+            _ => continue,
+        };
+        let parts = sides
+            .iter()
+            .flat_map(|side| [side.intersection(group), side.difference(group)]);
+        sides = parts.filter(|side| !side.is_empty()).collect();
+        has_partition = true;
+    }
+    has_partition.then_some(sides)
 }
 
 /// Returns the middle node of `side`. The side may wrap around from the last

@@ -1,10 +1,10 @@
 //! Turns commands and the current selection into cluster actions.
 
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_sim::action::Action;
+use quorate_sim::action::{Action, LinkOverride};
 use quorate_view::{ClusterView, NodeDetail};
 
 use crate::{PendingTool, Selection};
@@ -64,16 +64,69 @@ fn toggle_link(cluster: &ClusterView, from: Endpoint, to: Endpoint) -> Action {
     }
 }
 
-/// Partitions the selected nodes from the rest. Both sides must be non-empty.
+/// Makes the selected nodes one side of a partition, wherever they are now. There must be others.
 pub(crate) fn partition(
     cluster: &ClusterView,
     selection: Selection,
-) -> Result<Action, LocalizedMsg> {
+) -> Result<Vec<Action>, LocalizedMsg> {
     let nodes = selection.nodes();
     if nodes.is_empty() || usize::from(nodes.len()) >= cluster.nodes.len() {
         return Err(msg!("toast.choose_some"));
     }
-    Ok(Action::Partition(nodes))
+    if cluster
+        .components
+        .iter()
+        .any(|side| nodes.difference(*side).is_empty())
+    {
+        return Ok(vec![Action::Partition(nodes)]);
+    }
+    // Restoring each link between the selected nodes could take thousands of actions.
+    let others = cluster.components.iter().map(|side| side.difference(nodes));
+    let mut actions = vec![Action::HealAll];
+    actions.extend(
+        others
+            .filter(|side| !side.is_empty())
+            .map(Action::Partition),
+    );
+    actions.extend(faults_to_keep(cluster, nodes));
+    Ok(actions)
+}
+
+/// Returns the link faults that belong neither to the present partition nor to that of `group`.
+fn faults_to_keep(cluster: &ClusterView, group: NodeSet) -> Vec<Action> {
+    let side = |node| {
+        (
+            cluster
+                .components
+                .iter()
+                .position(|side| side.contains(node)),
+            group.contains(node),
+        )
+    };
+    let mut actions = Vec::new();
+    for fault in &cluster.faults {
+        let (from, to, settings) = (fault.from, fault.to, fault.degradation);
+        if fault.cut
+            && from
+                .node()
+                .zip(to.node())
+                .is_none_or(|(a, b)| side(a) == side(b))
+        {
+            actions.push(Action::Cut {
+                from,
+                to,
+                both: false,
+            });
+        }
+        if from < to && settings != LinkOverride::default() {
+            actions.push(Action::Degrade {
+                a: from,
+                b: to,
+                settings,
+            });
+        }
+    }
+    actions
 }
 
 /// Returns the actions that bring all nodes and links back up, and end all refusals.

@@ -1,6 +1,6 @@
 //! Selects objects on the stage and applies the user's actions to the cluster.
 
-use quorate_core::ids::{ClientId, NodeSet};
+use quorate_core::ids::ClientId;
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_run::Deadline;
@@ -88,23 +88,21 @@ impl Player {
     /// partition gets a client.
     fn adapt_actions(&self, actions: &[Action]) -> Vec<Action> {
         let cluster = &self.active_run.panels.cluster;
-        let with_clients =
-            |action, group| [vec![action], clients::place_clients(cluster, group)].concat();
-        let adapted = actions.iter().flat_map(|&action| match action {
+        let adapted = actions.iter().map(|&action| match action {
             Action::Request {
                 client,
                 node,
                 command,
-            } => vec![Action::RequestOnce {
+            } => Action::RequestOnce {
                 client,
                 node,
                 command,
-            }],
-            Action::Partition(group) => with_clients(action, group),
-            Action::Isolate(node) => with_clients(action, NodeSet::EMPTY.with(node)),
-            _ => vec![action],
+            },
+            _ => action,
         });
-        adapted.collect()
+        adapted
+            .chain(clients::place_clients(cluster, actions))
+            .collect()
     }
 
     /// Starts playback towards the result of `actions`. In a run other than a sandbox (an initially

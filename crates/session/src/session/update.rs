@@ -122,8 +122,8 @@ impl Session {
                     .extend(enabled.then_some(BrowserEffect::BlurButton));
             }
             Intent::PartitionSelection => {
-                let action = commands::partition(&active.panels.cluster, active.selection)?;
-                player.apply_actions(&[action]);
+                let actions = commands::partition(&active.panels.cluster, active.selection)?;
+                player.apply_actions(&actions);
             }
             Intent::Write(client) => player.write(client),
             Intent::Read(client) => player.read(client),

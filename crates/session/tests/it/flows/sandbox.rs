@@ -1,6 +1,6 @@
 //! Opening, resizing and resetting sandboxes, and their direct controls.
 
-use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::key;
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::host::NodeStatus;
@@ -248,4 +248,22 @@ fn sandbox_opens_in_flow_until_the_user_chooses_the_ring() {
     user.dispatch(Intent::Layout(LayoutName::Ring));
     let later_visit = user.open_tab(&[("view", "explore")]);
     assert_eq!(later_visit.session.active_run().layout, LayoutName::Ring);
+}
+
+#[test]
+fn selected_nodes_become_one_side_and_other_cuts_stay() {
+    let mut user = open_explore();
+    let (from, to, both) = (NodeId(0).into(), CLIENT_A.into(), false);
+    user.dispatch(Intent::ApplyAction(Action::Cut { from, to, both }));
+    user.press_keys(&["s", "1", "2", "Enter", "s", "1", "2", "3", "Enter"]);
+    let sides = [NodeSet::all(3), NodeSet::all(5).difference(NodeSet::all(3))];
+    let cluster = cluster(&user);
+    assert_eq!(cluster.components, sides);
+    assert!(cluster.sides.iter().all(|side| side.clients.len() == 1));
+    assert!(
+        cluster
+            .faults
+            .iter()
+            .any(|fault| (fault.from, fault.to) == (from, to))
+    );
 }
