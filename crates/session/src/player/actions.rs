@@ -21,6 +21,14 @@ impl Player {
     pub fn select(&mut self, selection: Selection) {
         let active = &mut self.active_run;
         let (tool, cluster) = (active.pointer.armed(), &active.panels.cluster);
+        // A link that is not drawn can be chosen by its ends.
+        let selection = match (tool, active.selection, selection) {
+            (Some(PendingTool::Cut), Selection::Node(a), Selection::Node(b)) if a != b => {
+                active.selection = Selection::Nothing;
+                Selection::Link(a.min(b).into(), a.max(b).into())
+            }
+            _ => selection,
+        };
         if let Some(action) = tool.and_then(|tool| commands::tool_action(cluster, tool, selection))
         {
             return self.apply_actions(&[action]);

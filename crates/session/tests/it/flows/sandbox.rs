@@ -267,3 +267,14 @@ fn selected_nodes_become_one_side_and_other_cuts_stay() {
             .any(|fault| (fault.from, fault.to) == (from, to))
     );
 }
+
+#[test]
+fn cut_tool_toggles_the_link_between_two_clicked_nodes() {
+    let mut user = open_explore();
+    user.dispatch(Intent::ArmTool(PendingTool::Cut));
+    for cut_directions in [2, 0] {
+        user.select_node(1);
+        user.select_node(2);
+        assert_eq!(cluster(&user).faults.len(), cut_directions);
+    }
+}
