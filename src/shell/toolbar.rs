@@ -50,7 +50,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
             }
             { toggle("tool-partition", Icon::Partition, key!("tools.partition"), key!("tools.partition_hint"), PointerMode::Partition) }
             if props.pointer.is_partitioning() {
-                { partition_prompt(props.selected_nodes, props.node_count, context.lang) }
+                { partition_prompt(props, context.lang) }
             } else {
                 { toggle("tool-cut", Icon::Cut, key!("tools.cut"), key!("tools.cut_hint"), PointerMode::Armed(PendingTool::Cut)) }
                 <Button id="heal" class="tool" intent={Intent::ApplyActions(props.repairs.clone())}
@@ -66,7 +66,8 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     }
 }
 
-fn partition_prompt(selected: NodeSet, node_count: usize, lang: Lang) -> Html {
+fn partition_prompt(props: &ToolbarProps, lang: Lang) -> Html {
+    let (selected, node_count) = (props.selected_nodes, props.node_count);
     let is_proper_subset = (1..node_count).contains(&usize::from(selected.len()));
     let prompt = if selected.is_empty() {
         t(lang, key!("tools.choose_partition")).to_owned()
@@ -75,9 +76,13 @@ fn partition_prompt(selected: NodeSet, node_count: usize, lang: Lang) -> Html {
     };
     html! {
         <div class="prompt" data-testid="partition-prompt">
-            <Button id="partition-confirm" class="primary" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>
-                { t(lang, key!("tools.apply_partition")) }
-            </Button>
+            if selected.is_empty() && props.repairs.contains(&Action::HealAll) {
+                <Button id="heal-network" intent={Intent::ApplyAction(Action::HealAll)}>{ t(lang, key!("tools.heal_network")) }</Button>
+            } else {
+                <Button id="partition-confirm" class="primary" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>
+                    { t(lang, key!("tools.apply_partition")) }
+                </Button>
+            }
             <span>{ prompt }</span>
             <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>{ t(lang, key!("tools.cancel")) }</Button>
         </div>

@@ -191,3 +191,17 @@ async fn partition_and_both_verdicts_stay_in_view() {
         }
     }
 }
+
+#[wasm_bindgen_test]
+async fn network_heals_while_a_node_stays_down() {
+    let _page = Page::open_explore().await;
+    click("tool-kill").await;
+    click_node(1).await;
+    click("tool-partition").await;
+    click_node(5).await;
+    click("partition-confirm").await;
+    click("tool-partition").await;
+    click("heal-network").await;
+    find("stage[data-faults='0']").await;
+    expect_node(1, "down").await;
+}

@@ -149,8 +149,13 @@ impl Player {
     /// In a presentation, the actions go to a scratch copy of the run, so that the prepared run
     /// stays intact. A sandbox has no prepared schedule and is changed directly.
     pub fn apply_actions(&mut self, actions: &[Action]) {
-        let is_cut = |action: &Action| matches!(action, Action::Partition(_) | Action::Cut { .. });
-        if self.active_run.pointer.is_partitioning() && actions.iter().any(is_cut) {
+        let changes_links = |action: &Action| {
+            matches!(
+                action,
+                Action::Partition(_) | Action::Cut { .. } | Action::HealAll
+            )
+        };
+        if self.active_run.pointer.is_partitioning() && actions.iter().any(changes_links) {
             self.active_run.set_partitioning(false);
         }
         if self.view == View::Present
