@@ -3,6 +3,7 @@
 use quorate_core::{key, msg};
 
 use super::Player;
+use crate::hints::Hint;
 use crate::playback::hold::HoldState;
 use crate::{Intent, ToastKind, playback};
 
@@ -117,6 +118,10 @@ impl Player {
         let before = self.active_run.refresh(self.clock);
         if let Some(hint) = self.hint() {
             self.hint = Some(hint.advance(&self.active_run));
+            // On a phone, the prompt of an armed tool takes the place of the button that this hint names.
+            if hint != Hint::Partition && self.hint == Some(Hint::Partition) {
+                self.active_run.pointer.disarm();
+            }
         }
         let Some(before) = before else {
             return second_changed || has_paused;

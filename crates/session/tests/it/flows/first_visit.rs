@@ -31,6 +31,7 @@ fn hints_follow_the_user_from_the_first_write_to_the_first_lesson() {
         user.press_keys(keys);
         user.wait_ms(8_000.0);
         assert_eq!(user.session.hint(), Some(hint), "{keys:?}");
+        assert!(hint != Hint::Partition || user.session.active_run().pointer.armed().is_none());
     }
     user.dispatch(Intent::Read(ClientId(0)));
     user.wait_ms(8_000.0);
