@@ -11,11 +11,12 @@ use serde_json::Value;
 
 use super::{Controller, query};
 use crate::activity::{Activity, RunState};
+use crate::doors::state::{OpenPage, Page};
 use crate::homework::state::progress;
 use crate::homework::state::task::SavedTaskAttempt;
-use crate::lecture;
 use crate::lesson::state::challenge::ChallengeAttempt;
 use crate::lesson::state::position::{CoursePosition, SavedPosition};
+use crate::{articles, lecture};
 
 #[derive(Serialize, Deserialize)]
 struct SavedClassroom {
@@ -25,6 +26,8 @@ struct SavedClassroom {
     activity: Option<SavedActivity>,
     /// The program in the editor, if it differed from the running program.
     draft: Option<String>,
+    /// The name of the page from which the run was opened, and the id of the row there.
+    opened_from: Option<(String, Option<String>)>,
 }
 
 pub(super) fn save(state: &RunState) -> SavedFields {
@@ -34,6 +37,9 @@ pub(super) fn save(state: &RunState) -> SavedFields {
         lecture: lecture.and_then(|lecture| serde_json::to_string(lecture).ok()),
         activity: SavedActivity::capture(&state.activity),
         draft: state.editor.draft().map(|draft| draft.text.to_string()),
+        opened_from: state
+            .opened_from
+            .map(|from| (from.page.name(), from.target.map(str::to_owned))),
     };
     match serde_json::to_value(saved) {
         Ok(Value::Object(fields)) => fields,
@@ -57,6 +63,7 @@ impl Controller<'_> {
         self.classroom.run.position = saved.position(question, &*self.player.storage);
         self.player.active_run.initial_scenario = self.scene().base_scenario();
         let state = &mut self.classroom.run;
+        state.opened_from = saved.opened_from();
         // A figure is part of the link.
         if state.activity.figure().is_none() {
             let activity = saved
@@ -77,6 +84,15 @@ impl Controller<'_> {
 }
 
 impl SavedClassroom {
+    fn opened_from(&self) -> Option<OpenPage> {
+        let (page, target) = self.opened_from.as_ref()?;
+        let mut rows = articles::rows().map(|(_, row)| row.id.as_str());
+        Some(OpenPage {
+            page: Page::from_name(page)?,
+            target: rows.find(|id| Some(*id) == target.as_deref()),
+        })
+    }
+
     /// Returns the current step if the lesson came from a file.
     fn step_in_file(&self) -> Option<usize> {
         self.position.loaded_step_index()

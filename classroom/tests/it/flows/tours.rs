@@ -7,7 +7,7 @@ use quorate_classroom::library::state::LibraryIntent;
 use quorate_classroom::systems::{RealSystem, SYSTEMS};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_session::active_run::sandbox;
-use quorate_session::{Intent, Session};
+use quorate_session::{Intent, Session, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_test_support::{all_scenarios, par_map};
@@ -133,4 +133,14 @@ fn row_of_an_article_stays_with_its_run() {
     assert_eq!(user.session.classroom().article_row(), None);
     user.dispatch(Intent::RestorePreviousRun);
     assert_eq!(user.session.classroom().article_row(), Some(row));
+    assert_eq!(user.reload().session.classroom().article_row(), Some(row));
+}
+
+#[test]
+fn tour_survives_a_reload_during_a_presentation() {
+    let mut user = open(Intent::OpenPreset("vote-three-nodes"));
+    user.dispatch(Intent::View(View::Present));
+    let mut user = user.reload();
+    user.dispatch(Intent::View(View::Explore));
+    assert!(user.session.tour().is_some());
 }

@@ -44,7 +44,11 @@ impl SavedState {
             auto_speed: player.speed_control().automatic,
             layout: player.active_run.layout,
             selection: player.active_run.selection,
-            tour_end: player.tour().map(|tour| tour.end),
+            tour_end: player
+                .active_run
+                .tour
+                .filter(|tour| !tour.is_left)
+                .map(|tour| tour.end),
             presentation_start_ms,
             history,
             extension,
