@@ -130,7 +130,7 @@ impl App {
 
     /// Renders the way back from a what-if run.
     pub(super) fn what_if_card(&self) -> Option<Html> {
-        let (what_if, context) = (self.session.active_run().what_if.as_ref()?, self.context());
+        let (what_if, context) = (self.session.active_run().what_if()?, self.context());
         Some(html! {
             <p class="slide-card what-if" data-testid="what-if">
                 { render(&msg!("presentation.what_if", action = what_if.description.clone()), context.lang) }

@@ -126,7 +126,7 @@ impl Controller<'_> {
         {
             let opened = self.player.active_run.source_file.take();
             self.go_to_step(question);
-            self.player.active_run.source_file = opened;
+            self.player.active_run.set_source_file(opened);
             self.player.history.clear_undo();
         }
         question

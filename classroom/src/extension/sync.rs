@@ -118,7 +118,7 @@ impl Controller<'_> {
             return self.switch_state(state);
         }
         let challenge = self.classroom.run.activity.challenge();
-        let state = match challenge.filter(|_| active.what_if.is_some()) {
+        let state = match challenge.filter(|_| active.what_if().is_some()) {
             Some(attempt) => self.new_state(Activity::Challenge(attempt.ungraded())),
             None => self.new_state(Activity::Sandbox),
         };

@@ -39,7 +39,7 @@ impl Controller<'_> {
         let end = file.expect.as_ref().map(|expect| expect.until);
         let mut next = ActiveRun::open(file.scenario());
         next.layout = file.layout.unwrap_or_default();
-        next.source_file = Some(OpenedScenario::unchecked(file));
+        next.set_source_file(Some(OpenedScenario::unchecked(file)));
         self.load((next, state));
         if let Some(end) = end {
             self.player.start_tour(end);

@@ -185,7 +185,7 @@ impl Controller<'_> {
         let old = self.continue_with(scenario, run);
         self.follow_view();
         self.classroom.run.editor.is_from_file = is_from_file;
-        self.player.active_run.source_file = old.source_file;
+        self.player.active_run.set_source_file(old.source_file);
         self.player.active_run.playing = true;
         self.player.active_run.inherit_selection(old.selection);
         if let Some(setup) = old.comparison.setup() {

@@ -18,7 +18,7 @@ impl Controller<'_> {
             PresentIntent::Forward if has_stops => self.click_forward(),
             PresentIntent::Back if has_stops => self.click_back(),
             PresentIntent::DiscardChanges
-                if scene.active.what_if.is_none()
+                if scene.active.what_if().is_none()
                     && (is_lesson || self.player.view() != View::Present) =>
             {
                 self.go_to_step(scene.position.restarted());

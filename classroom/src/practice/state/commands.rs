@@ -32,7 +32,7 @@ impl Scene<'_> {
     /// Returns `true` if "Play this node" is offered for the nodes of the current run.
     pub fn can_play_node(self, player: &Player) -> bool {
         let is_free = match self.activity {
-            Activity::Sandbox => self.active.what_if.is_none(),
+            Activity::Sandbox => self.active.what_if().is_none(),
             Activity::Practice(practice) => practice.round().is_none(),
             _ => false,
         };

@@ -165,7 +165,7 @@ fn action_during_presentation_starts_reversible_what_if_run() {
         user.press_keys(back_keys);
         assert_eq!((user.now(), user.hash()), (start_time, start_hash));
         assert_eq!(user.node_status(2), NodeStatus::Up);
-        assert!(user.session.active_run().what_if.is_none());
+        assert!(user.session.active_run().what_if().is_none());
     }
 }
 

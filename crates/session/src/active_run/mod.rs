@@ -32,6 +32,7 @@ use crate::extension::{Constraints, ScenarioKind};
 use crate::files::OpenedScenario;
 use crate::playback::Stop;
 use crate::playback::hold::HoldState;
+use crate::playback::mode::{PlaybackMode, WhatIf};
 use crate::playback::narration::CaptionCache;
 use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
@@ -58,13 +59,6 @@ impl RunId {
     }
 }
 
-/// The action that started a what-if run, and when it was applied.
-#[derive(Clone, PartialEq, Debug)]
-pub struct WhatIf {
-    pub description: LocalizedMsg,
-    pub started_at: Micros,
-}
-
 /// The sole owner of a [`Run`].
 ///
 /// The run is held by value, so mutating it takes `&mut self` and the borrow checker rejects any
@@ -78,8 +72,7 @@ pub struct ActiveRun {
     /// The file the run was opened from.
     pub source_file: Option<OpenedScenario>,
     pub constraints: Constraints,
-    /// Set in a scratch copy of the presented run, for answering a question from the audience.
-    pub what_if: Option<WhatIf>,
+    pub(crate) mode: PlaybackMode,
     /// Set in a prepared run that has a conclusion.
     pub tour: Option<Tour>,
 
@@ -118,6 +111,11 @@ pub struct ActiveRun {
 
 impl ActiveRun {
     pub fn new(initial_scenario: Rc<Scenario>, run: Run) -> ActiveRun {
+        let mode = if sandbox::is_idle(&initial_scenario) {
+            PlaybackMode::Sandbox
+        } else {
+            PlaybackMode::Prepared
+        };
         let panels = PanelData::capture(&run, None);
         let mut in_flight = Vec::new();
         in_flight_messages(&run, &mut in_flight);
@@ -127,7 +125,7 @@ impl ActiveRun {
             initial_scenario,
             source_file: None,
             constraints: Constraints::default(),
-            what_if: None,
+            mode,
             tour: None,
             playing: false,
             requested_stop: None,
@@ -172,7 +170,7 @@ impl ActiveRun {
                 scenario: self.constraints.scenario,
                 ..Constraints::default()
             },
-            what_if: Some(WhatIf {
+            mode: PlaybackMode::WhatIf(WhatIf {
                 description: quorate_run::describe_action(action),
                 started_at: cursor.at,
             }),
@@ -203,7 +201,7 @@ impl ActiveRun {
         }
         self.inherit_selection(old.selection);
         if self.initial_scenario == old.initial_scenario {
-            self.source_file = old.source_file.clone();
+            self.set_source_file(old.source_file.clone());
             self.tour = old.tour.map(|tour| Tour::new(tour.end));
         }
     }

@@ -34,6 +34,13 @@ pub struct Constraints {
     pub chrome: Chrome,
 }
 
+impl Constraints {
+    /// Returns `true` unless the extension has a plan of its own for the run.
+    pub(crate) fn leaves_user_free(&self) -> bool {
+        self.scenario == ScenarioKind::Free && self.stop.is_none() && !self.acts_in_place
+    }
+}
+
 /// How far the player may treat a run as a sandbox.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub enum ScenarioKind {

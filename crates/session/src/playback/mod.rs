@@ -1,6 +1,7 @@
 //! Advances the run in real time.
 
 pub mod hold;
+pub mod mode;
 pub mod narration;
 pub mod pacing;
 pub mod presentation;

@@ -183,7 +183,7 @@ impl<'a> Narration<'a> {
     pub(crate) fn next_stop(self) -> ClickerStop {
         let active = self.active;
         // In a scratch copy of the run, skip the stop for the action that created the copy.
-        let after = match active.what_if {
+        let after = match active.what_if() {
             Some(_) => active.now().saturating_add(ANIMATION_DURATION),
             None => active.now(),
         };
@@ -200,7 +200,7 @@ impl<'a> Narration<'a> {
         let captions = self.captions();
         let mut times = captions.iter().map(|caption| caption.at);
         let target = times.rfind(|at| *at < active.now());
-        if let Some(what_if) = &active.what_if
+        if let Some(what_if) = active.what_if()
             && target.is_none_or(|at| at <= what_if.started_at.saturating_add(ANIMATION_DURATION))
         {
             return ClickerStop::LeaveWhatIfRun;

@@ -22,7 +22,9 @@ impl Presentation {
             "b" | "." => Intent::Blackout(!self.blacked_out),
             "escape" if shift => Intent::View(View::Guided),
             "escape" if active.pointer != PointerMode::Select => return None,
-            "escape" if active.what_if.is_some() => Intent::Present(PresentIntent::DiscardChanges),
+            "escape" if active.what_if().is_some() => {
+                Intent::Present(PresentIntent::DiscardChanges)
+            }
             "escape" => Intent::Present(PresentIntent::ShowExitHint),
             "f5" => Intent::Blackout(false),
             _ => return None,

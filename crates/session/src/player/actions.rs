@@ -8,6 +8,7 @@ use quorate_sim::action::Action;
 
 use super::Player;
 use crate::input::{clients, commands};
+use crate::playback::mode::PlaybackMode;
 use crate::playback::pacing::Pacing;
 use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, Selection, View};
 
@@ -144,10 +145,24 @@ impl Player {
         }
     }
 
+    /// Hands the run to the user, who is about to apply `action`. A presenter gets a scratch copy, so
+    /// that the prepared run stays intact.
+    fn take_over(&mut self, action: &Action) {
+        let needs_copy = self.view == View::Present
+            && !self.active_run.constraints.acts_in_place
+            && !self.is_idle_sandbox();
+        match self.active_run.mode {
+            PlaybackMode::Counterexample => self.active_run.mode = PlaybackMode::Sandbox,
+            PlaybackMode::Sandbox | PlaybackMode::Prepared if needs_copy => {
+                // The inspector would cover the presentation.
+                self.active_run.selection = Selection::Nothing;
+                self.load(self.active_run.what_if_run_for(action));
+            }
+            PlaybackMode::Sandbox | PlaybackMode::Prepared | PlaybackMode::WhatIf(_) => {}
+        }
+    }
+
     /// Applies actions to the cluster as one undoable step.
-    ///
-    /// In a presentation, the actions go to a scratch copy of the run, so that the prepared run
-    /// stays intact. A sandbox has no prepared schedule and is changed directly.
     pub fn apply_actions(&mut self, actions: &[Action]) {
         let changes_links = |action: &Action| {
             matches!(
@@ -158,15 +173,8 @@ impl Player {
         if self.active_run.pointer.is_partitioning() && actions.iter().any(changes_links) {
             self.active_run.set_partitioning(false);
         }
-        if self.view == View::Present
-            && self.active_run.what_if.is_none()
-            && !self.active_run.constraints.acts_in_place
-            && !self.is_idle_sandbox()
-            && let Some(first) = actions.first()
-        {
-            // The inspector would cover the presentation.
-            self.active_run.selection = Selection::Nothing;
-            self.load(self.active_run.what_if_run_for(first));
+        if let Some(first) = actions.first() {
+            self.take_over(first);
         }
         // The user has moved on, and the offer would hide the advice about this action.
         self.toasts.dismiss_previous_run_offers();

@@ -27,7 +27,7 @@ impl Player {
                 self.start_click();
                 self.jump_to_stop(self.narration().previous_stop(), Run::step_back);
             }
-            PresentIntent::DiscardChanges if self.active_run.what_if.is_some() => {
+            PresentIntent::DiscardChanges if self.active_run.what_if().is_some() => {
                 self.restore_previous_run();
             }
             PresentIntent::DiscardChanges => self.go_to_start(),

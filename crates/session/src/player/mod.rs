@@ -138,7 +138,7 @@ impl Player {
         let is_described =
             active.file().is_some() || preset.is_some_and(|preset| preset.narration_end.is_some());
         let is_live = active.is_modified() || !is_described;
-        active.what_if.is_some() || active.constraints.is_live_demo.unwrap_or(is_live)
+        active.what_if().is_some() || active.constraints.is_live_demo.unwrap_or(is_live)
     }
 
     pub fn run_name(&self) -> String {

@@ -21,7 +21,8 @@ use crate::{ActiveRun, Announcement, BrowserEffect, Intent, Panel, Selection, Si
 
 impl Player {
     /// Replaces the run. Undo returns to the old one.
-    pub fn load(&mut self, next: ActiveRun) {
+    pub fn load(&mut self, mut next: ActiveRun) {
+        next.recognize_example(&self.presets);
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
         self.search.end_verification(&mut self.effects);
@@ -127,7 +128,8 @@ impl Player {
     fn start_new_run(&mut self, preset: Option<&Preset>) {
         if let Some(file) = preset.and_then(|preset| preset.file.as_deref()) {
             self.compare_as_in(file);
-            self.active_run.source_file = Some(OpenedScenario::unchecked(file.clone()));
+            self.active_run
+                .set_source_file(Some(OpenedScenario::unchecked(file.clone())));
         }
         let active = &mut self.active_run;
         if active.initial_scenario.initial_state.is_some() && active.panels.cluster.has_logs() {
@@ -170,7 +172,7 @@ impl Player {
         if opened.has_warnings() {
             self.side_panel.open(Panel::Settings);
         }
-        self.active_run.source_file = Some(opened);
+        self.active_run.set_source_file(Some(opened));
         // A tour inherited from an equal scenario would not fit this file's captions.
         self.active_run.tour = None;
         self.toasts.clear();

@@ -10,6 +10,7 @@ use super::Player;
 use crate::active_run::sandbox;
 use crate::extension::ScenarioKind;
 use crate::hints::Hint;
+use crate::playback::mode::PlaybackMode;
 use crate::{BrowserEffect, View, storage};
 
 /// The time in which a write reaches every node of the default sandbox.
@@ -19,25 +20,22 @@ impl Player {
     /// Returns `true` if the run started as an idle cluster, without prepared actions or captions.
     pub fn is_idle_sandbox(&self) -> bool {
         let active = &self.active_run;
-        let scenario = &active.initial_scenario;
-        let preset = self.presets.find_by_scenario(scenario);
-        let is_prepared = preset.is_some_and(|preset| preset.narration_end.is_some())
-            || active.source_file.is_some()
-            || active.constraints.scenario != ScenarioKind::Free;
-        sandbox::is_idle(scenario) && !is_prepared
+        active.mode == PlaybackMode::Sandbox && active.constraints.scenario == ScenarioKind::Free
     }
 
     /// Returns `true` if playback holds at a blocked request. An embedded page has no tools for a
     /// repair, and the second run of a comparison may not be blocked.
     pub(super) fn waits_for_user(&self) -> bool {
         let active = &self.active_run;
-        self.view != View::Guided
+        let may_hold = match active.mode {
+            PlaybackMode::Sandbox => active.constraints.leaves_user_free(),
+            PlaybackMode::WhatIf(_) => !active.is_under_load(),
+            PlaybackMode::Counterexample | PlaybackMode::Prepared => false,
+        };
+        may_hold
+            && self.view != View::Guided
             && self.embedded().is_none()
             && active.comparison.second().is_none()
-            && active.constraints.stop.is_none()
-            && !active.is_under_load()
-            && !active.constraints.acts_in_place
-            && (active.what_if.is_some() || self.is_idle_sandbox())
     }
 
     /// Starts over with another scenario.

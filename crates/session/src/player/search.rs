@@ -8,6 +8,7 @@ use quorate_sim::scenario::Scenario;
 
 use super::Player;
 use crate::jobs::JobResult;
+use crate::playback::mode::PlaybackMode;
 use crate::search::state::SearchTarget;
 use crate::search::{CounterexampleReplay, SearchEvent, SearchIntent};
 use crate::{ActiveRun, Intent, Modal, Selection};
@@ -91,6 +92,9 @@ impl Player {
             lang,
         )?;
         active.counterexample = Some(replay);
+        if active.mode == PlaybackMode::Sandbox {
+            active.mode = PlaybackMode::Counterexample;
+        }
         // Rebuild the panels now, so that the next refresh does not announce the new branch with a
         // toast.
         active.rebuild_panels(None);

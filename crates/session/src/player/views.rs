@@ -3,14 +3,15 @@
 use quorate_core::i18n::Lang;
 
 use super::Player;
+use crate::playback::mode::PlaybackMode;
 use crate::playback::presentation::Presentation;
 use crate::{BrowserEffect, Modal, View};
 
 impl Player {
     /// Switches the view at the user's request.
     pub fn switch_view(&mut self, view: View) {
-        if view != View::Present {
-            self.active_run.what_if = None;
+        if view != View::Present && self.active_run.what_if().is_some() {
+            self.active_run.mode = PlaybackMode::Prepared;
         }
         self.enter_view(view);
         self.side_panel.reset();

@@ -180,7 +180,7 @@ impl Session {
     fn current_visit(&self) -> Visit {
         let (active, location) = (&self.active_run, self.location());
         // If a scratch copy of the presented run is shown, record the original run instead.
-        let presented_run = active.what_if.as_ref().and(self.history.previous);
+        let presented_run = active.what_if().and(self.history.previous);
         Visit {
             url: self.urls.with_query(&location.query()),
             run: Some(presented_run.unwrap_or(active.id)),

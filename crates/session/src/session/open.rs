@@ -36,6 +36,10 @@ impl Session {
             browser_history,
             opening_url: Some(opening_url),
         };
+        session
+            .player
+            .active_run
+            .recognize_example(&session.player.presets);
         session.player.resume_replay();
         let link = match (&params.link, is_modified) {
             (Some(fragment), Ok(is_modified)) => Some(OpenedLink {

@@ -131,7 +131,7 @@ pub(crate) fn open_link(fragment: &UrlFragment) -> Result<(ActiveRun, bool), Loc
     let mut active = ActiveRun::new(Rc::new(tree.scenario(0)), run);
     if let Some(narration) = &fragment.narration {
         let file = permalink::decode_narration(narration)?.into_file(tree.scenario(0))?;
-        active.source_file = Some(OpenedScenario::unchecked(file));
+        active.set_source_file(Some(OpenedScenario::unchecked(file)));
     }
     let link = RunLink {
         encoded_run: fragment.scenario.clone(),

@@ -183,3 +183,17 @@ fn library_has_a_starting_point_for_each_rule() {
         assert!(start.is_some(), "{protocol} without {}", rule.id);
     }
 }
+
+#[test]
+fn sandbox_does_not_hold_a_counterexample_until_the_user_acts() {
+    let mut user = open_sandbox("vote");
+    let rule = user.session.active_run().panels.protocol.rules[0].id;
+    user.dispatch(Intent::DisableRule(rule, true));
+    search(&mut user, MAX_STATES).expect("the rule is needed");
+    user.dispatch(Intent::Search(SearchIntent::Replay(0)));
+    user.wait_ms(1_000.0);
+    assert!(user.session.active_run().counterexample().is_some());
+    assert!(!user.session.active_run().may_hold());
+    user.dispatch(Intent::WriteNextValue);
+    assert!(user.session.is_idle_sandbox());
+}
