@@ -36,6 +36,8 @@ struct Lecturer {
     /// How long the lecturer talks at each hold.
     talk_ms: f64,
     transcript: Transcript,
+    /// The remedies that have rescued a write.
+    rescues: Vec<Remedy>,
 }
 
 impl Lecturer {
@@ -54,6 +56,7 @@ impl Lecturer {
             rng: KeyedRng::new(seed, RngPurpose::Command, 0, 0),
             talk_ms,
             transcript: Transcript::default(),
+            rescues: Vec::new(),
         }
     }
 
@@ -93,7 +96,7 @@ impl Lecturer {
         }
     }
 
-    fn improvise(mut self) -> Transcript {
+    fn improvise(mut self) -> Lecturer {
         let nodes = self.rng.between(3, 6) as u32;
         self.user.dispatch(Intent::SetParam("nodes", nodes));
         let speed = self.draw(&mut vec![Speed::Four, Speed::Max, Speed::Max]);
@@ -106,7 +109,7 @@ impl Lecturer {
                 _ => self.take_suggestion(),
             }
         }
-        self.transcript
+        self
     }
 
     fn take_suggestion(&mut self) {
@@ -169,6 +172,7 @@ impl Lecturer {
             "{remedy:?}: {}",
             self.context()
         );
+        self.rescues.push(remedy.clone());
     }
 
     fn restore(&mut self, remedy: &Remedy) {
@@ -284,8 +288,11 @@ fn has_settled(session: &Session, start: Micros) -> bool {
 
 fn check_demos(sandbox: Sandbox) {
     for seed in tier::seeds(6, 60) {
-        let [brief, long] =
-            [1_000.0, 120_000.0].map(|talk_ms| Lecturer::open(sandbox, seed, talk_ms).improvise());
+        let [brief, long] = [1_000.0, 120_000.0].map(|talk_ms| {
+            Lecturer::open(sandbox, seed, talk_ms)
+                .improvise()
+                .transcript
+        });
         for (brief, long) in brief.iter().zip(&long) {
             assert_eq!(brief, long);
         }
@@ -356,7 +363,12 @@ fn register_waits_for_the_lecturer() {
 /// Two of the three nodes to restart can elect a leader that has never heard of the write.
 #[test]
 fn no_election_comes_between_the_steps_of_a_rescue() {
-    Lecturer::open(Sandbox::Protocol("paxos"), 103, 1_000.0).improvise();
+    let rescues = Lecturer::open(Sandbox::Protocol("paxos"), 103, 1_000.0)
+        .improvise()
+        .rescues;
+    let has_three_steps =
+        |remedy: &Remedy| matches!(remedy, Remedy::Combined(repair) if repair.count >= 3);
+    assert!(rescues.iter().any(has_three_steps), "{rescues:?}");
 }
 
 fn hold_a_write() -> Lecturer {

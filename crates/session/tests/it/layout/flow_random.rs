@@ -13,7 +13,7 @@ use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_test_support::{EXTRA_PROTOCOLS, all_protocols, all_scenarios, par_map, tier};
+use quorate_test_support::{all_protocols, all_scenarios, par_map, tier};
 use quorate_view::{ClusterView, cluster_view};
 
 use super::bounds::DrawingArea;
@@ -49,16 +49,21 @@ fn flowcharts_of_protocols_keep_their_places() {
         setups.push((protocol.id.to_owned(), sandbox));
     }
     check_setups(&setups, tier::seed_range(5, 60));
+}
 
-    // The chart of Python depends on the program.
-    for protocol in EXTRA_PROTOCOLS {
-        let setups: Vec<_> = all_scenarios()
-            .iter()
-            .map(|entry| (entry.id.to_owned(), entry.scenario()))
-            .filter(|(_, scenario)| scenario.protocol == protocol.definition.id)
-            .collect();
-        check_setups(&setups, tier::seed_range(5, 15));
-    }
+/// A chart also depends on the rules that are disabled, and on a Python program.
+#[test]
+fn flowcharts_of_examples_keep_their_places() {
+    let examples = all_scenarios()
+        .iter()
+        .map(|entry| (entry.id.to_owned(), entry.scenario()));
+    let setups: Vec<_> = examples
+        .filter(|(_, scenario)| match scenario.protocol.as_str() {
+            "vote" => !scenario.disabled_rules.is_empty(),
+            protocol => protocol == "python",
+        })
+        .collect();
+    check_setups(&setups, tier::seed_range(5, 15));
 }
 
 /// Checks a run of each named scenario for each seed.

@@ -6,7 +6,7 @@ use quorate_core::ids::{ClientId, Endpoint, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::{Fate, RequestState, Run};
+use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::flow::{Chart, ChartFocus, Tone, Vote};
@@ -85,12 +85,15 @@ fn write_without_a_majority_is_never_called_committed() {
         // Some configurations need no majority, and a busy client has only queued the write.
         let run = &random.run;
         let latest = run.requests().next_back().filter(|it| it.command == write);
-        let is_mined = run.protocol().capabilities().confirmation_depth.is_some();
-        let has_committed_since = |latest: RequestState| {
-            let mut writes = run.requests().filter_map(|request| request.fate);
-            writes.any(|it| it.fate == Fate::Committed && it.since_step > latest.invoke_step)
-        };
-        if is_mined || latest.is_none_or(has_committed_since) {
+        let intersections = run.protocol_info().intersections;
+        let survivors = nodes_with_status(run, NodeStatus::Up);
+        let lacks_quorum = intersections
+            .last()
+            .is_some_and(|quorums| !quorums.second.quorum.is_met(survivors));
+        let is_applied = survivors
+            .iter()
+            .any(|node| run.local_value(node, Key(0)) == Some(99));
+        if latest.is_none() || !lacks_quorum || is_applied {
             return Ok(false);
         }
         let status = diagnosed_status(run);
@@ -101,7 +104,12 @@ fn write_without_a_majority_is_never_called_committed() {
         );
         Ok(true)
     });
-    assert!(checked.contains(&true));
+    let count = checked.iter().filter(|is_checked| **is_checked).count();
+    assert!(
+        4 * count >= checked.len(),
+        "only {count} of {} runs were checked",
+        checked.len()
+    );
 }
 
 /// Returns a run in which one link was cut for the time of two requests.
