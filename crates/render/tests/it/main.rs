@@ -11,3 +11,4 @@ mod export;
 mod picture;
 mod sequence;
 mod shown_state;
+mod vote;
