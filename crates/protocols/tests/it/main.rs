@@ -17,4 +17,5 @@ mod single_node;
 mod vote_coordinator;
 mod vote_demos;
 mod vote_give_up;
+mod vote_refusals;
 mod vote_sizes;

@@ -16,6 +16,7 @@ use quorate_protocol_api::{
 };
 use quorate_protocols::common::LogLimits;
 use quorate_protocols::vote::ballotless::{BallotlessVote, Durable, Message, Timer, Volatile};
+use quorate_protocols::vote::coordinator::CoordinatorVote;
 use quorate_protocols::vote::{Config, Defects, Mode, rules};
 use quorate_run::catalog;
 use quorate_sim::action::{Action, TimedAction};
@@ -174,7 +175,8 @@ fn is_violated(
         ..Limits::NONE
     };
     let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, limits);
-    checker.run(u64::MAX);
+    let stats = checker.run(u64::MAX);
+    println!("{budgets:?}: {stats:?}");
     let is_violated = !checker.violations().is_empty();
     assert!(is_violated || checker.coverage() == Some(SearchCoverage::Exhaustive));
     is_violated
@@ -220,6 +222,14 @@ fn two_writes_and_a_read() -> Scenario {
     scenario
 }
 
+fn with_coordinator(vote: BallotlessVote) -> CoordinatorVote {
+    CoordinatorVote(Config {
+        mode: Mode::Coordinator,
+        give_up_timeout: None,
+        ..vote.0
+    })
+}
+
 fn is_linearizable(protocol: impl Protocol, budgets: Budgets) -> bool {
     !is_violated(
         protocol,
@@ -232,7 +242,22 @@ fn is_linearizable(protocol: impl Protocol, budgets: Budgets) -> bool {
 #[test]
 fn two_writes_and_a_read_are_linearizable() {
     let budgets = Budgets::NONE.with(BudgetKind::Admin, 1);
-    assert!(is_linearizable(leaderless(Defects::default()), budgets));
+    let vote = leaderless(Defects::default());
+    assert!(is_linearizable(vote, budgets));
+    assert!(is_linearizable(with_coordinator(vote), budgets));
+}
+
+#[test]
+#[ignore = "soak"]
+fn two_writes_and_a_read_are_linearizable_despite_a_restart_or_a_timeout() {
+    let vote = leaderless(Defects::default());
+    let restart = Budgets::NONE
+        .with(BudgetKind::Kill, 1)
+        .with(BudgetKind::Restart, 1);
+    for budgets in [restart, Budgets::NONE.with(BudgetKind::Timeout, 1)] {
+        assert!(is_linearizable(vote, budgets));
+        assert!(is_linearizable(with_coordinator(vote), budgets));
+    }
 }
 
 #[test]

@@ -289,7 +289,7 @@ impl<P: Inspect> FaultHarness<P> {
         }
     }
 
-    /// Resumes or restarts a node, and resets its clock skew.
+    /// Resumes or restarts a node, resets its clock skew and ends its refusal.
     pub fn repair(&mut self, node: NodeId) {
         match self.world.nodes[node.index()].status {
             NodeStatus::Up => {}
@@ -301,6 +301,9 @@ impl<P: Inspect> FaultHarness<P> {
             }
         }
         self.act(Action::Skew { node, permille: 0 });
+        if self.world.refusing_nodes().contains(node) {
+            self.act(Action::vote_yes(node));
+        }
     }
 
     /// Runs until every request is answered, and returns the highest latency. Returns `None` if a

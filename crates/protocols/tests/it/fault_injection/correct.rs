@@ -14,6 +14,7 @@ use super::configs::{
 };
 use super::driver::{FaultRun, Outcome};
 use super::raft_faults;
+use super::refusals::run_refusing_vote;
 
 /// A family of configurations that must be safe under any faults.
 struct Target {
@@ -135,6 +136,23 @@ fn targets() -> Vec<Target> {
                 soak: 1_000,
             },
             |seed| run_vote(any_vote(seed), seed, 1_000),
+        ),
+        Target::new(
+            "vote",
+            Runs {
+                quick: 60,
+                soak: 3_000,
+            },
+            |seed| {
+                let outcome = run_refusing_vote(seed);
+                assert_ne!(
+                    outcome.consistency,
+                    Consistency::Unknown,
+                    "{}",
+                    outcome.description
+                );
+                outcome
+            },
         ),
         Target::new(
             "register",

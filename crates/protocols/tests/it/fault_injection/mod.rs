@@ -16,4 +16,5 @@ mod invariants;
 mod outages;
 mod promises;
 mod raft_faults;
+mod refusals;
 mod targeted;
