@@ -12,5 +12,6 @@ mod sandbox;
 mod search;
 mod tolerance;
 mod unscripted;
+mod vote_no;
 
 pub use quorate_session_harness::{search_worker, user};
