@@ -34,6 +34,9 @@ impl Run {
         let report = |node| protocol.key_report(durable(node), key);
         let reports = present.iter().map(|node| Some((node, report(node)?)));
         let vote = KeyReports(reports.collect::<Option<_>>()?).write_in_doubt(protocol)?;
+        if world.nodes[vote.proposer.index()].disk_lost {
+            return None; // the write is not in doubt, but gone
+        }
         let knows_outcome = |node: &NodeId| {
             protocol.slot_content(durable(*node), vote.slot) == SlotContent::Value(vote.log_command)
                 && report(*node).is_some_and(|report| !report.open_votes.contains(&vote))

@@ -44,6 +44,9 @@ impl Advice {
                 };
                 with_blocker(blocker, advice)
             }
+            Advice::Resolve(ref remedy) => {
+                msg!("diagnosis.resolve", repairs = describe_remedy(remedy))
+            }
             Advice::Settled(key) => msg!("diagnosis.settled", key = key.letter().to_string()),
             Advice::Available {
                 serving,

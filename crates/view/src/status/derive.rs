@@ -6,6 +6,7 @@ use quorate_core::op::Key;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_run::probe::Diagnosis;
+use quorate_run::prospect::{Doubt, Obstacle};
 use quorate_run::{Fate, PropertyState, PropertyStatus, Run};
 
 use super::{Advice, Dissent, Remark, StatusLine, Tolerance};
@@ -111,7 +112,10 @@ fn scene_line(
                     scene.condition.is_none() && progress.severity() <= Severity::Success
                 }
             };
-            let obstruction = obstruction.filter(|_| says_little).cloned();
+            // What blocks writes need not block a read.
+            let obstruction = obstruction
+                .filter(|_| says_little && request.state.command.is_write())
+                .cloned();
             obstruction.or_else(|| Some(request_line(request)))
         }
         Topic::Vote
@@ -176,17 +180,39 @@ fn dissent(vote: &ShownTally) -> Option<Dissent> {
     })
 }
 
-pub(super) fn remarks(cluster: &ClusterView, lines: &[StatusLine]) -> Vec<Remark> {
+pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) -> Vec<Remark> {
     let spotlight = &cluster.spotlight;
     let dissent = spotlight.internal_vote().and_then(dissent);
     let dissent = dissent.filter(|dissent| !lines.contains(&StatusLine::Dissent(*dissent)));
     let lost_keys =
         lost_keys(cluster).filter(|_| !matches!(lines, [StatusLine::PartlyAvailable(_), ..]));
+    let doubt = doubt(run, cluster).filter(|_| blocking_doubt(cluster).is_none());
     dissent
         .map(Remark::Dissent)
         .into_iter()
         .chain(lost_keys.map(Remark::LostKeys))
+        .chain(doubt.map(Remark::InDoubt))
         .collect()
+}
+
+/// Returns the write in doubt that a shown read is waiting for.
+fn blocking_doubt(cluster: &ClusterView) -> Option<&Doubt> {
+    let spotlight = &cluster.spotlight;
+    spotlight.scenes.iter().find_map(
+        |scene| match &spotlight.account(scene.request()?)?.progress {
+            Progress::Blocked(Some(Obstacle::InDoubt(doubt))) => Some(doubt),
+            _ => None,
+        },
+    )
+}
+
+/// Returns the write in doubt that keeps a quorum from reading the key of the latest request.
+fn doubt(run: &Run, cluster: &ClusterView) -> Option<Doubt> {
+    let key = run.requests().next_back()?.command.key()?;
+    let mut sides = cluster.components.iter();
+    blocking_doubt(cluster)
+        .cloned()
+        .or_else(|| sides.find_map(|side| run.doubt_among(*side, key)))
 }
 
 /// Prefers advice about a reported write, as long as that write is still pending.
@@ -216,6 +242,9 @@ pub(super) fn advice(
     });
     if rescue.is_some() {
         return rescue;
+    }
+    if let Some(doubt) = doubt(run, cluster) {
+        return Some(Advice::Resolve(doubt.remedy));
     }
     if let Some(key) = settled_key(run, cluster, properties) {
         return Some(Advice::Settled(key));

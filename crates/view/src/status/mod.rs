@@ -21,6 +21,7 @@ use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{Counting, TallyView};
 use quorate_run::probe::{Blocker, Remedy, diagnose};
+use quorate_run::prospect::Doubt;
 use quorate_run::{PropertyState, PropertyStatus, Run};
 pub use quorate_sim::scenario::assertions::StatusKind;
 pub(crate) use reason_text::shortfall_reason;
@@ -110,8 +111,9 @@ pub struct Dissent {
 }
 
 /// A fact about the present that the lines do not give.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub enum Remark {
+    InDoubt(Doubt),
     Dissent(Dissent),
     /// As [`StatusLine::PartlyAvailable`].
     LostKeys(Vec<KeyReach>),
@@ -134,6 +136,8 @@ pub enum Advice {
         /// A write that the status reports has failed or cannot be rescued, so it must be repeated.
         write_again: bool,
     },
+    /// After this remedy, the nodes learn the outcome of a write in doubt.
+    Resolve(Remedy),
     /// The protocol has decided the only value of this key, so no repair lets another write succeed.
     Settled(Key),
     /// The cluster answers requests.
@@ -167,7 +171,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
         (Vec::new(), None)
     } else {
         (
-            derive::remarks(cluster, &lines),
+            derive::remarks(run, cluster, &lines),
             derive::advice(run, cluster, properties),
         )
     };

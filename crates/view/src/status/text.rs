@@ -10,6 +10,7 @@ use quorate_protocol_api::view_model::TallyView;
 use super::brief_text::describe_briefly;
 use super::condition_text::describe_condition;
 use super::load_text::{describe_load, describe_outage};
+use super::reason_text::describe_doubt;
 use super::request_text::describe_progress;
 use super::{Dissent, Remark, Status, StatusLine, Vocabulary};
 use crate::spotlight::Severity;
@@ -77,6 +78,7 @@ impl Status {
 
     fn remarks_message(&self) -> Option<LocalizedMsg> {
         let remarks = self.remarks.iter().map(|remark| match *remark {
+            Remark::InDoubt(ref doubt) => describe_doubt(doubt),
             Remark::Dissent(dissent) => describe_dissent(dissent),
             Remark::LostKeys(ref lost) => describe_outage(lost),
         });

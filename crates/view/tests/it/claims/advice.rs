@@ -120,6 +120,15 @@ fn check_advice(run: &Run, advice: &Advice, rng: &mut KeyedRng) -> Result<(), St
             });
             ensure!(helps, "{remedy:?} does not restore the cluster");
         }
+        Advice::Resolve(ref remedy) => {
+            let mut copy = run.copy_to_cursor();
+            perform(&mut copy, &choose(remedy, rng));
+            wait(&mut copy, DETECTION_TIME);
+            ensure!(
+                diagnosed_status(&copy).advice.as_ref() != Some(advice),
+                "the doubt remains"
+            );
+        }
         Advice::Settled(key) => {
             let mut copy = run.copy_to_cursor();
             repair_everything(&mut copy);
