@@ -67,10 +67,12 @@ impl ActiveRun {
     }
 
     /// Like [`Self::reset_hold`], but keeps time still between the steps of the advice on screen. An
-    /// election in between could discard the write that they are meant to rescue.
+    /// election or a no vote in between could discard the write that they are meant to rescue.
     pub(crate) fn reset_hold_after(&mut self, actions: &[Action]) {
+        let cluster = &self.panels.cluster;
+        let is_fragile = cluster.has_leader || cluster.nodes.iter().any(|node| node.is_refusing);
         let unfinished = match (&self.hold_state, actions) {
-            (HoldState::Holding(standstill, _), [action]) if self.panels.cluster.has_leader => {
+            (HoldState::Holding(standstill, _), [action]) if is_fragile => {
                 let repair = self.unfinished_repair.or_else(|| self.advised_repair());
                 let rest = repair.and_then(|repair| remaining_steps(repair, *action));
                 rest.map(|rest| (standstill.clone(), rest))

@@ -80,6 +80,7 @@ impl Lecturer {
         let (running, monitor) = (run.running_nodes(), &run.cursor().monitor);
         let is_recovered = usize::from(running.len()) == cluster.nodes.len()
             && cluster.faults.is_empty()
+            && run.cursor().world.refusing_nodes().is_empty()
             && run.last_lost_write().is_none()
             && run.violated_invariant().is_none();
         for (index, side) in cluster.sides.iter().enumerate() {
@@ -105,6 +106,7 @@ impl Lecturer {
             match (self.rng.between(0, 5), self.active().status().advice) {
                 (0, _) if self.time_left().is_some() => self.let_time_out(),
                 (1 | 2, Some(Advice::Rescue { id, remedy, .. })) => self.rescue(id, &remedy),
+                (1 | 2, Some(Advice::Resolve(remedy))) => self.follow(&remedy),
                 (1, Some(Advice::Restore { remedy, .. })) => self.restore(&remedy),
                 _ => self.take_suggestion(),
             }
@@ -124,6 +126,11 @@ impl Lecturer {
             6 => self.user.dispatch(Intent::ApplyActions(heal_all(&cluster))),
             7 if self.active().panels.protocol.supports_read => {
                 self.user.dispatch(Intent::Read(client));
+            }
+            9 if cluster.can_vote_no => {
+                for node in [node, other] {
+                    self.use_tool(PendingTool::VoteNo, Selection::Node(node));
+                }
             }
             8 => {
                 self.user.dispatch(Intent::Write(client));
@@ -190,7 +197,8 @@ impl Lecturer {
                 let mut nodes = combined.candidates.iter().collect();
                 let restarts = (0..combined.count).map(|_| Repair::Restart(self.draw(&mut nodes)));
                 let heal = combined.heal.then_some(Repair::HealAll);
-                heal.into_iter().chain(restarts).collect()
+                let accepting = combined.vote_yes.iter().map(Repair::VoteYes);
+                heal.into_iter().chain(restarts).chain(accepting).collect()
             }
         };
         for repair in repairs {
