@@ -2,8 +2,8 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::dom::{expect_node, expect_none, find, find_text, locate, run_state, texts, wait_until};
-use crate::input::{click, click_element, click_node, set_max_speed, write};
+use crate::dom::{expect_node, expect_none, find, find_text, run_state};
+use crate::input::{click, click_node, set_max_speed, write};
 use crate::page::Page;
 
 /// Opens the first screen, and waits for the write x = 1 that plays by itself.
@@ -73,12 +73,7 @@ async fn read_in_doubt_completes_when_the_proposer_returns() {
     use_tool("tool-kill", &[1, 3, 4], "tool-cancel").await;
     expect_node(4, "up").await;
     set_max_speed().await;
-    wait_until("the client to give up", || {
-        locate("hold-time-out").iter().for_each(click_element);
-        !texts("client-A").concat().contains("waiting")
-    })
-    .await;
-
+    // The read is queued until the client has given up on its write.
     click("read-A").await;
     find_text("status-body", "Only node 1 knows whether x = 2 committed").await;
     find("hold-time-out").await;

@@ -61,10 +61,16 @@ impl StandstillSearch {
         let latest = run.requests().next_back();
         let first_round = latest.map(|request| request.invoked_at.saturating_add(FIRST_ROUND));
         progress.details.extend(first_round);
+        // A queued request starts only when the one before it has ended.
+        let clients = run.cursor.world.clients.iter();
+        let queued = clients
+            .map(|sim_client| sim_client.client.queued.len())
+            .max();
+        let horizon = Micros(HORIZON.0 * (1 + queued.unwrap_or(0) as u64));
         StandstillSearch {
             world: run.cursor.world.clone(),
             progress,
-            horizon: not_before.saturating_add(HORIZON),
+            horizon: not_before.saturating_add(horizon),
             events: 0,
             has_abandoned_write: run.reported_requests().iter().any(|request| {
                 request.answered.is_some() && request.write_fate() == Some(Fate::Pending)
