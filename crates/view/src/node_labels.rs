@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, Key};
+use quorate_core::op::{Command, Key, LogCommand};
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
 use quorate_run::{Fate, RequestState, Run};
@@ -92,11 +92,32 @@ impl NodeLabeler<'_> {
             None => {
                 let durable = &run.cursor().world.nodes[node.index()].durable;
                 let (value, label) = run.protocol().undecided_vote(durable)?;
+                if self.is_cut_off_from_result(node, value) {
+                    return Some(label);
+                }
                 (value.request.and_then(|id| run.request(id)), label)
             }
         };
         let is_discarded = request.is_some_and(|request| self.is_called_discarded(&request));
         (!is_discarded).then_some(label)
+    }
+
+    /// Returns whether only the proposer of a write knows its result, and `voter` cannot ask it.
+    fn is_cut_off_from_result(&self, voter: NodeId, write: LogCommand) -> bool {
+        let (run, world) = (self.run, &self.run.cursor().world);
+        let durable = &world.nodes[voter.index()].durable;
+        let report = write
+            .command
+            .key()
+            .and_then(|key| run.protocol().key_report(durable, key));
+        let can_ask = |node: NodeId| {
+            run.running_nodes().contains(node)
+                && world.network.is_connected(voter.into(), node.into())
+        };
+        let mut votes = report.into_iter().flat_map(|report| report.open_votes);
+        votes.any(|vote| {
+            vote.log_command == write && vote.proposer != voter && !can_ask(vote.proposer)
+        })
     }
 
     /// While a lack of nodes explains a discarded write, its card may still speak of that instead.
