@@ -13,7 +13,8 @@ fn succeed(command_line: &str) -> Assert {
     command.current_dir(repo_path(FIXTURES)).assert().success()
 }
 
-/// Asserts that the values are equal, except that objects in `actual` may have further fields.
+/// Asserts that the values are equal, except that objects in `actual` may have further fields, and
+/// that further properties may follow the pinned ones.
 fn assert_extends(actual: &Value, pinned: &Value, path: &str) {
     match (actual, pinned) {
         (Value::Object(actual), Value::Object(pinned)) => {
@@ -22,7 +23,10 @@ fn assert_extends(actual: &Value, pinned: &Value, path: &str) {
                 assert_extends(&actual[name], value, &format!("{path}/{name}"));
             }
         }
-        (Value::Array(actual), Value::Array(pinned)) if actual.len() == pinned.len() => {
+        (Value::Array(actual), Value::Array(pinned))
+            if actual.len() == pinned.len()
+                || path == "/properties" && actual.len() > pinned.len() =>
+        {
             for (index, (actual, pinned)) in actual.iter().zip(pinned).enumerate() {
                 assert_extends(actual, pinned, &format!("{path}/{index}"));
             }

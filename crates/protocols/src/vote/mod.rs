@@ -155,14 +155,12 @@ fn properties(config: &Config) -> Vec<Property> {
     let mut properties = vec![
         PropertyId::Agreement.guaranteed(),
         PropertyId::DecisionDurability.guaranteed(),
+        PropertyId::ReplicasConverge.guaranteed(),
+        PropertyId::RequestsAnswered.guaranteed(),
+        PropertyId::SomeValueCommitted.guaranteed(),
     ];
     if config.has_reads() {
         properties.push(PropertyId::Linearizable.guaranteed_if(config.is_linearizable()));
     }
-    properties.extend([
-        PropertyId::ReplicasConverge.guaranteed(),
-        PropertyId::RequestsAnswered.guaranteed(),
-        PropertyId::SomeValueCommitted.guaranteed(),
-    ]);
     properties
 }
