@@ -158,6 +158,10 @@ fn client_panel_offers_only_supported_requests() {
     let client = inspector(Selection::Client(ClientId(0)), &run, Lang::En);
     assert!(client.contains("Client A waiting"), "{client}");
     assert!(client.contains("Write x = 8"), "{client}");
+    assert!(client.contains("read x"), "{client}");
+
+    let run = quorate_run::open(&catalog::vote("peer", 5)).expect("the scenario is valid");
+    let client = inspector(Selection::Client(ClientId(0)), &run, Lang::En);
     assert!(
         !client.contains("read x"),
         "this protocol does not support reads: {client}"

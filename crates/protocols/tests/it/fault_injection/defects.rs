@@ -58,13 +58,13 @@ fn defects() -> Vec<Defect> {
     let atomic = short_timeout_register();
 
     vec![
-        vote(Coordinator, "count_replies_only", &[0, 1]),
+        vote(Coordinator, "count_replies_only", &[0, 4, 15]),
         vote(AllToAll, "count_replies_only", &[0]),
         vote(Leaderless, "count_replies_only", &[0]),
         vote(Coordinator, "forget_on_restart", &[0, 1]),
         vote(AllToAll, "forget_on_restart", &[0]),
         vote(Leaderless, "forget_on_restart", &[0]),
-        vote(Coordinator, "unelected_leader", &[0, 1]),
+        vote(Coordinator, "unelected_leader", &[0, 4]),
 
         register_rule("write_quorum_minus_one", &[0, 3]),
         register_rule("first_reply", &[0]),
@@ -225,7 +225,12 @@ fn vote(mode: vote::Mode, rule: &str, pinned: &'static [u64]) -> Defect {
         },
         ..vote_config(mode, 5)
     };
-    let scenario = scenario_with("vote", &[("mode", "coordinator")]);
+    let name = match mode {
+        vote::Mode::Coordinator => "coordinator",
+        vote::Mode::AllToAll => "peer",
+        vote::Mode::Leaderless => "leaderless",
+    };
+    let scenario = scenario_with("vote", &[("mode", name)]);
     Defect {
         name: format!("vote, {mode:?}, {rule}"),
         run: Box::new(move |seed| run_vote(config, seed, FAULTS)),
