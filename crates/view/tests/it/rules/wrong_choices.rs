@@ -161,12 +161,12 @@ const HARMFUL_MISTAKES: &[(Variant, RuleOverride, u64)] = &[
     (SINGLE_PAXOS, wrong_yes(paxos::NO_VALUE_REPORTED), 22),
     (SINGLE_PAXOS, wrong_yes(paxos::ACCEPT_NOT_OUTDATED), 111),
     (SINGLE_PAXOS, wrong_yes(paxos::ACCEPT_QUORUM), 0),
-    (MULTI_PAXOS, wrong_yes(paxos::REPORTED_BALLOT_HIGHEST), 787),
-    (MULTI_PAXOS, wrong_no(paxos::REPORTED_BALLOT_HIGHEST), 547),
+    (MULTI_PAXOS, wrong_yes(paxos::REPORTED_BALLOT_HIGHEST), 9_816),
+    (MULTI_PAXOS, wrong_no(paxos::REPORTED_BALLOT_HIGHEST), 41),
     (MULTI_PAXOS, wrong_yes(paxos::NO_VALUE_REPORTED), 26),
     (MULTI_PAXOS, wrong_yes(paxos::ACCEPT_NOT_OUTDATED), 131),
     (MULTI_PAXOS, wrong_yes(paxos::ACCEPT_QUORUM), 0),
-    (COORDINATOR, wrong_yes(vote::PROPOSAL_TERM_CURRENT), 4),
+    (COORDINATOR, wrong_yes(vote::PROPOSAL_TERM_CURRENT), 211),
     (COORDINATOR, wrong_yes(vote::COMMIT_QUORUM), 0),
     (COORDINATOR, wrong_yes(vote::NOT_VOTED_YET), 530),
     (COORDINATOR, wrong_yes(vote::NO_VALUE_REPORTED), 8),
@@ -183,7 +183,7 @@ const HARMFUL_MISTAKES: &[(Variant, RuleOverride, u64)] = &[
 ];
 
 /// The number of seeds that are tried if a pinned seed no longer does harm.
-const REPLACEMENT_SEEDS: u64 = 2_000;
+const REPLACEMENT_SEEDS: u64 = 20_000;
 
 #[test]
 fn pinned_seeds_show_the_harm_of_each_mistake() {
