@@ -46,6 +46,12 @@ impl StoryBuilder {
             None => self.story_for(topic, group.participants(context)),
         };
         let Some(place) = round(self, story) else {
+            let row = self.stories[story].rows.len().saturating_sub(1);
+            let story = if self.would_misplace_response(Place { story, row }, &group) {
+                self.start_story(topic, group.participants(context))
+            } else {
+                story
+            };
             return self.push_row(context, story, RowContent::Messages(group));
         };
         let row = self.row_mut(place);
@@ -99,7 +105,7 @@ impl StoryBuilder {
         Some(Place { story, row })
     }
 
-    /// Returns whether joining the row at `place` would put `group` above an earlier message of its
+    /// Returns whether drawing `group` at `place` would put it above an earlier message of its
     /// sender, where one of the two is a response to a client.
     fn would_misplace_response(&self, place: Place, group: &MessageGroup) -> bool {
         let own = group.arrows[0];
