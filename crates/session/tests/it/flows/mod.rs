@@ -1,6 +1,7 @@
 //! End-to-end user flows without a browser: the sandbox, faults, comparisons, replays and searches.
 //! Time advances frame by frame, as in the app.
 
+mod audience;
 mod demo;
 mod first_visit;
 mod idle;

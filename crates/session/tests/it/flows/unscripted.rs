@@ -10,10 +10,11 @@ use quorate_session::playback::speed::Speed;
 use quorate_session::{ActiveRun, BranchIntent, Intent, PendingTool, Selection, Session, Tool};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
-use quorate_test_support::tier;
-use quorate_view::flow::{ChartFocus, Tone};
+use quorate_test_support::{EXTRA_PROTOCOLS, all_protocols, par_map, tier};
+use quorate_view::flow::{Chart, ChartFocus, Tone};
 use quorate_view::status::Advice;
 
+use super::audience::Audience;
 use super::user::{TestUser, open_with_query};
 
 const ACTIONS_PER_DEMO: usize = 14;
@@ -84,8 +85,9 @@ impl Lecturer {
             && run.last_lost_write().is_none()
             && run.violated_invariant().is_none();
         for (index, side) in cluster.sides.iter().enumerate() {
-            let chart = cluster.chart(index, ChartFocus::default());
-            let result = chart.expect("the side has a chart").result;
+            let Some(Chart { result, .. }) = cluster.chart(index, ChartFocus::default()) else {
+                continue;
+            };
             let is_true = match result.tone {
                 Tone::Decided => {
                     monitor.can_serve(run.protocol(), side.nodes.intersection(running))
@@ -108,10 +110,51 @@ impl Lecturer {
                 (1 | 2, Some(Advice::Rescue { id, remedy, .. })) => self.rescue(id, &remedy),
                 (1 | 2, Some(Advice::Resolve(remedy))) => self.follow(&remedy),
                 (1, Some(Advice::Restore { remedy, .. })) => self.restore(&remedy),
-                _ => self.take_suggestion(),
+                _ => {
+                    self.take_suggestion();
+                    self.settle();
+                }
             }
         }
         self
+    }
+
+    /// Lets three clients write across one partition after another, and ends with a healthy cluster.
+    fn partition_repeatedly(mut self) -> Result<Audience, String> {
+        self.user.dispatch(Intent::Speed(Speed::Max));
+        for index in 1..3 {
+            self.act(Action::PlaceClient {
+                client: ClientId(index),
+                node: NodeId(index),
+            });
+        }
+        let mut audience = Audience::default();
+        for remaining in (0..2 * ACTIONS_PER_DEMO).rev() {
+            let cluster = self.active().panels.cluster.clone();
+            let client = ClientId(self.rng.between(0, 2) as u8);
+            match (remaining, self.rng.between(0, 11)) {
+                (1, _) | (2.., 0 | 1) => {
+                    self.user.dispatch(Intent::ApplyActions(heal_all(&cluster)));
+                }
+                (2.., 2..=4) => {
+                    let mut nodes = cluster.nodes.iter().map(|node| node.id).collect();
+                    let side = (0..self.rng.between(1, 2))
+                        .map(|_| self.draw(&mut nodes))
+                        .collect();
+                    self.user.dispatch(Intent::PartitionMode(true));
+                    self.user.dispatch(Intent::Select(Selection::Nodes(side)));
+                    self.user.dispatch(Intent::PartitionSelection);
+                }
+                (2.., 5) => self.user.dispatch(Intent::Play(true)),
+                (2.., 6 | 7) => self.take_suggestion(),
+                _ => self.user.dispatch(Intent::Write(client)),
+            }
+            self.watch();
+            audience
+                .check(self.active())
+                .map_err(|error| format!("{error}, {}", self.context()))?;
+        }
+        Ok(audience)
     }
 
     fn take_suggestion(&mut self) {
@@ -141,7 +184,6 @@ impl Lecturer {
             }
             _ => self.user.dispatch(Intent::Write(client)),
         }
-        self.settle();
     }
 
     fn let_time_out(&mut self) {
@@ -223,8 +265,13 @@ impl Lecturer {
         }
     }
 
-    /// Watches until playback holds or the cluster is at rest, and checks that stop.
     fn settle(&mut self) {
+        self.watch();
+        self.check_stop();
+    }
+
+    /// Watches until playback holds or the cluster is at rest.
+    fn watch(&mut self) {
         let start = self.user.now();
         self.user
             .wait_for(&self.context(), |session| has_settled(session, start));
@@ -233,7 +280,6 @@ impl Lecturer {
         }
         let status = self.active().status().to_plain_text(Lang::En);
         self.transcript.push((self.user.hash(), status));
-        self.check_stop();
     }
 
     fn act(&mut self, action: Action) {
@@ -366,6 +412,33 @@ fn paxos_waits_for_the_lecturer() {
 #[test]
 fn register_waits_for_the_lecturer() {
     check_demos(Sandbox::Protocol("register"));
+}
+
+#[test]
+fn screen_is_true_across_repeated_partitions_in_every_protocol() {
+    let built_in = &all_protocols()[..all_protocols().len() - EXTRA_PROTOCOLS.len()];
+    let sandboxes = built_in
+        .iter()
+        .map(|protocol| Sandbox::Protocol(protocol.id))
+        .chain(["coordinator", "peer"].map(Sandbox::Vote));
+    let cases =
+        sandboxes.flat_map(|sandbox| tier::seed_range(4, 40).map(move |seed| (sandbox, seed)));
+    let results = par_map(cases, |(sandbox, seed)| {
+        let result = Lecturer::open(sandbox, seed, 0.0).partition_repeatedly();
+        result.map_err(|error| format!("{sandbox:?}, seed {seed}: {error}"))
+    });
+    let errors = Vec::from_iter(
+        results
+            .iter()
+            .filter_map(|result| result.as_ref().err().cloned()),
+    );
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
+    assert!(
+        results
+            .iter()
+            .flatten()
+            .any(Audience::has_seen_impossible_write)
+    );
 }
 
 /// Two of the three nodes to restart can elect a leader that has never heard of the write.

@@ -1,0 +1,217 @@
+//! Compares the screen at each stop of a demo with the nodes' values, the client history and the
+//! messages. Every write of a demo has a value of its own.
+
+use std::collections::BTreeMap;
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::op::{Command, Key, Response};
+use quorate_run::{Fate, Run};
+use quorate_session::ActiveRun;
+use quorate_view::flow::{ChartFocus, Tone};
+use quorate_view::request_row::{EntryTone, RequestRow};
+use quorate_view::sequence::{Detail, sequence};
+use quorate_view::spotlight::{Severity, Standing, Verdict};
+
+/// Remembers what has happened, and what the screen has promised.
+#[derive(Default)]
+pub struct Audience {
+    /// The number of events that have been observed.
+    steps: u64,
+    /// The values that each node has had, oldest first.
+    values: BTreeMap<NodeId, Vec<Command>>,
+    /// The writes that were called impossible, with the nodes that had applied them by then.
+    impossible: BTreeMap<Command, NodeSet>,
+}
+
+impl Audience {
+    pub fn check(&mut self, active: &ActiveRun) -> Result<(), String> {
+        let (run, row) = (active.run(), active.status().requests);
+        self.observe(run, active.panels.cluster.nodes.len() as u8);
+        self.check_green_results(active)?;
+        self.check_row(run, &row)?;
+        self.check_impossible_writes(&row)?;
+        check_responses(run)
+    }
+
+    pub fn has_seen_impossible_write(&self) -> bool {
+        !self.impossible.is_empty()
+    }
+
+    fn observe(&mut self, run: &Run, size: u8) {
+        let mut past = run.copy_to_cursor();
+        for step in self.steps..=run.position().step {
+            past.seek_to_step(step);
+            for node in NodeSet::all(size).iter() {
+                let values = self.values.entry(node).or_default();
+                values.extend(value_of(&past, node).filter(|value| values.last() != Some(value)));
+            }
+        }
+        self.steps = run.position().step;
+    }
+
+    /// Returns whether some node has gone from one value to the other, and none the other way.
+    fn has_replaced(&self, later: Command, earlier: Command) -> bool {
+        let orders = self.values.values().filter_map(|values| {
+            let place = |write| values.iter().rposition(|value| *value == write);
+            Some(place(earlier)? < place(later)?)
+        });
+        orders.min() == Some(true)
+    }
+
+    fn check_green_results(&self, active: &ActiveRun) -> Result<(), String> {
+        let run = active.run();
+        for (index, side) in active.panels.cluster.sides.iter().enumerate() {
+            let running = side.nodes.intersection(run.running_nodes());
+            let held = Vec::from_iter(running.iter().filter_map(|node| value_of(run, node)));
+            for write in green_writes(active, index) {
+                if !held.contains(&write)
+                    && held.iter().any(|value| self.has_replaced(*value, write))
+                {
+                    return Err(format!("{write:?} is green, but its side has {held:?}"));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn check_row(&self, run: &Run, row: &RequestRow) -> Result<(), String> {
+        let history = run.history(usize::MAX);
+        if (row.entries.len(), row.folded) != (history.len(), 0) {
+            return Err(format!("{row:?} does not list {history:?}"));
+        }
+        for operation in history {
+            let mut entries = row.entries.iter();
+            let entry = entries
+                .find(|entry| {
+                    (entry.id.client, entry.id.number) == (operation.client, operation.number)
+                })
+                .ok_or_else(|| format!("{operation:?} is not listed"))?;
+            let response = operation.answered.map(|(_, response)| response);
+            let nodes = self.values.keys().copied();
+            let holders: NodeSet = nodes
+                .filter(|node| value_of(run, *node) == Some(operation.command))
+                .collect();
+            if (entry.command, entry.response, entry.holders)
+                != (operation.command, response, holders)
+            {
+                return Err(format!("{entry:?} stands for {operation:?} on {holders:?}"));
+            }
+            let is_reversed = entries.any(|later| {
+                [entry.fate, later.fate] == [Some(Fate::Committed); 2]
+                    && self.has_replaced(entry.command, later.command)
+            });
+            if row.is_ordered && is_reversed {
+                return Err(format!(
+                    "{entry:?} is listed before a write that it replaced"
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn check_impossible_writes(&mut self, row: &RequestRow) -> Result<(), String> {
+        for entry in &row.entries {
+            let nodes = self
+                .values
+                .iter()
+                .filter(|(_, values)| values.contains(&entry.command));
+            let applied: NodeSet = nodes.map(|(node, _)| *node).collect();
+            if entry.fate == Some(Fate::Discarded) {
+                self.impossible.entry(entry.command).or_insert(applied);
+            }
+            let has_succeeded = matches!(entry.response, Some(Response::Done { .. }))
+                || entry.fate == Some(Fate::Committed);
+            if self
+                .impossible
+                .get(&entry.command)
+                .is_some_and(|before| *before != applied || has_succeeded)
+            {
+                return Err(format!(
+                    "{entry:?} was called impossible, but {applied:?} have applied it"
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn value_of(run: &Run, node: NodeId) -> Option<Command> {
+    let key = Key(0);
+    Some(Command::Write {
+        key,
+        value: run.local_value(node, key)?,
+    })
+}
+
+/// Returns the writes that a side's chart, card, sentence and condition show in green.
+fn green_writes(active: &ActiveRun, side: usize) -> Vec<Command> {
+    let (cluster, mut writes) = (&active.panels.cluster, Vec::new());
+    let (spotlight, scene) = (&cluster.spotlight, cluster.spotlight.scenes[side]);
+    let chart = cluster
+        .chart(side, ChartFocus::default())
+        .filter(|chart| chart.result.tone == Tone::Decided);
+    writes.extend(chart.and_then(|chart| chart.count.tally()?.tally.subject.command()));
+    let cards = spotlight
+        .tallies
+        .iter()
+        .filter(|shown| shown.side == side && shown.verdict == Verdict::Committed);
+    writes.extend(cards.filter_map(|shown| shown.tally.subject.command()));
+    let request = scene.request().and_then(|id| spotlight.account(id));
+    writes.extend(
+        request
+            .filter(|it| it.progress.severity() == Severity::Success)
+            .map(|it| it.state.command),
+    );
+    if let Some(Standing::Recovered(Some(spread))) = scene.shown_condition().map(|it| it.standing) {
+        writes.push(spread.value);
+    }
+    // An entry of the row belongs to the sides of its holders.
+    let entries = active.panels.status.requests.entries.iter();
+    let current = entries.filter(|entry| {
+        entry.tone == EntryTone::Current
+            && !entry
+                .holders
+                .intersection(cluster.sides[side].nodes)
+                .is_empty()
+    });
+    writes.extend(current.map(|entry| entry.command));
+    writes
+}
+
+/// A response must be drawn above whatever its node sends later, and below those of the node's
+/// messages that had arrived by then.
+fn check_responses(run: &Run) -> Result<(), String> {
+    let rows = sequence(run, Micros::ZERO, run.position().at, Detail::Summary).rows;
+    let mut drawn = Vec::new();
+    for (index, shown) in rows.iter().enumerate() {
+        let arrows = shown
+            .row
+            .messages()
+            .into_iter()
+            .flat_map(|group| &group.arrows);
+        drawn.extend(
+            arrows.filter_map(|arrow| Some((index, run.trace().message(arrow.message.0)?))),
+        );
+    }
+    for (row, response) in drawn
+        .iter()
+        .filter(|(_, message)| message.key.to.node().is_none())
+    {
+        let mut others = drawn
+            .iter()
+            .filter(|(_, other)| other.key.from == response.key.from);
+        let misplaced = others.find(|(other_row, other)| {
+            other_row < row && other.send_step > response.send_step
+                || other_row > row && other.end_step().is_some_and(|end| end < response.send_step)
+        });
+        if let Some((other_row, _)) = misplaced {
+            let [response, other] =
+                [row, other_row].map(|row| render(&rows[*row].row.text(), Lang::En));
+            return Err(format!(
+                "“{response}” is in row {row}, and “{other}” in row {other_row}"
+            ));
+        }
+    }
+    Ok(())
+}
