@@ -90,6 +90,7 @@ impl StoryBuilder {
                 note = Note::new(NoteKind::Network, everyone(context.run), note.text);
                 if self.cast.sides.len() > 1 {
                     note.text = partition_text(&self.cast.sides, context.run.protocol().size());
+                    self.remove_momentary_network_note(context);
                 }
                 self.start_story(topic, note.participants);
             }
@@ -117,6 +118,20 @@ impl StoryBuilder {
         if let Action::Restart(node) | Action::Resume(node) = action {
             self.add_actors(place.story, Endpoint::Node(node).into());
         }
+    }
+
+    /// Moving a node to another side takes several actions at one time. The states between them last
+    /// for no time, and are not shown.
+    fn remove_momentary_network_note(&mut self, context: EventContext<'_>) {
+        self.stories.pop_if(|story| match &story.rows[..] {
+            [row] => {
+                row.position.at == context.position_after().at
+                    && row
+                        .note()
+                        .is_some_and(|note| note.kind == NoteKind::Network)
+            }
+            _ => false,
+        });
     }
 
     fn topic_of_message(&self, context: EventContext<'_>, key: MessageKey) -> Option<Topic> {
