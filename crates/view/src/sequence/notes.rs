@@ -155,7 +155,12 @@ impl StoryBuilder {
                     self.add_discard_note(context, node, log_command);
                     continue;
                 }
-                ProtocolEvent::GaveUp { log_command } => log_command.request.map(Topic::Request),
+                ProtocolEvent::GaveUp { log_command } => {
+                    if let Some(request) = log_command.request {
+                        self.place_timeout(request, node.into());
+                    }
+                    log_command.request.map(Topic::Request)
+                }
                 ProtocolEvent::Abandoned { log_command, .. } => {
                     let mut own = context
                         .tallies()

@@ -260,14 +260,7 @@ impl StoryBuilder {
             };
             Note::new(kind, client, labeled(name, label))
         } else {
-            // Drawn above a repair or an election, the timeout would seem to have preceded it.
-            let is_overtaken = self
-                .stories
-                .last()
-                .is_some_and(|story| story.topic != topic);
-            if is_overtaken && self.cast.sides.len() == 1 {
-                self.start_story(topic, client.into());
-            }
+            self.place_timeout(request, client);
             let text = msg!("sequence.client_timeout", client = request.client);
             self.add_note(
                 context,
@@ -285,6 +278,22 @@ impl StoryBuilder {
         story.is_answered = true;
         if story.verdict.is_none() || story.has_succeeded() && !operation.command.is_write() {
             story.verdict = Some(answer);
+        }
+    }
+
+    /// Continues the story of a request at the bottom, if its timeout would otherwise seem to precede a
+    /// repair, an election or a request on another side.
+    pub(super) fn place_timeout(&mut self, request: RequestId, at: Endpoint) {
+        let topic = Topic::Request(request);
+        let is_overtaken = self
+            .open_stories()
+            .take_while(|(_, story)| story.topic != topic)
+            .any(|(_, story)| {
+                self.cast.sides.len() == 1
+                    || story.topic.request().is_some_and(|other| other != request)
+            });
+        if is_overtaken {
+            self.start_story(topic, at.into());
         }
     }
 
