@@ -366,7 +366,13 @@ impl StoryBuilder {
 }
 
 fn participants(tally: &Tally) -> NodeSet {
-    tally.counted_voters().with(tally.collector)
+    let voters = tally.counted_voters();
+    // A dot would make a collector that votes no look like a yes.
+    if tally.no.contains(tally.collector) && !voters.is_empty() {
+        voters
+    } else {
+        voters.with(tally.collector)
+    }
 }
 
 /// Returns a text such as "4 of 7: committed".
