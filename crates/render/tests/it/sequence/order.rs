@@ -36,6 +36,39 @@ fn assert_order(texts: &[String], expected: &[&str]) {
 }
 
 #[test]
+fn timeout_follows_a_write_that_completed_on_the_other_side() {
+    for (give_up_ms, ending) in [(0, "times out"), (1_000, "gives up")] {
+        let mut scenario = idle_scenario("vote", 5);
+        scenario.set_param("mode", ParamValue::Text("leaderless".to_owned()));
+        scenario.set_param("give_up_ms", ParamValue::Number(give_up_ms));
+        scenario.clients.count = 2;
+        let mut run = open(&scenario).expect("the scenario is valid");
+        act(&mut run, Action::Partition(NodeSet::all(2)));
+        write_to(&mut run, ClientId(0), Some(NodeId(0)), 1);
+        advance_ms(&mut run, 300);
+        write_to(&mut run, ClientId(1), Some(NodeId(3)), 2);
+        advance_ms(&mut run, 3_000);
+        let texts = texts(&rows_of(&run, Detail::Summary));
+        let row = |part| texts.iter().position(|text| text.contains(part));
+        let rows = row("committed").zip(row(ending));
+        assert!(rows.is_some_and(|(commit, end)| commit < end), "{texts:#?}");
+    }
+}
+
+#[test]
+fn moving_a_node_to_another_side_draws_one_note() {
+    let mut run = settled_run("register", 5);
+    act(&mut run, Action::Partition(NodeSet::all(2)));
+    advance_ms(&mut run, 100);
+    act(&mut run, Action::HealAll);
+    act(&mut run, Action::Partition(NodeSet::all(3)));
+    advance_ms(&mut run, 100);
+    let mut rows = rows_of(&run, Detail::Summary);
+    rows.retain(|row| is_note(row, NoteKind::Network));
+    assert_eq!(rows.len(), 2, "{:#?}", texts(&rows));
+}
+
+#[test]
 fn concurrent_writes_on_different_sides_keep_their_rows_together() {
     let mut run = settled_run("register", 7);
     act(&mut run, Action::Partition(NodeSet::all(4)));
