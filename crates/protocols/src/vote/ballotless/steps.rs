@@ -342,12 +342,14 @@ impl StepContext<'_, BallotlessVote> {
         self.out.set_timer(Timer::Repropose, delay);
     }
 
-    /// Returns whether a proposal has lost its slot or is contested.
-    fn needs_new_slot(&self, proposal: &Proposal) -> bool {
+    fn has_lost_slot(&self, proposal: &Proposal) -> bool {
         let config = &self.config.0;
         config.nodes - proposal.rejected_by.len() < config.quorum_size()
             || self.durable.is_decided(proposal.slot)
-            || proposal.is_contested()
+    }
+
+    fn needs_new_slot(&self, proposal: &Proposal) -> bool {
+        self.has_lost_slot(proposal) || proposal.is_contested()
     }
 
     /// Returns whether a proposal's slot is compacted and its client has sent a later request.
@@ -373,12 +375,13 @@ impl StepContext<'_, BallotlessVote> {
             .cloned()
             .partition(|proposal| self.needs_new_slot(proposal));
         for proposal in &losing {
-            self.report_votes(
-                proposal.slot,
-                proposal.log_command,
-                quorum_size,
-                Outcome::Abandoned,
-            );
+            let (slot, log_command) = (proposal.slot, proposal.log_command);
+            self.report_votes(slot, log_command, quorum_size, Outcome::Abandoned);
+            // A lost slot has been abandoned already.
+            if !self.has_lost_slot(proposal) {
+                self.out
+                    .emit(ProtocolEvent::Abandoned { slot, log_command });
+            }
         }
         self.volatile.proposals = kept;
         for proposal in losing {
