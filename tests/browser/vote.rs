@@ -77,7 +77,7 @@ async fn read_in_doubt_completes_when_the_proposer_returns() {
     click("read-A").await;
     find_text("status-body", "Only node 1 knows whether x = 2 committed").await;
     find("hold-time-out").await;
-    find_text("status", "restart node 1").await;
+    find_text("status-line", "restart node 1").await;
 
     use_tool("tool-kill", &[1], "tool-cancel").await;
     expect_read(1).await;

@@ -82,7 +82,7 @@ fn counterexample_in_scenario_includes_faults() {
     let file = scenario("vote-forget-on-restart");
     let options = ["--first", "--budget", "timeouts=0"];
     let report = explore(&[&[&*file], &options[..]].concat()).code(1).json();
-    let step = &report["findings"][0]["trace"][4];
+    let step = &report["findings"][0]["trace"][5];
     assert_eq!(*step, json!({ "do": "restart", "node": 1 }));
 
     quorate(&["explore", "-"])
@@ -91,7 +91,7 @@ fn counterexample_in_scenario_includes_faults() {
         .assert()
         .code(1)
         .stdout(contains("property durability is violated"))
-        .stdout(contains("5. node 1 restarts"));
+        .stdout(contains("6. node 1 restarts"));
 }
 
 #[test]

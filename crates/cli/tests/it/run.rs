@@ -63,7 +63,7 @@ fn lost_write_is_the_verdict_even_if_no_guarantee_is_violated() {
     assert_eq!(report["verdict"]["kind"], "lost");
     let text = report["verdict"]["text"].as_str().unwrap();
     assert!(
-        text.starts_with("Lost. x = 3") && text.contains("\nCommitted."),
+        text.starts_with("Lost. x = 3") && text.lines().count() == 1,
         "{text}"
     );
 }

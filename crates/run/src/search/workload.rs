@@ -424,9 +424,9 @@ mod tests {
         let job = SearchJob::for_scenario(&scenario, late).expect("the scenario is valid");
         let protocol = build_protocol(&scenario).expect("the scenario is valid");
         let cases = cases(&job, &scenario, &protocol);
-        let values: Vec<u32> = actions_after(&cases[0].scenario, late)
-            .filter_map(written_value)
+        let commands: Vec<Command> = actions_after(&cases[0].scenario, late)
+            .filter_map(|entry| Some(entry.action.as_request()?.2))
             .collect();
-        assert_eq!(values, [8, 9]);
+        assert_eq!(commands, [write(8), READ]);
     }
 }

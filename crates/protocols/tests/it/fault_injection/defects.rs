@@ -63,7 +63,7 @@ fn defects() -> Vec<Defect> {
         vote(Leaderless, "count_replies_only", &[0]),
         vote(Coordinator, "forget_on_restart", &[0, 1]),
         vote(AllToAll, "forget_on_restart", &[0]),
-        vote(Leaderless, "forget_on_restart", &[0]),
+        vote(Leaderless, "forget_on_restart", &[0, 1]),
         vote(Coordinator, "unelected_leader", &[0, 4]),
 
         register_rule("write_quorum_minus_one", &[0, 3]),

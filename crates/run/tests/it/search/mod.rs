@@ -215,7 +215,11 @@ fn coverage_reports_whether_search_was_exhaustive() {
         coverage.ignored_actions, 1,
         "the scheduled crash is ignored"
     );
-    assert_eq!(coverage.unexercised, []);
+    assert_eq!(
+        coverage.unexercised,
+        [PropertyId::Linearizable],
+        "there is no read"
+    );
     assert!(coverage.exhausted_budgets.contains(&BudgetKind::Restart));
 
     let (_, coverage) = run_search(&SearchJob {
@@ -229,6 +233,8 @@ fn coverage_reports_whether_search_was_exhaustive() {
         [
             PassStrategy::BreadthFirst,
             PassStrategy::BreadthFirst,
+            PassStrategy::BreadthFirst,
+            PassStrategy::Beam,
             PassStrategy::Beam
         ]
     );
