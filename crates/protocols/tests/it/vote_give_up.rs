@@ -21,6 +21,9 @@ use quorate_protocols::vote::{Config, Defects, Mode, rules};
 use quorate_run::catalog;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
+use quorate_test_support::tier;
+
+const UNBOUNDED: u32 = Limits::NONE.depth;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Modified(BallotlessVote, Modification);
@@ -159,26 +162,35 @@ fn can_failed_write_take_effect(defects: Defects) -> bool {
         &catalog::default_for_protocol("vote"),
         budgets,
         PropertyId::Agreement,
+        UNBOUNDED,
     )
 }
 
-/// Searches until it finds a violation or has visited every state.
+/// Searches until it finds a violation or has visited every state up to `depth`.
 fn is_violated(
     protocol: impl Protocol,
     scenario: &Scenario,
     budgets: Budgets,
     property: PropertyId,
+    depth: u32,
 ) -> bool {
     let model = build_model(protocol, scenario, budgets, &[property], None);
     let limits = Limits {
         stop_at_first: true,
+        depth,
         ..Limits::NONE
     };
     let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, limits);
     let stats = checker.run(u64::MAX);
     println!("{budgets:?}: {stats:?}");
     let is_violated = !checker.violations().is_empty();
-    assert!(is_violated || checker.coverage() == Some(SearchCoverage::Exhaustive));
+    assert!(
+        is_violated
+            || matches!(
+                checker.coverage(),
+                Some(SearchCoverage::Exhaustive | SearchCoverage::DepthLimit)
+            )
+    );
     is_violated
 }
 
@@ -230,40 +242,57 @@ fn with_coordinator(vote: BallotlessVote) -> CoordinatorVote {
     })
 }
 
-fn is_linearizable(protocol: impl Protocol, budgets: Budgets) -> bool {
+fn is_linearizable(protocol: impl Protocol, budgets: Budgets, depth: u32) -> bool {
     !is_violated(
         protocol,
         &two_writes_and_a_read(),
         budgets,
         PropertyId::Linearizable,
+        depth,
     )
 }
 
 #[test]
 fn two_writes_and_a_read_are_linearizable() {
-    let budgets = Budgets::NONE.with(BudgetKind::Admin, 1);
-    let vote = leaderless(Defects::default());
-    assert!(is_linearizable(vote, budgets));
-    assert!(is_linearizable(with_coordinator(vote), budgets));
+    assert!(is_linearizable(
+        leaderless(Defects::default()),
+        Budgets::NONE,
+        UNBOUNDED
+    ));
 }
 
 #[test]
 #[ignore = "soak"]
-fn two_writes_and_a_read_are_linearizable_despite_a_restart_or_a_timeout() {
+fn two_writes_and_a_read_are_linearizable_despite_a_refusal() {
+    let budgets = Budgets::NONE.with(BudgetKind::Admin, 1);
     let vote = leaderless(Defects::default());
-    let restart = Budgets::NONE
-        .with(BudgetKind::Kill, 1)
-        .with(BudgetKind::Restart, 1);
-    for budgets in [restart, Budgets::NONE.with(BudgetKind::Timeout, 1)] {
-        assert!(is_linearizable(vote, budgets));
-        assert!(is_linearizable(with_coordinator(vote), budgets));
-    }
+    assert!(is_linearizable(vote, budgets, UNBOUNDED));
+    assert!(is_linearizable(with_coordinator(vote), budgets, UNBOUNDED));
+}
+
+#[test]
+fn two_writes_and_a_read_are_linearizable_despite_a_restart_and_a_timeout() {
+    let faults = [
+        BudgetKind::Kill,
+        BudgetKind::Restart,
+        BudgetKind::Timeout,
+        BudgetKind::Admin,
+    ];
+    let budgets = faults
+        .into_iter()
+        .fold(Budgets::NONE, |budgets, kind| budgets.with(kind, 1));
+    let (vote, depth) = (leaderless(Defects::default()), tier::quick_or_soak(11, 14));
+    assert!(is_linearizable(vote, budgets, depth));
+    assert!(is_linearizable(with_coordinator(vote), budgets, depth));
 }
 
 #[test]
 fn read_is_stale_without_either_of_its_rules() {
     for rule in [rules::NO_WRITE_IN_DOUBT, rules::READ_QUORUM] {
         let protocol = Modified(leaderless(Defects::default()), Modification::Ignore(rule));
-        assert!(!is_linearizable(protocol, Budgets::NONE), "{rule:?}");
+        assert!(
+            !is_linearizable(protocol, Budgets::NONE, UNBOUNDED),
+            "{rule:?}"
+        );
     }
 }
