@@ -8,7 +8,7 @@ import {
 import { LAPTOP, PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
-test("a first visit leads through crashes and a partition to reads", async ({ page }) => {
+test("a first visit leads through crashes, a partition and a read to the first lesson", async ({ page }) => {
   await page.goto("./");
   const hint = page.getByTestId("hint");
   await expectVerdict(page, "committed");
@@ -18,14 +18,13 @@ test("a first visit leads through crashes and a partition to reads", async ({ pa
     ["Without a majority", "heal"],
     ["split the network", "tool-partition", "node-4", "node-5", "partition-confirm"],
     ["Write on each side", "heal"],
-    ["Reads need a quorum", "hint-reads"],
+    ["Now press Read", "read-A"],
+    ["The lessons explain it", "hint-lesson"],
   ]) {
     await expectText(hint, text);
     await expectAccessible(page);
     for (const testId of testIds) await page.getByTestId(testId).click();
   }
-  await expect(page.getByTestId("read-A")).toBeVisible();
-  await continueLesson(page);
   await expectText(page.getByTestId("lesson-title"), "Replication");
 
   // The next visit resumes the lesson, and the logo leads back to the home screen.

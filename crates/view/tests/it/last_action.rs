@@ -132,8 +132,12 @@ fn votes_that_a_crashed_coordinator_has_not_counted_decide_nothing() {
         wait(&mut run, 1_000);
         assert_result(&run, 0, result, tone);
         assert!(lines(&run)[0].contains(line), "{:?}", lines(&run));
-        let struck_out = (setup == VOTE).then_some(UnappliedWrite::Lost(write_command(2)));
-        assert_eq!(cluster_view(&run).nodes[1].labels.write, struck_out);
+        // A voter that does not count cannot know what has become of the write.
+        let is_pending = matches!(
+            cluster_view(&run).nodes[1].labels.write,
+            Some(UnappliedWrite::Undecided(_))
+        );
+        assert_eq!(is_pending, setup == VOTE);
         // The client is still waiting, but the next fault has nothing to do with that.
         act(&mut run, Action::Kill(NodeId(5)));
         assert_result(&run, 0, "4 of 6 up: still a majority", Tone::Neutral);
