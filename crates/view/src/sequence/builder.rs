@@ -190,7 +190,7 @@ impl StoryBuilder {
 
     /// Returns whether a story is about elections that too few nodes are left to win. They decide
     /// nothing, so their order among other events does not matter.
-    fn are_futile_elections(&self, story: &Story) -> bool {
+    pub fn are_futile_elections(&self, story: &Story) -> bool {
         let failure = story.best_failure.as_ref();
         matches!(story.topic, Topic::Elections(_))
             && failure.is_some_and(|tally| !tally.is_quorum(self.cast.connected_voters(tally)))

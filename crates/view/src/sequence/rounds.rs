@@ -47,7 +47,9 @@ impl StoryBuilder {
         };
         let Some(place) = round(self, story) else {
             let row = self.stories[story].rows.len().saturating_sub(1);
-            let story = if self.would_misplace_response(Place { story, row }, &group) {
+            let story = if self.would_misplace_response(Place { story, row }, &group)
+                && !self.are_futile_elections(&self.stories[story])
+            {
                 self.start_story(topic, group.participants(context))
             } else {
                 story
