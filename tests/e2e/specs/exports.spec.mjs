@@ -7,7 +7,7 @@ import {
   continueLesson, closeDialog, download, openApp, openExample, openPaused, openScenario, openShareDialog, press, readRun, repeat,
   setMaxSpeed, waitForRun,
 } from "../support/app.mjs";
-import { CHINESE_PHONE, CHINESE_TEXT, CLIPBOARD_PERMISSIONS } from "../support/data.mjs";
+import { CHINESE_PHONE, CHINESE_TEXT, CLIPBOARD_PERMISSIONS, LAPTOP } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const MERMAID_JS = createRequire(import.meta.url).resolve("@mermaid-js/tiny/dist/mermaid.tiny.js");
@@ -51,6 +51,8 @@ test.describe("the copied flowchart", () => {
   async function copyFlowchart(page, nodes, lang) {
     const write = { request: { client: "A", node: 1, command: { write: { key: "x", value: 7 } } } };
     const plan = [{ at: 0, action: { partition: [nodes - 1, nodes] } }, { at: 1000, action: write }];
+    // In a narrower window, the button gives way to the tools.
+    await page.setViewportSize(LAPTOP);
     await openApp(page, "?view=explore");
     await setMaxSpeed(page);
     await openScenario(page, { version: 2, protocol: "vote", params: { mode: "leaderless", nodes }, layout: "chart", plan });
