@@ -125,7 +125,10 @@ impl<'a> SceneBuilder<'a> {
         };
         let is_on = |write: &RequestState, node| {
             // The store of a queue applies a write without keeping its entry.
-            let is_applied = matches!(write.command, Command::Write { key, value } if self.run.local_value(node, key) == Some(value));
+            let is_applied = match write.command {
+                Command::Write { key, value } => self.run.local_value(node, key) == Some(value),
+                _ => false,
+            };
             is_applied || write.fate.is_some_and(|fate| fate.holders.contains(node))
         };
         let mut others = self.run.requests().rev().take(MAX_LISTED_REQUESTS);
