@@ -225,7 +225,7 @@ impl Protocol for Pbft {
             } else {
                 self.f + 1
             },
-            max_response_time: view_change::SLOW_RECOVERY_TIME,
+            max_response_time: view_change::slow_recovery_time(self.size()),
             ..Capabilities::default()
         }
     }

@@ -13,11 +13,15 @@ use crate::common::slots::Snapshot;
 
 /// The maximum number of times that the view change timeout doubles.
 const MAX_BACKOFF_EXPONENT: u32 = 3;
-/// Five views at the longest timeout. With a faulty link, several primaries in a row can fail.
-pub(super) const SLOW_RECOVERY_TIME: Micros =
-    Micros(5 * (VIEW_CHANGE_TIMEOUT.0 << MAX_BACKOFF_EXPONENT));
 /// The maximum number of slots that a new view proposes again.
 const MAX_REPROPOSALS: Slot = 4 * WATERMARK_WINDOW;
+
+/// Returns the time for one view per replica at the longest timeout, but for 5 to 10 views. With a
+/// faulty link, only one replica may be able to lead.
+pub(super) fn slow_recovery_time(replicas: u8) -> Micros {
+    let views = u64::from(replicas).clamp(5, 10);
+    Micros(views * (VIEW_CHANGE_TIMEOUT.0 << MAX_BACKOFF_EXPONENT))
+}
 
 impl StepContext<'_, Pbft> {
     /// Starts the view change timer, unless it is running or a view change is in progress.

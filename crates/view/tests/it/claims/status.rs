@@ -33,6 +33,12 @@ fn write_at_risk_does_not_displace_a_lost_one() {
     assert_eq!(check_seed("primary_backup", 954), Ok(()));
 }
 
+/// After another crash, only the last of seven replicas can lead.
+#[test]
+fn node_is_not_critical_if_pbft_recovers_after_many_views() {
+    assert_eq!(check_seed("pbft", 3_270_992_945), Ok(()));
+}
+
 fn check_seed(protocol: &str, seed: u64) -> Result<(), String> {
     let mut random = RandomRun::new(scenario(protocol, seed));
     random.loses_disks = seed.is_multiple_of(4);
