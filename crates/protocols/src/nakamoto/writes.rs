@@ -23,8 +23,11 @@ impl LocateWrites for Nakamoto {
         let is_mined_privately = fork.is_some_and(|fork| fork.tip.height_of(id).is_some());
         let pooled = |id| volatile.mempool.iter().find(|payment| payment.id == id);
         let is_minable = pooled(id).is_some_and(|payment| {
-            // A payment is void if it, or a pooled payment that it builds on, is.
-            let lineage = std::iter::successors(Some(payment), |payment| pooled(payment.spends?));
+            // A payment is void if it, or an unmined payment that it builds on, is. The pool may have
+            // a retry of a mined payment, which spends another coin.
+            let lineage = std::iter::successors(Some(payment), |payment| {
+                pooled(payment.spends?).filter(|parent| durable.tip.height_of(parent.id).is_none())
+            });
             let mut lineage = lineage.take(MAX_MEMPOOL);
             self.skip_validation || !lineage.any(|payment| is_coin_taken(durable, payment))
         });

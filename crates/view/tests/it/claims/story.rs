@@ -7,10 +7,11 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId};
-use quorate_protocol_api::Protocol;
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
+use quorate_protocol_api::{Protocol, ProtocolEvent};
+use quorate_run::record::MarkerEvent;
 use quorate_run::{Fate, Run};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
@@ -28,23 +29,33 @@ const EPISODE_COUNT: u32 = 6;
 
 #[test]
 fn screen_tells_one_story_at_every_step() {
-    let seen = check_all(tier::seed_range(10, 300), |protocol, seed| {
-        let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
-        let mut reader = Reader::new(&random.run);
-        reader.play(&mut random).map_err(|error| {
-            let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
-            format!("at {at:?}: {error}\n  {scenario}")
-        })?;
-        Ok(reader.has_seen_succession)
-    });
+    let seen = check_all(tier::seed_range(10, 300), check_seed);
     assert!(seen.contains(&true), "no run had two successive writes");
+}
+
+/// A retry on the losing fork has replaced the parent of the payment in every pool.
+#[test]
+fn payment_that_builds_on_a_mined_one_is_not_written_off() {
+    assert_eq!(check_seed("blockchain", 3_270_992_537).err(), None);
+}
+
+/// Returns whether the run had two successive writes.
+fn check_seed(protocol: &str, seed: u64) -> Result<bool, String> {
+    let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
+    let mut reader = Reader::new(&random.run);
+    reader.play(&mut random).map_err(|error| {
+        let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+        format!("at {at:?}: {error}\n  {scenario}")
+    })?;
+    Ok(reader.has_seen_succession)
 }
 
 /// Follows a run as a student would, and remembers what the screen has said.
 struct Reader {
     info: ProtocolInfo,
     next_value: u32,
-    /// For each node and key, the values that it has had since it last started, oldest first.
+    /// For each node and key, the values that it has had since it last started or changed to
+    /// another fork, oldest first.
     values: BTreeMap<(NodeId, Key), Vec<u32>>,
     /// Whether each write was said to have taken effect, or never to, since the last action.
     final_words: BTreeMap<RequestId, bool>,
@@ -145,6 +156,12 @@ impl Reader {
 
     /// Records what the nodes have applied, without asking the spotlight.
     fn observe(&mut self, run: &Run) {
+        let markers = run.trace().markers.iter().rev();
+        for marker in markers.take_while(|marker| marker.step + 1 >= run.position().step) {
+            if let MarkerEvent::Protocol(node, ProtocolEvent::Reverted { .. }) = marker.event {
+                self.values.retain(|(other, _), _| *other != node);
+            }
+        }
         for node in all_nodes(run).iter() {
             for key in [Key(0), Key(1)] {
                 let values = self.values.entry((node, key)).or_default();
