@@ -53,7 +53,15 @@ impl Status {
 
     /// Returns at most one short sentence for each side, without reasons or advice.
     pub fn brief_text(&self, lang: Lang) -> StatusText {
-        let lines = self.lines.iter().map(|line| {
+        let main_lines = match &self.lines[..] {
+            // These are about the whole cluster, and follow a lost write.
+            [
+                _,
+                StatusLine::Violated { .. } | StatusLine::UnderLoad { .. },
+            ] => &self.lines[..1],
+            lines => lines,
+        };
+        let lines = main_lines.iter().map(|line| {
             let (headline, body) = describe_briefly(line, &self.vocabulary);
             LineText {
                 severity: line.severity(),

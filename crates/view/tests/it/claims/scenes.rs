@@ -23,21 +23,27 @@ const ACTION_COUNT: u32 = 16;
 
 #[test]
 fn charts_answer_the_last_action() {
-    let seen = check_all(tier::seed_range(16, 600), |protocol, seed| {
-        let mut scenario = settling_scenario(protocol, seed, &[]);
-        scenario.clients.request_interval = seed.is_multiple_of(4).then_some(millis(300));
-        let mut random = RandomRun::new(scenario);
-        play(&mut random).map_err(|error| {
-            let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
-            format!("at {at:?}: {error}\n  {scenario}")
-        })
-    });
-    let seen = seen.concat();
+    let seen = check_all(tier::seed_range(16, 600), check_seed).concat();
     assert!(seen.contains(&Standing::NoQuorum) && seen.contains(&Standing::Quorum));
     assert!(
         seen.iter()
             .any(|it| matches!(it, Standing::Recovered(Some(_))))
     );
+}
+
+#[test]
+fn write_that_is_lost_under_load_has_one_brief_line() {
+    assert_eq!(check_seed("register", 3_270_992_592).err(), None);
+}
+
+fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Standing>, String> {
+    let mut scenario = settling_scenario(protocol, seed, &[]);
+    scenario.clients.request_interval = seed.is_multiple_of(4).then_some(millis(300));
+    let mut random = RandomRun::new(scenario);
+    play(&mut random).map_err(|error| {
+        let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+        format!("at {at:?}: {error}\n  {scenario}")
+    })
 }
 
 #[test]
