@@ -211,7 +211,9 @@ impl StoryBuilder {
         }
         // A message that is listed when it arrives may seem to come from a node that could no longer
         // have sent it.
-        if has_sender_moved_on(context, message, origin.is_reply) {
+        if has_sender_moved_on(context, message, origin.is_reply)
+            || self.is_overtaken_response(&group)
+        {
             group.label = msg!("sequence.sent_earlier", label = group.label);
         }
         let vote = context.vote().filter(|_| !is_lost);
@@ -221,6 +223,16 @@ impl StoryBuilder {
             voters: message.key.from.node().into_iter().collect::<NodeSet>(),
         });
         Some(self.add_messages(context, origin.topic, origin.place, group, has_effect))
+    }
+
+    /// Returns whether `group` is a response to a client, and a later message of its sender has a row.
+    fn is_overtaken_response(&self, group: &MessageGroup) -> bool {
+        let own = group.arrows[0];
+        let has_later_message = |row: &MessageGroup| {
+            let mut arrows = row.arrows.iter();
+            arrows.any(|arrow| arrow.from == own.from && arrow.message.0 > own.message.0)
+        };
+        own.to.node().is_none() && self.find_row(None, has_later_message).is_some()
     }
 }
 

@@ -179,8 +179,8 @@ fn green_writes(active: &ActiveRun, side: usize) -> Vec<Command> {
     writes
 }
 
-/// A response must be drawn above whatever its node sends later, and below those of the node's
-/// messages that had arrived by then.
+/// A response must be drawn below those of its node's messages that had arrived by then. It must be
+/// above whatever the node sends later, or else say that it was sent earlier.
 fn check_responses(run: &Run) -> Result<(), String> {
     let rows = sequence(run, Micros::ZERO, run.position().at, Detail::Summary).rows;
     let mut drawn = Vec::new();
@@ -201,8 +201,9 @@ fn check_responses(run: &Run) -> Result<(), String> {
         let mut others = drawn
             .iter()
             .filter(|(_, other)| other.key.from == response.key.from);
+        let is_marked = render(&rows[*row].row.text(), Lang::En).contains("sent earlier");
         let misplaced = others.find(|(other_row, other)| {
-            other_row < row && other.send_step > response.send_step
+            other_row < row && other.send_step > response.send_step && !is_marked
                 || other_row > row && other.end_step().is_some_and(|end| end < response.send_step)
         });
         if let Some((other_row, _)) = misplaced {

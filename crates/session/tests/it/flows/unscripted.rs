@@ -441,6 +441,13 @@ fn screen_is_true_across_repeated_partitions_in_every_protocol() {
     );
 }
 
+/// A repeated redirect is drawn only on arrival, when it turns out to have an effect.
+#[test]
+fn repeated_response_does_not_seem_to_follow_later_messages() {
+    let lecturer = Lecturer::open(Sandbox::Protocol("primary_backup"), 3_270_992_315, 0.0);
+    assert_eq!(lecturer.partition_repeatedly().err(), None);
+}
+
 /// Two of the three nodes to restart can elect a leader that has never heard of the write.
 #[test]
 fn no_election_comes_between_the_steps_of_a_rescue() {
