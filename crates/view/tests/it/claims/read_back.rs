@@ -5,6 +5,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::{MessageBody, PropertyId, Protocol};
+use quorate_run::any::AnyProtocol;
 use quorate_run::{Fate, RequestState, Run};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
@@ -18,6 +19,8 @@ use super::status::administer;
 
 /// The value of each checked write. No other write has it.
 const VALUE: u32 = 1_000_000;
+/// Twice the longest delay of the default network.
+const MAX_ROUND_TRIP: Micros = millis(160);
 
 #[test]
 fn fates_match_what_is_read_back() {
@@ -126,10 +129,26 @@ fn settle(run: &mut Run) {
     wait(run, millis(25_000).max(capabilities.max_response_time));
 }
 
+/// Returns whether a settled cluster answers a read with its last committed write. The vote does so
+/// only if its quorums intersect, and if it does not give up before the replies can arrive.
+fn has_reliable_reads(run: &Run) -> bool {
+    let vote = match run.protocol() {
+        AnyProtocol::BallotlessVote(vote) => vote.0,
+        AnyProtocol::CoordinatorVote(vote) => vote.0,
+        _ => return run.protocol_info().supports_read,
+    };
+    let info = run.protocol_info();
+    info.supports_read
+        && info.unsafe_settings.is_empty()
+        && vote
+            .give_up_timeout
+            .is_none_or(|timeout| timeout > MAX_ROUND_TRIP)
+}
+
 fn check_write(run: &mut Run, write: RequestState) -> Result<(), &'static str> {
     let key = write.command.key().expect("a write has a key");
     let is_acknowledged = matches!(write.answered, Some((_, Response::Done { .. })));
-    let is_visible = if run.protocol_info().supports_read {
+    let is_visible = if has_reliable_reads(run) {
         match request(run, Command::Read { key }) {
             Some((_, Response::Done { value })) => value == Some(VALUE),
             // Lost disks can leave a cluster without a leader for good.
