@@ -176,7 +176,9 @@ impl<'a> RenderedStage<'a> {
                     .position
                     .is_some_and(|node| side.nodes.contains(node));
                 let is_inside = region.contains_rect(*bounds);
-                if is_inside && reaches_others || !is_inside && is_placed && reaches_side {
+                // A client that reaches several sides belongs to none, wherever it was placed.
+                let belongs_inside = is_placed && reaches_side && !reaches_others;
+                if is_inside && reaches_others || !is_inside && belongs_inside {
                     problems.push(format!("{:?} is in the wrong region", client.id));
                 }
             }
