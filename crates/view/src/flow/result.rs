@@ -59,7 +59,10 @@ impl ChartBuilder<'_> {
             _ if is_byzantine && self.attempt.is_some() => {
                 (vec![msg!("flow.count.hidden")], Seats::None)
             }
-            _ if is_over => (vec![msg!("flow.count.none")], Seats::None),
+            _ if is_over => (
+                vec![msg!("flow.count.none"), msg!("flow.count.none.short")],
+                Seats::None,
+            ),
             _ if self.is_without_vote() => (vec![msg!("flow.count.none_yet")], Seats::None),
             _ if self.flow.counting == Counting::Replies => (vec![msg!("tally.call")], Seats::None),
             Some((required, total)) => {
