@@ -138,9 +138,10 @@ impl ChartLayout {
         (self.collector.bottom() + self.fork) / 2.0 - 0.5
     }
 
-    /// Returns the place beside the edge that leaves a diamond at `x`.
+    /// Returns the place beside the edge that leaves a diamond at `x`. It ends before the right lane.
     pub(crate) fn vote_label(&self, x: f64, width: f64) -> LabelSlot {
-        LabelSlot::beside(x - 4.0, x + width, self.join - 9.0)
+        let limit = (x + width).min(self.lane(1.0) - LABEL_GAP / 2.0);
+        LabelSlot::beside(x - 4.0, limit, self.join - 9.0)
     }
 
     /// Returns the edges into and out of the frame, if there is one.

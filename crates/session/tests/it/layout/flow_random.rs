@@ -66,6 +66,20 @@ fn flowcharts_of_examples_keep_their_places() {
     check_setups(&setups, tier::seed_range(5, 15));
 }
 
+#[test]
+fn rare_cases_keep_their_places() {
+    // A client reaches two sides through the controller.
+    let kafka = catalog::default_for_protocol("kafka_isr");
+    check_run("kafka_isr (kafka_isr)", &kafka, 3_270_992_336);
+    // The last voter has a long label, next to the edge of the reply.
+    check_run("vote", &Demo::sandbox("vote"), 3_270_992_296);
+    // A request ends without a count, in the narrowest chart.
+    let id = "python-two-phase-commit";
+    if let Some(entry) = all_scenarios().iter().find(|entry| entry.id == id) {
+        check_run(id, &entry.scenario(), 3_270_992_291);
+    }
+}
+
 /// Checks a run of each named scenario for each seed.
 fn check_setups(setups: &[(String, Scenario)], seeds: Range<u64>) {
     let cases = setups
