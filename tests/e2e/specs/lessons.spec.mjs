@@ -8,9 +8,10 @@ import { findLessonOverflow } from "../support/layout.mjs";
 const LESSONS = readLessons();
 
 // The lessons in `sample` run by default; the others run only with QUORATE_SOAK=1. The sample
-// covers each kind of exercise, and "majority" has the card that overflows first with a wider font.
+// covers each kind of exercise. "majority" has the card that overflows first with a wider font, and
+// "linearizability" the tallest one.
 const SETUPS = [
-  { name: "on a laptop in English", lang: "en", locale: "en-GB", viewport: LAPTOP, sample: ["replication", "majority", "real-systems"] },
+  { name: "on a laptop in English", lang: "en", locale: "en-GB", viewport: LAPTOP, sample: ["replication", "majority", "linearizability", "real-systems"] },
   { name: "on a phone in Chinese", lang: "zh", locale: "zh-CN", viewport: PHONE, sample: ["even-cluster-sizes"] },
 ];
 
