@@ -156,9 +156,12 @@ impl Reader {
 
     /// Records what the nodes have applied, without asking the spotlight.
     fn observe(&mut self, run: &Run) {
+        let has_forks = run.protocol().capabilities().confirmation_depth.is_some();
         let markers = run.trace().markers.iter().rev();
         for marker in markers.take_while(|marker| marker.step + 1 >= run.position().step) {
-            if let MarkerEvent::Protocol(node, ProtocolEvent::Reverted { .. }) = marker.event {
+            if let MarkerEvent::Protocol(node, ProtocolEvent::Truncated { .. }) = marker.event
+                && has_forks
+            {
                 self.values.retain(|(other, _), _| *other != node);
             }
         }
