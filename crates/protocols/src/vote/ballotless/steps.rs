@@ -237,8 +237,10 @@ impl StepContext<'_, BallotlessVote> {
             return;
         };
         // If the slot was compacted or decided meanwhile, `decide` leaves the proposal pending. It
-        // must not be announced if it can still fail.
-        if self.config.gives_up() && self.durable.is_decided(slot) {
+        // must not be announced if it can still fail. A compacted one would also be announced anew for
+        // each vote from the backlog of a paused node.
+        let is_compacted = slot < self.durable.first_slot();
+        if is_compacted || self.config.gives_up() && self.durable.is_decided(slot) {
             return;
         }
         let has_quorum = rules::has_commit_quorum(self.out, &self.config.0, votes_for, quorum_size);

@@ -163,6 +163,9 @@ impl OutageRun {
             if self.harness.world.now() > start.saturating_add(self.promises.max_wait) {
                 return Err(format!("no progress with {workload} after {start:?}"));
             }
+            if self.harness.world.has_message_storm() {
+                return Err(format!("a message storm with {workload} after {start:?}"));
+            }
             step(self);
         }
         Ok(())

@@ -3,6 +3,8 @@
 //! This file mirrors the table of promises in `docs/protocols.md`. A protocol promises everything
 //! unless it is listed here, and each exemption needs a reason in that table.
 
+use std::ops::Range;
+
 use quorate_core::ids::{Micros, NodeSet};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::{PropertyId, Protocol};
@@ -144,8 +146,8 @@ const DEFAULT_PARAMS: &[&str] = &[
 ];
 
 /// Checks random configurations that have the `fixed` parameters. Every other one has small limits.
-fn check(id: &str, fixed: &[(&str, &str)]) {
-    let results = par_map(tier::seed_range(16, 300), |seed| {
+fn check(id: &str, fixed: &[(&str, &str)], seeds: Range<u64>) {
+    let results = par_map(seeds, |seed| {
         let mut scenario = random_scenario_with(id, fixed, seed, DEFAULT_PARAMS);
         if id == "raft" {
             scenario.params.remove("voters"); // Every node is a member.
@@ -169,12 +171,19 @@ fn check(id: &str, fixed: &[(&str, &str)]) {
     assert!(writes >= runs, "{id}: only {writes} writes succeeded");
 }
 
+/// Two nodes resume after 46 s, and vote for thousands of retransmissions in compacted slots.
+#[test]
+fn backlog_of_paused_voters_causes_no_message_storm() {
+    let seed = 3_270_992_366;
+    check("vote", &[("mode", "leaderless")], seed..seed + 1);
+}
+
 /// Defines one test for each family of configurations, and one that no protocol is left out.
 macro_rules! families {
     ($($name:ident: $id:literal, $fixed:expr;)*) => {
         $(#[test]
         fn $name() {
-            check($id, &$fixed);
+            check($id, &$fixed, tier::seed_range(16, 300));
         })*
 
         #[test]
