@@ -10,6 +10,8 @@ use crate::picture::Anchor;
 
 /// The space between an edge and its label.
 const LABEL_GAP: f64 = 9.0;
+/// Half the width of the edge that carries a reply.
+const LANE_CLEARANCE: f64 = 1.5;
 const LABEL_HEIGHT: f64 = 15.0;
 /// The distance that an edge keeps from the corners of a box.
 const CORNER_CLEARANCE: f64 = 18.0;
@@ -140,7 +142,7 @@ impl ChartLayout {
 
     /// Returns the place beside the edge that leaves a diamond at `x`. It ends before the right lane.
     pub(crate) fn vote_label(&self, x: f64, width: f64) -> LabelSlot {
-        let limit = (x + width).min(self.lane(1.0) - LABEL_GAP / 2.0);
+        let limit = (x + width).min(self.lane(1.0) - LANE_CLEARANCE);
         LabelSlot::beside(x - 4.0, limit, self.join - 9.0)
     }
 
