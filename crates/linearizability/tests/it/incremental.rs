@@ -12,8 +12,8 @@ const MAX_STEPS: u64 = 1_000_000;
 
 /// Feeds a history to the incremental checker and compares it with the batch checker after each
 /// response. Indeterminate operations are abandoned a few events after their call. Returns whether
-/// the whole history is linearizable.
-fn check_incrementally(history: &History, seed: u64) -> bool {
+/// the whole history is linearizable, or `None` if the incremental checker exceeds its limits.
+fn check_incrementally(history: &History, seed: u64) -> Option<bool> {
     let indices: Vec<usize> = (0..history.operations.len()).collect();
     let events = events(history, &indices);
     let mut checker = IncrementalChecker::new(history.model, MAX_STEPS);
@@ -42,7 +42,9 @@ fn check_incrementally(history: &History, seed: u64) -> bool {
         let operation = &history.operations[index];
         let action = intern_action(&mut checker, operation);
         if is_return {
-            checker.record_response(op_ids[index], action);
+            if *checker.record_response(op_ids[index], action) == KeyStatus::Undecided {
+                return None;
+            }
             let (_, verdict) = check(checker.history().clone(), MAX_STEPS);
             let keys = history.operations.iter().map(|operation| operation.key);
             let violated = keys
@@ -89,7 +91,7 @@ fn check_incrementally(history: &History, seed: u64) -> bool {
         });
     }
     let mut keys = history.operations.iter().map(|operation| operation.key);
-    keys.all(|key| *checker.status(key) == KeyStatus::Linearizable)
+    Some(keys.all(|key| *checker.status(key) == KeyStatus::Linearizable))
 }
 
 #[test]
@@ -98,7 +100,7 @@ fn incremental_and_batch_checkers_agree() {
     let seeds = tier::seeds(2_000, 6_000);
     let min_per_verdict = seeds.len() / 6;
     for seed in seeds {
-        if check_incrementally(&small_history(seed), seed) {
+        if check_incrementally(&small_history(seed), seed).expect("a small history is decided") {
             accepted += 1;
         } else {
             rejected += 1;
@@ -224,7 +226,11 @@ fn wrong_guess_is_not_a_violation() {
 
 #[test]
 fn incremental_and_batch_checkers_agree_on_long_busy_histories() {
-    for seed in tier::seeds(12, 300) {
+    let seeds = tier::seeds(12, 300);
+    // A cut needs every final state, and so can exceed a budget that suffices for one linearization.
+    let max_undecided = seeds.len() / 50;
+    let mut undecided = Vec::new();
+    for seed in seeds {
         let model = [Model::Register, Model::Cas, Model::Kv][seed as usize % 3];
         let params = HistoryParams {
             model,
@@ -239,6 +245,10 @@ fn incremental_and_batch_checkers_agree_on_long_busy_histories() {
             string_cas: false,
             max_delay: 6,
         };
-        check_incrementally(&simulated_history(params, seed), seed);
+        if check_incrementally(&simulated_history(params, seed), seed).is_none() {
+            undecided.push(seed);
+        }
     }
+    println!("undecided: {undecided:?}");
+    assert!(undecided.len() <= max_undecided);
 }
