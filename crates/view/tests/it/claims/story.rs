@@ -39,6 +39,12 @@ fn payment_that_builds_on_a_mined_one_is_not_written_off() {
     assert_eq!(check_seed("blockchain", 3_270_992_537).err(), None);
 }
 
+/// With finality, node 3 applies x = 6 on a fork that loses, and again on the chain that wins.
+#[test]
+fn payment_that_is_mined_again_keeps_its_place() {
+    assert_eq!(check_seed("blockchain", 3_270_992_350), Ok(true));
+}
+
 /// Returns whether the run had two successive writes.
 fn check_seed(protocol: &str, seed: u64) -> Result<bool, String> {
     let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
@@ -156,7 +162,7 @@ impl Reader {
 
     /// Records what the nodes have applied, without asking the spotlight.
     fn observe(&mut self, run: &Run) {
-        let has_forks = run.protocol().capabilities().confirmation_depth.is_some();
+        let has_forks = run.initial_scenario().protocol == "blockchain";
         let markers = run.trace().markers.iter().rev();
         for marker in markers.take_while(|marker| marker.step + 1 >= run.position().step) {
             if let MarkerEvent::Protocol(node, ProtocolEvent::Truncated { .. }) = marker.event
