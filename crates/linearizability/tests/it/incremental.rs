@@ -12,12 +12,13 @@ const MAX_STEPS: u64 = 1_000_000;
 
 /// Feeds a history to the incremental checker and compares it with the batch checker after each
 /// response. Indeterminate operations are abandoned a few events after their call. Returns whether
-/// the whole history is linearizable, or `None` if the incremental checker exceeds its limits.
+/// the whole history is linearizable, or `None` if a cut exceeds the checker's limits.
 fn check_incrementally(history: &History, seed: u64) -> Option<bool> {
     let indices: Vec<usize> = (0..history.operations.len()).collect();
     let events = events(history, &indices);
     let mut checker = IncrementalChecker::new(history.model, MAX_STEPS);
     let mut op_ids = vec![0; indices.len()];
+    let mut open_count = 0;
     // Pairs of an event index and the operation to abandon at that event.
     let mut to_abandon: Vec<(usize, usize)> = Vec::new();
     let intern_action = |checker: &mut IncrementalChecker, operation: &Operation| {
@@ -42,7 +43,9 @@ fn check_incrementally(history: &History, seed: u64) -> Option<bool> {
         let operation = &history.operations[index];
         let action = intern_action(&mut checker, operation);
         if is_return {
+            open_count -= 1;
             if *checker.record_response(op_ids[index], action) == KeyStatus::Undecided {
+                assert_eq!(open_count, 0, "{seed}: undecided between two cuts");
                 return None;
             }
             let (_, verdict) = check(checker.history().clone(), MAX_STEPS);
@@ -78,17 +81,19 @@ fn check_incrementally(history: &History, seed: u64) -> Option<bool> {
                 }
             }
         } else {
+            open_count += 1;
             op_ids[index] = checker.record_call(operation.client, operation.key, action);
             if operation.returned.is_none() {
                 to_abandon.push((event_index + seed as usize % 4, op_ids[index]));
             }
         }
-        to_abandon.retain(|&(due, op_id)| {
-            if due <= event_index {
-                checker.abandon(op_id);
+        for (_, op_id) in to_abandon.extract_if(.., |(due, _)| *due <= event_index) {
+            open_count -= 1;
+            if *checker.abandon(op_id) == KeyStatus::Undecided {
+                assert_eq!(open_count, 0, "{seed}: undecided between two cuts");
+                return None;
             }
-            due > event_index
-        });
+        }
     }
     let mut keys = history.operations.iter().map(|operation| operation.key);
     Some(keys.all(|key| *checker.status(key) == KeyStatus::Linearizable))
