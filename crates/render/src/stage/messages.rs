@@ -122,11 +122,12 @@ impl MessageLayer {
                 flow::messages::draw(&mut self.picture, run, &self.messages, flow, context);
             return;
         }
+        let mut paths = BTreeMap::new();
         let mut queues = BTreeMap::new();
         let mut placed: Vec<PlacedMessage> = self
             .messages
             .iter()
-            .filter_map(|message| place_message(context.layout, *message, &mut queues))
+            .filter_map(|message| place_message(context.layout, *message, &mut paths, &mut queues))
             .collect();
         let not_lost = placed
             .iter()
@@ -353,24 +354,31 @@ fn marker_radius(layout: &StageLayout) -> f64 {
 }
 
 /// Puts a message on its path, or in the queue of a paused node. `queues` has their lengths so far.
+///
+/// `paths` caches the path from each sender to each receiver. Finding a way past the other nodes is
+/// expensive, and thousands of messages can share a few links.
 fn place_message(
     layout: &StageLayout,
     mut message: InFlightMessage,
+    paths: &mut BTreeMap<(Endpoint, Endpoint), Option<QuadBezier>>,
     queues: &mut BTreeMap<Endpoint, usize>,
 ) -> Option<PlacedMessage> {
-    let path = match layout.path_to_crack(message.from, message.to) {
+    let InFlightMessage { from, to, .. } = message;
+    let path = match layout.path_to_crack(from, to) {
         Some(path) if !message.queued => {
             // A message on a cut link is lost halfway.
             message.progress = message.lost.map_or(2.0 * message.progress, |_| 1.0);
-            path
+            Some(path)
         }
-        _ => layout.message_path(message.from, message.to)?,
-    };
+        _ => *paths
+            .entry((from, to))
+            .or_insert_with(|| layout.message_path(from, to)),
+    }?;
     let position = if message.queued {
-        let length = queues.entry(message.to).or_default();
+        let length = queues.entry(to).or_default();
         let index = std::mem::replace(length, *length + 1).min(MAX_QUEUE_POSITION);
         let distance = layout.node_radius() + 8.0 + QUEUE_SPACING * index as f64;
-        let receiver = layout.position(message.to)?;
+        let receiver = layout.position(to)?;
         // The queue extends toward the middle of the stage, so that it stays in view.
         receiver
             + point(
