@@ -121,6 +121,11 @@ pub const PAGE_BASELINE: &[Metric] = &[
     metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", FRAME_RATIO),
     metric("flow_baseline_frame_ms_5", "Main-thread time per frame in Flow, 5 nodes, baseline, ms", None),
     metric("flow_frame_ratio_5", "Main-thread time per frame in Flow, 5 nodes, relative to the baseline", FRAME_RATIO),
+    metric("baseline_fps_31", "Frame rate, 31 nodes, baseline, frames/s", None),
+    metric("baseline_fps_101", "Frame rate, 101 nodes, baseline, frames/s", None),
+    metric("sharded_baseline_fps", "Frame rate, nine shards and 16 clients, baseline, frames/s", None),
+    metric("flow_baseline_fps_31", "Frame rate in Flow, 31 nodes, baseline, frames/s", None),
+    metric("flow_baseline_fps_101", "Frame rate in Flow, 101 nodes, baseline, frames/s", None),
 ];
 
 const CLASS_SECONDS: Option<Target> = Some(AtMost(600.0));

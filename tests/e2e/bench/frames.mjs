@@ -22,6 +22,14 @@ const busyCluster = (nodes, layout) => ({
   clients: { count: 1, request_interval: 100_000 },
 });
 
+/** The scenarios to play. `key` returns the name under which a metric is reported. */
+const CASES = [
+  ...Object.entries(LAYOUTS).flatMap(([layout, prefix]) =>
+    CLUSTER_SIZES.map((nodes) => ({ scenario: busyCluster(nodes, layout), key: (metric) => `${prefix}${metric}_${nodes}` })),
+  ),
+  { scenario: SHARDED_CLUSTER, key: (metric) => `sharded_${metric}` },
+];
+
 /** Runs in the page. Drops a file with the given text on it. */
 function dropFile(text) {
   const dataTransfer = new DataTransfer();
@@ -64,28 +72,24 @@ const sampleCluster = (browser, baseURL, scenario) =>
   });
 
 export async function measureFrames(browser, baseURL, baselineURL) {
-  const cases = Object.keys(LAYOUTS).flatMap((layout) => CLUSTER_SIZES.map((nodes) => ({ layout, nodes, samples: [], baseline: [] })));
-  const sharded = [];
+  const cases = CASES.map((input) => ({ ...input, samples: [], baseline: [] }));
   // Alternate between the builds under comparison, so that changes in machine load affect them
   // equally.
   for (let round = 0; round < SAMPLE_COUNT; round++) {
-    for (const { layout, nodes, samples, baseline } of cases) {
-      const scenario = busyCluster(nodes, layout);
-      if (baselineURL && nodes === 5) baseline.push(await sampleCluster(browser, baselineURL, scenario));
+    for (const { scenario, samples, baseline } of cases) {
+      if (baselineURL) baseline.push(await sampleCluster(browser, baselineURL, scenario));
       samples.push(await sampleCluster(browser, baseURL, scenario));
     }
-    sharded.push(await sampleCluster(browser, baseURL, SHARDED_CLUSTER));
   }
   const frameMs = (samples) => median(samples.map((sample) => sample.frameMs));
-  report("sharded_frame_ms", frameMs(sharded));
-  report("sharded_fps", median(sharded.map(({ fps }) => fps)));
-  for (const { layout, nodes, samples, baseline } of cases) {
-    const prefix = LAYOUTS[layout];
-    report(`${prefix}frame_ms_${nodes}`, frameMs(samples));
-    report(`${prefix}fps_${nodes}`, median(samples.map(({ fps }) => fps)));
-    if (baseline.length > 0) {
-      report(`${prefix}baseline_frame_ms_${nodes}`, frameMs(baseline));
-      report(`${prefix}frame_ratio_${nodes}`, frameMs(samples) / frameMs(baseline));
+  const fps = (samples) => median(samples.map((sample) => sample.fps));
+  for (const { key, samples, baseline } of cases) {
+    report(key("frame_ms"), frameMs(samples));
+    report(key("fps"), fps(samples));
+    if (baselineURL) {
+      report(key("baseline_frame_ms"), frameMs(baseline));
+      report(key("baseline_fps"), fps(baseline));
+      report(key("frame_ratio"), frameMs(samples) / frameMs(baseline));
     }
   }
 }
