@@ -80,6 +80,11 @@ impl StoryBuilder {
         self.next_step
     }
 
+    /// Returns a counter that increases with each event read and each message that it sends.
+    pub fn work_done(&self) -> u64 {
+        self.next_step + self.origins.len() as u64
+    }
+
     pub fn checkpoint(&self) -> Checkpoint {
         Checkpoint {
             first_open: self.first_open(),

@@ -15,8 +15,9 @@ use super::builder::{Checkpoint, StoryBuilder};
 use super::outline::Outline;
 use super::{Detail, Fold, Lifeline, ShownRow};
 
-/// The most events that one update reads. It takes several updates to follow a longer jump.
-pub const MAX_EVENTS_PER_UPDATE: u64 = 4_000;
+/// An update stops once it has read this many events and messages in total. One event can send a
+/// message to every node. It takes several updates to follow a longer jump.
+const WORK_PER_UPDATE: u64 = 4_000;
 /// The number of events between checkpoints.
 const CHECKPOINT_INTERVAL: u64 = 256;
 
@@ -115,8 +116,9 @@ impl SequenceLog {
             self.builder.restore(&self.checkpoints[index as usize]);
         }
         let first_changed = self.builder.first_open();
-        let events = (target - self.builder.next_step()).min(MAX_EVENTS_PER_UPDATE);
-        for _ in 0..events {
+        let start = self.builder.next_step();
+        let work_limit = self.builder.work_done() + WORK_PER_UPDATE;
+        while self.is_behind(run) && self.builder.work_done() < work_limit {
             self.builder.read_event(run);
             if (self.builder.next_step() - self.first_step).is_multiple_of(CHECKPOINT_INTERVAL) {
                 self.checkpoints.push(self.builder.checkpoint());
@@ -127,7 +129,7 @@ impl SequenceLog {
         if *lifelines != *self.lifelines {
             self.lifelines = lifelines.into();
         }
-        events
+        self.builder.next_step() - start
     }
 
     fn must_start_over(&self, run: &Run, target: u64) -> bool {

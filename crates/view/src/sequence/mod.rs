@@ -32,7 +32,7 @@ use quorate_run::Run;
 
 use super::{DeliveryStatus, MessageId, RunPosition};
 pub use cast::Lifeline;
-pub use log::{MAX_EVENTS_PER_UPDATE, Sequence, SequenceLog, sequence};
+pub use log::{Sequence, SequenceLog, sequence};
 
 /// The largest cluster in which every node has its own lifeline.
 const MAX_SEPARATE_NODES: u8 = 9;

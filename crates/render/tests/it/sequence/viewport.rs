@@ -1,7 +1,7 @@
 //! How the diagram follows the cursor and the user's scrolling, and the work that takes.
 
 use quorate_render::sequence::{FocusMove, SequenceViewport, row_top};
-use quorate_view::sequence::{Detail, Fold, MAX_EVENTS_PER_UPDATE, SequenceLog};
+use quorate_view::sequence::{Detail, Fold, SequenceLog};
 
 use super::{advance_ms, busy_run, kill_two_followers, settled_run, write};
 
@@ -29,7 +29,11 @@ fn work_is_bounded_with_31_nodes_and_100_000_events() {
         assert!(log.update(&run) < 300);
     }
     let mut late_opening = SequenceLog::default();
-    assert_eq!(late_opening.update(&run), MAX_EVENTS_PER_UPDATE);
+    assert_eq!(run.first_step(), 0);
+    let events = late_opening.update(&run);
+    let first_unread = run.trace().event(events).expect("the event is retained");
+    let work = events + u64::from(first_unread.first_message);
+    assert!((4_000..4_100).contains(&work), "{work} events and messages");
     assert!(late_opening.is_behind(&run));
     let frame = new_viewport().frame(&run);
     assert!((5..30).contains(&frame.rows.len()), "{}", frame.rows.len());
