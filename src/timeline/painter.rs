@@ -8,7 +8,7 @@ use quorate_render::diagram::{Diagram, DiagramConfig, DiagramOptions};
 use quorate_render::geometry::Point;
 use quorate_run::Run;
 use quorate_view::spacetime::Spacetime;
-use quorate_view::{TimelineMarker, timeline};
+use quorate_view::{TimelineMarker, condensed_timeline};
 use web_sys::{Element, HtmlElement};
 
 use super::horizontal_mover::HorizontalMover;
@@ -166,7 +166,7 @@ impl TimelinePainter {
 
     fn draw(&mut self, run: &Run) {
         let content = Spacetime {
-            timeline: timeline(run, self.window.from, self.window.to),
+            timeline: condensed_timeline(run, self.window.from, self.window.to),
             ..Spacetime::default()
         };
         self.diagram = Diagram::new(content, &self.config(), DiagramOptions::default(), &[]);

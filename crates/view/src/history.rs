@@ -7,8 +7,9 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::msg;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::{Protocol, ProtocolEvent};
-use quorate_run::record::{MarkerEvent, RecordedMessage, leader_terms};
+use quorate_run::record::{MarkerEvent, RecordedMessage, TraceMarker, leader_terms};
 use quorate_run::{MessageId, Run, describe_action, endpoint_label};
+use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
 use crate::cluster::{message_kind, recorded_message_view};
@@ -142,11 +143,42 @@ pub(crate) fn every_nth_arrow(run: &Run, from: Micros, to: Micros, stride: u32) 
 
 /// Returns the notable events, fault intervals and leader terms that overlap `from..=to`.
 pub fn timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
+    filtered_timeline(run, from, to, |_| true)
+}
+
+/// Like [`timeline`], but with only the markers that fit on a single line: elections, overridden
+/// rules, and the first request and decision in each thousandth of the range.
+pub fn condensed_timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
+    use ProtocolEvent::{BecameLeader, Decided, WriteCommitted};
+    const INTERVALS: u64 = 1_000;
+
+    let interval_length = to.saturating_sub(from).0 / INTERVALS + 1;
+    let (mut last_request, mut last_decision) = (None, None);
+    filtered_timeline(run, from, to, |marker| {
+        let last_interval = match marker.event {
+            MarkerEvent::Invoked(..) => &mut last_request,
+            MarkerEvent::Protocol(_, Decided { .. } | WriteCommitted { .. }) => &mut last_decision,
+            MarkerEvent::Protocol(_, BecameLeader { .. })
+            | MarkerEvent::Action(Action::OverrideRule { .. }) => return true,
+            _ => return false,
+        };
+        let interval = marker.at.saturating_sub(from).0 / interval_length;
+        last_interval.replace(interval) != Some(interval)
+    })
+}
+
+/// Filters the markers before describing them, because a busy run has tens of thousands.
+fn filtered_timeline(
+    run: &Run,
+    from: Micros,
+    to: Micros,
+    mut keep: impl FnMut(&TraceMarker) -> bool,
+) -> Timeline {
     let markers = run
         .trace()
         .markers
         .iter()
-        .filter(|marker| (from..=to).contains(&marker.at));
+        .filter(|marker| (from..=to).contains(&marker.at) && keep(marker));
     Timeline {
         markers: markers
             .filter_map(|marker| timeline_marker(marker, run.protocol()))

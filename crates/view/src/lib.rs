@@ -52,7 +52,9 @@ use quorate_sim::scenario::file::LayoutName;
 use blocktree::Blocktree;
 pub use cluster::{cluster_view, cluster_view_showing, diagnosed_cluster_view, in_flight_messages};
 use flow::FlowView;
-pub use history::{arrows, last_event, message_detail, retained_event, timeline};
+pub use history::{
+    arrows, condensed_timeline, last_event, message_detail, retained_event, timeline,
+};
 use load::LoadView;
 pub use narration::{NarrationStop, narrate};
 pub use node_labels::{NodeLabels, UnappliedWrite};

@@ -12,7 +12,7 @@ pub mod timescale;
 use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
 use quorate_view::spacetime::{MessageEdge, Spacetime};
-use quorate_view::{MarkerKind, Timeline, TimelineMarker};
+use quorate_view::{Timeline, TimelineMarker};
 
 use crate::geometry::{Point, Rect, point};
 use crate::picture::{ColorToken, Picture};
@@ -89,9 +89,6 @@ impl Diagram {
             faults,
             leader_terms,
         } = content.timeline;
-        let markers = markers.into_iter();
-        let markers = markers
-            .filter(|marker| config.size != DiagramSize::SingleLine || is_key_marker(marker.kind));
         let arrows = content
             .edges
             .iter()
@@ -102,6 +99,7 @@ impl Diagram {
                 .filter_map(|message| MessageArrow::new(*message, &lifelines, config.window))
                 .collect(),
             markers: markers
+                .into_iter()
                 .map(|marker| (marker_position(&marker), marker))
                 .collect(),
         };
@@ -149,12 +147,6 @@ impl Diagram {
             .min_by(|(a, _), (b, _)| a.total_cmp(b))
             .map(|(_, marker)| marker)
     }
-}
-
-/// Returns whether this kind of marker is shown on the single-line timeline.
-fn is_key_marker(kind: MarkerKind) -> bool {
-    use MarkerKind::{Decided, Elected, Requested, RuleOverridden};
-    matches!(kind, Requested | Decided | Elected | RuleOverridden)
 }
 
 impl MessageArrow {
