@@ -43,23 +43,23 @@ async function start(script, wasm) {
 // Registers the service worker for offline use and notifies the app when an update is ready.
 async function registerServiceWorker() {
   const registration = await navigator.serviceWorker.register(new URL("sw.js", document.baseURI));
-  const notifyUpdate = () => window.dispatchEvent(new Event("quorate-update"));
-  // Without a controller this is the first visit, not an update.
-  if (registration.waiting && navigator.serviceWorker.controller) notifyUpdate();
+  navigator.serviceWorker.addEventListener("message", ({ data }) => {
+    if (data === "update ready") window.dispatchEvent(new Event("quorate-update"));
+    if (data === "taken over") location.reload();
+  });
+  // A worker keeps waiting after its update was accepted, so ask it whether its files are new.
+  const checkUpdate = (worker) => {
+    // Without a controller, the page came from the network and is up to date.
+    if (worker?.state === "installed" && navigator.serviceWorker.controller) worker.postMessage("check update");
+  };
+  checkUpdate(registration.waiting);
   registration.addEventListener("updatefound", () => {
     const next = registration.installing;
-    next?.addEventListener("statechange", () => {
-      if (next.state === "installed" && navigator.serviceWorker.controller) notifyUpdate();
-    });
+    next?.addEventListener("statechange", () => checkUpdate(next));
   });
-  window.addEventListener("quorate-take-update", async () => {
-    const { waiting } = registration;
-    if (waiting) {
-      const acknowledged = new Promise((resolve) => navigator.serviceWorker.addEventListener("message", resolve, { once: true }));
-      waiting.postMessage("take over");
-      await acknowledged;
-    }
-    location.reload();
+  window.addEventListener("quorate-take-update", () => {
+    if (registration.waiting) registration.waiting.postMessage("take over");
+    else location.reload();
   });
 }
 

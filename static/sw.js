@@ -1,5 +1,9 @@
 // Service worker for offline use. `cargo xtask build` fills in VERSION and FILES. With the
 // placeholder values, as in development, nothing is cached.
+//
+// Each version has its own cache, and the oldest cache is the one in use. An update deletes the old
+// caches but leaves the old worker in control until its last page closes. Do not call `skipWaiting()`:
+// in Chromium, a reload that overlaps the change of workers can hang.
 
 const VERSION = "none";
 const FILES = [];
@@ -39,16 +43,26 @@ self.addEventListener("activate", (event) => {
   event.waitUntil(deleteOldCaches().then(() => self.clients.claim()));
 });
 
-// The old cache stays intact until the page accepts the update. A browser may keep the old worker
-// running for minutes, but it then serves the new files because only the new cache remains.
-// The message text must not change: pages of earlier versions send it too.
+async function offerUpdate(page) {
+  const [cacheInUse] = await ownCacheNames();
+  if (cacheInUse !== cacheName) page.postMessage("update ready");
+}
+
+async function takeOver(page) {
+  await deleteOldCaches();
+  page.postMessage("taken over");
+}
+
+// Pages send these to the waiting worker. They are of an earlier version, so the texts of the
+// messages and replies must not change.
 self.addEventListener("message", (event) => {
-  if (event.data !== "take over") return;
-  self.skipWaiting();
-  event.waitUntil(deleteOldCaches().then(() => event.source.postMessage("taken over")));
+  if (event.data === "check update") event.waitUntil(offerUpdate(event.source));
+  if (event.data === "take over") event.waitUntil(takeOver(event.source));
 });
 
-// Other pages may share this scope, so handle only the URLs in FILES.
+// Other pages may share this scope, so handle only the names that a build can have. FILES would not
+// do, because it lacks the files of later versions.
+const HASHED_NAME = /^[^/]+-[0-9a-f]{8,16}(_bg)?\.[^/]+$/;
 const scopePath = new URL(self.registration.scope).pathname;
 
 self.addEventListener("fetch", (event) => {
@@ -56,6 +70,6 @@ self.addEventListener("fetch", (event) => {
   const { origin, pathname } = new URL(request.url);
   if (request.method !== "GET" || origin !== self.location.origin || !pathname.startsWith(scopePath)) return;
   const file = pathname.slice(scopePath.length) || "index.html";
-  if (!FILES.includes(file)) return;
+  if (file !== "index.html" && !HASHED_NAME.test(file)) return;
   event.respondWith(findCached(file).then((cached) => cached ?? fetch(request)));
 });

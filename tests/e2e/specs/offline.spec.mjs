@@ -1,11 +1,20 @@
 // The service worker: offline use and updates.
 
-import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { expectVerdict, openApp, openExample, readRun, setMaxSpeed } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
-import { prepareSecondVisit, waitForServiceWorker } from "../support/offline.mjs";
-import { DIST } from "../support/server.mjs";
+import { prepareSecondVisit, publishVersion, stallNetwork, waitForServiceWorker } from "../support/offline.mjs";
+
+const updateButton = (page) => page.getByRole("button", { name: "Update" });
+const acceptUpdate = (page) => Promise.all([page.waitForEvent("load"), updateButton(page).click()]);
+const expectVersion = (page, version) => expect(page.locator("html")).toHaveAttribute("data-version", version);
+const readControllerUrl = (page) => page.evaluate(() => navigator.serviceWorker.controller.scriptURL);
+
+async function commitWrite(page) {
+  await openExample(page, "peer");
+  await page.getByTestId("write-A").click();
+  await setMaxSpeed(page);
+  await expectVerdict(page, "committed");
+}
 
 test("the app works offline and leaves other pages in its directory alone", async ({ page, context, server }) => {
   server.overrides.set("course.html", '<title>My course</title><link rel="icon" href="course.ico">');
@@ -19,10 +28,7 @@ test("the app works offline and leaves other pages in its directory alone", asyn
   await context.setOffline(true);
   await page.reload();
   await expect(page.getByTestId("run")).toBeVisible();
-  await openExample(page, "peer");
-  await page.getByTestId("write-A").click();
-  await setMaxSpeed(page);
-  await expectVerdict(page, "committed");
+  await commitWrite(page);
   // The query is irrelevant for the cache.
   await page.goto("?from=course");
   await expect(page.getByTestId("run")).toBeVisible();
@@ -46,21 +52,36 @@ test("a second visit does not wait for the network", async ({ page, server }) =>
   await expect(tab.locator("[data-testid=run]:not(.skeleton)")).toBeVisible();
 });
 
-test("an update is offered, replaces the old cache and keeps the run", SOAK, async ({ page, server }) => {
-  const script = await readFile(join(DIST, "sw.js"), "utf8");
-  expect(script, "the build fills in the list of files").toMatch(/const FILES = \["\w+-/);
+test("each update is offered, replaces the old cache and keeps the run", SOAK, async ({ page, server }) => {
   await openApp(page);
   await waitForServiceWorker(page);
 
-  server.overrides.set("sw.js", script.replace(/VERSION = "\w+"/, 'VERSION = "other"'));
-  // A new URL is fetched at once. For a known one, Chromium delays the update check by up to a minute.
-  await page.evaluate(() => navigator.serviceWorker.register("sw.js?new"));
-  const updateButton = page.getByRole("button", { name: "Update" });
-  await expect(updateButton).toBeVisible();
-  const before = await readRun(page);
-  await Promise.all([page.waitForEvent("load"), updateButton.click()]);
+  for (const version of ["aaaaaaaa", "bbbbbbbb"]) {
+    await publishVersion(page, server, version);
+    await expect(updateButton(page)).toBeVisible();
+    const before = await readRun(page);
+    await acceptUpdate(page);
 
-  expect((await readRun(page)).at).toBeGreaterThanOrEqual(before.at);
-  const cacheNames = await page.evaluate(() => caches.keys());
-  expect(cacheNames.map((name) => name.split(" ").pop())).toEqual(["other"]);
+    await expectVersion(page, version);
+    expect((await readRun(page)).at).toBeGreaterThanOrEqual(before.at);
+    const cacheNames = await page.evaluate(() => caches.keys());
+    expect(cacheNames.map((name) => name.split(" ").pop())).toEqual([version]);
+  }
+});
+
+test("an update needs neither the network nor a change of workers, and is not offered again", async ({ page, server }) => {
+  await openApp(page);
+  await waitForServiceWorker(page);
+  const controllerUrl = await readControllerUrl(page);
+  await publishVersion(page, server, "aaaaaaaa");
+  await expect(updateButton(page)).toBeVisible();
+
+  // The offer is a toast that expires, so record it instead of looking for it later.
+  await page.addInitScript(() => addEventListener("quorate-update", () => (window.wasUpdateOffered = true)));
+  await stallNetwork(page, server);
+  await acceptUpdate(page);
+  await expectVersion(page, "aaaaaaaa");
+  expect(await readControllerUrl(page), "a change of workers would race with the reload").toBe(controllerUrl);
+  await commitWrite(page);
+  expect(await page.evaluate(() => window.wasUpdateOffered)).toBeUndefined();
 });
