@@ -1,7 +1,7 @@
 //! Says that playback waits for the user, and offers the ending in which nothing is repaired.
 
 use quorate_core::i18n::render;
-use quorate_core::{key, msg};
+use quorate_core::msg;
 use quorate_session::Intent;
 use quorate_session::playback::hold::Hold;
 use yew::prelude::*;
@@ -19,20 +19,12 @@ pub(crate) struct HoldNoticeProps {
 #[component]
 pub(crate) fn HoldNotice(props: &HoldNoticeProps) -> Html {
     let context = use_app_context();
-    let (text, id, label) = match props.hold.time_left {
+    let (text, id) = match props.hold.time_left {
         Some(time_left) => {
             let time = clock_text(time_left, context.lang);
-            (
-                msg!("hold.before_timeout", time = &*time),
-                "hold-time-out",
-                key!("hold.time_out"),
-            )
+            (msg!("hold.before_timeout", time = &*time), "hold-time-out")
         }
-        None => (
-            msg!("hold.before_repair"),
-            "hold-resume",
-            key!("hold.resume"),
-        ),
+        None => (msg!("hold.before_repair"), "hold-resume"),
     };
     html! {
         <div class="hold-notice" data-testid="hold">
@@ -40,7 +32,7 @@ pub(crate) fn HoldNotice(props: &HoldNoticeProps) -> Html {
                 <span class="held-cluster">{ cluster.clone() }</span>
             }
             <span role="alert">{ render(&text, context.lang) }</span>
-            <Button {id} intent={Intent::Play(true)}>{ context.t(label) }</Button>
+            <Button {id} intent={Intent::Play(true)}>{ context.t(props.hold.resume_label()) }</Button>
         </div>
     }
 }

@@ -26,9 +26,13 @@ use super::browser_history::BrowserHistory;
 pub const PAGE: &str = "https://quorate.example/";
 
 const FRAME_MS: f64 = 16.0;
+/// The simulated time after which a cluster without requests has reacted to an action.
+const SETTLING_TIME: Micros = Micros::from_millis(3_000);
 
 thread_local! {
-    static NOW_MS: Cell<f64> = const { Cell::new(0.0) };
+    /// A clock that starts at zero would delay the first update of the panels, but only in the first
+    /// session of a thread.
+    static NOW_MS: Cell<f64> = const { Cell::new(1_000.0) };
     /// The time that passes with each reading of the clock. If it is zero, no time budget ever
     /// expires.
     pub static MS_PER_CLOCK_READING: Cell<f64> = const { Cell::new(0.0) };
@@ -320,6 +324,12 @@ impl TestUser {
         panic!("timed out waiting for {description}");
     }
 
+    /// Advances frames until playback pauses or the cluster is at rest, and the screen has caught up.
+    pub fn wait_until_settled(&mut self, description: &str) {
+        let start = self.now();
+        self.wait_for(description, |session| has_settled(session, start));
+    }
+
     /// Advances frames for this much real time.
     pub fn wait_ms(&mut self, duration_ms: f64) {
         for _ in 0..(duration_ms / FRAME_MS) as u32 {
@@ -351,4 +361,16 @@ impl TestUser {
     pub fn node_status(&self, node: u8) -> NodeStatus {
         self.session.active_run().panels.cluster.nodes[usize::from(node)].status
     }
+}
+
+fn has_settled(session: &Session, start: Micros) -> bool {
+    let (active, run) = (session.active_run(), session.active_run().run());
+    let last_answer = run
+        .requests()
+        .try_fold(start, |last, request| Some(last.max(request.answered?.0)));
+    let is_at_rest = last_answer.is_some_and(|last| {
+        run.next_event_at().is_none() || active.now() > last.saturating_add(SETTLING_TIME)
+    });
+    let is_shown = active.panels.revision == run.revision() && !active.is_probing();
+    is_shown && (!active.playing || is_at_rest && !active.may_hold())
 }

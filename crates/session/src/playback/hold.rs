@@ -4,7 +4,9 @@
 //! Playback runs up to the next [`Standstill`] and probes the cluster there, so the advice on screen
 //! is about the very state in which it will be followed.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_core::op::AdminCommand;
 use quorate_run::Deadline;
 use quorate_run::probe::{CombinedRepair, Remedy};
@@ -23,6 +25,16 @@ pub struct Hold {
     /// The simulated time until a blocked request times out. `None` if none will, but a repair can
     /// still commit a write.
     pub time_left: Option<Micros>,
+}
+
+impl Hold {
+    /// Returns the label of the button that ends the hold.
+    pub fn resume_label(self) -> TextKey {
+        match self.time_left {
+            Some(_) => key!("hold.time_out"),
+            None => key!("hold.resume"),
+        }
+    }
 }
 
 #[derive(Default)]

@@ -18,8 +18,6 @@ use super::audience::Audience;
 use super::user::{TestUser, open_with_query};
 
 const ACTIONS_PER_DEMO: usize = 14;
-/// The simulated time after which a cluster without requests has reacted to an action.
-const SETTLING_TIME: Micros = Micros::from_millis(3_000);
 
 #[derive(Clone, Copy, Debug)]
 enum Sandbox {
@@ -44,9 +42,7 @@ struct Lecturer {
 impl Lecturer {
     fn open(sandbox: Sandbox, seed: u64, talk_ms: f64) -> Lecturer {
         let mut user = open_with_query(&[("view", "explore")]);
-        // A clock that has only just started would delay the first update of the panels.
         user.dispatch(Intent::Play(false));
-        user.wait_ms(1_000.0);
         user.dispatch(match sandbox {
             Sandbox::Vote(preset) => Intent::OpenPreset(preset),
             Sandbox::Protocol(protocol) => Intent::OpenSandbox(protocol),
@@ -272,9 +268,7 @@ impl Lecturer {
 
     /// Watches until playback holds or the cluster is at rest.
     fn watch(&mut self) {
-        let start = self.user.now();
-        self.user
-            .wait_for(&self.context(), |session| has_settled(session, start));
+        self.user.wait_until_settled(&self.context());
         if self.active().hold().is_some() {
             self.user.wait_ms(self.talk_ms);
         }
@@ -326,18 +320,6 @@ impl Lecturer {
         );
         format!("at {now:?} after {schedule:?}, with the last stops {stops:#?}")
     }
-}
-
-fn has_settled(session: &Session, start: Micros) -> bool {
-    let (active, run) = (session.active_run(), session.active_run().run());
-    let last_answer = run
-        .requests()
-        .try_fold(start, |last, request| Some(last.max(request.answered?.0)));
-    let is_at_rest = last_answer.is_some_and(|last| {
-        run.next_event_at().is_none() || active.now() > last.saturating_add(SETTLING_TIME)
-    });
-    let is_shown = active.panels.revision == run.revision() && !active.is_probing();
-    is_shown && (!active.playing || is_at_rest && !active.may_hold())
 }
 
 fn check_demos(sandbox: Sandbox) {

@@ -1,0 +1,116 @@
+//! Turns the actions of a transcript into the intents that the app's controls dispatch.
+
+use std::rc::Rc;
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{ClientId, NodeSet};
+use quorate_core::op::RequestId;
+use quorate_run::registry;
+use quorate_session::input::commands::heal_all;
+use quorate_session::{Intent, PendingTool, Selection, Session, View};
+use quorate_session_harness::user::{TestUser, open_with_query};
+use quorate_sim::scenario::file::LayoutName;
+use quorate_view::protocol_choices::protocol_choices;
+
+pub fn perform(user: &mut TestUser, action: &str) -> Result<(), String> {
+    let words: Vec<&str> = action.split_whitespace().collect();
+    match words[..] {
+        ["visit"] => *user = open_with_query(&[]),
+        ["sandbox"] => *user = open_with_query(&[("view", "explore")]),
+        ["wait"] => user.wait_until_settled(action),
+        _ => {
+            for intent in intents(&user.session, &words)? {
+                user.dispatch(intent);
+            }
+        }
+    }
+    Ok(())
+}
+
+fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
+    let active = session.active_run();
+    Ok(match words {
+        ["protocol", id] => vec![choose_protocol(id)?],
+        ["set", name, value] => {
+            let mut params = active.panels.protocol.params.iter();
+            let param = params.find(|param| param.id == *name);
+            let param = param.ok_or_else(|| format!("there is no parameter {name}"))?;
+            vec![Intent::SetParam(param.id, number(value)?)]
+        }
+        ["chinese"] => vec![Intent::Language(Lang::Zh)],
+        ["ring"] => vec![Intent::Layout(LayoutName::Ring)],
+        ["present"] => vec![Intent::View(View::Present)],
+        ["write", name] => vec![Intent::Write(client(session, name)?)],
+        ["read", name] => vec![Intent::Read(client(session, name)?)],
+        ["kill" | "restart", names @ ..] => use_tool(PendingTool::Kill, nodes(session, names)?),
+        ["vote-no", names @ ..] => use_tool(PendingTool::VoteNo, nodes(session, names)?),
+        ["partition", names @ ..] => vec![
+            Intent::PartitionMode(true),
+            Intent::Select(Selection::Nodes(nodes(session, names)?)),
+            Intent::PartitionSelection,
+        ],
+        ["heal"] => vec![Intent::ApplyActions(heal_all(&active.panels.cluster))],
+        ["step", count] => vec![Intent::StepForward; number(count)? as usize],
+        ["pause"] => vec![Intent::Play(false)],
+        ["play"] => vec![Intent::Play(true)],
+        ["time-out"] => match active.hold().and_then(|hold| hold.time_left) {
+            Some(_) => vec![Intent::Play(true)],
+            None => return Err("no timeout is offered".to_owned()),
+        },
+        ["undo"] => vec![Intent::Undo],
+        ["reset"] => vec![Intent::ResetRun],
+        ["click", title @ ..] => vec![Intent::ShowRequest(Some(request(
+            session,
+            &title.join(" "),
+        )?))],
+        _ => return Err(format!("unknown action `{}`", words.join(" "))),
+    })
+}
+
+fn choose_protocol(id: &str) -> Result<Intent, String> {
+    let choices = protocol_choices(registry::protocols().map(|protocol| protocol.id));
+    let choice = choices.into_iter().find(|choice| choice.id() == id);
+    let choice = choice.ok_or_else(|| format!("there is no protocol {id}"))?;
+    Ok(match choice.scenario(None) {
+        Some(scenario) => Intent::OpenScenario(Rc::new(scenario)),
+        None => Intent::OpenSandbox(choice.protocol.id),
+    })
+}
+
+fn use_tool(tool: PendingTool, nodes: NodeSet) -> Vec<Intent> {
+    let mut intents = vec![Intent::ArmTool(tool)];
+    intents.extend(nodes.iter().map(Selection::Node).map(Intent::Select));
+    intents.push(Intent::DisarmTool);
+    intents
+}
+
+fn number(word: &str) -> Result<u32, String> {
+    word.parse().map_err(|_| format!("{word} is not a number"))
+}
+
+fn nodes(session: &Session, names: &[&str]) -> Result<NodeSet, String> {
+    let find = |name: &&str| {
+        let nodes = session.active_run().panels.cluster.nodes.iter();
+        nodes
+            .map(|node| node.id)
+            .find(|id| id.display_number().to_string() == *name)
+            .ok_or_else(|| format!("there is no node {name}"))
+    };
+    names.iter().map(find).collect()
+}
+
+fn client(session: &Session, name: &str) -> Result<ClientId, String> {
+    let clients = session.active_run().panels.cluster.clients.iter();
+    clients
+        .map(|client| client.id)
+        .find(|id| id.letter().to_string() == name)
+        .ok_or_else(|| format!("there is no client {name}"))
+}
+
+fn request(session: &Session, title: &str) -> Result<RequestId, String> {
+    let mut entries = session.active_run().status().requests.entries.into_iter();
+    entries
+        .find(|entry| render(&entry.title(), Lang::En) == title)
+        .map(|entry| entry.id)
+        .ok_or_else(|| format!("the row has no request {title}"))
+}

@@ -1,0 +1,198 @@
+//! Reads the screen of a laptop as text, from the shapes and messages that the app draws.
+
+use std::collections::BTreeSet;
+
+use quorate_core::i18n::{Lang, render, t};
+use quorate_core::ids::Endpoint;
+use quorate_render::picture::{ColorToken, Shape};
+use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup};
+use quorate_session::{Session, View};
+use quorate_session_harness::bounds::{RenderedStage, texts};
+use quorate_sim::scenario::file::LayoutName;
+use quorate_view::flow::{ChartFocus, StepState};
+use quorate_view::sequence::{ArrowState, SequenceLog, ShownRow};
+
+use crate::layout::LAPTOP;
+
+/// The number of rows of the sequence diagram that are in view.
+const SEQUENCE_CAPACITY: usize = 13;
+/// Further items of a part go on a new line once a line would have more characters than this.
+const MAX_LINE_LENGTH: usize = 140;
+
+/// The name of a part of the screen, and its items.
+type Part = (&'static str, Vec<String>);
+
+#[derive(Default)]
+pub struct ScreenReader {
+    sequence: SequenceLog,
+    /// The position of the cursor on the previous screen.
+    last_step: u64,
+}
+
+impl ScreenReader {
+    pub fn read(&mut self, session: &Session) -> String {
+        let hint = session.hint().map(|hint| t(session.lang(), hint.text()));
+        let mut parts = vec![("hint", Vec::from_iter(hint.map(str::to_owned)))];
+        parts.extend(stage(session));
+        parts.push(("steps", lit_steps(session)));
+        parts.extend(status_bar(session));
+        parts.push(("sequence", self.new_rows(session)));
+        let text: String = parts.into_iter().map(format_part).collect();
+        text.replace('\u{a0}', " ")
+    }
+
+    /// Returns the rows of the sequence diagram that have appeared or grown since the last screen.
+    fn new_rows(&mut self, session: &Session) -> Vec<String> {
+        let run = session.active_run().run();
+        let last_step = std::mem::replace(&mut self.last_step, run.position().step);
+        let is_same_branch = self.sequence.is_for(run);
+        self.sequence.set_capacity(SEQUENCE_CAPACITY);
+        while self.sequence.update(run) > 0 {}
+        let rows = self.sequence.to_sequence(run).rows;
+        rows.iter()
+            .filter(|shown| !is_same_branch || shown.row.position.step > last_step)
+            .map(|shown| sequence_row(shown, session.lang()))
+            .collect()
+    }
+}
+
+fn stage(session: &Session) -> Vec<Part> {
+    let active = session.active_run();
+    let cluster = &active.panels.cluster;
+    let layout = LAPTOP.layout(cluster, active.layout);
+    let groups = RenderedStage::new(active.run(), cluster, &layout, session.lang()).groups;
+    let mut parts =
+        ["clients", "collector", "labels", "nodes", "count"].map(|name| (name, Vec::new()));
+    let [clients, collectors, labels, nodes, counts] = parts.each_mut().map(|(_, items)| items);
+    for group in &groups {
+        let words: Vec<&str> = texts(group).map(|(text, _)| text).collect();
+        let (Some(first), Some(last)) = (words.first(), words.last()) else {
+            continue;
+        };
+        let text = words.join(", ");
+        match (group.kind, group.owner) {
+            (GroupKind::Steps, _) => {}
+            (GroupKind::Collector, _) => collectors.push(text),
+            // The words in between name the seats.
+            (GroupKind::EmptyCount | GroupKind::Tally | GroupKind::Quorum, _) => {
+                counts.push(format!("{first} ⇒ {last}"));
+            }
+            (_, GroupOwner::Endpoint(Endpoint::Client(_))) => clients.push(text),
+            (GroupKind::Body, _) => nodes.push(text + color(group)),
+            (kind, GroupOwner::Endpoint(_)) => {
+                let node = nodes.last_mut().expect("a node's body is drawn first");
+                *node += &match kind {
+                    GroupKind::Note if is_struck_out(group) => format!(", ~{text}~"),
+                    _ => format!(", {text}"),
+                };
+            }
+            _ => labels.push(text),
+        }
+    }
+    parts.into()
+}
+
+/// Returns the steps that stand out in the chain beside a flowchart.
+fn lit_steps(session: &Session) -> Vec<String> {
+    let active = session.active_run();
+    let cluster = &active.panels.cluster;
+    let is_drawn = active.layout == LayoutName::Chart && cluster.sides.len() == 1;
+    let chart = cluster.chart(0, ChartFocus::default()).filter(|_| is_drawn);
+    let states = chart.into_iter().flat_map(|chart| chart.steps);
+    let names = cluster.flow.iter().flat_map(|flow| &flow.steps);
+    names
+        .zip(states)
+        .filter(|(_, state)| matches!(state, StepState::Active | StepState::Halted))
+        .map(|(name, state)| format!("{} ({state:?})", t(session.lang(), *name)))
+        .collect()
+}
+
+/// Names the color of a node, if it stands for a vote.
+fn color(body: &ShapeGroup) -> &'static str {
+    let Some(Shape::Path(_, paint)) = body.shapes.first() else {
+        return "";
+    };
+    match paint.fill {
+        ColorToken::Success => " (green)",
+        ColorToken::Accent => " (blue)",
+        ColorToken::Vote => " (amber)",
+        ColorToken::DangerSoft => " (red)",
+        _ => "",
+    }
+}
+
+fn is_struck_out(note: &ShapeGroup) -> bool {
+    matches!(note.shapes.last(), Some(Shape::Path(..)))
+}
+
+fn status_bar(session: &Session) -> Vec<Part> {
+    let (active, lang) = (session.active_run(), session.lang());
+    let status = active.status();
+    let text = match session.view() {
+        View::Present => status.brief_text(lang),
+        View::Explore | View::Guided => status.text(lang),
+    };
+    let lines = text
+        .lines
+        .iter()
+        .map(|line| format!("{} {}", line.headline, line.body));
+    let requests = status.requests.entries.iter().map(|entry| {
+        format!(
+            "{} {}",
+            render(&entry.title(), lang),
+            render(&entry.summary(), lang)
+        )
+    });
+    let detail = match session.toasts().latest() {
+        Some(toast) => vec![render(&toast.text, lang)],
+        None => text.remarks.into_iter().chain(text.advice).collect(),
+    };
+    let button = active.hold().map(|hold| hold.resume_label());
+    vec![
+        ("status", lines.collect()),
+        ("requests", requests.collect()),
+        ("detail", detail),
+        (
+            "button",
+            Vec::from_iter(button.map(|label| t(lang, label).to_owned())),
+        ),
+    ]
+}
+
+/// Returns a note in brackets, or messages such as "1→2,3 Propose x = 1 (2 lost)".
+fn sequence_row(shown: &ShownRow, lang: Lang) -> String {
+    let text = render(&shown.row.text(), lang);
+    let Some(group) = shown.row.messages() else {
+        return format!("[{text}]");
+    };
+    let (senders, recipients) = group
+        .arrows
+        .iter()
+        .map(|arrow| (arrow.from, arrow.to))
+        .unzip();
+    let row = format!("{}→{} {text}", names(senders), names(recipients));
+    let states = shown.arrow_states.iter();
+    match states.filter(|state| **state == ArrowState::Lost).count() {
+        0 => row,
+        count => format!("{row} ({count} lost)"),
+    }
+}
+
+fn names(endpoints: BTreeSet<Endpoint>) -> String {
+    let labels = endpoints.into_iter().map(|endpoint| endpoint.short_label());
+    labels.collect::<Vec<_>>().join(",")
+}
+
+fn format_part((name, items): Part) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for item in items {
+        match lines.last_mut() {
+            None => lines.push(format!("  {name:<10}{item}")),
+            Some(line) if line.chars().count() + item.chars().count() < MAX_LINE_LENGTH => {
+                *line += &format!(" | {item}");
+            }
+            Some(_) => lines.push(format!("{:10}| {item}", "")),
+        }
+    }
+    lines.into_iter().map(|line| line + "\n").collect()
+}
