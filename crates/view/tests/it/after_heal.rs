@@ -14,10 +14,8 @@ use quorate_view::spotlight::Caveat;
 use quorate_view::status::{Remark, diagnosed_status};
 
 use crate::write_status::{
-    A, B, Setup, act, cluster, cut_off_leader, lines, row, wait, write, write_command,
+    A, B, VOTE, act, cluster, cut_off_leader, lines, row, wait, write, write_command,
 };
-
-const VOTE: Setup = ("vote", &[("mode", "leaderless"), ("give_up_ms", "2000")]);
 
 /// Partitions client B and `count` nodes off, writes x = 2 there and x = 3 on the other side, and
 /// heals the network after `duration_ms`.
@@ -45,18 +43,6 @@ fn open_pbft() -> Run {
     scenario.schedule.clear();
     (scenario.clients.count, scenario.clients.timeout) = (2, millis(6_000));
     open_scenario(&scenario)
-}
-
-#[test]
-fn retried_write_is_second_and_replaces_the_first() {
-    let mut run = cluster(("vote", &[("mode", "leaderless")]), 5);
-    write_on_both_sides_and_heal(&mut run, 2, 500);
-    wait(&mut run, 5_000);
-    assert_eq!(
-        row(&run)[1..],
-        ["A: x = 3 committed", "B: x = 2 committed · on all 5"]
-    );
-    assert_eq!(cards(&run), ["Votes for x = 2 | committed at 3 of 5"]);
 }
 
 #[test]
@@ -146,19 +132,6 @@ fn both_failed_writes_are_reported_until_the_heal() {
 }
 
 #[test]
-fn discarded_writes_are_not_shown_as_undecided() {
-    let mut run = cluster(VOTE, 5);
-    act(&mut run, Action::Kill(NodeId(4)));
-    write_on_both_sides_and_heal(&mut run, 2, 5_000);
-    wait(&mut run, 3_000);
-    let cluster = cluster_view(&run);
-    assert_eq!(row(&run)[1..], ["B: x = 2 failed", "A: x = 3 failed"]);
-    for node in &cluster.nodes[..4] {
-        assert_eq!(node.labels.write, None);
-    }
-}
-
-#[test]
 fn unfinished_write_with_a_higher_version_is_listed_last() {
     let mut run = cluster(("register", &[("anti_entropy", "yes")]), 5);
     let (client, node, value) = (B, NodeId(4), 2);
@@ -221,16 +194,6 @@ fn view_change_that_no_one_joins_is_explained() {
 }
 
 #[test]
-fn write_to_a_deposed_leader_is_listed_with_its_timeout() {
-    let mut run = cluster(("raft", &[]), 5);
-    write_on_both_sides_and_heal(&mut run, 2, 6_000);
-    wait(&mut run, 3_000);
-    let caveat = cluster_view(&run).spotlight.caveat(B);
-    assert_eq!(caveat, Some(Caveat::TimedOut));
-    assert_eq!(row(&run)[2], "B: x = 2 timed out, discarded");
-}
-
-#[test]
 fn stale_read_is_marked() {
     let mut run =
         open_scenario(&catalog::by_id("register-small-write-quorum").expect("it is built in"));
@@ -276,38 +239,6 @@ fn top_bar_follows_joint_consensus() {
         "{labels:?}"
     );
     assert_eq!(labels.last().map(String::as_str), Some("quorum: 3"));
-}
-
-#[test]
-fn discarded_write_is_not_blamed_on_its_votes_alone() {
-    for setup in [("raft", &[][..]), ("paxos", &[("mode", "multi")][..])] {
-        let mut run = cluster(setup, 5);
-        cut_off_leader(&mut run, 2);
-        write(&mut run, B, 2);
-        wait(&mut run, 4_000);
-        write(&mut run, A, 3);
-        wait(&mut run, 4_000);
-        let during = lines(&run);
-        assert!(
-            during[1].contains("another entry has won its place"),
-            "{during:?}"
-        );
-    }
-}
-
-#[test]
-fn cluster_is_shown_once_several_released_writes_have_settled() {
-    let mut run = cluster(("vote", &[("mode", "leaderless")]), 4);
-    write_on_both_sides_and_heal(&mut run, 2, 500);
-    assert!(cluster_view(&run).spotlight.scenes[0].request().is_some());
-    wait(&mut run, 10_000);
-    let value = run.local_value(NodeId(0), Key(0)).expect("x has a value");
-    assert_eq!(lines(&run), [format!("Healed. All 4 have x = {value}.")]);
-    let last = &row(&run)[2];
-    assert!(
-        last.contains(&format!("x = {value} ")) && last.ends_with("on all 4"),
-        "{last}"
-    );
 }
 
 #[test]

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::Key;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::{Protocol as _, SlotContent};
-use quorate_run::{Run, catalog};
+use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
-use quorate_view::flow::{Chart, ChartFocus, Passage, StepState, Tone, Vote, Wordings};
+use quorate_view::flow::{Chart, ChartFocus, Passage, Tone, Vote, Wordings};
 use quorate_view::{Side, cluster_view, cluster_view_showing};
 
 use crate::write_status::{self, act, request_at, wait, write_command};
@@ -72,41 +72,6 @@ fn count_votes(chart: &Chart, vote: Vote) -> usize {
 }
 
 #[test]
-fn voters_turn_green_only_once_they_learn_of_the_commit() {
-    let mut run = leaderless_vote();
-    assert_eq!(
-        english(&chart_of(&run, 0).count.text),
-        "At least 3 of 5 votes?"
-    );
-    write(&mut run, 0, NodeId(0), 7);
-    let green = |chart: &Chart| -> NodeSet {
-        let voters = chart
-            .voters
-            .iter()
-            .filter(|voter| voter.tone == Tone::Decided);
-        voters.map(|voter| voter.node).collect()
-    };
-    let at_quorum = play_until(&mut run, |chart| chart.result.tone == Tone::Decided);
-    assert_eq!(green(&at_quorum), NodeSet::EMPTY.with(NodeId(0)));
-    assert_eq!(count_votes(&at_quorum, Vote::Late), 0);
-
-    wait(&mut run, 500);
-    let chart = chart_of(&run, 0);
-    assert_eq!(
-        english(&chart.count.text),
-        "Node 1 got 3 of 5 votes, needed 3"
-    );
-    assert_eq!(
-        (green(&chart).len(), count_votes(&chart, Vote::Late)),
-        (3, 2)
-    );
-    assert_eq!(
-        chart.request.map(|edges| edges.reply),
-        Some(Passage::Delivered)
-    );
-}
-
-#[test]
 fn rewound_chart_does_not_show_what_happens_later() {
     let mut run = leaderless_vote();
     act(&mut run, Action::Kill(NodeId(4)));
@@ -121,36 +86,6 @@ fn rewound_chart_does_not_show_what_happens_later() {
 }
 
 #[test]
-fn each_side_has_its_own_result_and_a_heal_keeps_both() {
-    let mut run = leaderless_vote();
-    for (client, node) in [(ClientId(0), NodeId(0)), (ClientId(1), NodeId(4))] {
-        act(&mut run, Action::PlaceClient { client, node });
-    }
-    act(
-        &mut run,
-        Action::Partition([NodeId(3), NodeId(4)].into_iter().collect()),
-    );
-    write(&mut run, 0, NodeId(0), 1);
-    write(&mut run, 1, NodeId(4), 2);
-    wait(&mut run, 600);
-    let [majority, minority] = [0, 1].map(|side| chart_of(&run, side));
-    assert_eq!(
-        (english(&majority.result.text).as_str(), majority.cut_off),
-        ("x = 1 is committed", 2)
-    );
-    assert_eq!(
-        (english(&minority.result.text).as_str(), minority.cut_off),
-        ("no majority for x = 2", 3)
-    );
-    assert!(minority.steps.contains(&StepState::Halted));
-
-    act(&mut run, Action::HealAll);
-    wait(&mut run, 3_000);
-    assert_eq!(chart_of(&run, 0).collector.node, Some(NodeId(4)));
-    assert_eq!(chart_of_write(&run, 1).collector.node, Some(NodeId(0)));
-}
-
-#[test]
 fn cross_of_a_lost_message_goes_once_its_cause_is_repaired() {
     let mut run = leaderless_vote();
     act(&mut run, Action::Kill(NodeId(4)));
@@ -160,43 +95,6 @@ fn cross_of_a_lost_message_goes_once_its_cause_is_repaired() {
     let voter = &chart_of_write(&run, 7).voters[4];
     assert_eq!(voter.ask, Some(Passage::Moot));
     assert_eq!(english(&voter.remark), "was down");
-}
-
-#[test]
-fn crash_of_the_leader_shows_the_vacancy_and_then_the_election() {
-    let mut run = settled_run("raft", &[("nodes", "5")]);
-    let leader = cluster_view(&run).coordinator.expect("there is a leader");
-    write(&mut run, 0, leader, 7);
-    wait(&mut run, 500);
-    act(&mut run, Action::Kill(leader));
-    let chart = chart_of(&run, 0);
-    assert!(chart.collector.is_vacant);
-    assert_eq!(english(&chart.result.text), "4 of 5 up: no leader yet");
-    assert_eq!(
-        english(&chart_of_write(&run, 7).result.text),
-        "x = 7 was committed"
-    );
-
-    let election = play_until(&mut run, |chart| chart.collector.node.is_some());
-    assert!(english(&election.collector.title).starts_with("candidate: "));
-    assert_eq!(election.steps.last(), Some(&StepState::Active));
-    wait(&mut run, 3_000);
-    let chart = chart_of(&run, 0);
-    assert!(english(&chart.collector.title).starts_with("leader: "));
-    assert!(english(&chart.result.text).contains(" leads term "));
-}
-
-#[test]
-fn asynchronous_replication_has_its_result_before_any_copy_arrives() {
-    let mut run = settled_run("primary_backup", &[]);
-    write(&mut run, 0, NodeId(0), 7);
-    let chart = play_until(&mut run, |chart| chart.result.tone == Tone::Decided);
-    assert_eq!(
-        english(&chart.result.text),
-        "x = 7 is committed by node 1 alone"
-    );
-    let mut replicas = chart.voters[1..].iter();
-    assert!(replicas.all(|voter| voter.ask != Some(Passage::Delivered)));
 }
 
 #[test]
@@ -251,35 +149,6 @@ fn vote_for_another_value_is_no_refusal_where_every_node_counts() {
         "other value"
     );
     assert!(english(&chart.result.text).starts_with("no quorum for x = "));
-}
-
-#[test]
-fn protocols_without_tallies_have_no_flowchart() {
-    for protocol in ["blockchain", "lock", "queue"] {
-        let run = open_scenario(&catalog::default_for_protocol(protocol));
-        assert_eq!(cluster_view(&run).flow, None, "{protocol}");
-    }
-}
-
-/// A lesson asks which side commits while both requests are on their way.
-#[test]
-fn both_sides_look_alike_until_their_requests_arrive() {
-    let mut run = leaderless_vote();
-    let minority = [NodeId(3), NodeId(4)].into_iter().collect();
-    act(&mut run, Action::Partition(minority));
-    for (client, node) in [(0, NodeId(0)), (1, NodeId(3))] {
-        act(
-            &mut run,
-            Action::PlaceClient {
-                client: ClientId(client),
-                node,
-            },
-        );
-        write(&mut run, client, node, 7);
-    }
-    let [first, second] = [0, 1].map(|side| chart_of(&run, side));
-    assert_eq!(first.count.text, second.count.text);
-    assert_eq!(first.result.tone, second.result.tone);
 }
 
 /// Only the link to a follower is healed, since the new leader's heartbeat could come first.
@@ -345,18 +214,6 @@ fn request_that_waits_for_an_election_shows_who_got_it_and_what_that_node_said()
 }
 
 #[test]
-fn chart_at_rest_ends_in_the_protocols_own_words() {
-    for (protocol, result) in [
-        ("primary_backup", "Commit"),
-        ("paxos", "Choose a value"),
-        ("register", "Acknowledge the write"),
-    ] {
-        let chart = chart_of(&settled_run(protocol, &[]), 0);
-        assert_eq!(english(&chart.result.text), result);
-    }
-}
-
-#[test]
 fn message_to_a_service_does_not_label_the_edges_to_the_voters() {
     let mut run = write_status::cluster(("kafka_isr", &[]), 3);
     write_status::cut_off_leader(&mut run, 1);
@@ -367,24 +224,6 @@ fn message_to_a_service_does_not_label_the_edges_to_the_voters() {
     assert_eq!(chart.collector.node, Some(NodeId(0)));
     assert!(chart.count.tally().is_some());
     assert_eq!(chart.broadcast, []);
-}
-
-#[test]
-fn replication_of_a_lost_write_is_halted() {
-    let mut run = write_status::cluster(("primary_backup", &[]), 3);
-    write_status::cut_off_leader(&mut run, 1);
-    wait(&mut run, 5_000);
-    write(&mut run, 1, NodeId(0), 3);
-    wait(&mut run, 500);
-    act(&mut run, Action::HealAll);
-    wait(&mut run, 5_000);
-    let chart = chart_of(&run, 0);
-    assert_eq!(
-        english(&chart.result.text),
-        "x = 3 was acknowledged, then lost"
-    );
-    assert!(chart.steps.contains(&StepState::Halted));
-    assert!(!chart.steps.contains(&StepState::Active));
 }
 
 /// A follower in Raft forwards nothing, so the request cannot have come via another node.

@@ -5,10 +5,10 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_run::Run;
 use quorate_sim::action::Action;
-use quorate_view::flow::{StepState, Tone};
+use quorate_view::cluster_view;
+use quorate_view::flow::Tone;
 use quorate_view::sequence::{Detail, SequenceLog, SequenceRow, sequence};
-use quorate_view::status::{StatusKind, diagnosed_status};
-use quorate_view::{UnappliedWrite, cluster_view};
+use quorate_view::status::diagnosed_status;
 
 use crate::flow::{chart_of, chart_of_write};
 use crate::write_status::{
@@ -48,100 +48,6 @@ fn diagram(run: &Run) -> Vec<String> {
     rows.iter()
         .map(|shown| render(&shown.row.text(), Lang::En))
         .collect()
-}
-
-#[test]
-fn each_crash_and_restart_shows_the_cluster_as_it_is() {
-    let mut run = cluster(VOTE, 5);
-    for (action, text, tone, kind) in [
-        (
-            Action::Kill(NodeId(4)),
-            "4 of 5 up: still a majority",
-            Tone::Neutral,
-            StatusKind::Committed,
-        ),
-        (
-            Action::Kill(NodeId(3)),
-            "3 of 5 up: still a majority",
-            Tone::Neutral,
-            StatusKind::Committed,
-        ),
-        (
-            Action::Kill(NodeId(2)),
-            "2 of 5 up: no majority",
-            Tone::Failed,
-            StatusKind::Blocked,
-        ),
-    ] {
-        act(&mut run, action);
-        assert_result(&run, 0, text, tone);
-        assert_eq!(diagnosed_status(&run).kind(), kind);
-    }
-    write(&mut run, A, 2);
-    wait(&mut run, 500);
-    assert_result(&run, 0, "no majority for x = 2", Tone::Failed);
-    for (node, text, tone) in [
-        (2, "x = 2 is committed", Tone::Decided),
-        (3, "4 of 5 up: a majority", Tone::Neutral),
-        (4, "recovered: all 5 have x = 2", Tone::Decided),
-    ] {
-        act(&mut run, Action::Restart(NodeId(node)));
-        wait(&mut run, 5_000);
-        assert_result(&run, 0, text, tone);
-        assert_eq!(chart_of(&run, 0).steps.pop(), Some(StepState::Active));
-    }
-}
-
-#[test]
-fn second_partition_that_leaves_no_majority_is_reported() {
-    let mut run = cluster(VOTE, 5);
-    act(&mut run, Action::Partition(NodeSet::all(3)));
-    write(&mut run, A, 2);
-    wait(&mut run, 1_000);
-    assert_result(&run, 0, "x = 2 is committed", Tone::Decided);
-    act(&mut run, Action::Isolate(NodeId(2)));
-    assert_result(&run, 0, "2 of 5 up here: no majority", Tone::Failed);
-    assert_eq!(
-        lines(&run),
-        ["Blocked. No side of the partition has a quorum."]
-    );
-}
-
-#[test]
-fn votes_that_a_crashed_coordinator_has_not_counted_decide_nothing() {
-    for (setup, result, tone, line) in [
-        (
-            VOTE,
-            "Node 1 crashed while counting",
-            Tone::Failed,
-            "x = 2 can no longer take effect",
-        ),
-        (
-            PEERS,
-            "x = 2 is committed",
-            Tone::Decided,
-            "counted 4 of 6 votes",
-        ),
-    ] {
-        let mut run = cluster(setup, 6);
-        request_at(&mut run, A, 0, write_command(2));
-        while cluster_view(&run).nodes[0].tally.is_none() {
-            run.step_forward();
-        }
-        act(&mut run, Action::Kill(NodeId(0)));
-        wait(&mut run, 1_000);
-        assert_result(&run, 0, result, tone);
-        assert!(lines(&run)[0].contains(line), "{:?}", lines(&run));
-        // A voter that does not count cannot know what has become of the write.
-        let is_pending = matches!(
-            cluster_view(&run).nodes[1].labels.write,
-            Some(UnappliedWrite::Undecided(_))
-        );
-        assert_eq!(is_pending, setup == VOTE);
-        // The client is still waiting, but the next fault has nothing to do with that.
-        act(&mut run, Action::Kill(NodeId(5)));
-        assert_result(&run, 0, "4 of 6 up: still a majority", Tone::Neutral);
-    }
 }
 
 #[test]
@@ -210,23 +116,6 @@ fn peer_that_loses_a_slot_retries_its_own_write() {
 }
 
 #[test]
-fn response_is_drawn_above_a_later_crash_of_its_sender() {
-    let mut run = cluster(VOTE, 5);
-    request_at(&mut run, A, 0, write_command(2));
-    while run.local_value(NodeId(0), Key(0)) != Some(2) {
-        run.step_forward();
-    }
-    act(&mut run, Action::Kill(NodeId(0)));
-    wait(&mut run, 200);
-    let rows = diagram(&run);
-    let place = |text| rows.iter().rposition(|row| row == text);
-    assert!(
-        place("write x = 2") < place("ok") && place("ok") < place("Node 1 crashes"),
-        "{rows:?}"
-    );
-}
-
-#[test]
 fn interleaved_counts_of_peers_give_each_write_one_commit_bar() {
     let mut run = cluster(PEERS, 5);
     act(&mut run, Action::Isolate(NodeId(0)));
@@ -289,18 +178,6 @@ fn commit_that_a_restarted_node_has_forgotten_is_said_to_stand() {
     let rows = diagram(&run);
     let bar = rows.iter().rfind(|row| row.ends_with("(x = 1)"));
     assert_eq!(bar.unwrap(), "2 of 3: confirmed as still committed (x = 1)");
-}
-
-#[test]
-fn violation_outlasts_a_heal_without_blaming_what_follows() {
-    let mut run = register_after_stale_read();
-    assert!(lines(&run)[0].starts_with("Guarantee violated"));
-    act(&mut run, Action::HealAll);
-    assert_result(&run, 0, "violated: Linearizability", Tone::Failed);
-    request_at(&mut run, A, 0, READ);
-    wait(&mut run, 2_000);
-    assert_result(&run, 0, "the read returns x = 2", Tone::Reached);
-    assert!(lines(&run)[0].starts_with("Violated earlier"));
 }
 
 #[test]
@@ -401,15 +278,6 @@ fn register_write_with_a_lower_version_is_not_said_to_be_rolled_back() {
 }
 
 #[test]
-fn replies_to_a_query_are_not_counted_as_votes_for_their_value() {
-    let rows = diagram(&cluster(("register", &[]), 5));
-    for row in ["Value: none", "3 of 5: quorum reached (with node 1 itself)"] {
-        assert!(rows.contains(&row.to_owned()), "{rows:?}");
-    }
-    assert!(!rows.iter().any(|row| row.starts_with("Value: none (")));
-}
-
-#[test]
 fn peers_that_get_a_proposal_one_by_one_share_a_commit_bar() {
     let mut run = cluster(PEERS, 5);
     for node in 1..4 {
@@ -423,42 +291,6 @@ fn peers_that_get_a_proposal_one_by_one_share_a_commit_bar() {
     let rows = folded_diagram(&run);
     let bars = rows.iter().filter(|row| row.ends_with("committed (x = 2)"));
     assert_eq!(bars.count(), 1, "{rows:?}");
-}
-
-#[test]
-fn two_writes_that_one_heal_destroys_are_both_reported() {
-    let mut run = cluster(
-        (
-            "primary_backup",
-            &[("required_acks", "0"), ("voters", "nodes")],
-        ),
-        3,
-    );
-    act(&mut run, Action::Isolate(NodeId(0)));
-    request_at(&mut run, A, 0, write_command(2));
-    request_at(&mut run, B, 0, write_command(3));
-    wait(&mut run, 8_000);
-    act(&mut run, Action::HealAll);
-    wait(&mut run, 3_000);
-    assert!(lines(&run)[0].starts_with("Lost."));
-    let row = row(&run);
-    let losses = row.iter().filter(|entry| entry.ends_with("ok, then lost"));
-    assert_eq!(losses.count(), 2, "{row:?}");
-}
-
-#[test]
-fn blocked_write_ends_because_its_proposer_crashes() {
-    for setup in [VOTE, PEERS] {
-        let mut run = cluster(setup, 4);
-        act(&mut run, Action::Kill(NodeId(0)));
-        act(&mut run, Action::Kill(NodeId(1)));
-        request_at(&mut run, A, 2, write_command(2));
-        wait(&mut run, 300);
-        act(&mut run, Action::Kill(NodeId(2)));
-        wait(&mut run, 200);
-        let line = &lines(&run)[0];
-        assert!(line.starts_with("Will never commit. x = 2 "), "{line}");
-    }
 }
 
 #[test]

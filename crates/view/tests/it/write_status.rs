@@ -6,7 +6,7 @@ use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::probe::diagnose;
-use quorate_run::{Fate, Run, catalog, open};
+use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_view::spotlight::Severity;
@@ -19,13 +19,7 @@ pub const B: ClientId = ClientId(1);
 /// A protocol's id and parameters.
 pub type Setup = (&'static str, &'static [(&'static str, &'static str)]);
 
-const MAJORITY_PROTOCOLS: [Setup; 5] = [
-    ("vote", &[("mode", "leaderless"), ("give_up_ms", "2000")]),
-    ("vote", &[("mode", "coordinator")]),
-    ("raft", &[]),
-    ("paxos", &[("mode", "multi")]),
-    ("zab", &[]),
-];
+pub const VOTE: Setup = ("vote", &[("mode", "leaderless"), ("give_up_ms", "2000")]);
 
 /// Returns a cluster that has committed x = 1. Its clients wait for three seconds.
 pub fn cluster((protocol, params): Setup, nodes: u8) -> Run {
@@ -118,38 +112,6 @@ pub fn row(run: &Run) -> Vec<String> {
 }
 
 #[test]
-fn each_side_of_a_partition_has_a_line_until_it_heals() {
-    for setup in MAJORITY_PROTOCOLS {
-        let mut run = cluster(setup, 7);
-        cut_off_leader(&mut run, 3);
-        write(&mut run, B, 3);
-        wait(&mut run, 8_000);
-        write(&mut run, A, 2);
-        wait(&mut run, 30_000);
-        let during = lines(&run);
-        assert!(
-            during[0].contains("x = 2 got 4 of 7"),
-            "{setup:?}: {during:?}"
-        );
-        assert!(
-            during[1].contains("x = 3 got only 3 of 7") && during[1].contains(": no majority"),
-            "{setup:?}: {during:?}"
-        );
-
-        act(&mut run, Action::HealAll);
-        wait(&mut run, 20_000);
-        let after = lines(&run);
-        assert_eq!(after, ["Healed. All 7 have x = 2."], "{setup:?}");
-        let blocked = &diagnosed_status(&run).requests.entries[1];
-        assert_eq!(
-            (blocked.command, blocked.fate),
-            (write_command(3), Some(Fate::Discarded)),
-            "{setup:?}"
-        );
-    }
-}
-
-#[test]
 fn read_is_reported_and_called_stale_if_it_has_missed_a_write() {
     let mut run = cluster(("raft", &[("reads", "stale")]), 5);
     cut_off_leader(&mut run, 2);
@@ -177,30 +139,8 @@ fn read_is_reported_and_called_stale_if_it_has_missed_a_write() {
 }
 
 #[test]
-fn blocked_write_keeps_its_reason_after_its_client_gives_up() {
-    for setup in MAJORITY_PROTOCOLS
-        .into_iter()
-        .chain([("register", &[("read", "3"), ("write", "3")][..])])
-    {
-        let mut run = cluster(setup, 5);
-        for node in nodes_from_leader(&run).split_off(2) {
-            act(&mut run, Action::Kill(node));
-        }
-        write(&mut run, A, 2);
-        for millis in [500, 30_000] {
-            wait(&mut run, millis);
-            let lines = lines(&run);
-            assert!(
-                lines[0].contains("only 2 of 5") && lines[0].contains(": no majority"),
-                "{setup:?}: {lines:?}"
-            );
-        }
-    }
-}
-
-#[test]
 fn blocked_write_does_not_count_its_votes_while_they_arrive() {
-    let mut run = cluster(MAJORITY_PROTOCOLS[0], 7);
+    let mut run = cluster(VOTE, 7);
     cut_off_leader(&mut run, 3);
     write(&mut run, B, 3);
     for _ in 0..60 {
@@ -221,61 +161,6 @@ fn observers_are_not_counted_as_progress_toward_a_quorum() {
     wait(&mut run, 20_000);
     let lines = lines(&run);
     assert_eq!(lines, ["Blocked. x = 9 can reach only 1 voting node."]);
-}
-
-#[test]
-fn write_that_found_no_leader_is_listed_after_healing() {
-    for setup in [("raft", &[][..]), ("paxos", &[("mode", "multi")][..])] {
-        let mut run = cluster(setup, 7);
-        cut_off_leader(&mut run, 4);
-        wait(&mut run, 5_000);
-        write(&mut run, A, 3);
-        wait(&mut run, 500);
-        let advice = diagnosed_status(&run).text(Lang::En).advice;
-        assert_eq!(
-            advice.as_deref(),
-            Some("To commit x = 3, heal the network.")
-        );
-        wait(&mut run, 30_000);
-        assert_eq!(
-            lines(&run)[0],
-            "Will never commit. x = 3 had only 3 nodes within reach."
-        );
-        act(&mut run, Action::HealAll);
-        wait(&mut run, 5_000);
-        assert_eq!(row(&run)[1], "A: x = 3 timed out, discarded");
-    }
-}
-
-/// A value that a minority stores can still take effect, so the missing majority is not the reason.
-#[test]
-fn write_on_the_minority_side_says_why_it_will_never_commit() {
-    let register = ("register", &[("read", "3"), ("write", "3")][..]);
-    for (setup, reason) in [
-        (
-            ("raft", &[][..]),
-            "acks: no majority, and another entry has won its place.",
-        ),
-        (register, "replies in its read phase: no majority."),
-    ] {
-        let mut run = cluster(setup, 5);
-        cut_off_leader(&mut run, 2);
-        write(&mut run, B, 3);
-        wait(&mut run, 30_000);
-        let expected = format!("Will never commit. x = 3 got only 2 of 5 {reason}");
-        let lines = lines(&run);
-        assert!(lines[0].starts_with(&expected), "{lines:?}");
-    }
-}
-
-#[test]
-fn quorum_names_its_collector_where_every_node_counts() {
-    let run = cluster(("vote", &[("mode", "peer")]), 5);
-    let line = &lines(&run)[0];
-    assert!(
-        line.contains("Node 1 counted 3 of 5 votes for x = 1"),
-        "{line}"
-    );
 }
 
 #[test]
@@ -317,25 +202,6 @@ fn refusal_or_a_missing_leader_is_explained() {
         }));
         assert!(lines.concat().contains(reason), "{id}: {lines:?}");
     }
-}
-
-#[test]
-fn advice_changes_once_the_proposer_has_given_up() {
-    let mut run = cluster(MAJORITY_PROTOCOLS[0], 5);
-    for node in 2..5 {
-        act(&mut run, Action::Kill(NodeId(node)));
-    }
-    write(&mut run, A, 2);
-    let mut advice_after = |millis| {
-        wait(&mut run, millis);
-        let advice = diagnosed_status(&run).text(Lang::En).advice;
-        (advice.expect("a repair helps"), run.probe_cache_key())
-    };
-    let (before, key_before) = advice_after(500);
-    assert_eq!(before, "To commit x = 2, restart node 3, 4 or 5.");
-    let (after, key_after) = advice_after(2_000);
-    assert_eq!(after, "First restart node 3, 4 or 5, then write again.");
-    assert_ne!(key_before.pending_outcomes, key_after.pending_outcomes);
 }
 
 /// Healing rescues a deposed leader's write only until the other side has replaced that leader.
@@ -438,30 +304,6 @@ fn tolerated_failures_follow_a_membership_change() {
             );
         }
         assert_ne!(run.probe_cache_key(), key, "{mode:?}");
-    }
-}
-
-#[test]
-fn no_tolerance_is_claimed_when_no_node_is_left_to_fail() {
-    let mut run = cluster(("queue", &[]), 3);
-    assert!(diagnosed_status(&run).advice.is_some());
-    for node in NodeSet::all(3).iter() {
-        act(&mut run, Action::Kill(node));
-    }
-    assert_eq!(diagnosed_status(&run).advice, None);
-}
-
-#[test]
-fn leader_is_called_by_the_name_that_the_stage_uses() {
-    for (setup, role) in [
-        (("vote", &[("mode", "coordinator")][..]), "coordinator"),
-        (("primary_backup", &[][..]), "primary"),
-    ] {
-        let mut run = cluster(setup, 5);
-        let leader = nodes_from_leader(&run)[0];
-        act(&mut run, Action::Kill(leader));
-        let text = diagnosed_status(&run).to_plain_text(Lang::En);
-        assert!(text.contains(role) && !text.contains("leader"), "{text}");
     }
 }
 

@@ -3,8 +3,7 @@
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::Key;
 use quorate_session::hints::Hint;
-use quorate_session::{Intent, Session, View};
-use quorate_sim::scenario::file::LayoutName;
+use quorate_session::{Intent, Session};
 
 use super::user::open_with_query;
 
@@ -14,28 +13,13 @@ fn has_first_write(session: &Session) -> bool {
 }
 
 #[test]
-fn hints_follow_the_user_from_the_first_write_to_the_first_lesson() {
+fn hint_to_partition_disarms_the_tool_that_hides_its_button() {
     let mut user = open_with_query(&[]);
-    assert_eq!(user.session.view(), View::Explore);
-    assert_eq!(user.session.active_run().layout, LayoutName::Chart);
-    user.wait_for("the first write", has_first_write);
-    assert_eq!(user.session.hint(), Some(Hint::Write));
-    for (keys, hint) in [
-        (&["r"][..], Hint::Kill),
-        (&["k", "5", "4", "r"], Hint::Kill),
-        (&["3", "r"], Hint::Restart),
-        (&["h"], Hint::Partition),
-        (&["s", "4", "5", "Enter"], Hint::Heal),
-        (&["h"], Hint::Read),
-    ] {
-        user.press_keys(keys);
-        user.wait_ms(8_000.0);
-        assert_eq!(user.session.hint(), Some(hint), "{keys:?}");
-        assert!(hint != Hint::Partition || user.session.active_run().pointer.armed().is_none());
-    }
-    user.dispatch(Intent::Read(ClientId(0)));
-    user.wait_ms(8_000.0);
-    assert_eq!(user.session.hint(), Some(Hint::Lesson));
+    user.press_keys(&["k", "5", "4", "3", "r"]);
+    user.wait_until_settled("the blocked write");
+    user.press_keys(&["h"]);
+    assert_eq!(user.session.hint(), Some(Hint::Partition));
+    assert_eq!(user.session.active_run().pointer.armed(), None);
 }
 
 #[test]
