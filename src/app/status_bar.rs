@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::App;
 use crate::context::Button;
 use crate::plugin::Slot;
-use crate::shell::{HoldNotice, PlaybackControls, StatusLineView};
+use crate::shell::{HoldNotice, PlaybackControls, RewindNotice, StatusLineView};
 use crate::timeline::TimelineView;
 use crate::widgets::icons::{Icon, outline_icon};
 
@@ -24,7 +24,9 @@ impl App {
         html! {
             <section class={classes!("status-bar", is_side_by_side.then_some("side-by-side"))} aria-label={t(session.lang(), key!("status.label"))}>
                 { self.slot(Slot::Status, caption.unwrap_or_else(|| self.status_lines())) }
-                if let Some(hold) = session.active_run().hold().filter(|_| !is_side_by_side) {
+                if session.active_run().can_return_to_present() {
+                    <RewindNotice />
+                } else if let Some(hold) = session.active_run().hold().filter(|_| !is_side_by_side) {
                     <HoldNotice {hold} cluster={self.presented_cluster()} />
                 }
                 if is_presenting {

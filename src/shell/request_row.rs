@@ -37,10 +37,14 @@ pub(super) fn RequestRowView(props: &RequestRowProps) -> Html {
     });
     let entries = row.entries.iter().map(|entry| {
         let pressed = props.chosen == Some(entry.id);
-        let hint = if pressed { key!("requests.back") } else { key!("requests.show") };
+        let (intent, hint) = if pressed {
+            (Intent::ReturnToPresent, key!("requests.back"))
+        } else {
+            (Intent::ShowRequest(entry.id), key!("requests.show"))
+        };
         html! {
             <li key={format!("{}-{}", entry.id.client.0, entry.id.number)}>
-                <Button id="request" class={tone_class(entry.tone)} intent={Intent::ShowRequest((!pressed).then_some(entry.id))}
+                <Button id="request" class={tone_class(entry.tone)} {intent}
                     hint={props.is_interactive.then(|| context.t(hint))} {pressed} {disabled}>
                     <b>{ render(&entry.title(), lang) }</b>{ " " }{ render(&entry.summary(), lang) }
                 </Button>

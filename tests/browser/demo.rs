@@ -110,7 +110,15 @@ async fn play_partition_demo(tallies: &[&str]) {
     find_text("requests", "x = 2 committed · on all 7").await;
     expect_none("second-headline").await;
     click("request[class='is-failure']").await;
-    find_text("status-headline", "Will never commit").await;
+    find_text("status-headline", "Committed").await;
+    find_text("second-headline", "Will never commit").await;
+    find("stage[data-components='1 2 3 4|5 6 7']").await;
+    find("run[data-playing=false]").await;
+    expect_tallies(tallies).await;
+    click("return-to-present").await;
+    find_text("requests", "x = 2 committed · on all 7").await;
+    find("run[data-playing=true]").await;
+    expect_none("rewound").await;
     write('B', 4, "ok").await;
     find_text("status-body", "x = 4").await;
 }

@@ -88,6 +88,8 @@ fn leaves_decision(intent: &Intent) -> bool {
                 | Intent::GoToTime(_)
                 | Intent::GoToStep(_)
                 | Intent::ShowResponse(..)
+                | Intent::ShowRequest(_)
+                | Intent::ReturnToPresent
                 | Intent::SwitchBranch(_)
                 | Intent::Layout(_)
                 | Intent::Panel(Some(_))

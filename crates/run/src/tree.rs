@@ -207,7 +207,7 @@ impl Run {
     }
 
     /// Seeks to an exact position, which may lie between events with the same timestamp.
-    fn seek_to_position(&mut self, position: RunPosition) {
+    pub fn seek_to_position(&mut self, position: RunPosition) {
         self.cursor = self.branch().snapshots[0].clone();
         self.seek_to_step(position.step);
         let at = position.at.min(self.branch().end.at);

@@ -124,9 +124,7 @@ impl NodeLabeler<'_> {
     fn is_called_discarded(&self, request: &RequestState) -> bool {
         let mut cards = self.spotlight.tallies.iter();
         let has_other_verdict = cards.any(|shown| {
-            shown.tally.request == Some(request.id)
-                && !shown.is_past
-                && shown.verdict != Verdict::Discarded
+            shown.tally.request == Some(request.id) && shown.verdict != Verdict::Discarded
         });
         request.write_fate() == Some(Fate::Discarded) && !has_other_verdict
     }

@@ -66,7 +66,7 @@ test("the row of requests shows the other of two overlapping writes", async ({ p
   await expect(chip).toContainText("A: x = 2 committed");
   await expectAccessible(page);
   await chip.click();
-  await expect(page.getByTestId("tally")).toContainText("x = 2 was committed");
+  await expect(page.getByTestId("tally")).toContainText("x = 2 is committed");
   await chip.focus();
   await press(page, "Enter");
   await expect(page.getByTestId("tally")).toContainText("x = 3 is committed");

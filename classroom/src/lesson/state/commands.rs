@@ -134,6 +134,7 @@ impl Controller<'_> {
         }
         self.follow_view();
         self.player.active_run.comparison.close();
+        self.player.active_run.clear_request_choice();
         self.player.active_run.selection = Selection::Nothing;
     }
 

@@ -26,7 +26,7 @@ use quorate_classroom::systems::SYSTEMS;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
-use quorate_core::op::Key;
+use quorate_core::op::{Key, RequestId};
 use quorate_grader::task;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_render::export::options::ExportKind;
@@ -84,7 +84,8 @@ impl Generator<'_> {
             6 => Undo,
             4 => Redo,
             2 => Layout(*self.pick(&LayoutName::ALL)),
-            2 => ShowRequest(session.active_run().run().requests().nth(self.below(4)).map(|request| request.id)),
+            2 => ShowRequest(RequestId { client: self.client(session), number: self.below(3) as u32 }),
+            1 => ReturnToPresent,
             3 => PartitionMode(self.bool()),
             3 => ArmTool(any_variant!(self, PendingTool { 1 => Kill, 1 => VoteNo, 1 => Cut, })),
             2 => DisarmTool,

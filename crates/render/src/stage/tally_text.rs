@@ -58,7 +58,6 @@ fn threshold_label(shown: &ShownTally, size: String) -> LocalizedMsg {
 pub(super) fn voter_fill(shown: &ShownTally) -> Fill {
     match shown.state() {
         _ if shown.verdict.is_destroyed() => Fill::Pale(ColorToken::Danger),
-        QuorumState::Decided if shown.is_past => Fill::Solid(ColorToken::Accent),
         QuorumState::Decided => Fill::Solid(ColorToken::Success),
         QuorumState::Reached => Fill::Solid(ColorToken::Accent),
         _ if shown.tally.subject.is_election() => Fill::Pale(ColorToken::Accent),

@@ -345,6 +345,7 @@ impl ActiveRun {
     pub(crate) fn suspend(&mut self) {
         self.playing = false;
         self.requested_stop = None;
+        self.clear_request_choice();
         self.pointer = PointerMode::Select;
     }
 
@@ -372,6 +373,7 @@ impl ActiveRun {
     /// Undoes the last action in the run.
     pub(crate) fn undo(&mut self) -> Result<(), LocalizedMsg> {
         self.run.undo()?;
+        self.clear_request_choice();
         self.reset_hold();
         self.pacing = Pacing::default();
         // Undo can create a branch. Update the branch list now, so that the next refresh does not
@@ -400,6 +402,7 @@ impl ActiveRun {
 
     /// Updates the panel data if it is stale, and returns the data it replaced.
     pub(crate) fn refresh(&mut self, clock: Clock) -> Option<PanelData> {
+        self.expire_request_choice();
         let diagnosis = self.probe_driver.poll(&self.run, clock);
         let (panels, now) = (&self.panels, self.now());
         let is_stale = self.run.revision() != panels.revision

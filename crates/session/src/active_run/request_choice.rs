@@ -1,32 +1,113 @@
-//! The request that the user has chosen to look back at.
+//! What a click in the row of requests does, and the way back from it.
+//!
+//! The screen shows one moment, so showing a settled request rewinds the whole run.
 
+use std::rc::Rc;
+
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::RequestId;
-use quorate_run::BranchId;
+use quorate_run::RunPosition;
+use quorate_run::probe::CombinedRepair;
+use quorate_view::request_row::{is_settled, rewind_to_outcome};
 
 use super::ActiveRun;
+use crate::playback::hold::HoldState;
 
-/// A choice, which lapses with the next action.
-#[derive(Clone, Copy)]
+/// A request that the user has clicked.
 pub(super) struct RequestChoice {
     id: RequestId,
-    branch: BranchId,
+    branch: Rc<()>,
+    /// The position of the cursor after the click.
+    step: u64,
     next_action_index: usize,
+    /// Present if this click or an earlier one has rewound the run.
+    return_point: Option<ReturnPoint>,
+}
+
+/// The state of playback before the first click.
+struct ReturnPoint {
+    position: RunPosition,
+    playing: bool,
+    hold_state: HoldState,
+    unfinished_repair: Option<CombinedRepair>,
 }
 
 impl ActiveRun {
-    pub(crate) fn show_request(&mut self, id: Option<RequestId>) {
-        self.request_choice = id.map(|id| RequestChoice {
+    /// Makes a request the topic of its side. If it has settled, also pauses and rewinds to its outcome.
+    pub(crate) fn show_request(&mut self, id: RequestId) -> Result<(), LocalizedMsg> {
+        let request = self
+            .run
+            .request(id)
+            .ok_or_else(|| msg!("rejected.history_evicted"))?;
+        let (position, playing) = (self.run.position(), self.playing);
+        if is_settled(&self.run, &request) {
+            rewind_to_outcome(&mut self.run, &request)?;
+            self.playing = false;
+        }
+        let left = (self.run.position() != position).then(|| ReturnPoint {
+            position,
+            playing,
+            hold_state: std::mem::take(&mut self.hold_state),
+            unfinished_repair: self.unfinished_repair.take(),
+        });
+        self.request_choice = Some(RequestChoice {
             id,
-            branch: self.run.current_branch_id(),
+            branch: Rc::clone(self.run.branch_identity()),
+            step: self.run.position().step,
             next_action_index: self.run.cursor().next_action_index,
+            return_point: self.take_return_point().or(left),
+        });
+        Ok(())
+    }
+
+    /// Returns `true` if a click on a request has rewound the run, and the user can still return.
+    pub fn can_return_to_present(&self) -> bool {
+        let choice = self.request_choice.as_ref();
+        choice.is_some_and(|choice| choice.return_point.is_some())
+    }
+
+    pub(crate) fn return_to_present(&mut self) {
+        let Some(point) = self.take_return_point() else {
+            return;
+        };
+        self.run.seek_to_position(point.position);
+        self.playing = point.playing;
+        self.hold_state = point.hold_state;
+        self.unfinished_repair = point.unfinished_repair;
+        // Nothing on the way is news, so the next refresh must not pause at a violation there.
+        self.rebuild_panels(None);
+    }
+
+    fn take_return_point(&mut self) -> Option<ReturnPoint> {
+        self.request_choice.take()?.return_point
+    }
+
+    /// Forgets the chosen request and the way back from it.
+    pub fn clear_request_choice(&mut self) {
+        self.request_choice = None;
+    }
+
+    /// Forgets the choice on another branch, back in the present, and before a question, which the
+    /// way back could skip.
+    pub(super) fn expire_request_choice(&mut self) {
+        let (run, has_question) = (&self.run, self.hidden().question_time().is_some());
+        self.request_choice.take_if(|choice| {
+            let point = choice.return_point.as_ref();
+            has_question
+                || !Rc::ptr_eq(&choice.branch, run.branch_identity())
+                || point.is_some_and(|point| run.position().step >= point.position.step)
         });
     }
 
+    /// Returns the chosen request, as long as it belongs to the moment at the cursor.
     pub(super) fn chosen_request(&self) -> Option<RequestId> {
-        let choice = self.request_choice?;
-        let is_valid = choice.branch == self.run.current_branch_id()
-            && choice.next_action_index == self.run.cursor().next_action_index
-            && self.hidden().question_time().is_none();
-        is_valid.then_some(choice.id)
+        let (run, choice) = (&self.run, self.request_choice.as_ref()?);
+        let is_current = if is_settled(run, &run.request(choice.id)?) {
+            choice.step == run.position().step
+        } else {
+            choice.next_action_index == run.cursor().next_action_index
+        };
+        is_current.then_some(choice.id)
     }
 }

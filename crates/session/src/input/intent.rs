@@ -197,8 +197,10 @@ pub enum Intent {
     Undo,
     Redo,
     Layout(LayoutName),
-    /// Shows the attempt for a request until the next action, or returns to the present.
-    ShowRequest(Option<RequestId>),
+    /// Shows a request. If it has settled, this rewinds the run to its outcome.
+    ShowRequest(RequestId),
+    /// Restores playback as it was before the first [`Intent::ShowRequest`].
+    ReturnToPresent,
     /// Enters or leaves the mode in which nodes are selected for a partition.
     PartitionMode(bool),
     /// Activates a tool, or deactivates it if it is active.

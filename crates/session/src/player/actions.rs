@@ -186,6 +186,7 @@ impl Player {
         };
         match self.active_run.run.act_as_group(&actions) {
             Ok(()) => {
+                self.active_run.clear_request_choice();
                 self.active_run.reset_hold_after(&actions);
                 if is_experimenting {
                     self.play_to_result(&actions);

@@ -54,6 +54,7 @@ impl Player {
 
     pub fn redo(&mut self) -> Result<(), LocalizedMsg> {
         if !self.history.redo_switches_run() && self.active_run.run.redo() {
+            self.active_run.clear_request_choice();
             self.active_run.reset_hold();
             self.history.record_redo();
             let announcement = Announcement::Text(key!("playback.redo"));

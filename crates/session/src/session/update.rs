@@ -159,7 +159,8 @@ impl Session {
                 player.effects.push(BrowserEffect::ApplyPreferences);
             }
             Intent::Layout(layout) => player.choose_layout(layout),
-            Intent::ShowRequest(id) => active.show_request(id),
+            Intent::ShowRequest(id) => active.show_request(id)?,
+            Intent::ReturnToPresent => active.return_to_present(),
             // Only an extension has anything to show in the guided view.
             Intent::View(View::Guided) => player.switch_view(View::Explore),
             Intent::View(view) => player.switch_view(view),

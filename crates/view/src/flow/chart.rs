@@ -105,7 +105,7 @@ pub enum Tone {
     Open,
     /// A vote that has not decided anything, or an attempt whose outcome is unknown.
     Pending,
-    /// A quorum for something other than a value, such as an election, or one in the past.
+    /// A quorum for something other than a value, such as an election.
     Reached,
     Decided,
     Failed,

@@ -20,7 +20,7 @@ pub(super) fn tone(shown: &ShownTally) -> Tone {
     match shown.verdict {
         Verdict::Counting => Tone::Open,
         _ if matches!(shown.tally.subject, Subject::Replies { .. }) => Tone::Neutral,
-        Verdict::Committed if shown.tally.is_decision() && !shown.is_past => Tone::Decided,
+        Verdict::Committed if shown.tally.is_decision() => Tone::Decided,
         Verdict::Committed | Verdict::Reached | Verdict::Elected => Tone::Reached,
         Verdict::DecidedLater | Verdict::NotSwapped => Tone::Neutral,
         Verdict::Stored | Verdict::Abandoned | Verdict::Unsupported { .. } => Tone::Pending,
@@ -355,13 +355,7 @@ impl ChartBuilder<'_> {
         let (tally, decided) = (&shown.tally, shown.decision_verb);
         let mut wordings = Vec::from_iter(request.and_then(read_result));
         if let Some(command) = command_name(tally) {
-            if shown.is_past {
-                wordings.push(msg!(
-                    "flow.result.was_decided",
-                    command = command.clone(),
-                    decided = decided
-                ));
-            } else if is_decided_alone(tally) && self.cluster.nodes.len() > 1 {
+            if is_decided_alone(tally) && self.cluster.nodes.len() > 1 {
                 wordings.push(msg!(
                     "flow.result.alone",
                     command = command.clone(),

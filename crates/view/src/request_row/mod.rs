@@ -2,6 +2,7 @@
 //!
 //! It lists facts, and gives no reasons or predictions.
 
+mod rewind;
 mod text;
 
 use std::cmp::Reverse;
@@ -15,6 +16,7 @@ use quorate_protocol_api::{PropertyId, Protocol as _};
 use quorate_run::{Fate, RequestState, Run, WritePosition};
 
 use crate::spotlight::{effect_step, missed_write, response_step};
+pub use rewind::{is_settled, rewind_to_outcome};
 
 /// Older requests are only counted.
 pub(crate) const MAX_LISTED_REQUESTS: usize = 32;
@@ -133,12 +135,13 @@ fn response(request: &RequestState) -> Option<Response> {
     request.answered.map(|(_, response)| response)
 }
 
-/// Returns the step at which a request took effect or ended, unless its outcome is still open.
+/// Returns the number of events after which a request had taken effect or ended, unless its outcome
+/// is still open.
 fn settling_step(run: &Run, request: &RequestState) -> Option<u64> {
     match request.fate {
         Some(write) if write.fate == Fate::Pending => None,
         write => effect_step(run, request)
-            .or_else(|| response_step(run, request))
+            .or_else(|| Some(response_step(run, request)? + 1))
             .or(write.map(|write| write.since_step)),
     }
 }

@@ -222,7 +222,6 @@ impl<'a> SideTallies<'a> {
             is_collector_deposed: self.run.successor_of(tally).is_some(),
             view,
             side: 0,
-            is_past: false,
             verdict,
             arrivals: arrivals(self.run, tally, record.step),
             promises: self

@@ -78,11 +78,9 @@ impl<'a> SceneBuilder<'a> {
         let second = rival.or(vote.filter(|vote| self.tallies.is_under_way(vote)));
         let mut records: Vec<&TallyRecord> = main.into_iter().chain(second).collect();
         records.dedup_by(|a, b| std::ptr::eq(*a, *b));
-        let is_looking_back = chosen.is_some_and(|chosen| request != Some(&chosen));
-        let shown = records.into_iter().map(|record| ShownTally {
-            is_past: is_looking_back && record.tally.request.is_some(),
-            ..self.tallies.show(self.tallies.last_phase(record))
-        });
+        let shown = records
+            .into_iter()
+            .map(|record| self.tallies.show(self.tallies.last_phase(record)));
         let condition = self.condition;
         (Scene { topic, condition }, shown.collect())
     }

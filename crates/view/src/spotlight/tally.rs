@@ -22,8 +22,6 @@ pub struct ShownTally {
     pub view: TallyView,
     /// The index of its collector's side of a partition.
     pub side: usize,
-    /// It is shown only because the user has chosen to look back at its request.
-    pub is_past: bool,
     /// The count was ended by a crash of its collector.
     pub has_collector_crashed: bool,
     /// The collector counted as the leader, and another node has been elected since.

@@ -6,13 +6,13 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::Key;
 use quorate_protocol_api::tally::Subject;
-use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::{Protocol as _, SlotContent};
 use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
 use quorate_view::flow::{Chart, ChartFocus, Passage, Tone, Vote, Wordings};
-use quorate_view::{Side, cluster_view, cluster_view_showing};
+use quorate_view::request_row::rewind_to_outcome;
+use quorate_view::{cluster_view, cluster_view_showing};
 
 use crate::write_status::{self, act, request_at, wait, write_command};
 
@@ -48,8 +48,10 @@ pub fn chart_of_write(run: &Run, value: u32) -> Chart {
     let request = run
         .requests()
         .find(|request| request.command == write_command(value));
-    let id = request.expect("the value was written").id;
-    let chart = cluster_view_showing(run, None, Some(id)).chart(0, ChartFocus::default());
+    let request = request.expect("the value was written");
+    let mut run = run.copy_to_cursor();
+    rewind_to_outcome(&mut run, &request).expect("the history is retained");
+    let chart = cluster_view_showing(&run, None, Some(request.id)).chart(0, ChartFocus::default());
     chart.expect("the protocol has a flowchart")
 }
 
@@ -88,7 +90,9 @@ fn rewound_chart_does_not_show_what_happens_later() {
 #[test]
 fn cross_of_a_lost_message_goes_once_its_cause_is_repaired() {
     let mut run = leaderless_vote();
-    act(&mut run, Action::Kill(NodeId(4)));
+    for node in 2..5 {
+        act(&mut run, Action::Kill(NodeId(node)));
+    }
     write(&mut run, 0, NodeId(0), 7);
     wait(&mut run, 500);
     act(&mut run, Action::Restart(NodeId(4)));
@@ -151,33 +155,37 @@ fn vote_for_another_value_is_no_refusal_where_every_node_counts() {
     assert!(english(&chart.result.text).starts_with("no quorum for x = "));
 }
 
-/// Only the link to a follower is healed, since the new leader's heartbeat could come first.
 #[test]
-fn refusal_of_a_stale_leader_is_drawn_however_long_the_partition_lasted() {
-    for partition_ms in [5_000, 120_000] {
+fn last_answers_are_drawn_however_long_the_attempt_was_stuck() {
+    for outage_ms in [5_000, 120_000] {
         let mut run = write_status::cluster(("raft", &[]), 5);
-        let stale = cluster_view(&run).coordinator.expect("there is a leader");
-        write_status::cut_off_leader(&mut run, 2);
-        write(&mut run, 1, stale, 3);
-        wait(&mut run, partition_ms);
-        let cluster = cluster_view(&run);
-        let mut others = cluster.nodes.iter().filter(|node| {
-            let is_across =
-                |side: &Side| side.nodes.contains(node.id) && !side.nodes.contains(stale);
-            cluster.sides.iter().any(is_across) && node.view.kind != RoleKind::Leader
-        });
-        let follower = others.next().expect("the majority has a follower").id;
-        let (from, to, both) = (stale.into(), follower.into(), true);
-        act(&mut run, Action::Heal { from, to, both });
+        let leader = run.newest_leader().expect("there is a leader");
+        let followers = [1, 2, 3].map(|offset| NodeId((leader.0 + offset) % 5));
+        run.act_as_group(&followers.map(Action::Kill)).unwrap();
+        write(&mut run, 0, leader, 3);
+        wait(&mut run, outage_ms);
+        run.act_as_group(&followers.map(Action::Restart)).unwrap();
         wait(&mut run, 500);
-        let chart = chart_of_write(&run, 3);
-        assert_eq!(chart.collector.node, Some(stale));
-        let voter = &chart.voters[follower.index()];
-        assert_eq!(
-            (voter.ask, voter.vote),
-            (Some(Passage::Delivered), Some(Vote::Refused))
-        );
+        assert_eq!(count_votes(&chart_of(&run, 0), Vote::Late), 2);
     }
+}
+
+#[test]
+fn rewind_into_discarded_history_fails_without_moving_the_cursor() {
+    let mut run = write_status::cluster(("raft", &[]), 5);
+    let request = run.requests().next().expect("x = 1 was written");
+    while run.first_step() < 2_000 {
+        wait(&mut run, 100_000);
+    }
+    let present = run.position();
+    assert!(rewind_to_outcome(&mut run, &request).is_err());
+    assert_eq!(run.position(), present);
+}
+
+#[test]
+fn paxos_chart_at_rest_ends_in_its_own_words() {
+    let chart = chart_of(&settled_run("paxos", &[]), 0);
+    assert_eq!(english(&chart.result.text), "Choose a value");
 }
 
 #[test]

@@ -12,7 +12,7 @@ use quorate_view::status::diagnosed_status;
 
 use crate::flow::{chart_of, chart_of_write};
 use crate::write_status::{
-    A, B, Setup, act, cluster, cut_off_leader, lines, request_at, row, wait, write, write_command,
+    A, B, Setup, act, cluster, cut_off_leader, lines, request_at, row, wait, write_command,
 };
 
 const VOTE: Setup = ("vote", &[("mode", "leaderless")]);

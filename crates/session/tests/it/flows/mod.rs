@@ -8,6 +8,7 @@ mod idle;
 mod modes;
 mod one_click_search;
 mod replay;
+mod rewind;
 mod rules_tab;
 mod sandbox;
 mod search;

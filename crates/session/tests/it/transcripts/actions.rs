@@ -59,10 +59,8 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
         },
         ["undo"] => vec![Intent::Undo],
         ["reset"] => vec![Intent::ResetRun],
-        ["click", title @ ..] => vec![Intent::ShowRequest(Some(request(
-            session,
-            &title.join(" "),
-        )?))],
+        ["click", title @ ..] => vec![Intent::ShowRequest(request(session, &title.join(" "))?)],
+        ["return"] => vec![Intent::ReturnToPresent],
         _ => return Err(format!("unknown action `{}`", words.join(" "))),
     })
 }

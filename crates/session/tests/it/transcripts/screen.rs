@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::Endpoint;
+use quorate_core::key;
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup};
 use quorate_session::{Session, View};
@@ -147,7 +148,11 @@ fn status_bar(session: &Session) -> Vec<Part> {
         Some(toast) => vec![render(&toast.text, lang)],
         None => text.remarks.into_iter().chain(text.advice).collect(),
     };
-    let button = active.hold().map(|hold| hold.resume_label());
+    let button = if active.can_return_to_present() {
+        Some(key!("requests.back"))
+    } else {
+        active.hold().map(|hold| hold.resume_label())
+    };
     vec![
         ("status", lines.collect()),
         ("requests", requests.collect()),
