@@ -55,14 +55,38 @@ async fn expect_tallies(labels: &[&str]) {
     }
 }
 
+/// Waits for a hint, presses the button that it names, and clicks `nodes`.
+async fn follow_hint(text: &str, button: &str, nodes: &[u8]) {
+    find_text("hint", text).await;
+    click(button).await;
+    for node in nodes {
+        click_node(*node).await;
+    }
+}
+
 #[wasm_bindgen_test]
-async fn first_visit_plays_a_write_in_flow_with_one_hint_at_a_time() {
+async fn hints_lead_from_the_first_write_to_the_lessons() {
     let _page = Page::open("").await;
     find("stage .flow-collector").await;
     expect_tallies(&["x = 1 is committed"]).await;
     find_text("hint", "Press Write").await;
     write('A', 2, "ok").await;
-    find_text("hint", "Kill a node").await;
+    set_max_speed().await;
+    follow_hint("Kill a node", "tool-kill", &[3, 4, 5]).await;
+    click("write-A").await;
+    follow_hint("Without a majority", "heal", &[]).await;
+    find_text("requests", "x = 3 committed").await;
+    follow_hint("split the network", "tool-partition", &[4, 5]).await;
+    click("partition-confirm").await;
+    follow_hint("has the majority", "write-A", &[]).await;
+    follow_hint("on the minority's side", "write-B", &[]).await;
+    follow_hint("Let it time out", "hold-time-out", &[]).await;
+    follow_hint("write has failed", "heal", &[]).await;
+    follow_hint("Now press Read", "read-B", &[]).await;
+    find_text("status-body", "Client B read x = 4").await;
+    follow_hint("Press Vote no", "tool-vote-no", &[3, 4, 5]).await;
+    write('A', 6, "failed").await;
+    find_text("hint", "The lessons explain it").await;
     assert_eq!(locate("hint").len(), 1);
     click("hint-dismiss").await;
     expect_none("hint").await;

@@ -17,8 +17,12 @@ test("a first visit leads through crashes, a partition and a read to the first l
     ["Kill a node", "tool-kill", "node-3", "node-4", "node-5", "write-A"],
     ["Without a majority", "heal"],
     ["split the network", "tool-partition", "node-4", "node-5", "partition-confirm"],
-    ["Write on each side", "heal"],
+    ["has the majority", "write-A"],
+    ["on the minority's side", "write-B"],
+    ["Let it time out", "hold-time-out"],
+    ["write has failed", "heal"],
     ["Now press Read", "read-A"],
+    ["Press Vote no", "tool-vote-no", "node-3", "node-4", "node-5", "write-A"],
     ["The lessons explain it", "hint-lesson"],
   ]) {
     await expectText(hint, text);

@@ -69,6 +69,8 @@ pub struct ActiveRun {
     pub run: Run,
     /// The scenario the run was opened from, without the user's later actions.
     pub initial_scenario: Rc<Scenario>,
+    /// Caches [`sandbox::is_default`].
+    pub(crate) is_default_sandbox: bool,
     /// The file the run was opened from.
     pub source_file: Option<OpenedScenario>,
     pub constraints: Constraints,
@@ -121,6 +123,7 @@ impl ActiveRun {
         in_flight_messages(&run, &mut in_flight);
         ActiveRun {
             id: RunId::unique(),
+            is_default_sandbox: sandbox::is_default(&initial_scenario),
             run,
             initial_scenario,
             source_file: None,
@@ -301,6 +304,10 @@ impl ActiveRun {
     /// Returns `true` if the user has added or removed actions.
     pub fn is_modified(&self) -> bool {
         self.run.schedule().len() != self.initial_scenario.schedule.len()
+    }
+
+    pub(crate) fn has_actions_ahead(&self) -> bool {
+        self.run.cursor().next_action_index < self.run.schedule().len()
     }
 
     /// Returns the key that the Write and Read buttons use.

@@ -88,6 +88,18 @@ pub fn is_idle(scenario: &Scenario) -> bool {
     scenario.schedule.is_empty() && scenario.clients.request_interval.is_none()
 }
 
+/// Returns `true` for the default sandbox, with any seed and at any size that allows a minority.
+pub(crate) fn is_default(candidate: &Scenario) -> bool {
+    let mut default = Scenario {
+        seed: candidate.seed,
+        ..scenario(DEFAULT_PROTOCOL)
+    };
+    if let Some(nodes @ ParamValue::Number(3..)) = candidate.params.get(NODES_PARAM) {
+        default.params.insert(NODES_PARAM.to_owned(), nodes.clone());
+    }
+    *candidate == default
+}
+
 /// Returns `true` if the scenario only gives a state to look at. Its run opens paused.
 pub fn is_snapshot(scenario: &Scenario) -> bool {
     scenario.initial_state.is_some() && is_idle(scenario)

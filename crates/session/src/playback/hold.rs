@@ -121,12 +121,11 @@ impl ActiveRun {
 
     /// Moves towards the next hold, or away from the current one. Called in each frame of playback.
     pub(crate) fn update_hold(&mut self, clock: Clock) {
-        let has_actions_ahead = self.run.cursor().next_action_index < self.run.schedule().len();
         self.hold_state = match std::mem::take(&mut self.hold_state) {
             HoldState::Clear => HoldState::Clear,
             // A clicker has stops of its own.
             _ if self.requested_stop.is_some() => HoldState::Unplanned,
-            HoldState::Unplanned | HoldState::Disabled if !has_actions_ahead => {
+            HoldState::Unplanned | HoldState::Disabled if !self.has_actions_ahead() => {
                 self.start_search(self.now(), clock)
             }
             HoldState::Searching(search) => continue_search(search, clock),

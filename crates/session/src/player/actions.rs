@@ -7,6 +7,7 @@ use quorate_run::Deadline;
 use quorate_sim::action::Action;
 
 use super::Player;
+use crate::hints::Hint;
 use crate::input::{clients, commands};
 use crate::playback::mode::PlaybackMode;
 use crate::playback::pacing::Pacing;
@@ -190,6 +191,9 @@ impl Player {
                 self.active_run.reset_hold_after(&actions);
                 if is_experimenting {
                     self.play_to_result(&actions);
+                }
+                if self.hint() == Some(Hint::Write) {
+                    self.hint = Some(Hint::Kill);
                 }
                 self.has_acted = true;
                 self.history.record_action();

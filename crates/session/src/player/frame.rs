@@ -116,7 +116,9 @@ impl Player {
             .comparison
             .refresh(&self.active_run.run, self.clock);
         let before = self.active_run.refresh(self.clock);
-        if let Some(hint) = self.hint() {
+        let run = &self.active_run.run;
+        let is_present = run.position().step == run.end().step;
+        if let Some(hint) = self.hint().filter(|_| is_present) {
             self.hint = Some(hint.advance(&self.active_run));
             // On a phone, the prompt of an armed tool takes the place of the button that this hint names.
             if hint != Hint::Partition && self.hint == Some(Hint::Partition) {

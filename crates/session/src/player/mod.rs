@@ -145,13 +145,16 @@ impl Player {
         self.active_run.name(&self.presets, self.lang())
     }
 
-    /// Returns the hint to show. Hints wait while the user is anywhere but in a plain sandbox.
+    /// Returns the hint to show. Hints are about the present of the default sandbox, and wait while
+    /// the user is anywhere else.
     pub fn hint(&self) -> Option<Hint> {
+        let active = &self.active_run;
         self.hint.filter(|_| {
             self.view == View::Explore
                 && self.waits_for_user()
-                && self.active_run.initial_scenario.initial_state.is_none()
-                && self.active_run.program().is_none()
+                && active.is_default_sandbox
+                && !active.has_actions_ahead()
+                && !active.can_return_to_present()
         })
     }
 
