@@ -12,6 +12,7 @@ use quorate_classroom::practice::state::{
 use quorate_classroom::practice::{ROUND_LENGTH, Topic, Verdict};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
+use quorate_core::op::RequestId;
 use quorate_grader::progress::PracticeResults;
 use quorate_run::PropertyStatus;
 use quorate_session::jobs::JobError;
@@ -158,6 +159,11 @@ fn question_shows_only_what_node_knows_and_blocks_playback() {
     for intent in [
         Intent::StepForward,
         Intent::Play(true),
+        Intent::ShowRequest(RequestId {
+            client: ClientId(0),
+            number: 0,
+        }),
+        Intent::ReturnToPresent,
         Intent::Select(Selection::Node(node)),
         Intent::Panel(Some(Panel::Inspect)),
     ] {
