@@ -9,7 +9,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::{Outcome, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::TallyView;
 
 use crate::prospect::Reach;
@@ -43,6 +43,36 @@ impl Run {
         let tallies = Tallies::new(self);
         let record = tallies.most_advanced(attempts)?;
         Some(tallies.view(record))
+    }
+
+    /// Returns the tally of the later log entry that committed the entry of `tally` at `step`, if that
+    /// one is from an earlier term. Its own copies then decide nothing (Raft, §5.4.2).
+    pub fn deciding_entry(&self, tally: &Tally, step: u64) -> Option<&TallyRecord> {
+        let Subject::Value {
+            kind: VoteKind::Copy,
+            term,
+            slot,
+            ..
+        } = tally.subject
+        else {
+            return None;
+        };
+        let history = &self.trace().tallies;
+        let later = history
+            .at_step(step)
+            .filter(|record| {
+                record.tally.outcome == Outcome::Committed
+                    && record.tally.subject.slot() > Some(slot)
+            })
+            .max_by_key(|record| record.tally.subject.slot())?;
+        let invoke_step = self.operation(tally.request?)?.invoke_step;
+        let is_inherited = history.attempts_since(invoke_step, step).any(|record| {
+            let earlier = &record.tally;
+            earlier.request == tally.request
+                && earlier.subject.slot() == Some(slot)
+                && earlier.subject.term() < term
+        });
+        is_inherited.then_some(later)
     }
 }
 

@@ -1,19 +1,23 @@
 //! Finds a write whose outcome a quorum cannot learn, because its proposer is out of reach.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Key};
+use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::doubt::KeyReports;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::{Protocol, SlotContent};
 
-use crate::Run;
 use crate::probe::{CombinedRepair, Remedy, Repair};
+use crate::{RequestState, Run};
 
 /// A write that is [in doubt](quorate_protocol_api::doubt).
 #[derive(Clone, PartialEq, Debug)]
 pub struct Doubt {
     pub write: Command,
+    pub request: Option<RequestId>,
+    pub proposer: NodeId,
+    /// The running nodes that cannot tell the outcome.
+    pub unaware: NodeSet,
     /// The proposer, and the other unreachable nodes that it has told the outcome.
     pub known_to: NodeSet,
     /// What brings the proposer back.
@@ -24,10 +28,32 @@ impl Run {
     /// Returns the write that keeps the running nodes of `group` from reading `key`, although they
     /// are a quorum.
     pub fn doubt_among(&self, group: NodeSet, key: Key) -> Option<Doubt> {
+        let is_quorum = self.protocol.can_serve(self.cursor.running(group));
+        is_quorum.then(|| self.unknown_outcome(group, key))?
+    }
+
+    /// Returns the write to `key` that is in doubt on a side with a quorum, or else on all running nodes.
+    pub fn write_in_doubt(&self, key: Key) -> Option<Doubt> {
+        let mut sides = self.components().into_iter();
+        sides
+            .find_map(|side| self.doubt_among(side, key))
+            .or_else(|| self.unknown_outcome(NodeSet::all(self.protocol.size()), key))
+    }
+
+    /// Returns the doubt about a write whose client does not know the outcome either.
+    pub fn doubt_about(&self, request: &RequestState) -> Option<Doubt> {
+        if !matches!(request.answered, None | Some((_, Response::Indeterminate))) {
+            return None;
+        }
+        let doubt = self.write_in_doubt(request.command.key()?)?;
+        (doubt.request == Some(request.id)).then_some(doubt)
+    }
+
+    fn unknown_outcome(&self, group: NodeSet, key: Key) -> Option<Doubt> {
         let (protocol, world) = (&*self.protocol, &self.cursor.world);
         let present = self.cursor.running(group);
         let absent = NodeSet::all(protocol.size()).difference(present);
-        if absent.is_empty() || !protocol.can_serve(present) {
+        if absent.is_empty() {
             return None;
         }
         let durable = |node: NodeId| &world.nodes[node.index()].durable;
@@ -43,6 +69,9 @@ impl Run {
         };
         Some(Doubt {
             write: vote.log_command.command,
+            request: vote.log_command.request,
+            proposer: vote.proposer,
+            unaware: present,
             known_to: absent
                 .iter()
                 .filter(knows_outcome)

@@ -257,6 +257,9 @@ impl<'a> Situation<'a> {
         let stored = self.tally.as_ref().zip(self.request.fate);
         if stored.is_some_and(|(view, write)| view.tally.is_quorum(write.holders)) {
             Obstacle::Unconfirmed(shortage)
+        } else if !self.request.command.is_write() && self.lacks_leader() {
+            // A count would suggest that the read asks a quorum, which it may not.
+            Obstacle::NoLeader
         } else {
             Obstacle::TooFewNodes(shortage)
         }

@@ -1,7 +1,7 @@
 //! Picks the requests that `status` assertions, probes and the hold are about.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{RequestId, Response};
+use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::MessageBody;
 use quorate_sim::observer::DeliveryStatus;
 
@@ -64,6 +64,41 @@ impl Run {
         earlier
             .iter()
             .find(|request| side(request).is_some_and(|side| side != own))
+    }
+
+    /// If the last partition kept a committed write from its quorum, returns the write that was
+    /// committed to its key meanwhile, and that it has followed.
+    pub fn write_before_retry(&self, request: &RequestState) -> Option<Command> {
+        let (partition, own) = (self.cursor.faults.last_partition.as_ref()?, request.fate?);
+        let heal_step = partition.steps.end;
+        if !(request.invoke_step..own.commit_step?).contains(&heal_step) {
+            return None;
+        }
+        let mut attempts = self
+            .trace()
+            .tallies
+            .attempts_since(request.invoke_step, heal_step);
+        let tally = &attempts
+            .find(|record| record.tally.request == Some(request.id))?
+            .tally;
+        let side = partition
+            .components
+            .iter()
+            .find(|side| side.contains(tally.collector))?;
+        if tally.is_quorum(side.union(tally.yes)) {
+            return None;
+        }
+        let is_earlier = |write: WriteFate| {
+            write.fate == Fate::Committed
+                && write.position < own.position
+                && write
+                    .commit_step
+                    .is_some_and(|step| partition.steps.contains(&(step - 1)))
+        };
+        let other = self.requests().rev().take(MAX_CANDIDATES).find(|other| {
+            other.command.key() == request.command.key() && other.fate.is_some_and(is_earlier)
+        })?;
+        Some(other.command)
     }
 
     /// Returns the index of the network component in which a request is or was handled.

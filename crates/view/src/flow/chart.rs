@@ -93,7 +93,7 @@ pub enum Vote {
     No,
     /// The node has rejected the collector's message, and the count has no seat for that.
     Refused,
-    /// It arrived after the count had reached its quorum.
+    /// It arrived after the count had its outcome.
     Late,
 }
 

@@ -4,7 +4,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Outcome, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{Counting, MessageKind, RoleKind};
 
 use super::builder::ChartBuilder;
@@ -56,7 +56,8 @@ impl ChartBuilder<'_> {
 
     fn participant(&self, node: &NodeDetail, shown: &ShownTally, exchange: Exchange) -> Voter {
         let (tally, id) = (&shown.tally, node.id);
-        let is_late = tally.outcome.is_success() && !is_decided_alone(tally);
+        let has_outcome = tally.outcome.is_success() || tally.outcome == Outcome::Rejected;
+        let is_late = has_outcome && !is_decided_alone(tally);
         let vote = match exchange.answer {
             _ if tally.yes.contains(id) => Vote::Yes,
             _ if tally.no.contains(id) => Vote::No,

@@ -6,6 +6,7 @@ mod rewind;
 mod text;
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
@@ -42,6 +43,8 @@ pub struct RequestEntry {
     pub fate: Option<Fate>,
     /// The nodes, running or not, whose value is that of this plain write.
     pub holders: NodeSet,
+    /// The nodes on which this write is in doubt.
+    pub unaware: NodeSet,
     pub tone: EntryTone,
     cluster_size: u8,
     decision_verb: TextKey,
@@ -80,7 +83,18 @@ impl RequestRow {
                 request.invoke_step,
             )
         });
+        let keys: BTreeSet<_> = recent
+            .iter()
+            .filter_map(|request| request.command.key())
+            .collect();
+        let doubts: Vec<_> = keys
+            .into_iter()
+            .filter_map(|key| run.write_in_doubt(key))
+            .collect();
         let entries = listed.into_iter().map(|request| {
+            let doubt = doubts
+                .iter()
+                .find(|doubt| doubt.request == Some(request.id));
             let holders = holders(run, request, &recent);
             let is_current = !holders.is_empty() && successors(request, &recent).next().is_none();
             RequestEntry {
@@ -89,7 +103,11 @@ impl RequestRow {
                 response: response(request),
                 fate: request.write_fate(),
                 holders,
-                tone: tone(run, request, is_current),
+                unaware: doubt.map_or(NodeSet::EMPTY, |doubt| doubt.unaware),
+                tone: match (doubt, response(request)) {
+                    (Some(_), None | Some(Response::Indeterminate)) => EntryTone::Pending,
+                    _ => tone(run, request, is_current),
+                },
                 cluster_size: run.protocol().size(),
                 decision_verb: info.decision_verb,
             }
@@ -103,15 +121,19 @@ impl RequestRow {
         }
     }
 
-    /// Folds the oldest entries into the count until the row `fits`. The writes that nodes hold fold
-    /// last, together with the final entry.
+    /// Folds the oldest entries into the count until the row `fits`. The current values fold after the
+    /// other entries, then the pending writes, and the final entry last.
     #[must_use]
     pub fn folded_until(mut self, fits: impl Fn(&RequestRow) -> bool) -> RequestRow {
+        let importance = |entry: &RequestEntry| {
+            let is_pending = entry.tone == EntryTone::Pending && entry.command.is_write();
+            (is_pending, entry.tone == EntryTone::Current)
+        };
         while let Some((_, older)) = self.entries.split_last()
             && !fits(&self)
         {
-            let unheld = older.iter().position(|entry| entry.holders.is_empty());
-            self.entries.remove(unheld.unwrap_or(0));
+            let least = (0..older.len()).min_by_key(|index| importance(&older[*index]));
+            self.entries.remove(least.unwrap_or(0));
             self.folded += 1;
         }
         self

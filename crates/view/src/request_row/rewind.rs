@@ -11,9 +11,9 @@ use super::settling_step;
 use crate::cluster::message_kind;
 use crate::spotlight::response_step;
 
-/// Returns whether a request has taken effect or ended.
+/// Returns whether a request has taken effect or ended, as far as the row tells.
 pub fn is_settled(run: &Run, request: &RequestState) -> bool {
-    settling_step(run, request).is_some()
+    settling_step(run, request).is_some() && run.doubt_about(request).is_none()
 }
 
 /// Rewinds to when the outcome of a request had reached its client and the reachable nodes, or else

@@ -30,14 +30,33 @@ impl RequestEntry {
 
     /// Gives the outcome and counts the holders, such as "committed · on all 5".
     pub fn summary(&self) -> LocalizedMsg {
+        if !self.unaware.is_empty() {
+            return self.doubt();
+        }
         let outcome = self.outcome();
         match self.holders.len() {
+            // The nodes that have moved on to a later write have not lost this one.
+            _ if self.tone == EntryTone::Done => outcome,
             0 => outcome,
             count @ 2.. if count == self.cluster_size => {
                 msg!("requests.on_all", outcome = outcome, count = count)
             }
             count => msg!("requests.on_some", outcome = outcome, count = count),
         }
+    }
+
+    /// Gives only what the client knows about a write in doubt.
+    fn doubt(&self) -> LocalizedMsg {
+        let outcome = match self.response {
+            None => return msg!("stage.verdict.in_doubt"),
+            Some(Response::Indeterminate) => msg!("requests.timed_out"),
+            Some(_) => self.outcome(),
+        };
+        msg!(
+            "requests.in_doubt",
+            outcome = outcome,
+            count = self.unaware.len()
+        )
     }
 
     /// Gives the fate, and what the client has concluded only where that differs.

@@ -215,6 +215,14 @@ impl StoryBuilder {
             || self.is_overtaken_response(&group)
         {
             group.label = msg!("sequence.sent_earlier", label = group.label);
+        } else if origin.listing == Listing::WhenEnded
+            && !has_effect
+            && !is_lost
+            && origin
+                .place
+                .is_some_and(|question| self.has_missed_round(context, question, &group))
+        {
+            group.label = msg!("sequence.late_reply", label = group.label);
         }
         let vote = context.vote().filter(|_| !is_lost);
         group.votes = vote.map(|tally| CountedVotes {

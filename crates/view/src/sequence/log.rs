@@ -8,8 +8,8 @@ use std::rc::Rc;
 
 use quorate_core::ids::Micros;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_run::Run;
 use quorate_run::record::MAX_EVENTS;
+use quorate_run::{Run, RunPosition};
 
 use super::builder::{Checkpoint, StoryBuilder};
 use super::outline::Outline;
@@ -83,7 +83,7 @@ impl SequenceLog {
     pub fn row(&self, run: &Run, index: usize) -> Option<ShownRow> {
         let (story, fold, offset) = self.outline.locate(index)?;
         let story = &self.builder.stories[story];
-        Some(story.shown_row(run, run.position().at, (fold, offset), self.has_leader))
+        Some(story.shown_row(run, run.position(), (fold, offset), self.has_leader))
     }
 
     /// Returns the diagram as it is shown.
@@ -176,12 +176,16 @@ pub fn sequence(run: &Run, from: Micros, to: Micros, detail: Detail) -> Sequence
     let first_step = events.peek().map_or(0, |(step, _)| *step);
     let mut builder = StoryBuilder::new(run, first_step, detail);
     events.for_each(|_| builder.read_event(run));
+    let end = RunPosition {
+        at: to,
+        step: u64::MAX,
+    };
     let (is_summary, has_leader) = (detail == Detail::Summary, run.protocol().info().has_leader);
     let rows = builder.stories.iter().flat_map(|story| {
         let is_folded = is_summary && story.can_fold(detail) && !story.deserves_room();
         let fold = is_folded.then_some(Fold::Closed);
         let offsets = 0..if is_folded { 1 } else { story.rows.len() };
-        offsets.map(move |offset| story.shown_row(run, to, (fold, offset), has_leader))
+        offsets.map(move |offset| story.shown_row(run, end, (fold, offset), has_leader))
     });
     Sequence {
         lifelines: builder.cast.lifelines(run, is_summary),

@@ -22,7 +22,7 @@ mod verdicts;
 
 use std::rc::Rc;
 
-use quorate_core::ids::{Endpoint, EndpointSet, Micros, NodeSet};
+use quorate_core::ids::{Endpoint, EndpointSet, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, RequestId};
@@ -256,14 +256,17 @@ impl Note {
     }
 }
 
-/// Returns the state of a message at `time`. A message that is no longer retained counts as
+/// Returns the state of a message at `now`. A message that is no longer retained counts as
 /// delivered.
-pub fn arrow_state(run: &Run, id: MessageId, time: Micros) -> ArrowState {
-    let message = run.trace().message(id.0);
-    match message.map(|message| message.status) {
-        None => ArrowState::Delivered,
-        Some(DeliveryStatus::Delivered(end)) if end <= time => ArrowState::Delivered,
-        Some(DeliveryStatus::Lost(end, _)) if end <= time => ArrowState::Lost,
-        Some(_) => ArrowState::InFlight,
+pub fn arrow_state(run: &Run, id: MessageId, now: RunPosition) -> ArrowState {
+    let Some(message) = run.trace().message(id.0) else {
+        return ArrowState::Delivered;
+    };
+    match message.status {
+        // A later event, such as an action, can have the same time.
+        _ if message.status_step >= now.step => ArrowState::InFlight,
+        DeliveryStatus::Delivered(end) if end <= now.at => ArrowState::Delivered,
+        DeliveryStatus::Lost(end, _) if end <= now.at => ArrowState::Lost,
+        _ => ArrowState::InFlight,
     }
 }

@@ -7,9 +7,8 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use quorate_core::ids::Micros;
 use quorate_core::msg;
-use quorate_run::{Fate, Run};
+use quorate_run::{Fate, Run, RunPosition};
 
 use super::builder::StoryBuilder;
 use super::story::{Story, Topic};
@@ -122,11 +121,11 @@ impl Story {
         }
     }
 
-    /// Returns the row at `offset` among those that the story shows, as of `time`.
+    /// Returns the row at `offset` among those that the story shows, as of `now`.
     pub(super) fn shown_row(
         &self,
         run: &Run,
-        time: Micros,
+        now: RunPosition,
         (fold, offset): (Option<Fold>, usize),
         has_leader: bool,
     ) -> ShownRow {
@@ -136,7 +135,7 @@ impl Story {
             (None, _) => (Rc::clone(&self.rows[offset]), None),
         };
         let arrows = row.messages().into_iter().flat_map(|group| &group.arrows);
-        let arrow_states = arrows.map(|arrow| arrow_state(run, arrow.message, time));
+        let arrow_states = arrows.map(|arrow| arrow_state(run, arrow.message, now));
         ShownRow {
             arrow_states: arrow_states.collect(),
             row: with_loss(run, &row).unwrap_or(row),

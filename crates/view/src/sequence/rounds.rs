@@ -64,6 +64,35 @@ impl StoryBuilder {
         place
     }
 
+    /// Returns whether a reply has no round to join, and would be drawn below a later message to its
+    /// sender, as if it answered that one instead of `question`.
+    pub(super) fn has_missed_round(
+        &self,
+        context: EventContext<'_>,
+        question: Place,
+        reply: &MessageGroup,
+    ) -> bool {
+        if self.detail != Detail::Summary || question.story < self.first_open() {
+            return false;
+        }
+        let topic = self.stories[question.story].topic;
+        let mut stories = (question.story..self.stories.len())
+            .filter(|story| self.stories[*story].topic == topic);
+        let is_overtaken = stories
+            .clone()
+            .flat_map(|story| &self.stories[story].rows)
+            .skip(question.row + 1)
+            .filter_map(|row| row.messages())
+            .any(|later| {
+                later.senders == reply.recipients && later.recipients.intersects(reply.senders)
+            });
+        is_overtaken
+            && stories.all(|story| {
+                self.round_in(context, story, Some(question), reply)
+                    .is_none()
+            })
+    }
+
     /// Returns the row of a story that `group` can join.
     fn round_in(
         &self,

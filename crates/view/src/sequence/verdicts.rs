@@ -220,8 +220,14 @@ impl StoryBuilder {
         } else {
             info.decision_verb.into()
         };
+        let later = tally.and_then(|tally| context.run.deciding_entry(tally, context.step));
+        let value = match later.and_then(|later| later.tally.subject.command()) {
+            Some(other) => msg!("sequence.indirect", other = other, value = value),
+            None => value,
+        };
+        let quorum = later.map(|later| &later.tally).or(tally);
         // A count would mislead if the collector needed no vote but its own.
-        let (text, voters) = match tally.filter(|tally| tally.yes.len() > 1) {
+        let (text, voters) = match quorum.filter(|tally| tally.yes.len() > 1) {
             Some(tally) => (about(value, counted(tally, verb)), participants(tally)),
             None => (labeled(value, verb), NodeSet::EMPTY.with(node)),
         };
@@ -312,6 +318,10 @@ impl StoryBuilder {
 
     /// Reports that a request could reach too few nodes, unless its votes tell its story.
     fn report_shortage(&mut self, context: EventContext<'_>, operation: &Operation) {
+        // Where there is a leader, a read may need no quorum at all.
+        if !operation.command.is_write() && context.run.protocol().info().has_leader {
+            return;
+        }
         let has_verdict = self.any_story_of(operation.id, |story| story.verdict.is_some());
         let was_counted = || {
             let mut attempts = context

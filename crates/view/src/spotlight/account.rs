@@ -8,7 +8,7 @@ use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::probe::Diagnosis;
-use quorate_run::prospect::{Obstacle, Prospect, prospect};
+use quorate_run::prospect::{Doubt, Obstacle, Prospect, prospect};
 use quorate_run::{Fate, RequestState, Run, WriteFate};
 
 use super::tally::is_same_vote;
@@ -23,6 +23,9 @@ pub struct RequestAccount {
     pub prospect: Prospect,
     pub progress: Progress,
     pub caveat: Option<Caveat>,
+    /// Present if neither its client nor the nodes on its side know the outcome of a write. The
+    /// screen then does not tell it either.
+    pub doubt: Option<Doubt>,
 }
 
 impl RequestAccount {
@@ -47,6 +50,7 @@ impl RequestAccount {
             state,
             component,
             progress: facts.progress(),
+            doubt: facts.doubt(),
             prospect,
             caveat: caveat::of_request(run, &state),
         }
@@ -103,6 +107,16 @@ struct Facts<'a> {
 impl Facts<'_> {
     fn response(&self) -> Option<Response> {
         self.state.answered.map(|(_, response)| response)
+    }
+
+    fn doubt(&self) -> Option<Doubt> {
+        let doubt = self.run.doubt_about(self.state)?;
+        let running = self.side.intersection(self.run.running_nodes());
+        doubt
+            .known_to
+            .intersection(running)
+            .is_empty()
+            .then_some(doubt)
     }
 
     fn progress(&self) -> Progress {
@@ -209,6 +223,15 @@ impl Facts<'_> {
             .filter(|view| view.tally.outcome == Outcome::Committed && view.tally.yes.len() > 1);
         match quorum {
             _ if self.response() == Some(Response::Indeterminate) => Commit::AfterTimeout,
+            Some(view)
+                if let Some(later) = self.run.deciding_entry(&view.tally, view.step)
+                    && let Some(command) = later.tally.subject.command() =>
+            {
+                Commit::Indirect(command)
+            }
+            _ if let Some(other) = self.run.write_before_retry(self.state) => {
+                Commit::RetriedAfter(other)
+            }
             Some(view) => Commit::Quorum(view.clone()),
             None => Commit::Stored,
         }

@@ -197,7 +197,17 @@ impl<'a> SideTallies<'a> {
         };
         let peers = self.for_requests.iter().filter(is_peer);
         let request = tally.request.and_then(|id| self.run.request(id));
-        let view = self.tallies.view(record);
+        let mut view = self.tallies.view(record);
+        if tally.is_decision() {
+            // The collector has stopped counting, so it does not record that these nodes now vote yes.
+            let withdrawn = tally
+                .refusers()
+                .difference(self.run.cursor().world.refusing_nodes());
+            view.tally.no = tally.no.difference(withdrawn);
+            view.tally
+                .replies
+                .retain(|(node, _)| !withdrawn.contains(*node));
+        }
         let fate = request.and_then(|request| request.write_fate());
         let response = request.and_then(|request| request.answered);
         let verdict = match Verdict::of(&view, fate) {
@@ -250,11 +260,14 @@ impl<'a> SideTallies<'a> {
         leader.filter(|_| !others.iter().any(is_changing))
     }
 
-    /// Returns the second phase of a Paxos round, whose card includes the first, or else `record`. It is
-    /// for another request if the proposer had to adopt a value.
-    pub(super) fn last_phase(&self, record: &'a TallyRecord) -> &'a TallyRecord {
+    /// Returns the tally that decides the attempt of `record`, which may be for another request: that
+    /// of a later log entry, or the second phase of a Paxos round, whose card includes the first.
+    pub(super) fn deciding_tally(&self, record: &'a TallyRecord) -> &'a TallyRecord {
         let Subject::Promises { round, slot } = record.tally.subject else {
-            return record;
+            return self
+                .run
+                .deciding_entry(&record.tally, record.step)
+                .unwrap_or(record);
         };
         let acceptances = self
             .tallies

@@ -63,6 +63,10 @@ pub enum Progress {
 pub enum Commit {
     /// This tally committed it.
     Quorum(TallyView),
+    /// It is from an earlier term, and the votes were for this later entry.
+    Indirect(Command),
+    /// A partition blocked it, and the other side committed this write first.
+    RetriedAfter(Command),
     /// It needed no other node's vote.
     Stored,
     /// It is a compare-and-set whose comparison failed, so it changed nothing.

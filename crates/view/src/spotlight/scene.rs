@@ -80,7 +80,7 @@ impl<'a> SceneBuilder<'a> {
         records.dedup_by(|a, b| std::ptr::eq(*a, *b));
         let shown = records
             .into_iter()
-            .map(|record| self.tallies.show(self.tallies.last_phase(record)));
+            .map(|record| self.tallies.show(self.tallies.deciding_tally(record)));
         let condition = self.condition;
         (Scene { topic, condition }, shown.collect())
     }

@@ -124,6 +124,10 @@ impl ShownTally {
         else {
             return;
         };
+        if matches!(self.verdict, Verdict::Discarded | Verdict::NoQuorum) && account.doubt.is_some()
+        {
+            self.verdict = Verdict::Abandoned;
+        }
         // A probe can know that the missing votes will never come.
         let obstacle = account.prospect.obstacle().and_then(Obstacle::tally);
         if self.verdict == Verdict::Counting && obstacle == Some(&self.view) {

@@ -17,7 +17,10 @@ pub(super) fn describe_briefly(
     let (headline, body) = describe_line(line, vocabulary);
     let body = match line {
         StatusLine::Request {
-            command, progress, ..
+            command,
+            progress,
+            doubt: None,
+            ..
         } => shorten(progress, request_name(*command)).or(Some(body)),
         StatusLine::Vote(view) => {
             let (title, count) = (view.title.clone(), view.tally.count_label());

@@ -137,6 +137,7 @@ fn request_line(request: &RequestAccount) -> StatusLine {
         command: request.state.command,
         progress: request.progress.clone(),
         caveat: request.caveat,
+        doubt: request.doubt.clone(),
     }
 }
 
@@ -186,13 +187,23 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
     let dissent = dissent.filter(|dissent| !lines.contains(&StatusLine::Dissent(*dissent)));
     let lost_keys =
         lost_keys(cluster).filter(|_| !matches!(lines, [StatusLine::PartlyAvailable(_), ..]));
-    let doubt = doubt(run, cluster).filter(|_| blocking_doubt(cluster).is_none());
+    let is_doubt_told = blocking_doubt(cluster).is_some()
+        || lines
+            .iter()
+            .any(|line| matches!(line, StatusLine::Request { doubt: Some(_), .. }));
+    let doubt = latest_key(run)
+        .filter(|_| !is_doubt_told)
+        .and_then(|key| run.write_in_doubt(key));
     dissent
         .map(Remark::Dissent)
         .into_iter()
         .chain(lost_keys.map(Remark::LostKeys))
         .chain(doubt.map(Remark::InDoubt))
         .collect()
+}
+
+fn latest_key(run: &Run) -> Option<Key> {
+    run.requests().next_back()?.command.key()
 }
 
 /// Returns the write in doubt that a shown read is waiting for.
@@ -208,7 +219,7 @@ fn blocking_doubt(cluster: &ClusterView) -> Option<&Doubt> {
 
 /// Returns the write in doubt that keeps a quorum from reading the key of the latest request.
 fn doubt(run: &Run, cluster: &ClusterView) -> Option<Doubt> {
-    let key = run.requests().next_back()?.command.key()?;
+    let key = latest_key(run)?;
     let mut sides = cluster.components.iter();
     blocking_doubt(cluster)
         .cloned()
@@ -264,7 +275,7 @@ pub(super) fn advice(
 
 /// Returns the key of the latest request, if that key can never be written again.
 fn settled_key(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) -> Option<Key> {
-    let key = run.requests().next_back()?.command.key()?;
+    let key = latest_key(run)?;
     let mut nodes = cluster.nodes.iter();
     let is_decided = nodes.any(|node| run.local_value(node.id, key).is_some());
     let is_safe = properties.iter().any(|state| {

@@ -90,6 +90,8 @@ pub enum StatusLine {
         command: Command,
         progress: Progress,
         caveat: Option<Caveat>,
+        /// Takes the place of the progress, which no one on this side knows.
+        doubt: Option<Doubt>,
     },
     Violated {
         state: PropertyState,
@@ -211,15 +213,17 @@ impl Status {
         severities.max().expect("a status has a line")
     }
 
-    /// Returns what may be shown before a question about the run is answered. A failure or a side's
+    /// Returns what may be shown before a question about the run is answered. A failure, a doubt or a side's
     /// condition is hidden even before the question is asked, because it would answer most questions.
     #[must_use]
     pub fn before_answer(self, is_asked: bool) -> Status {
-        let has_condition = self
-            .lines
-            .iter()
-            .any(|line| matches!(line, StatusLine::Condition(_)));
-        if is_asked || has_condition || self.severity() >= Severity::Failure {
+        let is_telling = self.lines.iter().any(|line| {
+            matches!(
+                line,
+                StatusLine::Condition(_) | StatusLine::Request { doubt: Some(_), .. }
+            )
+        });
+        if is_asked || is_telling || self.severity() >= Severity::Failure {
             self.replaced_by(StatusLine::Quiz)
         } else {
             Status {
@@ -260,6 +264,7 @@ impl StatusLine {
                 ..
             } => Severity::Failure,
             StatusLine::UnderLoad { .. }
+            | StatusLine::Request { doubt: Some(_), .. }
             | StatusLine::NoLeader
             | StatusLine::Vote(_)
             | StatusLine::Dissent(_) => Severity::Pending,

@@ -84,8 +84,9 @@ pub(super) fn describe_obstacle(
 
 pub(super) fn describe_doubt(doubt: &Doubt) -> LocalizedMsg {
     msg!(
-        "status.in_doubt",
-        nodes = doubt.known_to,
+        "status.in_doubt.on_nodes",
+        nodes = doubt.unaware,
+        proposer = doubt.proposer,
         write = doubt.write
     )
 }

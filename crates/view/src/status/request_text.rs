@@ -119,6 +119,23 @@ fn describe_commit(
     let decided = vocabulary.decided.clone();
     match *commit {
         Commit::Quorum(ref view) => (decided, describe_quorum(&view.tally, request, vocabulary)),
+        Commit::Indirect(other) => (
+            decided,
+            msg!(
+                "status.indirect",
+                request = request,
+                role = vocabulary.leader,
+                other = other
+            ),
+        ),
+        Commit::RetriedAfter(other) => (
+            decided,
+            msg!(
+                "status.retried",
+                request = request,
+                other = request_name(other)
+            ),
+        ),
         Commit::Stored => (decided, msg!("status.stored", request = request)),
         Commit::NotSwapped => (
             msg!("status.not_swapped"),

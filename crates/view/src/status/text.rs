@@ -133,10 +133,21 @@ pub(super) fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wordi
         StatusLine::Vote(view) => describe_vote(view, vocabulary),
         StatusLine::Dissent(dissent) => (msg!("status.waiting"), describe_dissent(*dissent)),
         StatusLine::Request {
+            doubt: Some(doubt), ..
+        } => (
+            msg!("status.in_doubt.headline"),
+            msg!(
+                "status.in_doubt",
+                nodes = doubt.known_to,
+                write = doubt.write
+            ),
+        ),
+        StatusLine::Request {
             id,
             command,
             progress,
             caveat,
+            doubt: None,
         } => describe_progress(progress, *caveat, id.client, *command, vocabulary),
         StatusLine::Violated { state, is_earlier } => {
             let headline = if *is_earlier {

@@ -242,19 +242,22 @@ fn top_bar_follows_joint_consensus() {
 }
 
 #[test]
-fn write_that_a_dead_node_holds_folds_last() {
+fn pending_writes_fold_after_the_current_value() {
     let mut run = cluster(VOTE, 5);
-    act(&mut run, Action::Kill(NodeId(4)));
-    for value in 2..=5 {
-        write(&mut run, A, value);
-        wait(&mut run, 1_000);
+    write(&mut run, A, 2);
+    wait(&mut run, 1_000);
+    write(&mut run, A, 3);
+    write(&mut run, B, 4);
+    for kept in [&[2, 3, 4][..], &[3, 4]] {
+        let row = diagnosed_status(&run).requests;
+        let row = row.folded_until(|row| row.entries.len() <= kept.len());
+        let commands = row.entries.iter().map(|entry| entry.command);
+        assert!(
+            commands.eq(kept.iter().copied().map(write_command)),
+            "{row:?}"
+        );
+        assert_eq!(row.folded, 4 - kept.len());
     }
-    let row = diagnosed_status(&run)
-        .requests
-        .folded_until(|row| row.entries.len() <= 3);
-    let commands = Vec::from_iter(row.entries.iter().map(|entry| entry.command));
-    assert_eq!(commands, [1, 4, 5].map(write_command));
-    assert_eq!(row.folded, 2);
 }
 
 #[test]

@@ -176,8 +176,11 @@ fn commit_that_a_restarted_node_has_forgotten_is_said_to_stand() {
     act(&mut run, Action::Restart(NodeId(1)));
     wait(&mut run, 8_000);
     let rows = diagram(&run);
-    let bar = rows.iter().rfind(|row| row.ends_with("(x = 1)"));
-    assert_eq!(bar.unwrap(), "2 of 3: confirmed as still committed (x = 1)");
+    let bar = rows.iter().rfind(|row| row.ends_with("x = 1)"));
+    assert_eq!(
+        bar.unwrap(),
+        "2 of 3: confirmed as still committed (no-op, and with it x = 1)"
+    );
 }
 
 #[test]

@@ -219,7 +219,8 @@ impl Evidence<'_> {
                     "the votes are too few"
                 );
             }
-            Commit::Stored => {
+            Commit::RetriedAfter(other) => self.check_replacement(write, other)?,
+            Commit::Stored | Commit::Indirect(_) => {
                 let past_holders = self.disks.past_holders(self.run, write);
                 ensure!(!past_holders.is_empty(), "no node stored it");
             }

@@ -170,7 +170,7 @@ fn check_order(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
             || is_duplicate
             || group.votes.is_some()
             || background.contains(&first.message)
-            || arrow_state(run, first.message, now) == ArrowState::Lost
+            || arrow_state(run, first.message, run.position()) == ArrowState::Lost
             || earlier.any(|other| other.label == group.label);
         if !is_exempt {
             let previous = last_sent.insert(first.from, sent.cause.step);
