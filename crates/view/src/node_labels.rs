@@ -139,7 +139,7 @@ impl NodeLabeler<'_> {
             let mut scenes = self.spotlight.scenes.iter();
             scenes.any(|scene| scene.request() == Some(request.id))
         };
-        let lost = self.requests.iter().find(|request| {
+        let lost = self.requests.iter().filter(|request| {
             request.fate.is_some_and(|write| {
                 matches!(write.fate, Fate::Discarded | Fate::Lost)
                     && (write.since_step > last_action || is_shown(request))
@@ -147,7 +147,8 @@ impl NodeLabeler<'_> {
                     && !self.has_applied(node, request.command)
             })
         });
-        lost.map(|request| request.command)
+        lost.min_by_key(|request| !is_shown(request))
+            .map(|request| request.command)
     }
 
     fn has_applied(&self, node: NodeId, command: Command) -> bool {

@@ -96,7 +96,8 @@ impl Inspect for KafkaIsr {
             Role::Controller { .. } => (msg!("kafka_isr.role.controller"), RoleKind::Follower),
             Role::Leader { .. } => (msg!("raft.role.leader"), RoleKind::Leader),
             Role::Follower | Role::AwaitingNewEpoch if state.isr.contains(me) => {
-                (msg!("kafka_isr.role.in_sync"), RoleKind::Follower)
+                // It may have been removed from the ISR without knowing.
+                (msg!("raft.role.follower"), RoleKind::Follower)
             }
             Role::Follower | Role::AwaitingNewEpoch => {
                 (msg!("kafka_isr.role.out_of_sync"), RoleKind::Waiting)

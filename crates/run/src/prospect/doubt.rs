@@ -16,7 +16,7 @@ pub struct Doubt {
     pub write: Command,
     pub request: Option<RequestId>,
     pub proposer: NodeId,
-    /// The running nodes that cannot tell the outcome.
+    /// The running nodes that have voted for it, and cannot tell the outcome.
     pub unaware: NodeSet,
     /// The proposer, and the other unreachable nodes that it has told the outcome.
     pub known_to: NodeSet,
@@ -67,11 +67,17 @@ impl Run {
             protocol.slot_content(durable(*node), vote.slot) == SlotContent::Value(vote.log_command)
                 && report(*node).is_some_and(|report| !report.open_votes.contains(&vote))
         };
+        let has_voted = |node: &NodeId| {
+            let mut votes = report(*node)
+                .into_iter()
+                .flat_map(|report| report.open_votes);
+            votes.any(|open| open.log_command == vote.log_command)
+        };
         Some(Doubt {
             write: vote.log_command.command,
             request: vote.log_command.request,
             proposer: vote.proposer,
-            unaware: present,
+            unaware: present.iter().filter(has_voted).collect(),
             known_to: absent
                 .iter()
                 .filter(knows_outcome)

@@ -200,12 +200,15 @@ impl<'a> Situation<'a> {
             Some(_) => request.shortage,
             None => self.shortage,
         };
+        // The write may have reached more nodes before the fault.
+        let understates_reach = |obstacle: &Obstacle| matches!(obstacle, Obstacle::TooFewNodes(it) if stored_on.intersection(it.voters).len() > it.reachable.len());
         short
             .cloned()
             .map(Obstacle::TooFewVotes)
             .or_else(|| self.doubt().map(Obstacle::InDoubt))
             .or_else(|| self.undelivered())
             .or(shortage.map(|shortage| self.too_few_nodes(shortage)))
+            .filter(|obstacle| !understates_reach(obstacle))
     }
 
     /// Returns the write in doubt that has held up a read with enough replies.

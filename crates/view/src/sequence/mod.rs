@@ -203,6 +203,10 @@ impl MessageGroup {
         match (&self.votes, self.retries.rounds) {
             // A count of all replies would look like the support for this row's value.
             (Some(votes), _) if matches!(votes.tally.subject, Subject::Query { .. }) => label,
+            // Among peers these imply a vote, but for another count than the proposer's.
+            (Some(_), _) if matches!(self.kind, MessageKind::Proposal | MessageKind::Rejection) => {
+                label
+            }
             (Some(votes), _) => msg!("sequence.with_votes", label = label, votes = votes.text()),
             (None, count) if count == 0 || self.is_reply => label,
             (None, count) if self.retries.follow_commit => {

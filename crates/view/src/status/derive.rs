@@ -191,9 +191,7 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
         || lines
             .iter()
             .any(|line| matches!(line, StatusLine::Request { doubt: Some(_), .. }));
-    let doubt = latest_key(run)
-        .filter(|_| !is_doubt_told)
-        .and_then(|key| run.write_in_doubt(key));
+    let doubt = doubt(run, cluster).filter(|_| !is_doubt_told);
     dissent
         .map(Remark::Dissent)
         .into_iter()
@@ -217,13 +215,11 @@ fn blocking_doubt(cluster: &ClusterView) -> Option<&Doubt> {
     )
 }
 
-/// Returns the write in doubt that keeps a quorum from reading the key of the latest request.
+/// Returns the write in doubt that keeps the nodes from reading the key of the latest request.
 fn doubt(run: &Run, cluster: &ClusterView) -> Option<Doubt> {
-    let key = latest_key(run)?;
-    let mut sides = cluster.components.iter();
     blocking_doubt(cluster)
         .cloned()
-        .or_else(|| sides.find_map(|side| run.doubt_among(*side, key)))
+        .or_else(|| run.write_in_doubt(latest_key(run)?))
 }
 
 /// Prefers advice about a reported write, as long as that write is still pending.
@@ -296,6 +292,8 @@ fn availability(cluster: &ClusterView, diagnosis: &Diagnosis) -> Option<Advice> 
         0 => None,
         // The node that can still reach a quorum may not be the one that gets the next write.
         _ if has_cut_links => None,
+        // The probe never crashes a service, but the user can.
+        _ if cluster.nodes.iter().any(|node| node.is_service) => None,
         count => Some(Tolerance::Failures {
             count,
             all_up: diagnosis.all_up,

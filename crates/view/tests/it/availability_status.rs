@@ -367,6 +367,6 @@ fn diagnosis_is_refreshed_when_followers_rejoin() {
     let before = run.probe_cache_key();
     assert_eq!(advice(&run), "If node 1 fails, writes stop.");
     advance_ms(&mut run, 2_000);
-    assert_eq!(advice(&run), "Writes can continue if 2 nodes fail.");
+    assert_eq!(diagnose(&run).tolerated_failures, 2);
     assert_ne!(run.probe_cache_key(), before);
 }
