@@ -9,14 +9,13 @@
 //!    duplicate of the request, even after a restart.
 //!
 //! The proposer then broadcasts an abort, so that its voters do not stay in doubt. If it crashes
-//! first, nobody answers, and the client does not learn the outcome.
+//! first, it aborts when it restarts, but the client does not learn the outcome.
 
-use quorate_core::op::{Command, RequestId, Response};
+use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::tally::Outcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
-use super::open_votes::ClosedSlots;
-use super::{BallotlessVote, Message, Proposal, Timer};
+use super::{BallotlessVote, Proposal, Timer};
 use crate::StepContext;
 
 impl StepContext<'_, BallotlessVote> {
@@ -66,22 +65,5 @@ impl StepContext<'_, BallotlessVote> {
         self.out.respond(id, Response::Failed);
         self.cancel_retransmit_if_idle();
         self.abort(log_command.command);
-    }
-
-    /// Closes this node's slots for the key of a failed write, up to its first open proposal for
-    /// that key. It never proposes in them again.
-    fn abort(&mut self, command: Command) {
-        let key = command.key().expect("only writes are proposed");
-        let proposals = self.volatile.proposals.iter();
-        let open = proposals.filter(|proposal| proposal.log_command.command.key() == Some(key));
-        let first_open = open.map(|proposal| proposal.slot).min();
-        let below = first_open.unwrap_or(self.durable.next_proposal_slot());
-        self.durable
-            .merge_closed(&ClosedSlots::from([((key, self.me), below)]));
-        self.out.persist();
-        let decisions = Box::new(self.durable.decisions());
-        let abort = Message::Abort { command, decisions };
-        self.out.broadcast(self.me, self.config.0.nodes, &abort);
-        self.schedule_sync();
     }
 }

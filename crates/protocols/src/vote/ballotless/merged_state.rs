@@ -36,6 +36,11 @@ impl MergedState {
         self.newest.get(&key).copied()
     }
 
+    /// Returns whether `slot` is above every decided write to `key`.
+    pub(super) fn is_above_newest(&self, key: Key, slot: Slot) -> bool {
+        self.newest(key).is_none_or(|newest| slot > newest.slot)
+    }
+
     /// Returns the value of `key` if a request can be decided in several slots.
     ///
     /// For each client, the write with the highest request number counts, at the earliest slot in

@@ -12,7 +12,7 @@
 //!   takes about N² messages.
 //! - In **leaderless** mode, votes go to the proposer, which broadcasts the decision. A decision
 //!   takes about 3N messages. The proposer can be configured to give up; see `give_up`. This mode
-//!   also has reads; see `read`.
+//!   also has reads and aborts; see `read` and `abort`.
 //!
 //! Missed decisions spread by anti-entropy: each node synchronizes with its successor in a ring.
 //!
@@ -21,6 +21,7 @@
 //! Competing proposers can starve a write, which a leader would prevent. A request sent
 //! to two nodes may be decided in two slots, but takes effect once.
 
+mod abort;
 mod fields;
 mod give_up;
 mod inspect;
@@ -34,7 +35,7 @@ mod tally;
 mod vote_log;
 mod writes;
 
-use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::doubt::{DecidedValue, KeyReport, KeyReports, OpenVote};
 use quorate_protocol_api::rules::DecisionPoint;
@@ -56,8 +57,8 @@ const MAX_BACKOFF_EXPONENT: u8 = 3;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BallotlessVote(pub Config);
 
-/// The state that survives a restart: the node's votes, the decisions it knows and the requests that
-/// it has given up on.
+/// The state that survives a restart: the node's votes and last proposals, the decisions it knows
+/// and the requests that it has given up on.
 pub type Durable = VoteLog;
 
 /// The state that is lost on a restart.
@@ -136,7 +137,7 @@ pub enum Message {
     },
     /// The proposer has reached a quorum. Used in leaderless mode only.
     Decided { slot: Slot, log_command: LogCommand },
-    /// The sender has failed its proposal of `command`, as its decisions now record.
+    /// The sender has ended its proposal of `command`, as its decisions now record.
     Abort {
         command: Command,
         decisions: Box<DecisionSet>,
@@ -280,14 +281,21 @@ impl Protocol for BallotlessVote {
         if is_restart && self.0.nodes > 1 {
             out.set_timer(Timer::Sync, self.0.fixed_timeout(RESTART_SYNC_PERCENT));
         }
-        Volatile {
+        let mut volatile = Volatile {
             proposals: Vec::new(),
             reads: Vec::new(),
             tallies: Vec::new(),
             is_backing_off: false,
             successor_in_sync: !is_restart,
             last_sync_target: me,
-        }
+        };
+        let state = State {
+            durable,
+            volatile: &mut volatile,
+            clock: Micros::ZERO,
+        };
+        StepContext::new(self, me, state, out).abort_ended_proposals();
+        volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
@@ -304,6 +312,7 @@ impl Protocol for BallotlessVote {
             Input::Admin(AdminCommand::VoteYes) => cx.stop_refusing(),
             Input::Admin(_) => {} // no membership changes and no leader
         }
+        cx.abort_ended_proposals();
     }
 
     fn default_node(&self, client: ClientId) -> NodeId {

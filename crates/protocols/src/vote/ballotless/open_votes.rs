@@ -33,21 +33,20 @@ impl OpenVotes {
 
     /// Returns the votes that are not aborted. An abort can overtake its proposal.
     pub(super) fn iter(&self) -> impl Iterator<Item = OpenVote> {
-        self.highest.iter().filter_map(|(key_and_proposer, vote)| {
-            let closed_below = self.closed.get(key_and_proposer);
-            closed_below
-                .is_none_or(|below| vote.slot >= *below)
-                .then_some(*vote)
+        self.highest.iter().filter_map(|(&(key, proposer), &vote)| {
+            (!self.is_closed(key, proposer, vote.slot)).then_some(vote)
         })
     }
 
     /// Forgets the votes that could no longer change the value of their key.
     pub(super) fn remove_overwritten(&mut self, state: &MergedState) {
-        self.highest.retain(|&(key, _), vote| {
-            state
-                .newest(key)
-                .is_none_or(|newest| vote.slot > newest.slot)
-        });
+        self.highest
+            .retain(|&(key, _), vote| state.is_above_newest(key, vote.slot));
+    }
+
+    pub(super) fn is_closed(&self, key: Key, proposer: NodeId, slot: Slot) -> bool {
+        let closed_below = self.closed.get(&(key, proposer));
+        closed_below.is_some_and(|below| slot < *below)
     }
 
     pub(super) fn closed(&self) -> &ClosedSlots {

@@ -51,11 +51,11 @@ impl StepContext<'_, BallotlessVote> {
     /// Proposes `log_command` in the next free slot that is at least `min_slot`.
     fn propose(&mut self, log_command: LogCommand, min_slot: Slot) {
         let slot = self.durable.next_proposal_slot().max(min_slot);
+        self.durable.record_proposal(slot, log_command.command);
         let has_voted = !self.durable.is_refusing;
         if has_voted {
             self.store_vote(self.me, slot, log_command);
         } else {
-            self.durable.reserve(slot);
             self.out.persist();
         }
         let (votes_for, refused_by) = own_vote(self.me, self.durable.is_refusing);

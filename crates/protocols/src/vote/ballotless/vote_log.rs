@@ -7,8 +7,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use quorate_core::ids::ClientId;
-use quorate_core::op::{LogCommand, RequestId};
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::doubt::OpenVote;
 use quorate_protocol_api::{Slot, SlotContent};
 
@@ -45,8 +45,8 @@ pub struct VoteLog {
     /// The highest request number of each client that this node has given up on.
     given_up: BTreeMap<ClientId, u32>,
     open_votes: OpenVotes,
-    /// The slot after the last one in which this node has proposed without voting.
-    reserved_end: Slot,
+    /// This node's highest proposal for each key, whether or not it has voted for it.
+    last_proposals: BTreeMap<Key, (Slot, Command)>,
     /// The node has been told to vote no.
     pub(super) is_refusing: bool,
     limits: LogLimits,
@@ -77,13 +77,25 @@ impl VoteLog {
 
     /// Returns the first slot above all that this node has used. It never decreases.
     pub(super) fn next_proposal_slot(&self) -> Slot {
-        self.end().max(self.reserved_end)
+        let proposed_ends = self.last_proposals.values().map(|(slot, _)| slot + 1);
+        proposed_ends.fold(self.end(), Slot::max)
     }
 
-    /// Takes a slot for a proposal that this node does not vote for.
-    pub(super) fn reserve(&mut self, slot: Slot) {
-        self.reserved_end = slot + 1;
+    /// Takes a slot for a proposal of this node.
+    pub(super) fn record_proposal(&mut self, slot: Slot, command: Command) {
+        let key = command.key().expect("only writes are proposed");
+        self.last_proposals.insert(key, (slot, command));
         self.make_room_for(slot);
+    }
+
+    /// Returns this node's last proposal for each key, unless it is decided, overwritten or aborted.
+    pub(super) fn unresolved_proposals(&self, me: NodeId) -> impl Iterator<Item = (Key, Command)> {
+        let proposals = self.last_proposals.iter();
+        proposals.filter_map(move |(&key, &(slot, command))| {
+            let is_unresolved = self.current.is_above_newest(key, slot)
+                && !self.open_votes.is_closed(key, me, slot);
+            is_unresolved.then_some((key, command))
+        })
     }
 
     pub(crate) fn get(&self, slot: Slot) -> Option<&Entry> {
@@ -225,8 +237,6 @@ impl VoteLog {
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::op::{Command, Key};
-
     use super::*;
 
     fn write(client: u8, number: u32, value: u32) -> LogCommand {
