@@ -31,6 +31,9 @@ pub struct KeyReport {
     pub newest: Option<DecidedValue>,
     /// The node's highest vote for each proposer, if it is above `newest`.
     pub open_votes: Vec<OpenVote>,
+    /// For each proposer that has aborted, the slot below which it has no open proposal. If one of
+    /// those proposals has won, `newest` is at least as new.
+    pub closed_below: BTreeMap<NodeId, Slot>,
 }
 
 /// The reports of a group of nodes on the same key.
@@ -54,7 +57,10 @@ impl KeyReports {
         let mut suspects = BTreeMap::new();
         for (&voter, report) in &self.0 {
             for &vote in &report.open_votes {
-                if absent.contains(vote.proposer) && Some(vote.slot) > newest_slot {
+                if absent.contains(vote.proposer)
+                    && Some(vote.slot) > newest_slot
+                    && !self.is_closed(vote)
+                {
                     // Any absent node may have voted as well.
                     let (latest, voters) = suspects.entry(vote.proposer).or_insert((vote, absent));
                     *latest = vote.max(*latest);
@@ -66,5 +72,14 @@ impl KeyReports {
             .into_values()
             .filter_map(|(vote, voters)| protocol.can_serve(voters).then_some(vote))
             .max()
+    }
+
+    /// Returns whether any of the nodes knows that the proposer has closed the slot of `vote`.
+    fn is_closed(&self, vote: OpenVote) -> bool {
+        let mut bounds = self
+            .0
+            .values()
+            .filter_map(|report| report.closed_below.get(&vote.proposer));
+        bounds.any(|below| vote.slot < *below)
     }
 }

@@ -1,12 +1,12 @@
 //! The variables and message fields of all-to-all and leaderless voting. Slots are shown starting
 //! at 1.
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::doubt::OpenVote;
+use quorate_protocol_api::doubt::{KeyReport, OpenVote};
 use quorate_protocol_api::fields;
 use quorate_protocol_api::fields::{InspectorField, ListFields, stored_values};
 
@@ -57,6 +57,7 @@ impl ListFields for BallotlessVote {
                 "value": "vote.field.newest" => report.newest.map(|newest| newest.value),
                 "slot": "field.slot" => report.newest.map(|newest| newest.slot + 1),
                 "openVotes[]": "vote.field.open_votes" => vote_items(report.open_votes.iter().copied()),
+                "closed[]": "vote.field.closed" => closed_items(report),
             },
             Message::Abort { decisions, .. }
             | Message::SyncRequest(decisions)
@@ -73,6 +74,14 @@ fn vote_items(votes: impl Iterator<Item = OpenVote>) -> Vec<LocalizedMsg> {
     votes
         .map(|vote| slot_item(vote.slot, vote.log_command))
         .collect()
+}
+
+fn closed_items(report: &KeyReport) -> Vec<LocalizedMsg> {
+    let item = |(&proposer, &below): (&NodeId, &Slot)| {
+        let nodes = NodeSet::EMPTY.with(proposer);
+        msg!("field.value.per_node", nodes = nodes, n = below)
+    };
+    report.closed_below.iter().map(item).collect()
 }
 
 fn slot_item(slot: Slot, log_command: LogCommand) -> LocalizedMsg {

@@ -217,6 +217,7 @@ impl BallotlessVote {
         KeyReport {
             newest: newest.map(|(slot, value)| DecidedValue { slot, value }),
             open_votes: vote_log.open_votes().filter(is_for_key).collect(),
+            closed_below: vote_log.closed_below(key),
         }
     }
 

@@ -2,8 +2,9 @@
 //!
 //! The collector returns the newest decided value among the replies of a quorum, once no write is
 //! [in doubt](quorate_protocol_api::doubt). No newer write can have been decided before the read
-//! began. If its proposer had replied, the reply would have had the value. Otherwise, each of its
-//! voters has either not replied or reported the vote, so the write would be in doubt.
+//! began. A reply from its proposer, or from a node that knows its slot to be closed, would have had
+//! the value. Otherwise, each of its voters has either not replied or reported the vote, so the write
+//! would be in doubt.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Key, RequestId, Response};

@@ -206,6 +206,15 @@ impl VoteLog {
         self.open_votes.merge_closed(closed)
     }
 
+    /// Returns the slot below which each proposer is known to have no open proposal for `key`.
+    pub(super) fn closed_below(&self, key: Key) -> BTreeMap<NodeId, Slot> {
+        let proposers = (key, NodeId(0))..=(key, NodeId(u8::MAX));
+        let closed = self.open_votes.closed().range(proposers);
+        closed
+            .map(|(&(_, proposer), &below)| (proposer, below))
+            .collect()
+    }
+
     pub(super) fn record_vote(&mut self, vote: OpenVote) {
         self.open_votes.insert(vote);
     }
