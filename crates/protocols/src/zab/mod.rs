@@ -304,12 +304,16 @@ impl StepContext<'_, Zab> {
             // The sender has accepted a later leader's epoch.
             self.start_election();
         }
+        let is_from_leader = self.volatile.role == Role::Follower(from);
         match body {
             MessageBody::Notification(last_zxid) => self.on_notification(from, last_zxid),
             MessageBody::CurrentEpoch => self.on_current_epoch(from, epoch),
             MessageBody::NewEpoch => self.on_new_epoch(from, epoch),
             MessageBody::Ping { end, commit_index } => self.on_ping(from, epoch, end, commit_index),
             _ if epoch != self.durable.accepted_epoch => {}
+            // A server in an election keeps its epoch, but has no leader until the next ping.
+            MessageBody::NewLeader(_) | MessageBody::Propose(..) | MessageBody::Commit(_)
+                if !is_from_leader => {}
             MessageBody::AckEpoch(last_zxid) => self.on_ack_epoch(from, last_zxid),
             MessageBody::NewLeader(log) => self.on_new_leader(from, *log),
             MessageBody::Propose(slot, entry) => self.on_propose(from, slot, entry),

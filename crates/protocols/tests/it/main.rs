@@ -19,3 +19,4 @@ mod vote_demos;
 mod vote_give_up;
 mod vote_refusals;
 mod vote_sizes;
+mod zab;

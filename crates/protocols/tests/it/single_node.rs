@@ -28,6 +28,17 @@ impl<P: Protocol> TestNode<P> {
         }
     }
 
+    /// Crashes the node and restarts it.
+    pub fn restart(&mut self) -> &mut TestNode<P> {
+        let mut out = Outbox::default();
+        let is_restart = true;
+        self.volatile = self
+            .protocol
+            .start(self.me, &mut self.durable, is_restart, &mut out);
+        self.outputs = out.outputs;
+        self
+    }
+
     pub fn step(&mut self, input: Input<P>) -> &mut TestNode<P> {
         self.step_with(input, Outbox::default())
     }
@@ -64,8 +75,14 @@ impl<P: Protocol> TestNode<P> {
 
     /// Returns whether the most recent step sent `message`.
     pub fn has_sent(&self, message: &P::Message) -> bool {
-        let mut outputs = self.outputs.iter();
-        outputs
-            .any(|output| matches!(output, Output::Send { message: sent, .. } if sent == message))
+        self.sent_messages().any(|sent| sent == message)
+    }
+
+    /// Returns the messages that the most recent step sent.
+    pub fn sent_messages(&self) -> impl Iterator<Item = &P::Message> {
+        self.outputs.iter().filter_map(|output| match output {
+            Output::Send { message, .. } => Some(message),
+            _ => None,
+        })
     }
 }

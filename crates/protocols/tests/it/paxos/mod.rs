@@ -5,7 +5,7 @@ mod single_decree;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_protocol_api::{Input, Outbox, Output, Protocol, ProtocolEvent};
+use quorate_protocol_api::{Input, Output, Protocol, ProtocolEvent};
 use quorate_protocols::common::LogLimits;
 use quorate_protocols::common::slots::Entry;
 use quorate_protocols::paxos::multi::{self, MultiPaxos};
@@ -36,16 +36,6 @@ impl<P: Protocol> TestNode<P> {
     fn submit(&mut self, client: u8, number: u32, command: Command) -> &mut TestNode<P> {
         let id = request_id(client, number);
         self.step(Input::Request { id, command })
-    }
-
-    fn restart(&mut self) -> &mut TestNode<P> {
-        let mut out = Outbox::default();
-        let is_restart = true;
-        self.volatile = self
-            .protocol
-            .start(self.me, &mut self.durable, is_restart, &mut out);
-        self.outputs = out.outputs;
-        self
     }
 
     /// Returns the only message sent in the most recent step.
