@@ -12,8 +12,8 @@
 //!   quorum of commits.
 //! - *View change*. A replica that waits too long moves to the next view, whose primary is the next
 //!   replica, and broadcasts its certificates. The new primary broadcasts a quorum of these
-//!   messages, from which every replica derives the same requests to propose again. See
-//!   `view_change`.
+//!   messages, from which every replica derives the same requests to propose again. All replicas
+//!   vote on them, but none executes a request twice. See `view_change`.
 //! - *Clients* accept a result after f + 1 matching replies, at least one of which is honest.
 //!
 //! Simplifications: signatures are assumed to be unforgeable, so a certificate is just the set of

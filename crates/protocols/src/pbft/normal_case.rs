@@ -5,7 +5,7 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::tally::{Outcome, VoteKind};
 use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot};
 
-use super::{Certificate, Message, Pbft, SlotVotes, Timer, Votes, WATERMARK_WINDOW};
+use super::{Certificate, Message, Pbft, Timer, Votes, WATERMARK_WINDOW};
 use crate::StepContext;
 use crate::common::slots::Entry;
 
@@ -31,7 +31,8 @@ impl StepContext<'_, Pbft> {
                 slot,
                 log_command,
             } => {
-                if let Some(votes) = self.slot_votes(slot) {
+                if self.accepts_votes(slot) || self.was_committed_before(view, slot, log_command) {
+                    let votes = self.durable.slot_votes.entry(slot).or_default();
                     record_vote(&mut votes.prepares, from, (view, log_command));
                     self.check_prepared(slot);
                 }
@@ -41,7 +42,8 @@ impl StepContext<'_, Pbft> {
                 slot,
                 log_command,
             } => {
-                if let Some(votes) = self.slot_votes(slot) {
+                if self.accepts_votes(slot) {
+                    let votes = self.durable.slot_votes.entry(slot).or_default();
                     record_vote(&mut votes.commits, from, (view, log_command));
                     self.check_committed(slot, (view, log_command));
                 }
@@ -164,6 +166,28 @@ impl StepContext<'_, Pbft> {
         );
         self.out.persist();
         self.out.emit(ProtocolEvent::Stored { slot, log_command });
+        self.prepare(slot, log_command);
+        match log_command.request {
+            Some(id) => self.add_pending(id, log_command.command),
+            None => self.schedule_status(),
+        }
+        self.check_prepared(slot);
+    }
+
+    /// Accepts a proposal with which a new view starts. A replica that has committed it already
+    /// votes again, since those that have not need a quorum in this view.
+    pub(super) fn accept_reproposal(&mut self, slot: Slot, log_command: LogCommand) {
+        if self.was_committed_before(self.durable.view, slot, log_command) {
+            self.prepare(slot, log_command);
+            self.check_prepared(slot);
+        } else {
+            self.accept_pre_prepare(slot, log_command);
+        }
+    }
+
+    /// Casts this replica's prepare in the current view.
+    fn prepare(&mut self, slot: Slot, log_command: LogCommand) {
+        let view = self.durable.view;
         let (me, primary) = (self.me, self.config.primary(view));
         let votes = self.durable.slot_votes.entry(slot).or_default();
         // The pre-prepare counts as the primary's prepare.
@@ -177,30 +201,28 @@ impl StepContext<'_, Pbft> {
             };
             self.out.broadcast(me, self.config.size(), &message);
         }
-        match log_command.request {
-            Some(id) => self.add_pending(id, log_command.command),
-            None => self.schedule_status(),
-        }
-        self.check_prepared(slot);
     }
 
-    /// Returns the votes for an undecided slot, or `None` if the slot is decided or too far ahead.
-    fn slot_votes(&mut self, slot: Slot) -> Option<&mut SlotVotes> {
+    /// Returns whether a slot is undecided and not too far ahead.
+    fn accepts_votes(&self, slot: Slot) -> bool {
         let log = &self.durable.log;
-        let in_window = slot < log.applied_end() + 2 * WATERMARK_WINDOW;
-        (in_window && log.is_open(slot)).then(|| self.durable.slot_votes.entry(slot).or_default())
+        slot < log.applied_end() + 2 * WATERMARK_WINDOW && log.is_open(slot)
+    }
+
+    /// Returns whether `slot` holds `log_command`, committed in a view before `view`.
+    fn was_committed_before(&self, view: u32, slot: Slot, log_command: LogCommand) -> bool {
+        self.durable.log.get(slot).is_some_and(|entry| {
+            entry.decided && entry.ballot < view && entry.log_command == log_command
+        })
     }
 
     fn check_prepared(&mut self, slot: Slot) {
-        let Some(&entry) = self.durable.log.get(slot).filter(|entry| !entry.decided) else {
+        let votes = self.durable.slot_votes.entry(slot).or_default();
+        let Some(&(view, log_command)) = votes.prepares.get(&self.me) else {
             return;
         };
-        let (view, log_command) = (entry.ballot, entry.log_command);
-        let votes = self.durable.slot_votes.entry(slot).or_default();
         let signers = voters_for(&votes.prepares, (view, log_command));
-        let already_prepared = votes
-            .certificate
-            .is_some_and(|certificate| certificate.view == view);
+        let already_prepared = votes.commits.get(&self.me) == Some(&(view, log_command));
         let is_current_view = view == self.durable.view && !self.durable.in_view_change;
         if !is_current_view || already_prepared {
             return;
@@ -220,13 +242,7 @@ impl StepContext<'_, Pbft> {
         if !has_quorum {
             return;
         }
-        let certificate = Certificate {
-            view,
-            log_command,
-            signers,
-        };
         let votes = self.durable.slot_votes.entry(slot).or_default();
-        votes.certificate = Some(certificate);
         record_vote(&mut votes.commits, self.me, (view, log_command));
         let message = Message::Commit {
             view,
@@ -234,6 +250,15 @@ impl StepContext<'_, Pbft> {
             log_command,
         };
         self.out.broadcast(self.me, self.config.size(), &message);
+        if self.durable.log.is_decided(slot) {
+            return; // the slot keeps its commit certificate, and is not executed again
+        }
+        let certificate = Certificate {
+            view,
+            log_command,
+            signers,
+        };
+        votes.certificate = Some(certificate);
         if self.config.defects.skip_commit {
             return self.decide(slot, certificate);
         }
@@ -278,11 +303,15 @@ impl StepContext<'_, Pbft> {
                 decided: true,
             },
         );
-        let votes = SlotVotes {
-            certificate: Some(certificate),
-            ..SlotVotes::default()
-        };
-        self.durable.slot_votes.insert(slot, votes);
+        // A later view may already be repeating the slot, and still needs this replica's commit.
+        let votes = self.durable.slot_votes.entry(slot).or_default();
+        votes
+            .prepares
+            .retain(|_, (view, _)| *view > certificate.view);
+        votes
+            .commits
+            .retain(|_, (view, _)| *view > certificate.view);
+        votes.certificate = Some(certificate);
         self.out.persist();
         self.out.emit(ProtocolEvent::Stored { slot, log_command });
         self.out.emit(ProtocolEvent::Decided { slot, log_command });

@@ -12,7 +12,7 @@ use crate::StepContext;
 
 impl StepContext<'_, Pbft> {
     /// Reports the prepares or commits for a value. Votes for other values in the same view count
-    /// against it.
+    /// against it. A decided slot has no tally, even while a new view repeats it.
     pub(super) fn report_votes(
         &mut self,
         kind: VoteKind,
@@ -29,7 +29,7 @@ impl StepContext<'_, Pbft> {
             let conflicting = votes
                 .iter()
                 .filter(|(_, vote)| vote.0 == view && vote.1 != log_command);
-            Some(Tally {
+            (!self.durable.log.is_decided(slot)).then(|| Tally {
                 subject: Subject::Value {
                     kind,
                     term: view,

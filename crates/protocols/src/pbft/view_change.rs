@@ -199,7 +199,7 @@ impl StepContext<'_, Pbft> {
             self.out.emit(ProtocolEvent::BecameLeader { term: view });
         }
         for (slot, log_command) in reproposals {
-            self.accept_pre_prepare(slot, log_command);
+            self.accept_reproposal(slot, log_command);
         }
         if !self.volatile.pending.is_empty() {
             self.start_view_timer();
