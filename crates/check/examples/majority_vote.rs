@@ -203,7 +203,8 @@ fn find_disagreement(protocol: MajorityVote) -> Option<Scenario> {
     let budgets = Budgets::NONE
         .with(BudgetKind::Kill, 1)
         .with(BudgetKind::Restart, 1);
-    let model = build_model(protocol, &workload, budgets, &[PropertyId::Agreement], None);
+    let model = build_model(protocol, &workload, budgets, &[PropertyId::Agreement], None)
+        .expect("the protocol guarantees agreement");
     let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
     let stats = checker.run(u64::MAX);
     println!("{protocol:?}: explored {} states", stats.unique);

@@ -11,8 +11,14 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
 use super::budgets::Budgets;
+use super::properties::is_supported;
 use super::scripted_clients::ScriptedClients;
 use super::{Cluster, MAX_ADMIN_COMMANDS};
+
+/// A requested property is not among the protocol's [`checkable_properties`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("the model checker cannot check '{0}' for this protocol and its settings")]
+pub struct UncheckablePropertyError(pub PropertyId);
 
 /// Returns fault budgets that are large enough to explore the failure of one node.
 pub fn default_budgets() -> Budgets {
@@ -38,7 +44,7 @@ pub fn model<P: Protocol>(
     scenario: &Scenario,
     budgets: Budgets,
 ) -> Cluster<P, ScriptedClients> {
-    build_model(protocol, scenario, budgets, &[], None)
+    build_model(protocol, scenario, budgets, &[], None).expect("no property is requested")
 }
 
 /// Returns all properties that can be checked for the protocol.
@@ -59,6 +65,7 @@ fn guaranteed_properties(protocol: &impl Protocol) -> Vec<PropertyId> {
     properties
         .filter(|property| property.guaranteed && property.id != PropertyId::ReplicasConverge)
         .map(|property| property.id)
+        .filter(|id| is_supported(*id))
         .collect()
 }
 
@@ -68,16 +75,23 @@ fn guaranteed_properties(protocol: &impl Protocol) -> Vec<PropertyId> {
 ///
 /// With `from`, it starts from the scenario's state at that time. Later requests may be issued at
 /// any point.
+///
+/// # Errors
+///
+/// Fails if a requested property cannot be checked.
 pub fn build_model<P: Protocol>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,
     requested: &[PropertyId],
     from: Option<Micros>,
-) -> Cluster<P, ScriptedClients> {
+) -> Result<Cluster<P, ScriptedClients>, UncheckablePropertyError> {
     let mut properties = guaranteed_properties(&protocol);
     if !requested.is_empty() {
         properties = checkable_properties(&protocol);
+        if let Some(&id) = requested.iter().find(|id| !properties.contains(id)) {
+            return Err(UncheckablePropertyError(id));
+        }
         properties.retain(|property| requested.contains(property));
     }
     let nodes = protocol.size();
@@ -108,10 +122,10 @@ pub fn build_model<P: Protocol>(
     };
     let cluster = Cluster::new(protocol, clients, budgets, &properties)
         .with_admin_commands(admin_commands(&remaining));
-    match from {
+    Ok(match from {
         None => cluster,
         Some(from) => cluster.starting_at(scenario, from),
-    }
+    })
 }
 
 /// Returns the scenario's admin commands, ignoring any beyond [`MAX_ADMIN_COMMANDS`].

@@ -149,6 +149,16 @@ fn property_that_the_workload_cannot_violate_is_named() {
     assert_eq!(report["unexercised"], json!(["linearizable"]));
 }
 
+/// The register does not list the first property, and no search can evaluate the second.
+#[test]
+fn property_that_cannot_be_checked_is_an_error() {
+    for property in ["election_safety", "sequentially_consistent"] {
+        explore_unplanned("register", &["--property", property])
+            .code(2)
+            .stderr(contains(format!("cannot check '{property}'")));
+    }
+}
+
 /// The scenario sends a request to node 4.
 #[test]
 fn requests_to_missing_nodes_are_ignored() {

@@ -149,7 +149,8 @@ fn tolerating_one_byzantine_node_takes_four_nodes() {
         let protocol = build_protocol(&scenario).expect("the scenario is valid");
         let budgets = Budgets::NONE.with(BudgetKind::Byzantine, byzantine_nodes);
         let model =
-            scenario::build_model(protocol, &scenario, budgets, &[PropertyId::Agreement], None);
+            scenario::build_model(protocol, &scenario, budgets, &[PropertyId::Agreement], None)
+                .expect("the vote guarantees agreement");
         let limits = Limits {
             stop_at_first: true,
             states: if is_safe {

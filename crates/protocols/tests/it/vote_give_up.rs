@@ -174,7 +174,8 @@ fn is_violated(
     property: PropertyId,
     depth: u32,
 ) -> bool {
-    let model = build_model(protocol, scenario, budgets, &[property], None);
+    let model = build_model(protocol, scenario, budgets, &[property], None)
+        .expect("the vote guarantees the property");
     let limits = Limits {
         stop_at_first: true,
         depth,

@@ -224,7 +224,8 @@ impl CounterexampleSearch {
             case.budgets,
             &pass.properties,
             Some(case.start_time),
-        );
+        )
+        .expect("a pass checks properties that its case guarantees");
         let model = match pass.group {
             PropertyGroup::Liveness => model.with_liveness_in_all_states(),
             PropertyGroup::Safety | PropertyGroup::Linearizability => model,

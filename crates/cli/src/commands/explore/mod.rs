@@ -57,7 +57,7 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
 
     let available = scenario::checkable_properties(&protocol);
     let parse_property = |name: &String| {
-        let id = name.parse().ok().filter(|id| available.contains(id));
+        let id = name.parse().ok();
         id.ok_or_else(|| unknown_name("property", name, available.iter().map(|id| id.as_str())))
     };
     let properties: Vec<PropertyId> = args
@@ -67,7 +67,7 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         .collect::<Result<_>>()?;
 
     let budgets = args.budgets(scenario::default_budgets());
-    let mut model = scenario::build_model(protocol, &scenario, budgets, &properties, args.from);
+    let mut model = scenario::build_model(protocol, &scenario, budgets, &properties, args.from)?;
     if args.livelocks {
         model = model.with_liveness_in_all_states();
     }

@@ -176,7 +176,8 @@ impl CheckCase {
             self.budgets,
             &self.properties,
             self.start,
-        );
+        )
+        .expect("the properties can be checked");
         let model = if self.check_liveness {
             model.with_liveness_in_all_states()
         } else {

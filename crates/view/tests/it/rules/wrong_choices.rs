@@ -80,7 +80,8 @@ fn exercise_wrong_choices(variant: Variant, seed: u64) -> usize {
     }
 
     let protocol = build_protocol(scenario).expect("the scenario is valid");
-    let model = build_model(protocol, scenario, default_budgets(), &[], Some(end));
+    let model = build_model(protocol, scenario, default_budgets(), &[], Some(end))
+        .expect("no property is requested");
     let limits = Limits {
         states: CHECKED_STATES,
         ..Limits::NONE
