@@ -221,6 +221,7 @@ macro_rules! protocol_info {
             supports_append: false,
             intersections: Vec::new(),
             quorum_depends_on_replies: false,
+            best_effort_property: None,
             datacenters: Vec::new(),
             handovers: Vec::new(),
             response_deadline: quorate_core::ids::Micros::from_millis(30_000),

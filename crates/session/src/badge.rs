@@ -16,7 +16,7 @@ pub enum Badge {
     WriteLost,
     /// Nothing has gone wrong so far, but the setting with this name is unsafe.
     UnsafeSetting(TextKey),
-    /// Nothing has gone wrong so far, but the safety property with this name is not guaranteed.
+    /// No guarantee is violated, but the safety property with this name is not guaranteed.
     NotGuaranteed(TextKey),
 }
 
@@ -39,7 +39,12 @@ impl Badge {
         } else if let Some(setting) = panels.protocol.unsafe_settings.first() {
             Some(Badge::UnsafeSetting(setting.name))
         } else {
-            let state = with_status(PropertyStatus::NotGuaranteed).find(is_safety)?;
+            let best_effort = panels.protocol.best_effort_property;
+            let state = with_status(PropertyStatus::NotGuaranteed)
+                .filter(is_safety)
+                .find(|state| {
+                    Some(state.property.id) != best_effort || state.violated_at.is_some()
+                })?;
             Some(Badge::NotGuaranteed(state.property.name))
         }
     }
@@ -70,6 +75,7 @@ mod tests {
     use quorate_protocol_api::params::ParamValue;
     use quorate_run::catalog;
     use quorate_sim::scenario::Scenario;
+    use quorate_test_support::fixture_scenario;
 
     use super::*;
 
@@ -92,6 +98,14 @@ mod tests {
         scenario.set_param("read", ParamValue::Number(2));
         let badge = badge_at(&scenario, 1_000);
         assert!(matches!(badge, Some(Badge::UnsafeSetting(_))), "{badge:?}");
+    }
+
+    #[test]
+    fn vote_without_a_deadline_is_unsafe_only_once_its_history_is_not_linearizable() {
+        let scenario = fixture_scenario("vote-retry-not-linearizable");
+        assert_eq!(badge_at(&scenario, 1_000), None);
+        let badge = badge_at(&scenario, 40_000);
+        assert!(matches!(badge, Some(Badge::NotGuaranteed(_))), "{badge:?}");
     }
 
     #[test]

@@ -165,6 +165,9 @@ pub struct ProtocolInfo {
     pub intersections: Vec<QuorumIntersection>,
     /// Whether only a tally can say how many votes it needs. `intersections` then has the worst case.
     pub quorum_depends_on_replies: bool,
+    /// A property that is not guaranteed, but holds in ordinary runs. The app calls a run unsafe
+    /// only once it has violated this property.
+    pub best_effort_property: Option<PropertyId>,
     /// The nodes of each data center. Empty unless there are several.
     pub datacenters: Vec<NodeSet>,
     /// The copies that move when the spare node joins. Empty unless there is one.

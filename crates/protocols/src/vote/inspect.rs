@@ -197,6 +197,8 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
         has_leader,
         intersections: vec![QuorumIntersection::for_votes(quorum_size, config.nodes)],
         quorum_depends_on_replies: config.defects.count_replies_only,
+        best_effort_property: (config.has_reads() && !config.is_linearizable())
+            .then_some(PropertyId::Linearizable),
         response_deadline: response_deadline(config.timeout),
         leader_name: key!("role.coordinator"),
         counting: Some(match config.mode {

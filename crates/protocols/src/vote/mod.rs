@@ -159,8 +159,8 @@ fn properties(config: &Config) -> Vec<Property> {
         PropertyId::RequestsAnswered.guaranteed(),
         PropertyId::SomeValueCommitted.guaranteed(),
     ];
-    if config.is_linearizable() {
-        properties.push(PropertyId::Linearizable.guaranteed());
+    if config.has_reads() {
+        properties.push(PropertyId::Linearizable.guaranteed_if(config.is_linearizable()));
     }
     properties
 }
