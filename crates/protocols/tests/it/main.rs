@@ -17,6 +17,7 @@ mod single_node;
 mod vote_coordinator;
 mod vote_demos;
 mod vote_give_up;
+mod vote_recovery;
 mod vote_refusals;
 mod vote_sizes;
 mod zab;

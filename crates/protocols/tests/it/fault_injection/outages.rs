@@ -3,13 +3,15 @@
 //! After some outages, only a *bare quorum* is repaired: a set of nodes that can serve requests, but
 //! could not without any one of them. The idea is that of the liveness mode in TigerBeetle's
 //! simulator. After others, everything is repaired and the stored values are checked.
+//!
+//! The leaderless vote also faces reads and no votes, and a repair must end all doubt for good.
 
 use quorate_check::history::ClientOperation;
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
-use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_protocol_api::{PropertyId, Protocol};
 use quorate_run::any::AnyProtocol;
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_sim::observer::NoopObserver;
@@ -17,7 +19,7 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::fault_harness::{self, FaultHarness};
 use quorate_test_support::millis;
 
-use super::promises::{Progress, Promises, can_serve};
+use super::promises::{Progress, Promises, can_serve, claims};
 
 const OUTAGES: usize = 12;
 const KEYS: [Key; 2] = [Key(0), Key(1)];
@@ -58,6 +60,10 @@ impl OutageRun {
     /// Returns the number of acknowledged writes, or describes the first broken promise.
     pub fn run(mut self) -> Result<usize, String> {
         for _ in 0..OUTAGES {
+            if self.promises.ends_doubt && self.rng.bernoulli_permille(500) {
+                self.run_outage();
+                self.check_doubt_ends()?;
+            }
             self.run_outage();
             if self.promises.progress != Progress::NotPromised && self.rng.bernoulli_permille(600) {
                 self.check_progress()?;
@@ -70,7 +76,8 @@ impl OutageRun {
         self.check_final_values()?;
         self.check_safety()?;
         let history = self.harness.history.iter();
-        Ok(history.filter_map(ClientOperation::acknowledged_at).count())
+        let writes = history.filter(|operation| operation.command.is_write());
+        Ok(writes.filter_map(ClientOperation::acknowledged_at).count())
     }
 
     /// Changes the faults, and leaves them in place while clients write.
@@ -81,6 +88,11 @@ impl OutageRun {
         for _ in 0..self.rng.between(1, self.all_nodes.len().into()) {
             self.inject_fault();
         }
+        if self.promises.ends_doubt && self.rng.bernoulli_permille(400) {
+            for node in self.random_nodes().iter() {
+                self.harness.act(Action::vote_no(node));
+            }
+        }
         self.direct_clients_to(self.all_nodes);
         let contacts = self.random_nodes();
         let writes = match self.rng.between(1, 40) {
@@ -89,6 +101,9 @@ impl OutageRun {
             _ => self.rng.between(1, 4),
         };
         for _ in 0..writes {
+            if self.promises.ends_doubt && self.rng.bernoulli_permille(300) {
+                self.add_read();
+            }
             self.add_load(contacts);
         }
         if self.rng.bernoulli_permille(500) {
@@ -144,7 +159,7 @@ impl OutageRun {
         Ok(())
     }
 
-    /// Repeats `step` until a write that it has sent succeeds, or `quorum` is no longer one.
+    /// Repeats `step` until a request that it has sent succeeds, or `quorum` is no longer one.
     fn expect_success(
         &mut self,
         quorum: NodeSet,
@@ -153,9 +168,9 @@ impl OutageRun {
     ) -> Result<(), String> {
         let (start, first) = (self.harness.world.now(), self.harness.history.len());
         let has_write_once_keys = self.info.has_write_once_keys;
-        let is_success = |write: &ClientOperation| match write.answered {
+        let is_success = |request: &ClientOperation| match request.answered {
             Some((_, Response::Failed)) => has_write_once_keys,
-            _ => write.acknowledged_at().is_some(),
+            _ => request.acknowledged_at().is_some(),
         };
         while !self.harness.history[first..].iter().any(is_success)
             && can_serve(&self.harness.world, quorum)
@@ -224,9 +239,7 @@ impl OutageRun {
             self.add_load(self.all_nodes);
         }
         let start = self.harness.world.now();
-        let deadline = start
-            .saturating_add(self.info.response_deadline)
-            .saturating_add(self.promises.max_wait);
+        let deadline = start.saturating_add(self.settling_time());
         loop {
             self.harness.run_for(millis(2_000));
             let result = self.promises.final_value.check(&self.harness);
@@ -236,7 +249,63 @@ impl OutageRun {
         }
     }
 
+    /// Repairs everything, and requires that no vote stays open and that a majority can then read
+    /// on its own. It sends no write, since that would end the doubt too.
+    fn check_doubt_ends(&mut self) -> Result<(), String> {
+        // This fault can interrupt the last writes of the outage.
+        self.inject_fault();
+        self.harness.heal();
+        self.harness.run_for(self.settling_time());
+        self.check_no_open_votes()?;
+
+        let mut survivors = self.all_nodes;
+        for _ in 0..(self.all_nodes.len() - 1) / 2 {
+            let node = self.pick(survivors.iter()).expect("a majority is left");
+            survivors.remove(node);
+            self.harness.act(Action::Kill(node));
+        }
+        self.set_loss(survivors, 0);
+        self.direct_clients_to(survivors);
+        for key in KEYS {
+            let contact = self.pick_contact(survivors);
+            self.expect_success(survivors, "a read", |run| {
+                if run.is_free(ClientId(0)) {
+                    run.send(ClientId(0), contact, Command::Read { key });
+                }
+                run.harness.run_for(LOAD_INTERVAL);
+            })?;
+        }
+        Ok(())
+    }
+
+    fn check_no_open_votes(&self) -> Result<(), String> {
+        let world = &self.harness.world;
+        for (id, node) in self.all_nodes.iter().zip(&world.nodes) {
+            for key in KEYS {
+                let report = world.protocol.key_report(&node.durable, key);
+                let report = report.expect("the protocol reports its open votes");
+                if let Some(vote) = report.open_votes.first() {
+                    return Err(format!("{id:?} still has {vote:?} at {:?}", world.now()));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the time that the cluster may take to settle after a full repair.
+    fn settling_time(&self) -> Micros {
+        self.info
+            .response_deadline
+            .saturating_add(self.promises.max_wait)
+    }
+
     fn check_safety(&self) -> Result<(), String> {
+        if self.promises.ends_doubt
+            && claims(&self.harness.world.protocol, PropertyId::Linearizable)
+            && let Some(violation) = self.harness.consistency.violation()
+        {
+            return Err(format!("{violation:?}"));
+        }
         let properties = self.info.properties.iter();
         let mut guaranteed = properties.filter(|property| property.guaranteed);
         match guaranteed.find_map(|property| self.harness.monitor.violation(property.id)) {
@@ -247,13 +316,23 @@ impl OutageRun {
 
     /// Makes a free client write to one of `nodes`, and waits until the next write is due.
     fn add_load(&mut self, nodes: NodeSet) {
-        let clients = (0..self.harness.world.clients.len() as u8).map(ClientId);
-        let free: Vec<_> = clients.filter(|client| self.is_free(*client)).collect();
-        if let Some(client) = self.pick(free) {
+        if let Some(client) = self.pick_free_client() {
             let contact = self.pick_contact(nodes);
             self.write(client, contact);
         }
         self.harness.run_for(LOAD_INTERVAL);
+    }
+
+    /// Makes a free client read at any node. The first client tests progress, so it must not be left
+    /// waiting for a write in doubt.
+    fn add_read(&mut self) {
+        if let Some(client) = self.pick_free_client()
+            && client != ClientId(0)
+        {
+            let contact = self.pick_contact(self.all_nodes);
+            let key = self.pick(KEYS).expect("there is a key");
+            self.send(client, contact, Command::Read { key });
+        }
     }
 
     /// Makes a client write a new value, unless it is waiting for an answer.
@@ -265,6 +344,10 @@ impl OutageRun {
             key: self.pick(KEYS).expect("there is a key"),
             value: self.harness.history.len() as u32 + 1,
         };
+        self.send(client, node, command);
+    }
+
+    fn send(&mut self, client: ClientId, node: Option<NodeId>, command: Command) {
         self.harness.act(if client.0 < RETRYING_CLIENTS {
             Action::Request {
                 client,
@@ -294,6 +377,12 @@ impl OutageRun {
                 .world
                 .restrict_client(client, nodes, &mut NoopObserver);
         }
+    }
+
+    fn pick_free_client(&mut self) -> Option<ClientId> {
+        let clients = (0..self.harness.world.clients.len() as u8).map(ClientId);
+        let free: Vec<_> = clients.filter(|client| self.is_free(*client)).collect();
+        self.pick(free)
     }
 
     fn pick_contact(&mut self, nodes: NodeSet) -> Option<NodeId> {
