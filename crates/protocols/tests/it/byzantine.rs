@@ -143,21 +143,18 @@ fn one_byzantine_node_violates_majority_protocols() {
 
 #[test]
 fn tolerating_one_byzantine_node_takes_four_nodes() {
-    for (nodes, votes, byzantine_nodes, is_safe) in [(3, "2", 1, false), (4, "3", 1, true)] {
+    // Quorums of two among four show that the limit lets both writes commit.
+    for (nodes, votes, is_safe) in [(3, "2", false), (4, "2", false), (4, "3", true)] {
         let params = [("mode", "peer"), ("threshold", "number"), ("votes", votes)];
         let scenario = two_client_scenario("vote", nodes, &params, [write(4), write(7)]);
         let protocol = build_protocol(&scenario).expect("the scenario is valid");
-        let budgets = Budgets::NONE.with(BudgetKind::Byzantine, byzantine_nodes);
+        let budgets = Budgets::NONE.with(BudgetKind::Byzantine, 1);
         let model =
             scenario::build_model(protocol, &scenario, budgets, &[PropertyId::Agreement], None)
                 .expect("the vote guarantees agreement");
         let limits = Limits {
             stop_at_first: true,
-            states: if is_safe {
-                tier::quick_or_soak(50_000, 1_500_000)
-            } else {
-                1_500_000
-            },
+            states: tier::quick_or_soak(50_000, 1_500_000),
             ..Limits::NONE
         };
         let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, limits);

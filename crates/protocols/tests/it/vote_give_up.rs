@@ -1,5 +1,7 @@
 //! Model checks the promises of the leaderless vote with a deadline: a failed write never takes
 //! effect, and reads are linearizable.
+//!
+//! A search with a depth limit must also catch a planted defect within that limit.
 
 use std::convert::identity;
 
@@ -20,8 +22,9 @@ use quorate_protocols::vote::coordinator::CoordinatorVote;
 use quorate_protocols::vote::{Config, Defects, Mode, rules};
 use quorate_run::catalog;
 use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
-use quorate_test_support::tier;
+use quorate_test_support::{millis, tier};
 
 const UNBOUNDED: u32 = Limits::NONE.depth;
 
@@ -36,6 +39,8 @@ enum Modification {
     ReportOutcomes,
     /// Treats the rule as holding in every step.
     Ignore(Rule),
+    /// Removes the decided value from each reply that reports closed slots.
+    CloseWithoutValue,
 }
 
 fn outcome(id: RequestId, log_command: LogCommand) -> ProtocolEvent {
@@ -64,6 +69,28 @@ fn report_outcomes(inner: Outbox<BallotlessVote>, out: &mut Outbox<Modified>) {
     }
 }
 
+impl Modified {
+    fn forward(&self, mut inner: Outbox<BallotlessVote>, out: &mut Outbox<Self>) {
+        match self.1 {
+            Modification::ReportOutcomes => return report_outcomes(inner, out),
+            Modification::Ignore(_) => inner.recorder = None,
+            Modification::CloseWithoutValue => {
+                for output in &mut inner.outputs {
+                    if let Output::Send {
+                        message: Message::QueryReply { report, .. },
+                        ..
+                    } = output
+                        && !report.closed_below.is_empty()
+                    {
+                        report.newest = None;
+                    }
+                }
+            }
+        }
+        out.absorb(inner, identity, identity);
+    }
+}
+
 impl Protocol for Modified {
     type Durable = Durable;
     type Volatile = Volatile;
@@ -87,7 +114,7 @@ impl Protocol for Modified {
     ) -> Volatile {
         let mut inner = Outbox::default();
         let volatile = self.0.start(me, durable, is_restart, &mut inner);
-        report_outcomes(inner, out);
+        self.forward(inner, out);
         volatile
     }
 
@@ -103,19 +130,14 @@ impl Protocol for Modified {
             Input::Timeout(timer) => Input::Timeout(timer),
             Input::Admin(command) => Input::Admin(command),
         };
-        match self.1 {
-            Modification::ReportOutcomes => {
-                let mut inner = Outbox::default();
-                self.0.step(me, state, input, &mut inner);
-                report_outcomes(inner, out);
-            }
+        let mut inner = match self.1 {
             Modification::Ignore(rule) => {
-                let mut inner = Outbox::recording(&self.0, &[RuleOverride { rule, holds: true }]);
-                self.0.step(me, state, input, &mut inner);
-                inner.recorder = None;
-                out.absorb(inner, identity, identity);
+                Outbox::recording(&self.0, &[RuleOverride { rule, holds: true }])
             }
-        }
+            _ => Outbox::default(),
+        };
+        self.0.step(me, state, input, &mut inner);
+        self.forward(inner, out);
     }
 
     fn properties(&self) -> Vec<Property> {
@@ -148,6 +170,13 @@ fn leaderless(defects: Defects) -> BallotlessVote {
     BallotlessVote(config)
 }
 
+fn forget_on_restart() -> Defects {
+    Defects {
+        forget_on_restart: true,
+        ..Defects::default()
+    }
+}
+
 /// Searches all executions of one write with a duplicated message, a restart and a client timeout.
 fn can_failed_write_take_effect(defects: Defects) -> bool {
     let budgets = Budgets::NONE
@@ -160,6 +189,7 @@ fn can_failed_write_take_effect(defects: Defects) -> bool {
     is_violated(
         protocol,
         &catalog::default_for_protocol("vote"),
+        None,
         budgets,
         PropertyId::Agreement,
         UNBOUNDED,
@@ -170,11 +200,12 @@ fn can_failed_write_take_effect(defects: Defects) -> bool {
 fn is_violated(
     protocol: impl Protocol,
     scenario: &Scenario,
+    from: Option<Micros>,
     budgets: Budgets,
     property: PropertyId,
     depth: u32,
 ) -> bool {
-    let model = build_model(protocol, scenario, budgets, &[property], None)
+    let model = build_model(protocol, scenario, budgets, &[property], from)
         .expect("the vote guarantees the property");
     let limits = Limits {
         stop_at_first: true,
@@ -203,15 +234,12 @@ fn failed_write_never_takes_effect() {
 /// With one write there are no conflicting votes, so only the forgotten failure can do harm.
 #[test]
 fn failed_write_takes_effect_if_a_restart_forgets_the_failure() {
-    assert!(can_failed_write_take_effect(Defects {
-        forget_on_restart: true,
-        ..Defects::default()
-    }));
+    assert!(can_failed_write_take_effect(forget_on_restart()));
 }
 
-/// Client A writes at node 1 and then at node 2, while client B reads at node 3. Node 1 may begin to
-/// vote no at any point, if the budgets allow an admin command.
-fn two_writes_and_a_read() -> Scenario {
+/// Client A writes at node 1 and then at `second_proposer`, while client B reads at node 3. Node 1
+/// may begin to vote no at any point, if the budgets allow an admin command.
+fn two_writes_and_a_read(second_proposer: NodeId) -> Scenario {
     let key = Key(0);
     let request = |client, node, command| Action::Request {
         client: ClientId(client),
@@ -220,7 +248,7 @@ fn two_writes_and_a_read() -> Scenario {
     };
     let actions = [
         request(0, 0, Command::Write { key, value: 1 }),
-        request(0, 1, Command::Write { key, value: 2 }),
+        request(0, second_proposer.0, Command::Write { key, value: 2 }),
         request(1, 2, Command::Read { key }),
         Action::vote_no(NodeId(0)),
     ];
@@ -246,7 +274,8 @@ fn with_coordinator(vote: BallotlessVote) -> CoordinatorVote {
 fn is_linearizable(protocol: impl Protocol, budgets: Budgets, depth: u32) -> bool {
     !is_violated(
         protocol,
-        &two_writes_and_a_read(),
+        &two_writes_and_a_read(NodeId(1)),
+        None,
         budgets,
         PropertyId::Linearizable,
         depth,
@@ -271,20 +300,111 @@ fn two_writes_and_a_read_are_linearizable_despite_a_refusal() {
     assert!(is_linearizable(with_coordinator(vote), budgets, UNBOUNDED));
 }
 
-#[test]
-fn two_writes_and_a_read_are_linearizable_despite_a_restart_and_a_timeout() {
+/// Allows one crash, one restart, one timeout and one refusal.
+fn one_of_each_fault() -> Budgets {
+    Budgets::NONE
+        .with(BudgetKind::Kill, 1)
+        .with(BudgetKind::Restart, 1)
+        .with(BudgetKind::Timeout, 1)
+        .with(BudgetKind::Admin, 1)
+}
+
+/// Searches from the state in which the first write is acknowledged and easiest to lose: node 2 has
+/// missed its commit, and node 3 its proposal too.
+fn stays_linearizable(protocol: impl Protocol, second_proposer: NodeId) -> bool {
+    let start = millis(50);
+    let mut scenario = two_writes_and_a_read(second_proposer);
+    scenario.network.delay = Delay::Fixed(millis(10));
+    for later in &mut scenario.schedule[1..] {
+        later.at = start.saturating_add(Micros(1));
+    }
+    let cut_link_to = |node| Action::Cut {
+        from: NodeId(0).into(),
+        to: NodeId(node).into(),
+        both: false,
+    };
     let faults = [
-        BudgetKind::Kill,
-        BudgetKind::Restart,
-        BudgetKind::Timeout,
-        BudgetKind::Admin,
+        (millis(5), cut_link_to(2)),
+        (millis(25), cut_link_to(1)),
+        (millis(45), Action::HealAll),
     ];
-    let budgets = faults
-        .into_iter()
-        .fold(Budgets::NONE, |budgets, kind| budgets.with(kind, 1));
-    let (vote, depth) = (leaderless(Defects::default()), tier::quick_or_soak(11, 14));
-    assert!(is_linearizable(vote, budgets, depth));
-    assert!(is_linearizable(with_coordinator(vote), budgets, depth));
+    scenario
+        .schedule
+        .extend(faults.map(|(at, action)| TimedAction { at, action }));
+    scenario.schedule.sort_by_key(|timed| timed.at);
+    let depth = tier::quick_or_soak(11, 14);
+    !is_violated(
+        protocol,
+        &scenario,
+        Some(start),
+        one_of_each_fault(),
+        PropertyId::Linearizable,
+        depth,
+    )
+}
+
+#[test]
+fn leaderless_read_is_linearizable_despite_a_restart_or_a_timeout() {
+    let holds = |defects| stays_linearizable(leaderless(defects), NodeId(1));
+    assert!(holds(Defects::default()));
+    assert!(!holds(forget_on_restart()));
+    // This defect takes effect only at a timeout.
+    assert!(!holds(Defects {
+        count_replies_only: true,
+        ..Defects::default()
+    }));
+}
+
+/// A forgotten vote does harm only after an election, which takes a timeout.
+#[test]
+fn coordinator_read_is_linearizable_despite_a_restart_and_a_timeout() {
+    let holds = |defects| stays_linearizable(with_coordinator(leaderless(defects)), NodeId(1));
+    assert!(holds(Defects::default()));
+    assert!(!holds(forget_on_restart()));
+}
+
+/// By aborting the second write, node 1 also closes the slot of the first.
+#[test]
+fn read_is_linearizable_despite_an_abort() {
+    let vote = leaderless(Defects::default());
+    assert!(stays_linearizable(vote, NodeId(0)));
+    let defective = Modified(vote, Modification::CloseWithoutValue);
+    assert!(!stays_linearizable(defective, NodeId(0)));
+}
+
+/// Without a timeout or a refusal, only the restart can cause an abort.
+#[test]
+#[ignore = "soak"]
+fn two_writes_and_a_read_are_linearizable_despite_an_abort_on_restart() {
+    fn has_stale_read(protocol: impl Protocol) -> bool {
+        let budgets = Budgets::NONE
+            .with(BudgetKind::Kill, 1)
+            .with(BudgetKind::Restart, 1);
+        let scenario = two_writes_and_a_read(NodeId(0));
+        is_violated(
+            protocol,
+            &scenario,
+            None,
+            budgets,
+            PropertyId::Linearizable,
+            UNBOUNDED,
+        )
+    }
+
+    let vote = leaderless(Defects::default());
+    assert!(!has_stale_read(vote));
+    assert!(has_stale_read(Modified(
+        vote,
+        Modification::CloseWithoutValue
+    )));
+}
+
+#[test]
+#[ignore = "soak"]
+fn first_write_and_a_read_are_linearizable_despite_a_restart() {
+    let holds = |defects| is_linearizable(leaderless(defects), one_of_each_fault(), 14);
+    assert!(holds(Defects::default()));
+    assert!(!holds(forget_on_restart()));
 }
 
 #[test]
