@@ -23,7 +23,7 @@ const VISITS = {
 const SECOND_VISITS = { home: "./", lecture: "?lecture=quorums" };
 
 /** Runs in the page. `startup` resolves once the app has replaced the skeleton and drawn a frame. */
-function watchStartup() {
+export function watchStartup() {
   globalThis.startup = new Promise((resolve) => {
     const observer = new MutationObserver(() => {
       if (!document.querySelector("[data-testid=run]:not(.skeleton)")) return;

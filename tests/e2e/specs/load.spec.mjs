@@ -4,6 +4,7 @@ import { readFile, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliDecompressSync, gunzipSync, gzipSync } from "node:zlib";
 import { LINKS } from "../bench/corpus.mjs";
+import { watchStartup } from "../bench/load.mjs";
 import { EXPLORE, SINGLE_WRITE, expectText, openApp, waitForRun } from "../support/app.mjs";
 import { CHINESE_TEXT } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
@@ -11,8 +12,8 @@ import { DIST, HASHED_NAME } from "../support/server.mjs";
 
 /** The limit for all files of the build after gzip. A first visit downloads all of them. */
 const MAX_DOWNLOAD_KB = 2_500;
-/** The limit for the wasm module that the first screen waits for, after gzip. */
-const MAX_MAIN_MODULE_KB = 1_300;
+/** The limit for all that the English home screen waits for, after gzip: the target in docs/performance.md. */
+const MAX_FIRST_SCREEN_KB = 1_230;
 
 /** Returns the names of the build's files, without their precompressed copies. */
 const siteFiles = async () => (await readdir(DIST)).filter((name) => !/\.(gz|br)$/.test(name));
@@ -127,10 +128,18 @@ test("files that are not compressed already have up-to-date precompressed copies
   expect(await readFile(join(DIST, "sw.js"), "utf8"), "the copies are not cached").not.toMatch(/\.(gz|br)"/);
 });
 
-test("the main module stays within its size limit", async () => {
-  const name = (await siteFiles()).find((name) => name.endsWith("_bg.wasm"));
-  const { size } = await stat(join(DIST, `${name}.gz`));
-  expect(size / 1000, "a direct call may have pulled deferred code into it").toBeLessThanOrEqual(MAX_MAIN_MODULE_KB);
+test.describe("with compression", () => {
+  test.use({ serverOptions: { gzip: true } });
+
+  test("the first screen stays within its size limit", async ({ page }) => {
+    const name = (await siteFiles()).find((name) => name.endsWith("_bg.wasm"));
+    const { size } = await stat(join(DIST, `${name}.gz`));
+    await page.addInitScript(watchStartup);
+    await page.goto("./");
+    const { transfer } = await page.evaluate(() => globalThis.startup);
+    expect(transfer, "the main module is counted").toBeGreaterThan(size);
+    expect(transfer / 1000, "a direct call may have pulled in deferred code").toBeLessThanOrEqual(MAX_FIRST_SCREEN_KB);
+  });
 });
 
 test("a first visit stays within the size limit", async () => {
