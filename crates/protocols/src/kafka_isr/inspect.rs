@@ -73,6 +73,7 @@ impl Inspect for KafkaIsr {
             simplifications: &[
                 key!("kafka_isr.simplified.controller"),
                 key!("kafka_isr.simplified.gone"),
+                key!("kafka_isr.simplified.truncation"),
                 key!("kafka_isr.simplified.eligible"),
                 key!("kafka_isr.simplified.reads"),
                 key!("kafka_isr.simplified.disk"),

@@ -14,8 +14,8 @@
 //!   the proposed ISR. A new leader's high watermark may be stale, so a rejoining replica must also
 //!   have everything from before the current epoch (KAFKA-7128).
 //! - *Leader election*. Every broker sends heartbeats to the controller. When the leader's
-//!   heartbeats stop, the controller appoints a live ISR member in a new epoch. If there is none,
-//!   the partition is unavailable.
+//!   heartbeats stop, the controller appoints a live ISR member in a new epoch, and removes the
+//!   dead ones. If none is alive, the partition is unavailable.
 //!
 //! Simplifications: there is a single partition, and the controller is not replicated. It is the
 //! last node and never fails.

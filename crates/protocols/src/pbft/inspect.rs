@@ -85,6 +85,8 @@ impl Inspect for Pbft {
                 key!("pbft.simplified.checkpoints"),
                 key!("pbft.simplified.new_view"),
                 key!("pbft.simplified.backoff"),
+                key!("pbft.simplified.primary_timer"),
+                key!("pbft.simplified.late_commits"),
                 key!("pbft.simplified.numbering"),
                 key!("pbft.simplified.reply"),
                 key!("pbft.simplified.recovery"),

@@ -183,6 +183,7 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
             &[
                 key!("vote.simplified.no_order"),
                 key!("vote.simplified.split_slots"),
+                key!("vote.simplified.ring"),
                 key!("vote.simplified.members"),
                 key!("vote.simplified.compaction"),
                 key!("settings.crash_faults_only"),

@@ -79,6 +79,7 @@ impl Inspect for Zab {
             simplifications: &[
                 key!("zab.simplified.election"),
                 key!("zab.simplified.yield"),
+                key!("zab.simplified.late_join"),
                 key!("zab.simplified.no_op"),
                 key!("zab.simplified.counter"),
                 key!("zab.simplified.history"),

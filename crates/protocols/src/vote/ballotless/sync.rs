@@ -13,8 +13,8 @@ const MAX_SYNC_PERCENT: u64 = 400;
 
 impl StepContext<'_, BallotlessVote> {
     /// Schedules anti-entropy after this node learns something new. Each node keeps its successor
-    /// up to date, so decisions travel around the ring despite crashes, partitions and lost
-    /// messages.
+    /// up to date, so decisions travel around the ring despite lost messages. A node that its
+    /// predecessor cannot reach may stay stale until that is repaired.
     pub(super) fn schedule_sync(&mut self) {
         if self.volatile.successor_in_sync && self.config.0.nodes > 1 {
             self.volatile.successor_in_sync = false;
