@@ -5,6 +5,7 @@
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::delay::Delay;
 use quorate_test_support::tier;
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
@@ -97,6 +98,16 @@ fn zab() {
     let case = CheckCase::from_catalog_at_ms("zab-highest-zxid", 900).properties(SAFETY_PROPERTIES);
     case.budget(BudgetKind::Timeout, 2)
         .assert_holds_to_depth(12);
+}
+
+/// Server 3 has proposed the first epoch, and the ACK-E messages can arrive in a later one.
+#[test]
+fn zab_discovery() {
+    let mut case = small_cluster("zab", 3, &[]).start_at_ms(35);
+    case.scenario.network.delay = Delay::Fixed(Micros::from_millis(10));
+    case.properties(&["election_safety"])
+        .budget(BudgetKind::Timeout, 3)
+        .assert_holds_to_depth(11);
 }
 
 /// Searches from three starting states. In the first, the network is partitioned and neither side
