@@ -7,6 +7,7 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::Run;
+use quorate_run::any::AnyProtocol;
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::flow::{Chart, ChartFocus, Tone, Vote};
@@ -96,10 +97,7 @@ fn write_without_a_majority_is_never_called_committed() {
         let lacks_quorum = intersections
             .last()
             .is_some_and(|quorums| !quorums.second.quorum.is_met(survivors));
-        let is_applied = survivors
-            .iter()
-            .any(|node| run.local_value(node, Key(0)) == Some(99));
-        if latest.is_none() || !lacks_quorum || is_applied {
+        if latest.is_none() || !lacks_quorum || commits_without_quorum(run.protocol()) {
             return Ok(false);
         }
         let status = diagnosed_status(run);
@@ -116,6 +114,11 @@ fn write_without_a_majority_is_never_called_committed() {
         "only {count} of {} runs were checked",
         checked.len()
     );
+}
+
+/// A semi-synchronous primary stops waiting for its replicas after a timeout.
+fn commits_without_quorum(protocol: &AnyProtocol) -> bool {
+    matches!(protocol, AnyProtocol::PrimaryBackup(config) if config.ack_timeout.is_some())
 }
 
 /// Returns a run in which one link was cut for the time of two requests.
