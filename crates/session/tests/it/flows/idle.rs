@@ -1,8 +1,9 @@
 //! A session asks for frames only while they can change something.
 
 use quorate_core::ids::{ClientId, NodeId};
-use quorate_session::Intent;
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_session::playback::speed::Speed;
+use quorate_session::{Intent, Session};
 use quorate_sim::action::Action;
 use quorate_test_support::all_protocols;
 
@@ -39,6 +40,32 @@ fn home_screen_rests_without_pausing_until_the_user_acts() {
         user.dispatch(intent);
         assert!(user.session.is_advancing());
     }
+}
+
+#[test]
+fn home_screen_rests_once_a_restarted_proposer_has_aborted() {
+    let count_open_votes = |session: &Session| {
+        let run = &session.active_run().run;
+        let nodes = run.cursor().world.nodes.iter();
+        nodes
+            .filter_map(|node| run.protocol().undecided_vote(&node.durable))
+            .count()
+    };
+    let mut user = open_with_query(&[]);
+    user.wait_for("the last frame", |session| !session.is_busy());
+    user.dispatch(Intent::Write(ClientId(0)));
+    user.wait_for("the proposal", |session| count_open_votes(session) > 0);
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
+    user.wait_for("all votes", |session| count_open_votes(session) == 5);
+    user.dispatch(Intent::ApplyAction(Action::Restart(NodeId(0))));
+    user.wait_for("the last frame", |session| !session.is_busy());
+    assert_eq!(count_open_votes(&user.session), 0);
+    // The abort answers no client, so playback holds before the write times out.
+    assert!(user.session.active_run().hold().is_some());
+    user.dispatch(Intent::Play(true));
+    user.wait_for("the timeout", |session| !session.is_busy());
+    assert_eq!(user.session.active_run().run.next_event_at(), None);
+    assert_frames_change_nothing(&mut user, "after the abort");
 }
 
 #[test]
