@@ -80,13 +80,17 @@ if (self.document) {
       return false;
     }
   };
-  document.querySelector(".skeleton")?.classList.toggle("neutral", Boolean(location.hash || location.search) || hasSavedState());
+  document
+    .querySelector(".skeleton")
+    ?.classList.toggle("neutral", Boolean(location.hash || location.search) || hasSavedState());
   window.addEventListener("quorate-download-failed", () => showStartupError(({ downloadFailed }) => [downloadFailed]));
 
   // The release build keeps the Chinese messages in a file, which the app would only request once it runs.
   const chineseMessages = document.querySelector("meta[name=quorate-chinese]")?.content;
   if (chineseMessages && prefersChinese()) {
-    document.head.append(create("link", { rel: "preload", as: "fetch", crossOrigin: "anonymous", href: chineseMessages }));
+    document.head.append(
+      create("link", { rel: "preload", as: "fetch", crossOrigin: "anonymous", href: chineseMessages }),
+    );
   }
 
   // The first preload links are Trunk's, for the JavaScript glue and the WebAssembly module.

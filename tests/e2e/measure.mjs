@@ -17,8 +17,13 @@ import { chromiumOptions } from "./support/browsers.mjs";
 import { startServer } from "./support/server.mjs";
 
 const BENCHMARKS = {
-  load: measureLoad, frames: measureFrames, idle: measureIdle, stalls: measureStalls,
-  checks: measureChecks, figures: measureFigures, searches: measureSearches,
+  load: measureLoad,
+  frames: measureFrames,
+  idle: measureIdle,
+  stalls: measureStalls,
+  checks: measureChecks,
+  figures: measureFigures,
+  searches: measureSearches,
 };
 
 const { values, positionals } = parseArgs({ options: { baseline: { type: "string" } }, allowPositionals: true });

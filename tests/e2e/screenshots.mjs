@@ -6,13 +6,27 @@ import { chromium } from "@playwright/test";
 import { mkdir, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { openApp, openExample, openExamples, pause, press, skipAnimation, waitForFrames, waitForStableLayout } from "./support/app.mjs";
+import {
+  openApp,
+  openExample,
+  openExamples,
+  pause,
+  press,
+  skipAnimation,
+  waitForFrames,
+  waitForStableLayout,
+} from "./support/app.mjs";
 import { chromiumOptions } from "./support/browsers.mjs";
 import { LAPTOP, readLessons, readRepositoryJson } from "./support/data.mjs";
 import { findObscuredContent } from "./support/layout.mjs";
 import { startServer } from "./support/server.mjs";
 
-const VIEWPORTS = [[1366, 650], [1920, 1080], [1280, 595], [390, 844]];
+const VIEWPORTS = [
+  [1366, 650],
+  [1920, 1080],
+  [1280, 595],
+  [390, 844],
+];
 const VARIANTS = [
   { lang: "en", colorScheme: "light" },
   { lang: "zh", colorScheme: "dark" },
@@ -170,5 +184,6 @@ try {
 }
 
 await writeFile(join(outputDirectory, "index.html"), contactSheet());
-for (const [description, shots] of defects) console.log(`${description} (${shots.map(({ label }) => label).join(", ")})`);
+for (const [description, shots] of defects)
+  console.log(`${description} (${shots.map(({ label }) => label).join(", ")})`);
 console.log(`${screenshots.size} states captured, ${defects.size} layout defects`);

@@ -9,7 +9,8 @@ function timeCheck(button) {
   return new Promise((resolve) => {
     const startMs = performance.now();
     new MutationObserver(() => {
-      if (document.querySelector("[data-testid=check-results]:not([data-outcome=running])")) resolve(performance.now() - startMs);
+      if (document.querySelector("[data-testid=check-results]:not([data-outcome=running])"))
+        resolve(performance.now() - startMs);
     }).observe(document, { attributes: true, childList: true, subtree: true });
     button.click();
   });

@@ -59,7 +59,9 @@ const program = (nodes, source) => ({
 /** Scenario files with a protocol written in Python. */
 export const PROGRAMS = {
   // Every event comes close to the interpreter's instruction limit.
-  long_loops: program(9, `
+  long_loops: program(
+    9,
+    `
 class Node:
     def start(self):
         while True:
@@ -67,14 +69,18 @@ class Node:
             for number in range(3000):
                 self.total += number
             sleep(10)
-`),
+`,
+  ),
   // Every message causes a broadcast.
-  message_storm: program(9, `
+  message_storm: program(
+    9,
+    `
 class Node:
     def start(self):
         ask(others).echo()
 
     def echo(self):
         ask(others).echo()
-`),
+`,
+  ),
 };

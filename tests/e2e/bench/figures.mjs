@@ -14,7 +14,11 @@ function timeEdit(cell, grid) {
       observer.disconnect();
       requestAnimationFrame(() => setTimeout(() => resolve(performance.now() - startMs)));
     });
-    observer.observe(document.querySelector("[data-testid=stage] svg"), { characterData: true, childList: true, subtree: true });
+    observer.observe(document.querySelector("[data-testid=stage] svg"), {
+      characterData: true,
+      childList: true,
+      subtree: true,
+    });
     cell.value = grid;
     cell.dispatchEvent(new InputEvent("input", { bubbles: true }));
   });

@@ -25,7 +25,10 @@ const busyCluster = (nodes, layout) => ({
 /** The scenarios to play. `key` returns the name under which a metric is reported. */
 const CASES = [
   ...Object.entries(LAYOUTS).flatMap(([layout, prefix]) =>
-    CLUSTER_SIZES.map((nodes) => ({ scenario: busyCluster(nodes, layout), key: (metric) => `${prefix}${metric}_${nodes}` })),
+    CLUSTER_SIZES.map((nodes) => ({
+      scenario: busyCluster(nodes, layout),
+      key: (metric) => `${prefix}${metric}_${nodes}`,
+    })),
   ),
   { scenario: SHARDED_CLUSTER, key: (metric) => `sharded_${metric}` },
 ];

@@ -25,6 +25,7 @@ async function sampleHomeScreen(page) {
 
 export async function measureIdle(browser, baseURL) {
   const samples = [];
-  for (let round = 0; round < SAMPLE_COUNT; round++) samples.push(await withNewPage(browser, { baseURL }, sampleHomeScreen));
+  for (let round = 0; round < SAMPLE_COUNT; round++)
+    samples.push(await withNewPage(browser, { baseURL }, sampleHomeScreen));
   report("idle_percent", median(samples));
 }

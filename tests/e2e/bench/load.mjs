@@ -43,7 +43,10 @@ const sampleVisit = (browser, baseURL, { url, locale }, { bitsPerSecond, latency
     const throughput = bitsPerSecond / 8;
     await session.send("Network.enable");
     await session.send("Network.emulateNetworkConditions", {
-      offline: false, latency, downloadThroughput: throughput, uploadThroughput: throughput,
+      offline: false,
+      latency,
+      downloadThroughput: throughput,
+      uploadThroughput: throughput,
     });
     await session.send("Emulation.setCPUThrottlingRate", { rate: cpuSlowdown });
     await page.addInitScript(watchStartup);

@@ -49,11 +49,16 @@ async function measureSearch(page, name) {
 /** Returns each rule as `[protocol, rule, configure]`. */
 async function listRules(browser, baseURL) {
   const protocols = await withSandbox(browser, baseURL, "vote", (page) =>
-    page.getByTestId("cluster-protocol").locator("option").evaluateAll((options) => options.map((option) => option.value).filter((value) => !value.startsWith("vote-"))));
+    page
+      .getByTestId("cluster-protocol")
+      .locator("option")
+      .evaluateAll((options) => options.map((option) => option.value).filter((value) => !value.startsWith("vote-"))),
+  );
   const rules = [...EXTRA_SETTINGS];
   for (const protocol of protocols) {
     const testIds = await withSandbox(browser, baseURL, protocol, (page) =>
-      page.locator("input[data-testid^=rule-]").evaluateAll((inputs) => inputs.map((input) => input.dataset.testid)));
+      page.locator("input[data-testid^=rule-]").evaluateAll((inputs) => inputs.map((input) => input.dataset.testid)),
+    );
     rules.push(...testIds.map((testId) => [protocol, testId.slice("rule-".length)]));
   }
   return rules;
@@ -78,7 +83,8 @@ async function measureRegisters(browser, baseURL) {
     for (let read = 1; read < nodes; read++) {
       for (let write = 1; read + write <= nodes; write++) {
         const searchMs = await withSandbox(browser, baseURL, "register", async (page) => {
-          for (const [param, value] of Object.entries({ nodes, read, write })) await submitField(page, `cluster-${param}`, `${value}`);
+          for (const [param, value] of Object.entries({ nodes, read, write }))
+            await submitField(page, `cluster-${param}`, `${value}`);
           await expect(page.getByTestId("properties-open")).toBeVisible();
           return measureSearch(page, `the register with N = ${nodes}, R = ${read}, W = ${write}`);
         });

@@ -1,6 +1,16 @@
 // The longest main-thread task after start-up, over the inputs in corpus.mjs.
 
-import { expect, openApp, openScenario, openTab, pause, press, setMaxSpeed, waitForFrames, waitForRun } from "../support/app.mjs";
+import {
+  expect,
+  openApp,
+  openScenario,
+  openTab,
+  pause,
+  press,
+  setMaxSpeed,
+  waitForFrames,
+  waitForRun,
+} from "../support/app.mjs";
 import { report, withNewPage } from "./common.mjs";
 import { FILES, LINKS, PROGRAMS, SHARDED_CLUSTER } from "./corpus.mjs";
 

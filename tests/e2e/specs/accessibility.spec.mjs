@@ -8,17 +8,20 @@ const MAX_TAB_STOPS = 120;
 
 /** Counts the pixels that differ between two screenshots of the same size. */
 const countDifferentPixels = (page, ...screenshots) =>
-  page.evaluate(async (encoded) => {
-    const decode = async (base64) => {
-      const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
-      const image = await createImageBitmap(new Blob([bytes]));
-      const context = new OffscreenCanvas(image.width, image.height).getContext("2d");
-      context.drawImage(image, 0, 0);
-      return new Uint32Array(context.getImageData(0, 0, image.width, image.height).data.buffer);
-    };
-    const [a, b] = await Promise.all(encoded.map(decode));
-    return a.filter((pixel, index) => pixel !== b[index]).length;
-  }, screenshots.map((screenshot) => screenshot.toString("base64")));
+  page.evaluate(
+    async (encoded) => {
+      const decode = async (base64) => {
+        const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
+        const image = await createImageBitmap(new Blob([bytes]));
+        const context = new OffscreenCanvas(image.width, image.height).getContext("2d");
+        context.drawImage(image, 0, 0);
+        return new Uint32Array(context.getImageData(0, 0, image.width, image.height).data.buffer);
+      };
+      const [a, b] = await Promise.all(encoded.map(decode));
+      return a.filter((pixel, index) => pixel !== b[index]).length;
+    },
+    screenshots.map((screenshot) => screenshot.toString("base64")),
+  );
 
 /** Asserts that the focused `element` looks different without focus. Leaves it unfocused. */
 async function expectFocusIndicator(page, element) {
@@ -89,7 +92,17 @@ test("Tab reaches the main controls, and a button and a node show their focus", 
   const reached = [];
   await forEachTabStop(page, async (element) => reached.push(await element.getAttribute("data-testid")));
   const controls = [
-    "library", "menu", "node-1", "cluster-nodes", "tool-kill", "write-A", "tab-inspect", "isolate", "play", "speed", "timeline",
+    "library",
+    "menu",
+    "node-1",
+    "cluster-nodes",
+    "tool-kill",
+    "write-A",
+    "tab-inspect",
+    "isolate",
+    "play",
+    "speed",
+    "timeline",
   ];
   expect(reached).toEqual(expect.arrayContaining(controls));
 

@@ -2,7 +2,16 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  expectNodeState, expectRun, expectText, openPaused, openSettings, press, readRun, repeat, switchBranch, waitForRun,
+  expectNodeState,
+  expectRun,
+  expectText,
+  openPaused,
+  openSettings,
+  press,
+  readRun,
+  repeat,
+  switchBranch,
+  waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";

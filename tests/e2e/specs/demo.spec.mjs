@@ -4,8 +4,19 @@
 import { pathToFileURL } from "node:url";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  EXPLORE, expectNodeState, expectPartitions, expectSearchStatus, expectText, expectVerdict, openApp, openExample, openModelChecker, pause,
-  press, setMaxSpeed, tabTo,
+  EXPLORE,
+  expectNodeState,
+  expectPartitions,
+  expectSearchStatus,
+  expectText,
+  expectVerdict,
+  openApp,
+  openExample,
+  openModelChecker,
+  pause,
+  press,
+  setMaxSpeed,
+  tabTo,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
@@ -41,10 +52,12 @@ function countActivations() {
 }
 
 async function expectBothVerdicts(page) {
-  for (const verdict of [/4 of 7 votes, needed 4.* is committed/, /3 of 7 .*No majority/]) await expectText(page.getByTestId("tally"), verdict);
+  for (const verdict of [/4 of 7 votes, needed 4.* is committed/, /3 of 7 .*No majority/])
+    await expectText(page.getByTestId("tally"), verdict);
   await expectText(page.getByTestId("status-body"), "4 of 7");
   await expectText(page.getByTestId("second-body"), "3 of 7");
-  for (const testId of ["status-body", "second-body"]) await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
+  for (const testId of ["status-body", "second-body"])
+    await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
 }
 
 async function playDemo(page, { activate, addNode, selectNode }) {
@@ -90,8 +103,11 @@ for (const [device, options, createInput] of [
 test("every control of the demo is wide enough for a finger", async ({ page }) => {
   await page.setViewportSize(PHONE);
   await openApp(page, EXPLORE);
-  const narrow = await page.locator("button:visible").evaluateAll((buttons) =>
-    buttons.filter((button) => button.offsetWidth < 24).map((button) => button.ariaLabel ?? button.textContent));
+  const narrow = await page
+    .locator("button:visible")
+    .evaluateAll((buttons) =>
+      buttons.filter((button) => button.offsetWidth < 24).map((button) => button.ariaLabel ?? button.textContent),
+    );
   expect(narrow).toEqual([]);
 });
 
@@ -122,7 +138,9 @@ test.describe("under a sub-path of a host that sends no headers", () => {
     expect((await page.request.get("./")).headers()).not.toHaveProperty("content-security-policy");
     await openApp(page, "./");
     await page.evaluate(() => {
-      document.body.append(Object.assign(document.createElement("script"), { textContent: "globalThis.hasRun = true" }));
+      document.body.append(
+        Object.assign(document.createElement("script"), { textContent: "globalThis.hasRun = true" }),
+      );
     });
     expect(await page.evaluate(() => globalThis.hasRun)).toBeUndefined();
     await expect.poll(() => pageErrors).toContain("CSP: script-src-elem blocked inline");
@@ -147,15 +165,20 @@ test.describe("under a sub-path of a host that sends no headers", () => {
 /** Returns the visible text that is smaller than `minPx` on the screen. */
 const findSmallText = (scope, minPx) =>
   scope.evaluate((root, minPx) => {
-    const hasText = (element) => [...element.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && node.data.trim());
+    const hasText = (element) =>
+      [...element.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && node.data.trim());
     const isShown = (element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest(".sr-only");
     const sizePx = (element) => parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().a ?? 1);
-    const small = [...root.querySelectorAll("*")].filter((element) => hasText(element) && isShown(element) && sizePx(element) < minPx);
+    const small = [...root.querySelectorAll("*")].filter(
+      (element) => hasText(element) && isShown(element) && sizePx(element) < minPx,
+    );
     return small.map((element) => `${element.textContent}: ${sizePx(element).toFixed(1)} px`);
   }, minPx);
 
 test("a live presentation is large, shows its tools on demand and survives a refused full screen", async ({ page }) => {
-  await page.addInitScript(() => (Element.prototype.requestFullscreen = () => Promise.reject(new TypeError("refused"))));
+  await page.addInitScript(
+    () => (Element.prototype.requestFullscreen = () => Promise.reject(new TypeError("refused"))),
+  );
   await page.setViewportSize(PROJECTOR);
   await openApp(page, EXPLORE);
   for (const node of [6, 7]) {

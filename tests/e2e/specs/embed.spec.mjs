@@ -3,8 +3,21 @@
 import { fileURLToPath } from "node:url";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  EXPLORE, FAST_POLL, expectLanguage, expectPaused, expectRun, expectText, openApp, openExample, openScenario, pause,
-  press, readRun, repeat, shareLink, waitForFrames,
+  EXPLORE,
+  FAST_POLL,
+  expectLanguage,
+  expectPaused,
+  expectRun,
+  expectText,
+  openApp,
+  openExample,
+  openScenario,
+  pause,
+  press,
+  readRun,
+  repeat,
+  shareLink,
+  waitForFrames,
 } from "../support/app.mjs";
 import { QUIZ_SCENARIO } from "../support/data.mjs";
 import { SOAK, test as base, expect } from "../support/fixtures.mjs";
@@ -47,7 +60,10 @@ class HostPage {
 
   send(command) {
     const message = { quorate: 2, ...command };
-    return this.page.evaluate((message) => document.querySelector("iframe").contentWindow.postMessage(message, "*"), message);
+    return this.page.evaluate(
+      (message) => document.querySelector("iframe").contentWindow.postMessage(message, "*"),
+      message,
+    );
   }
 
   received() {
@@ -153,30 +169,34 @@ test("invalid commands are rejected with a reason", SOAK, async ({ host }) => {
   }
 });
 
-test("the open command loads a run, which links to the full app and plays to its end", SOAK, async ({ host, baseURL, newUserPage }) => {
-  const author = await newUserPage();
-  await openApp(author);
-  await openExample(author, "paxos-backoff");
-  await pause(author);
-  await press(author, ...repeat("ArrowRight", 12));
-  const link = await shareLink(author);
-  const { hash } = await readRun(author);
+test(
+  "the open command loads a run, which links to the full app and plays to its end",
+  SOAK,
+  async ({ host, baseURL, newUserPage }) => {
+    const author = await newUserPage();
+    await openApp(author);
+    await openExample(author, "paxos-backoff");
+    await pause(author);
+    await press(author, ...repeat("ArrowRight", 12));
+    const link = await shareLink(author);
+    const { hash } = await readRun(author);
 
-  await host.embed();
-  await host.receive("ready");
-  await host.send({ command: "open", run: fragmentOf(link) });
-  await expectRun(host.frame, { hash });
-  await host.receive("status");
-  const fullAppLink = await host.frame.getByTestId("embed-open").getAttribute("href");
-  expect(fullAppLink.split("#")[0]).toBe(baseURL);
-  await author.goto("about:blank");
-  await openApp(author, `${EXPLORE}#${fragmentOf(fullAppLink)}`);
-  await expectRun(author, { hash });
+    await host.embed();
+    await host.receive("ready");
+    await host.send({ command: "open", run: fragmentOf(link) });
+    await expectRun(host.frame, { hash });
+    await host.receive("status");
+    const fullAppLink = await host.frame.getByTestId("embed-open").getAttribute("href");
+    expect(fullAppLink.split("#")[0]).toBe(baseURL);
+    await author.goto("about:blank");
+    await openApp(author, `${EXPLORE}#${fragmentOf(fullAppLink)}`);
+    await expectRun(author, { hash });
 
-  await host.send({ command: "setSpeed", speed: 5 });
-  await host.send({ command: "play" });
-  expect((await host.receive("ended")).position.step).toBeGreaterThan(10);
-});
+    await host.send({ command: "setSpeed", speed: 5 });
+    await host.send({ command: "play" });
+    expect((await host.receive("ended")).position.step).toBeGreaterThan(10);
+  },
+);
 
 test("a frame handles playback keys and ignores other shortcuts and dropped files", async ({ page, host }) => {
   const { frame } = host;
@@ -192,7 +212,9 @@ test("a frame handles playback keys and ignores other shortcuts and dropped file
 
   await press(page, ..."bcdefsvwlt/?", "ArrowRight");
   await host.receive("position", ({ position }) => position.ms > 0);
-  await expect(frame.locator("dialog[open], [data-testid=panel], .compared-runs, [data-testid=partition-prompt], [data-view]")).toHaveCount(0);
+  await expect(
+    frame.locator("dialog[open], [data-testid=panel], .compared-runs, [data-testid=partition-prompt], [data-view]"),
+  ).toHaveCount(0);
   await expect(frame.locator("html")).toHaveAttribute("lang", "en");
   const storedKeys = await frame.locator("html").evaluate(() => Object.keys(localStorage));
   expect(storedKeys.filter((key) => /lang|theme|lectures/.test(key))).toEqual([]);
@@ -261,7 +283,9 @@ test("an untrusted origin receives no events and cannot control playback", async
     await host.frame.getByTestId("play").click();
     await pause(host.frame);
     // This listener runs after the app's, so the app has seen the command once it fires.
-    await host.frame.locator("html").evaluate((html) => addEventListener("message", () => (html.dataset.delivered = "yes")));
+    await host.frame
+      .locator("html")
+      .evaluate((html) => addEventListener("message", () => (html.dataset.delivered = "yes")));
     await host.send({ command: "play" });
     await expect(host.frame.locator("html")).toHaveAttribute("data-delivered", "yes");
     await waitForFrames(page, 5);
@@ -273,22 +297,29 @@ test("an untrusted origin receives no events and cannot control playback", async
   expect(pageErrors.splice(0).filter((error) => !error.includes("postMessage"))).toEqual([]);
 });
 
-for (const viewport of [{ width: 320, height: 260 }, { width: 720, height: 480 }]) {
-  test(`the stage, status line and controls fit a frame of ${viewport.width}x${viewport.height}`, SOAK, async ({ page }) => {
-    await page.setViewportSize(viewport);
-    await openApp(page, "?embed");
-    await page.getByTestId("play").click();
-    for (const testId of ["play", "node-1", "node-3", "node-4", "client-A", "status-headline", "embed-open"]) {
-      const { x, y, width, height } = await page.getByTestId(testId).boundingBox();
-      expect(Math.min(x, y), `top left corner of ${testId}`).toBeGreaterThanOrEqual(0);
-      expect(x + width, `right edge of ${testId}`).toBeLessThanOrEqual(viewport.width + 1);
-      expect(y + height, `bottom edge of ${testId}`).toBeLessThanOrEqual(viewport.height + 1);
-      expect(height, `height of ${testId}`).toBeGreaterThan(10);
-    }
-    const ring = page.getByTestId("node-1").locator(".ring");
-    // A repaint can replace the element between its lookup and the measurement.
-    await expect.poll(() => ring.evaluate((ring) => ring.getBoundingClientRect().width)).toBeGreaterThanOrEqual(20);
-    await expectNoHorizontalScroll(page);
-    await expectAccessible(page);
-  });
+for (const viewport of [
+  { width: 320, height: 260 },
+  { width: 720, height: 480 },
+]) {
+  test(
+    `the stage, status line and controls fit a frame of ${viewport.width}x${viewport.height}`,
+    SOAK,
+    async ({ page }) => {
+      await page.setViewportSize(viewport);
+      await openApp(page, "?embed");
+      await page.getByTestId("play").click();
+      for (const testId of ["play", "node-1", "node-3", "node-4", "client-A", "status-headline", "embed-open"]) {
+        const { x, y, width, height } = await page.getByTestId(testId).boundingBox();
+        expect(Math.min(x, y), `top left corner of ${testId}`).toBeGreaterThanOrEqual(0);
+        expect(x + width, `right edge of ${testId}`).toBeLessThanOrEqual(viewport.width + 1);
+        expect(y + height, `bottom edge of ${testId}`).toBeLessThanOrEqual(viewport.height + 1);
+        expect(height, `height of ${testId}`).toBeGreaterThan(10);
+      }
+      const ring = page.getByTestId("node-1").locator(".ring");
+      // A repaint can replace the element between its lookup and the measurement.
+      await expect.poll(() => ring.evaluate((ring) => ring.getBoundingClientRect().width)).toBeGreaterThanOrEqual(20);
+      await expectNoHorizontalScroll(page);
+      await expectAccessible(page);
+    },
+  );
 }

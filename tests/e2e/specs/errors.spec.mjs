@@ -2,8 +2,21 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  EXPLORE, expectNodeState, expectPlaying, expectRun, expectText, expectVerdict, openApp, openPaused, openSettings, pause,
-  press, readRun, setMaxSpeed, submitField, waitForRun,
+  EXPLORE,
+  expectNodeState,
+  expectPlaying,
+  expectRun,
+  expectText,
+  expectVerdict,
+  openApp,
+  openPaused,
+  openSettings,
+  pause,
+  press,
+  readRun,
+  setMaxSpeed,
+  submitField,
+  waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
@@ -98,43 +111,47 @@ test("a malformed link is reported and leaves a working run", async ({ page }) =
   expect(await readRun(page)).toEqual(before);
 });
 
-test("a panic shows a crash screen with a link to the run and a restart button", SOAK, async ({ page, context, pageErrors }) => {
-  await openApp(page);
-  await setMaxSpeed(page);
-  await expectVerdict(page, "committed");
-  await pause(page);
-  await press(page, "2", "k");
-  await expectNodeState(page, 2, "down");
-  const { step, hash } = await readRun(page);
+test(
+  "a panic shows a crash screen with a link to the run and a restart button",
+  SOAK,
+  async ({ page, context, pageErrors }) => {
+    await openApp(page);
+    await setMaxSpeed(page);
+    await expectVerdict(page, "committed");
+    await pause(page);
+    await press(page, "2", "k");
+    await expectNodeState(page, 2, "down");
+    const { step, hash } = await readRun(page);
 
-  // Switching the theme sets an attribute on the root element, and the app panics if that throws.
-  await page.evaluate(() => {
-    document.documentElement.setAttribute = () => {
-      throw new Error("injected failure");
-    };
-  });
-  await press(page, "t");
-  const crashScreen = page.getByTestId("crash");
-  await expectText(crashScreen, "injected failure");
-  await expect(page.getByTestId("crash-reset")).toBeFocused();
-  await expectAccessible(page);
-  for (let presses = 0; presses < 6; presses += 1) {
-    await press(page, "Tab");
-    await expect(page.locator("#page:focus-within"), "the crashed app is inert").toHaveCount(0);
-  }
-  const link = await crashScreen.getByRole("link").getAttribute("href");
-  await press(page, "l", "r", "k");
-  expect(pageErrors.splice(0), "the cause is also logged").not.toEqual([]);
+    // Switching the theme sets an attribute on the root element, and the app panics if that throws.
+    await page.evaluate(() => {
+      document.documentElement.setAttribute = () => {
+        throw new Error("injected failure");
+      };
+    });
+    await press(page, "t");
+    const crashScreen = page.getByTestId("crash");
+    await expectText(crashScreen, "injected failure");
+    await expect(page.getByTestId("crash-reset")).toBeFocused();
+    await expectAccessible(page);
+    for (let presses = 0; presses < 6; presses += 1) {
+      await press(page, "Tab");
+      await expect(page.locator("#page:focus-within"), "the crashed app is inert").toHaveCount(0);
+    }
+    const link = await crashScreen.getByRole("link").getAttribute("href");
+    await press(page, "l", "r", "k");
+    expect(pageErrors.splice(0), "the cause is also logged").not.toEqual([]);
 
-  await page.evaluate(() => delete document.documentElement.setAttribute);
-  await page.getByTestId("crash-reset").click();
-  await expect(crashScreen).toHaveCount(0);
-  await expect(page.getByTestId("run")).toBeVisible();
+    await page.evaluate(() => delete document.documentElement.setAttribute);
+    await page.getByTestId("crash-reset").click();
+    await expect(crashScreen).toHaveCount(0);
+    await expect(page.getByTestId("run")).toBeVisible();
 
-  // The link restores the run, including its undo history.
-  const otherTab = await context.newPage();
-  await openApp(otherTab, link);
-  await expectRun(otherTab, { step, hash });
-  await press(otherTab, "z");
-  await expectNodeState(otherTab, 2, "up");
-});
+    // The link restores the run, including its undo history.
+    const otherTab = await context.newPage();
+    await openApp(otherTab, link);
+    await expectRun(otherTab, { step, hash });
+    await press(otherTab, "z");
+    await expectNodeState(otherTab, 2, "up");
+  },
+);

@@ -4,8 +4,19 @@
 import { createRequire } from "node:module";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  continueLesson, closeDialog, download, openApp, openExample, openPaused, openScenario, openShareDialog, press, readRun, repeat,
-  setMaxSpeed, waitForRun,
+  continueLesson,
+  closeDialog,
+  download,
+  openApp,
+  openExample,
+  openPaused,
+  openScenario,
+  openShareDialog,
+  press,
+  readRun,
+  repeat,
+  setMaxSpeed,
+  waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CHINESE_TEXT, CLIPBOARD_PERMISSIONS, LAPTOP } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -50,12 +61,21 @@ test.describe("the copied flowchart", () => {
   /** Returns the flowchart of a vote in which the last two nodes are cut off from a write. */
   async function copyFlowchart(page, nodes, lang) {
     const write = { request: { client: "A", node: 1, command: { write: { key: "x", value: 7 } } } };
-    const plan = [{ at: 0, action: { partition: [nodes - 1, nodes] } }, { at: 1000, action: write }];
+    const plan = [
+      { at: 0, action: { partition: [nodes - 1, nodes] } },
+      { at: 1000, action: write },
+    ];
     // In a narrower window, the button gives way to the tools.
     await page.setViewportSize(LAPTOP);
     await openApp(page, "?view=explore");
     await setMaxSpeed(page);
-    await openScenario(page, { version: 2, protocol: "vote", params: { mode: "leaderless", nodes }, layout: "chart", plan });
+    await openScenario(page, {
+      version: 2,
+      protocol: "vote",
+      params: { mode: "leaderless", nodes },
+      layout: "chart",
+      plan,
+    });
     await expect(page.locator(".quorum")).toBeVisible();
     if (lang === "zh") {
       await press(page, "l");
@@ -68,7 +88,12 @@ test.describe("the copied flowchart", () => {
 
   const CASES = [
     { nodes: 5, lang: "zh", labels: ["协调者：节点 1", "2 个节点被隔离"], result: "x = 7 已提交" },
-    { nodes: 101, lang: "en", labels: ["Node 101", "Node 1 got 51 of 101 votes, needed 51"], result: "x = 7 is committed" },
+    {
+      nodes: 101,
+      lang: "en",
+      labels: ["Node 101", "Node 1 got 51 of 101 votes, needed 51"],
+      result: "x = 7 is committed",
+    },
   ];
   for (const { nodes, lang, labels, result } of CASES) {
     test(`is rendered by Mermaid with ${nodes} nodes in ${lang}`, async ({ page, newUserPage }) => {
@@ -80,14 +105,23 @@ test.describe("the copied flowchart", () => {
       // Each side also has a hexagon.
       await expect(viewer.locator(".node polygon")).toHaveCount(nodes + 2);
       for (const label of labels) await expect(viewer.locator("svg")).toContainText(label);
-      await expect(viewer.locator(".node", { hasText: result }).locator("rect").first()).toHaveCSS("fill", "rgb(8, 112, 79)");
+      await expect(viewer.locator(".node", { hasText: result }).locator("rect").first()).toHaveCSS(
+        "fill",
+        "rgb(8, 112, 79)",
+      );
       await expect(viewer.locator("path[marker-end*=cross]")).toHaveCount(2);
     });
   }
 });
 
 // One eventful scenario per protocol.
-for (const scenario of ["raft-figure-8", "vote-forget-on-restart", "paxos-leader-crash", "register-sloppy-quorum", "kafka-unclean-election"]) {
+for (const scenario of [
+  "raft-figure-8",
+  "vote-forget-on-restart",
+  "paxos-leader-crash",
+  "register-sloppy-quorum",
+  "kafka-unclean-election",
+]) {
   test(`Mermaid parses both diagrams of ${scenario} in both languages`, SOAK, async ({ page, newUserPage }) => {
     const viewer = await loadMermaid(await newUserPage());
     await openApp(page);
@@ -99,7 +133,9 @@ for (const scenario of ["raft-figure-8", "vote-forget-on-restart", "paxos-leader
       for (const [format, type] of Object.entries(MERMAID_TYPES)) {
         await page.getByTestId(`export-${format}`).check();
         const text = await page.getByTestId("export-text").textContent();
-        expect(await viewer.evaluate(async (text) => (await globalThis.mermaid.parse(text)).diagramType, text)).toBe(type);
+        expect(await viewer.evaluate(async (text) => (await globalThis.mermaid.parse(text)).diagramType, text)).toBe(
+          type,
+        );
         if (lang === "zh") expect(text).toMatch(CHINESE_TEXT);
       }
       await closeDialog(page);
@@ -116,7 +152,10 @@ test("pictures are valid SVG and PNG in the system's color scheme", async ({ pag
       corner.drawImage(canvas, -2, -2);
       return corner.getImageData(0, 0, 1, 1).data[0] > 128;
     });
-  for (const [format, colorScheme] of [["stage", "light"], ["diagram", "dark"]]) {
+  for (const [format, colorScheme] of [
+    ["stage", "light"],
+    ["diagram", "dark"],
+  ]) {
     await page.emulateMedia({ colorScheme });
     await page.getByTestId(`export-${format}`).check();
     await expect.poll(isPreviewLight).toBe(colorScheme === "light");
@@ -168,7 +207,10 @@ test("an animation is a GIF of the selected interval, and encoding can be cancel
   const file = await save(page);
   expect(file.name).toBe("quorate-vote-film.gif");
   const gif = await page.evaluate(async (base64) => {
-    const decoder = new ImageDecoder({ data: Uint8Array.from(atob(base64), (char) => char.charCodeAt(0)), type: "image/gif" });
+    const decoder = new ImageDecoder({
+      data: Uint8Array.from(atob(base64), (char) => char.charCodeAt(0)),
+      type: "image/gif",
+    });
     await decoder.tracks.ready;
     const { frameCount } = decoder.tracks.selectedTrack;
     const decode = async (frameIndex) => {
@@ -210,7 +252,10 @@ test("data is exported as JSON or CSV, and text can be copied", SOAK, async ({ p
 
   await page.getByTestId("export-range-all").click();
   await page.getByTestId("export-history").check();
-  const rows = (await save(page)).text.trim().split("\r\n").map((line) => line.split(","));
+  const rows = (await save(page)).text
+    .trim()
+    .split("\r\n")
+    .map((line) => line.split(","));
   expect(rows[0][0]).toBe("client");
   expect(rows[1][2]).toBe("x = 7");
   for (const row of rows) expect(row).toHaveLength(7);
@@ -229,6 +274,8 @@ test.describe("on a phone in Chinese", () => {
     await expectAccessible(page);
     await page.getByTestId("export-stage").check();
     await expectAccessible(page);
-    expect(await page.getByTestId("share-dialog").evaluate((dialog) => dialog.scrollWidth - dialog.clientWidth)).toBe(0);
+    expect(await page.getByTestId("share-dialog").evaluate((dialog) => dialog.scrollWidth - dialog.clientWidth)).toBe(
+      0,
+    );
   });
 });

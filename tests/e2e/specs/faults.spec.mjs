@@ -1,7 +1,15 @@
 // Injecting and repairing faults on the stage, and their effect on the status line.
 
 import {
-  expectLinkFaults, expectNodeState, expectPartitions, expectVerdict, midpoint, nodeCenter, openApp, openPaused, press,
+  expectLinkFaults,
+  expectNodeState,
+  expectPartitions,
+  expectVerdict,
+  midpoint,
+  nodeCenter,
+  openApp,
+  openPaused,
+  press,
   tabTo,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";

@@ -1,8 +1,25 @@
 // Opening and saving scenario files by button, shortcut, drop and URL, and rejecting invalid ones.
 
 import {
-  chooseFile, clickMenuItem, closeDialog, download, expectLessonStep, expectNodeState, expectPressed, expectRun,
-  expectText, expectVerdict, openApp, openPaused, openScenario, pause, press, readRun, repeat, setMaxSpeed, waitForRun,
+  chooseFile,
+  clickMenuItem,
+  closeDialog,
+  download,
+  expectLessonStep,
+  expectNodeState,
+  expectPressed,
+  expectRun,
+  expectText,
+  expectVerdict,
+  openApp,
+  openPaused,
+  openScenario,
+  pause,
+  press,
+  readRun,
+  repeat,
+  setMaxSpeed,
+  waitForRun,
 } from "../support/app.mjs";
 import { readRepositoryFile, readRepositoryJson } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -138,7 +155,10 @@ test("an invalid file is rejected with a reason and leaves the run unchanged", S
 });
 
 test("lessons and scenarios hosted next to the app open by URL", SOAK, async ({ page, server, pageErrors }) => {
-  const lesson = { ...readRepositoryJson("static/lessons/04-even-cluster-sizes.json"), title: { en: "Week 6", zh: "第六周" } };
+  const lesson = {
+    ...readRepositoryJson("static/lessons/04-even-cluster-sizes.json"),
+    title: { en: "Week 6", zh: "第六周" },
+  };
   const scenario = readRepositoryJson("static/scenarios/register-stale-read.json");
   server.overrides.set("week6.json", JSON.stringify(lesson));
   server.overrides.set("runs/stale.json", JSON.stringify(scenario));

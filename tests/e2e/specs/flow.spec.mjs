@@ -2,8 +2,17 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  expectLinkFaults, expectNodeState, expectPartitions, expectVerdict, midpoint, nodeCenter, openApp, openScenario,
-  press, setMaxSpeed, tabTo,
+  expectLinkFaults,
+  expectNodeState,
+  expectPartitions,
+  expectVerdict,
+  midpoint,
+  nodeCenter,
+  openApp,
+  openScenario,
+  press,
+  setMaxSpeed,
+  tabTo,
 } from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
@@ -11,7 +20,14 @@ import { expect, test } from "../support/fixtures.mjs";
 /** Opens a leaderless vote of five nodes in the flowchart. */
 async function openFlow(page, plan = []) {
   await openApp(page, "?view=explore");
-  await openScenario(page, { version: 2, protocol: "vote", params: { mode: "leaderless", nodes: 5 }, clients: { count: plan.length || 1 }, layout: "chart", plan });
+  await openScenario(page, {
+    version: 2,
+    protocol: "vote",
+    params: { mode: "leaderless", nodes: 5 },
+    clients: { count: plan.length || 1 },
+    layout: "chart",
+    plan,
+  });
   await expect(page.locator(".flow-collector").first()).toBeVisible();
 }
 
@@ -29,7 +45,9 @@ async function centerOf(locator) {
 
 test("the collector's box kills its node, and a click on an edge cuts its link", async ({ page }) => {
   await openCommitted(page);
-  await expect(page.getByTestId("tally")).toHaveAccessibleName(/^Node 1 got 3 of 5 votes, needed 3, x = \d+ is committed$/);
+  await expect(page.getByTestId("tally")).toHaveAccessibleName(
+    /^Node 1 got 3 of 5 votes, needed 3, x = \d+ is committed$/,
+  );
   await expectAccessible(page);
 
   await page.getByTestId("tool-cut").click();
@@ -58,7 +76,10 @@ test("a line between two diamonds gives each side a chart", async ({ page }) => 
 });
 
 test("the row of requests shows the other of two overlapping writes", async ({ page }) => {
-  const write = (at, node, value) => ({ at, action: { request: { client: "AB"[value - 2], node, command: { write: { key: "x", value } } } } });
+  const write = (at, node, value) => ({
+    at,
+    action: { request: { client: "AB"[value - 2], node, command: { write: { key: "x", value } } } },
+  });
   await openFlow(page, [write(0, 1, 2), write(60_000, 5, 3)]);
   await setMaxSpeed(page);
   const chip = page.getByTestId("request").first();

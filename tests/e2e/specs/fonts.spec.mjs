@@ -18,7 +18,10 @@ async function expectOnlyBundledFont(page) {
   const { root } = await devtools.send("DOM.getDocument");
   await devtools.send("CSS.enable");
   for (const testId of ["lesson-title", "lesson-question"]) {
-    const { nodeId } = await devtools.send("DOM.querySelector", { nodeId: root.nodeId, selector: `[data-testid=${testId}]` });
+    const { nodeId } = await devtools.send("DOM.querySelector", {
+      nodeId: root.nodeId,
+      selector: `[data-testid=${testId}]`,
+    });
     const { fonts } = await devtools.send("CSS.getPlatformFontsForNode", { nodeId });
     expect(fonts, testId).toEqual([expect.objectContaining({ isCustomFont: true })]);
   }
@@ -37,6 +40,8 @@ test("the single-file build contains the font", async ({ page }) => {
 
 test("the font's file name contains its content hash", async () => {
   const name = (await readdir(DIST)).find((name) => name.endsWith(".woff2"));
-  const hash = createHash("sha256").update(await readFile(join(DIST, name))).digest("hex");
+  const hash = createHash("sha256")
+    .update(await readFile(join(DIST, name)))
+    .digest("hex");
   expect(name).toContain(`-${hash.slice(0, 16)}.`);
 });

@@ -31,7 +31,8 @@ function writeClassFolder(testInfo) {
 async function dropFolder(page, folder) {
   const session = await page.context().newCDPSession(page);
   const data = { items: [], files: [folder], dragOperationsMask: 1 };
-  for (const type of ["dragEnter", "dragOver", "drop"]) await session.send("Input.dispatchDragEvent", { type, x: 300, y: 300, data });
+  for (const type of ["dragEnter", "dragOver", "drop"])
+    await session.send("Input.dispatchDragEvent", { type, x: 300, y: 300, data });
 }
 
 const downloadCsv = async (page) => (await download(page, () => page.getByTestId("grading-download").click())).text;
@@ -43,7 +44,10 @@ test("a dropped folder gives the same CSV as the command line", async ({ page, s
   await expectText(page.getByTestId("grading-summary"), "1 of 2 submissions solved. 2 files were not graded.");
   expect(await downloadCsv(page)).toBe(gradeNatively("--format", "csv", "--page", server.url, folder));
 
-  const [replay] = await Promise.all([page.context().waitForEvent("page"), page.getByTestId("grading-table").getByRole("link").click()]);
+  const [replay] = await Promise.all([
+    page.context().waitForEvent("page"),
+    page.getByTestId("grading-table").getByRole("link").click(),
+  ]);
   await expect(replay.getByTestId("caption")).not.toBeEmpty();
 });
 
@@ -73,12 +77,20 @@ async function expectNativeVerdicts(page, taskId, names) {
     await expect(page.getByTestId("check-results")).toHaveCount(0);
     await expectText(page.getByTestId("notice"), "File opened");
     expect(await checkProgram(page), name).toBe(native.solved ? "passed" : native.result);
-    const checks = await page.getByTestId("check").evaluateAll((rows) =>
-      rows.map((row) => [row.dataset.check, row.dataset.status === "passed", row.querySelector("[data-testid=check-detail]").textContent]),
-    );
+    const checks = await page
+      .getByTestId("check")
+      .evaluateAll((rows) =>
+        rows.map((row) => [
+          row.dataset.check,
+          row.dataset.status === "passed",
+          row.querySelector("[data-testid=check-detail]").textContent,
+        ]),
+      );
     // The page renders code spans as elements, and keeps some words together.
     const plain = ([id, passed, text]) => [id, passed, text.replaceAll("`", "").replace(/\s/g, " ")];
-    expect(checks.map(plain), name).toEqual(native.checks.map(({ id, passed, explanation }) => plain([id, passed, explanation])));
+    expect(checks.map(plain), name).toEqual(
+      native.checks.map(({ id, passed, explanation }) => plain([id, passed, explanation])),
+    );
   }
 }
 

@@ -40,9 +40,12 @@ test("on a laptop, the editor keeps 20 lines beside the statement and the result
   await page.setViewportSize({ width: 1366, height: 650 });
   await openApp(page, TASK_URL);
   expect(await checkProgram(page)).toBe("wrong");
-  const lines = await page.locator(".code").evaluate((code) => code.clientHeight / parseFloat(getComputedStyle(code).lineHeight));
+  const lines = await page
+    .locator(".code")
+    .evaluate((code) => code.clientHeight / parseFloat(getComputedStyle(code).lineHeight));
   expect(lines).toBeGreaterThanOrEqual(20);
-  for (const id of ["program-task", "check-results"]) await expect(page.getByTestId(id)).toBeInViewport({ ratio: 0.99 });
+  for (const id of ["program-task", "check-results"])
+    await expect(page.getByTestId(id)).toBeInViewport({ ratio: 0.99 });
   await page.getByTestId("check-watch").first().click();
   await expect(page.getByTestId("stage")).toBeVisible();
 
@@ -76,7 +79,8 @@ test("a check can be stopped, and repeated after its workers have failed", SOAK,
   await button.click();
   await page.waitForFunction(() => globalThis.stalledWorkers.length > 0);
   await page.evaluate(() => {
-    for (const worker of globalThis.stalledWorkers) worker.dispatchEvent(new ErrorEvent("error", { message: "out of memory" }));
+    for (const worker of globalThis.stalledWorkers)
+      worker.dispatchEvent(new ErrorEvent("error", { message: "out of memory" }));
     globalThis.stalledWorkers = undefined;
   });
   await expectText(results, "couldn't run this check");

@@ -21,7 +21,10 @@ const expectStatus = (scope, status) => expect(scope.getByText(status, { exact: 
 
 /** The inspector's row for one direction of the selected link. */
 const linkDirection = (page, from, to) =>
-  page.getByTestId("inspector").locator(".direction").filter({ hasText: new RegExp(`${from} → \\D*${to}`) });
+  page
+    .getByTestId("inspector")
+    .locator(".direction")
+    .filter({ hasText: new RegExp(`${from} → \\D*${to}`) });
 
 test.describe("in Chinese", () => {
   test.use({ locale: "zh-CN" });

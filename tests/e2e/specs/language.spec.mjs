@@ -1,6 +1,15 @@
 // Language selection and the completeness of translations.
 
-import { clickMenuItem, closeDialog, expectLanguage, expectText, openApp, openPaused, press, readText } from "../support/app.mjs";
+import {
+  clickMenuItem,
+  closeDialog,
+  expectLanguage,
+  expectText,
+  openApp,
+  openPaused,
+  press,
+  readText,
+} from "../support/app.mjs";
 import { CHINESE_TEXT } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 

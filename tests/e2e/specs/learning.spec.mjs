@@ -2,8 +2,18 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  continueLesson, expectLessonStep, expectNodeState, expectPaused, expectText, expectVerdict, openExample, press, readRun, readText,
-  setMaxSpeed, skipAnimation,
+  continueLesson,
+  expectLessonStep,
+  expectNodeState,
+  expectPaused,
+  expectText,
+  expectVerdict,
+  openExample,
+  press,
+  readRun,
+  readText,
+  setMaxSpeed,
+  skipAnimation,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";

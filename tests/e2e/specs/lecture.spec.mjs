@@ -2,9 +2,27 @@
 // Escape.
 
 import {
-  FAST_POLL, chooseFile, clickMenuItem, closeDialog, download, expectLanguage, expectNodeState, expectPaused, expectRun,
-  expectSlideQuestion, expectText, expectTimeFrozen, expectView, openPaused, openScenario, press, readRun, readText,
-  repeat, waitForFrames, waitForRun,
+  FAST_POLL,
+  chooseFile,
+  clickMenuItem,
+  closeDialog,
+  download,
+  expectLanguage,
+  expectNodeState,
+  expectPaused,
+  expectRun,
+  expectSlideQuestion,
+  expectText,
+  expectTimeFrozen,
+  expectView,
+  openPaused,
+  openScenario,
+  press,
+  readRun,
+  readText,
+  repeat,
+  waitForFrames,
+  waitForRun,
 } from "../support/app.mjs";
 import { LAPTOP, QUIZ_SCENARIO } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -75,7 +93,10 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
   await expectSlideQuestion(page, HEAL_QUESTION);
 
   const overlayColor = () => page.locator(".app").evaluate((app) => getComputedStyle(app, "::after").backgroundColor);
-  for (const [blankKey, restoreKey] of [["b", "b"], [".", "Escape"]]) {
+  for (const [blankKey, restoreKey] of [
+    ["b", "b"],
+    [".", "Escape"],
+  ]) {
     await press(page, blankKey);
     await expect(page.locator(".app.blacked-out")).toBeVisible();
     expect(await overlayColor()).toBe("rgb(0, 0, 0)");
@@ -131,100 +152,112 @@ test("the speaker window mirrors and controls the presentation", SOAK, async ({ 
   await expect(speaker.getByText(QUIZ_SCENARIO.question.outcome.en)).toBeVisible();
 });
 
-test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, async ({ page, context, newUserPage }) => {
-  await page.setViewportSize(LAPTOP);
-  let firstSlide;
-  let endOfRun;
+test(
+  "a custom lecture is edited, stored, presented, saved and reopened",
+  SOAK,
+  async ({ page, context, newUserPage }) => {
+    await page.setViewportSize(LAPTOP);
+    let firstSlide;
+    let endOfRun;
 
-  await test.step("add a run and a lesson step as slides", async () => {
-    await openPaused(page);
-    await press(page, "4", "k", "Escape", "r", ...repeat("ArrowRight", 12));
-    endOfRun = await readRun(page);
-    await press(page, ...repeat("ArrowLeft", 6));
-    const { hash, step } = await readRun(page);
-    firstSlide = { hash, step };
-    await clickMenuItem(page, "add-slide");
-    await openPartitionLesson(page);
-    await press(page, "w");
-    await page.getByTestId("notice-action").click();
-  });
+    await test.step("add a run and a lesson step as slides", async () => {
+      await openPaused(page);
+      await press(page, "4", "k", "Escape", "r", ...repeat("ArrowRight", 12));
+      endOfRun = await readRun(page);
+      await press(page, ...repeat("ArrowLeft", 6));
+      const { hash, step } = await readRun(page);
+      firstSlide = { hash, step };
+      await clickMenuItem(page, "add-slide");
+      await openPartitionLesson(page);
+      await press(page, "w");
+      await page.getByTestId("notice-action").click();
+    });
 
-  await test.step("edit the slides while another tab adds one", async () => {
-    await page.getByTestId("slide-1").click();
-    for (const [field, text] of [["prompt", "Who notices?"], ["option-1", "Node 1"], ["option-2", "Nobody"]]) {
-      await page.getByTestId(`slide-${field}`).fill(text);
-      await press(page, "Tab");
-    }
-    await page.getByTestId("slide-correct-2").click();
+    await test.step("edit the slides while another tab adds one", async () => {
+      await page.getByTestId("slide-1").click();
+      for (const [field, text] of [
+        ["prompt", "Who notices?"],
+        ["option-1", "Node 1"],
+        ["option-2", "Nobody"],
+      ]) {
+        await page.getByTestId(`slide-${field}`).fill(text);
+        await press(page, "Tab");
+      }
+      await page.getByTestId("slide-correct-2").click();
 
-    const otherTab = await context.newPage();
-    await openPartitionLesson(otherTab);
-    await press(otherTab, "w");
-    await expect(otherTab.getByTestId("notice-action")).toBeVisible();
-    await otherTab.close();
+      const otherTab = await context.newPage();
+      await openPartitionLesson(otherTab);
+      await press(otherTab, "w");
+      await expect(otherTab.getByTestId("notice-action")).toBeVisible();
+      await otherTab.close();
 
-    // Escape must not discard the text being typed.
-    await page.getByTestId("slide-if-asked").fill("Nobody ever knows.");
-    await closeDialog(page);
-    await press(page, "Shift+W");
-    await expect(page.getByTestId("slide-3")).toBeVisible();
-    await expect(page.getByTestId("slide-if-asked")).toHaveValue("Nobody ever knows.");
+      // Escape must not discard the text being typed.
+      await page.getByTestId("slide-if-asked").fill("Nobody ever knows.");
+      await closeDialog(page);
+      await press(page, "Shift+W");
+      await expect(page.getByTestId("slide-3")).toBeVisible();
+      await expect(page.getByTestId("slide-if-asked")).toHaveValue("Nobody ever knows.");
 
-    await page.getByTestId("slide-remove").click();
-    await expect(page.getByTestId("slide-3")).toHaveCount(0);
-    await page.getByTestId("lecture-undo").click();
-    await expect(page.getByTestId("slide-3")).toBeVisible();
-  });
+      await page.getByTestId("slide-remove").click();
+      await expect(page.getByTestId("slide-3")).toHaveCount(0);
+      await page.getByTestId("lecture-undo").click();
+      await expect(page.getByTestId("slide-3")).toBeVisible();
+    });
 
-  await test.step("present after a reload", async () => {
-    await page.reload();
-    await page.getByTestId("teach").click();
-    await page.getByTestId("user-lecture-1").click();
-    await page.getByTestId("lecture-present").click();
-    await expectSlideQuestion(page, "Who notices?");
-    await expectRun(page, firstSlide);
-    // Playback stops at each notable event on the way to the answer.
-    for (let presses = 0; presses < 9 && !(await revealedAnswer(page).isVisible()); presses += 1) {
+    await test.step("present after a reload", async () => {
+      await page.reload();
+      await page.getByTestId("teach").click();
+      await page.getByTestId("user-lecture-1").click();
+      await page.getByTestId("lecture-present").click();
+      await expectSlideQuestion(page, "Who notices?");
+      await expectRun(page, firstSlide);
+      // Playback stops at each notable event on the way to the answer.
+      for (let presses = 0; presses < 9 && !(await revealedAnswer(page).isVisible()); presses += 1) {
+        await press(page, "PageDown");
+        await expectPaused(page);
+      }
+      await expectText(revealedAnswer(page), "Nobody");
+      await waitForRun(page, ({ at }) => at >= endOfRun.at);
       await press(page, "PageDown");
-      await expectPaused(page);
-    }
-    await expectText(revealedAnswer(page), "Nobody");
-    await waitForRun(page, ({ at }) => at >= endOfRun.at);
-    await press(page, "PageDown");
-    await expectSlideQuestion(page, PARTITION_QUESTION);
-    await press(page, "PageUp");
-    await expectText(revealedAnswer(page), "Nobody");
-    await press(page, "Home");
-    await expectRun(page, firstSlide);
-    await page.reload();
-    await expectSlideQuestion(page, "Who notices?");
-    await expectRun(page, firstSlide);
-    // This slide belongs to no lesson, so leaving leads to the explore view.
-    await press(page, "Shift+Escape");
-    await expectView(page, "explore");
-  });
+      await expectSlideQuestion(page, PARTITION_QUESTION);
+      await press(page, "PageUp");
+      await expectText(revealedAnswer(page), "Nobody");
+      await press(page, "Home");
+      await expectRun(page, firstSlide);
+      await page.reload();
+      await expectSlideQuestion(page, "Who notices?");
+      await expectRun(page, firstSlide);
+      // This slide belongs to no lesson, so leaving leads to the explore view.
+      await press(page, "Shift+Escape");
+      await expectView(page, "explore");
+    });
 
-  await test.step("save the lecture and open it in another browser", async () => {
-    await press(page, "Shift+W");
-    const file = await download(page, () => page.getByTestId("lecture-save").click());
-    expect(file.name).toBe("My lecture.json");
+    await test.step("save the lecture and open it in another browser", async () => {
+      await press(page, "Shift+W");
+      const file = await download(page, () => page.getByTestId("lecture-save").click());
+      expect(file.name).toBe("My lecture.json");
 
-    const colleague = await newUserPage();
-    const openLectureFile = (text) => chooseFile(colleague, () => colleague.getByTestId("lecture-open-file").click(), text);
-    await openPartitionLesson(colleague);
-    await press(colleague, "Shift+W");
-    await expect(colleague.getByTestId("lecture-empty")).toBeVisible();
-    await openLectureFile(file.text.replace("partitions/1", "partitions/99"));
-    await expectText(colleague.getByTestId("lecture-error"), "/slides/1/content");
-    await openLectureFile(file.text);
-    await colleague.getByTestId("slide-2").click();
-    await colleague.getByTestId("slide-present").click();
-    await expectSlideQuestion(colleague, PARTITION_QUESTION);
-  });
-});
+      const colleague = await newUserPage();
+      const openLectureFile = (text) =>
+        chooseFile(colleague, () => colleague.getByTestId("lecture-open-file").click(), text);
+      await openPartitionLesson(colleague);
+      await press(colleague, "Shift+W");
+      await expect(colleague.getByTestId("lecture-empty")).toBeVisible();
+      await openLectureFile(file.text.replace("partitions/1", "partitions/99"));
+      await expectText(colleague.getByTestId("lecture-error"), "/slides/1/content");
+      await openLectureFile(file.text);
+      await colleague.getByTestId("slide-2").click();
+      await colleague.getByTestId("slide-present").click();
+      await expectSlideQuestion(colleague, PARTITION_QUESTION);
+    });
+  },
+);
 
 test("a lecture hosted next to the app opens by URL", SOAK, async ({ page, server }) => {
-  const slides = [{ content: "replication/2" }, { content: "even-cluster-sizes/1", notes: { en: "Ask the last row." } }];
+  const slides = [
+    { content: "replication/2" },
+    { content: "even-cluster-sizes/1", notes: { en: "Ask the last row." } },
+  ];
   server.overrides.set("week6.json", JSON.stringify({ version: 2, title: { en: "Week 6" }, slides }));
   await page.goto("?lecture=week6.json&step=2");
   await expectSlideQuestion(page, "How many crashes can four nodes tolerate?");

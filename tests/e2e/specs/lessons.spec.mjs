@@ -11,7 +11,13 @@ const LESSONS = readLessons();
 // covers each kind of exercise. "majority" has the card that overflows first with a wider font, and
 // "linearizability" the tallest one.
 const SETUPS = [
-  { name: "on a laptop in English", lang: "en", locale: "en-GB", viewport: LAPTOP, sample: ["replication", "majority", "linearizability", "real-systems"] },
+  {
+    name: "on a laptop in English",
+    lang: "en",
+    locale: "en-GB",
+    viewport: LAPTOP,
+    sample: ["replication", "majority", "linearizability", "real-systems"],
+  },
   { name: "on a phone in Chinese", lang: "zh", locale: "zh-CN", viewport: PHONE, sample: ["even-cluster-sizes"] },
 ];
 

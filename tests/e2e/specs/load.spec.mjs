@@ -28,7 +28,10 @@ test("the app starts under a sub-path and fetches each file once", async ({ page
   expect(assets).toEqual([...new Set(assets)]);
 });
 
-for (const [locale, message] of [["en-GB", "could not start"], ["zh-CN", "无法启动"]]) {
+for (const [locale, message] of [
+  ["en-GB", "could not start"],
+  ["zh-CN", "无法启动"],
+]) {
   test(`a missing wasm file is reported in ${locale}`, async ({ newUserPage, server, pageErrors }) => {
     const wasmFile = (await siteFiles()).find((name) => name.endsWith("_bg.wasm"));
     server.overrides.set(wasmFile, null);
@@ -50,7 +53,11 @@ function ignoreMissingFile(pageErrors, file) {
   pageErrors.splice(0, pageErrors.length, ...others);
 }
 
-test("a Chinese visit waits for its messages and can retry their download", async ({ newUserPage, server, pageErrors }) => {
+test("a Chinese visit waits for its messages and can retry their download", async ({
+  newUserPage,
+  server,
+  pageErrors,
+}) => {
   const messagesFile = await findInDist("chinese-");
   server.overrides.set(messagesFile, null);
   const page = await newUserPage({ locale: "zh-CN" });
@@ -65,7 +72,11 @@ test("a Chinese visit waits for its messages and can retry their download", asyn
   ignoreMissingFile(pageErrors, messagesFile);
 });
 
-test("the sandbox works without the scenarios, and example programs appear after a retry", async ({ page, server, pageErrors }) => {
+test("the sandbox works without the scenarios, and example programs appear after a retry", async ({
+  page,
+  server,
+  pageErrors,
+}) => {
   const scenariosFile = await findInDist("scenarios-");
   server.overrides.set(scenariosFile, null);
   await page.goto(EXPLORE);
@@ -82,7 +93,11 @@ test("the sandbox works without the scenarios, and example programs appear after
   ignoreMissingFile(pageErrors, scenariosFile);
 });
 
-test("a link to a run plays without the deferred code, and the search opens after a retry", async ({ page, server, pageErrors }) => {
+test("a link to a run plays without the deferred code, and the search opens after a retry", async ({
+  page,
+  server,
+  pageErrors,
+}) => {
   const deferredFile = await findInDist("deferred-");
   server.overrides.set(deferredFile, null);
   await page.goto(SINGLE_WRITE);
@@ -121,7 +136,9 @@ test("all files except the entry points have content-hashed names", async () => 
 
 test("files that are not compressed already have up-to-date precompressed copies", async () => {
   for (const name of (await siteFiles()).filter((name) => !/\.(png|woff2)$/.test(name))) {
-    const [contents, gzip, brotli] = await Promise.all(["", ".gz", ".br"].map((suffix) => readFile(join(DIST, name + suffix))));
+    const [contents, gzip, brotli] = await Promise.all(
+      ["", ".gz", ".br"].map((suffix) => readFile(join(DIST, name + suffix))),
+    );
     expect(gunzipSync(gzip).equals(contents), `${name}.gz`).toBe(true);
     expect(brotliDecompressSync(brotli).equals(contents), `${name}.br`).toBe(true);
   }

@@ -1,6 +1,15 @@
 // Inspecting and manipulating messages in flight.
 
-import { expectRun, expectText, nodeCenter, openPaused, press, readRun, readText, waitForRun } from "../support/app.mjs";
+import {
+  expectRun,
+  expectText,
+  nodeCenter,
+  openPaused,
+  press,
+  readRun,
+  readText,
+  waitForRun,
+} from "../support/app.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 
 const MAX_STEPS = 100;

@@ -1,7 +1,15 @@
 // URLs and the browser's Back and Forward buttons. The session's tests cover the decisions in detail.
 
 import {
-  continueLesson, closeDialog, expectLessonStep, expectNodeState, expectPartitions, expectVerdict, expectView, openApp, press,
+  continueLesson,
+  closeDialog,
+  expectLessonStep,
+  expectNodeState,
+  expectPartitions,
+  expectVerdict,
+  expectView,
+  openApp,
+  press,
 } from "../support/app.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 
@@ -62,7 +70,10 @@ test("a presenter can kill, partition and write, and none of it adds history ent
 });
 
 test("an app in a frame leaves the history of the page around it alone", async ({ page, server }) => {
-  server.overrides.set("course.html", '<link rel="icon" href="course.ico"><iframe src="./?view=explore" width="1200" height="600"></iframe>');
+  server.overrides.set(
+    "course.html",
+    '<link rel="icon" href="course.ico"><iframe src="./?view=explore" width="1200" height="600"></iframe>',
+  );
   server.overrides.set("course.ico", "");
   await page.goto("course.html");
   const frame = page.frameLocator("iframe");

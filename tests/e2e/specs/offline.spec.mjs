@@ -69,7 +69,10 @@ test("each update is offered, replaces the old cache and keeps the run", SOAK, a
   }
 });
 
-test("an update needs neither the network nor a change of workers, and is not offered again", async ({ page, server }) => {
+test("an update needs neither the network nor a change of workers, and is not offered again", async ({
+  page,
+  server,
+}) => {
   await openApp(page);
   await waitForServiceWorker(page);
   const controllerUrl = await readControllerUrl(page);

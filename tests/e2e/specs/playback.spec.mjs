@@ -1,7 +1,14 @@
 // Seeking with the timeline.
 
 import {
-  expectPaused, expectRun, expectVerdict, openApp, pause, press, setMaxSpeed, waitForRun,
+  expectPaused,
+  expectRun,
+  expectVerdict,
+  openApp,
+  pause,
+  press,
+  setMaxSpeed,
+  waitForRun,
 } from "../support/app.mjs";
 import { SOAK, test } from "../support/fixtures.mjs";
 

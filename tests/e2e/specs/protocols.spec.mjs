@@ -1,8 +1,19 @@
 // Opening protocols from the examples, protocol-specific actions, and comparing two protocols.
 
 import {
-  expectNodeState, expectRun, expectText, openApp, openExample, openProperties, openSettings, pause, press, readRun,
-  setMaxSpeed, shareLink, waitForRun,
+  expectNodeState,
+  expectRun,
+  expectText,
+  openApp,
+  openExample,
+  openProperties,
+  openSettings,
+  pause,
+  press,
+  readRun,
+  setMaxSpeed,
+  shareLink,
+  waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
@@ -21,7 +32,10 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
 
   await pause(page);
   await page.getByTestId("admin-commands").locator("summary").click();
-  await page.getByTestId("admin-commands").getByRole("button", { name: /transfer leadership to node 3/i }).click();
+  await page
+    .getByTestId("admin-commands")
+    .getByRole("button", { name: /transfer leadership to node 3/i })
+    .click();
   await page.getByTestId("play").click();
   await press(page, "3");
   await expectText(selectedNodeRole, /leader/i);
@@ -38,44 +52,48 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
   await expect(page.locator("[data-property=linearizable]")).toHaveAttribute("data-status", "holds");
 });
 
-test("compared runs share faults and time, are labeled by their differences, and can be linked", SOAK, async ({ page }) => {
-  await openApp(page);
-  await openExample(page, "raft-disruptive-server");
-  // Home must lead to an earlier time than that of the fault.
-  await waitForRun(page, (run) => run.at > 0);
-  await pause(page);
-  await press(page, "c");
-  const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
-  const expectNode5OnBothSides = async (state) => {
-    await expectNodeState(first, 5, state);
-    await expectNodeState(second, 5, state);
-  };
-  await expect(second).toBeVisible();
-  await openSettings(page);
-  await page.getByTestId("param-pre_vote").check();
-  await expectText(second.locator(".side-name"), "PreVote on");
-  await expectText(first.locator(".side-name"), "PreVote off");
-  await page.getByTestId("cluster-protocol").selectOption("paxos");
-  await expectText(second.locator(".side-name"), "Paxos");
+test(
+  "compared runs share faults and time, are labeled by their differences, and can be linked",
+  SOAK,
+  async ({ page }) => {
+    await openApp(page);
+    await openExample(page, "raft-disruptive-server");
+    // Home must lead to an earlier time than that of the fault.
+    await waitForRun(page, (run) => run.at > 0);
+    await pause(page);
+    await press(page, "c");
+    const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
+    const expectNode5OnBothSides = async (state) => {
+      await expectNodeState(first, 5, state);
+      await expectNodeState(second, 5, state);
+    };
+    await expect(second).toBeVisible();
+    await openSettings(page);
+    await page.getByTestId("param-pre_vote").check();
+    await expectText(second.locator(".side-name"), "PreVote on");
+    await expectText(first.locator(".side-name"), "PreVote off");
+    await page.getByTestId("cluster-protocol").selectOption("paxos");
+    await expectText(second.locator(".side-name"), "Paxos");
 
-  await pause(page);
-  await press(page, "End", "ArrowRight", "ArrowRight");
-  await first.getByTestId("node-5").click();
-  await press(page, "k");
-  await expectNode5OnBothSides("down");
-  await press(page, "Home");
-  await expectRun(page, { at: 0 });
-  await expectNode5OnBothSides("up");
-  await press(page, "End");
-  await expectNode5OnBothSides("down");
+    await pause(page);
+    await press(page, "End", "ArrowRight", "ArrowRight");
+    await first.getByTestId("node-5").click();
+    await press(page, "k");
+    await expectNode5OnBothSides("down");
+    await press(page, "Home");
+    await expectRun(page, { at: 0 });
+    await expectNode5OnBothSides("up");
+    await press(page, "End");
+    await expectNode5OnBothSides("down");
 
-  const link = await shareLink(page);
-  const { hash } = await readRun(page);
-  await page.goto("about:blank");
-  await page.goto(link);
-  await expectNode5OnBothSides("down");
-  await expectRun(page, { hash });
-  await press(page, "c");
-  await expect(second).toHaveCount(0);
-  await expectNodeState(page, 5, "down");
-});
+    const link = await shareLink(page);
+    const { hash } = await readRun(page);
+    await page.goto("about:blank");
+    await page.goto(link);
+    await expectNode5OnBothSides("down");
+    await expectRun(page, { hash });
+    await press(page, "c");
+    await expect(second).toHaveCount(0);
+    await expectNodeState(page, 5, "down");
+  },
+);

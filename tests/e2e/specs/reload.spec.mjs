@@ -1,8 +1,23 @@
 // A reload restores what was on the screen.
 
 import {
-  expectCurrentBranch, expectLessonStep, expectNodeState, expectPaused, expectPlaying, expectPressed, expectText,
-  expectVerdict, openExample, openPaused, openSettings, press, readRun, readText, repeat, setMaxSpeed, skipAnimation,
+  expectCurrentBranch,
+  expectLessonStep,
+  expectNodeState,
+  expectPaused,
+  expectPlaying,
+  expectPressed,
+  expectText,
+  expectVerdict,
+  openExample,
+  openPaused,
+  openSettings,
+  press,
+  readRun,
+  readText,
+  repeat,
+  setMaxSpeed,
+  skipAnimation,
   waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";

@@ -3,8 +3,22 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  closeDialog, expectLinkFaults, expectNodeState, expectPartitions, expectVerdict, midpoint, nodeCenter, openApp,
-  openExamples, openPaused, openTab, press, repeat, skipAnimation, waitForFrames, waitForStableLayout,
+  closeDialog,
+  expectLinkFaults,
+  expectNodeState,
+  expectPartitions,
+  expectVerdict,
+  midpoint,
+  nodeCenter,
+  openApp,
+  openExamples,
+  openPaused,
+  openTab,
+  press,
+  repeat,
+  skipAnimation,
+  waitForFrames,
+  waitForStableLayout,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -13,8 +27,17 @@ import { findUnreachableControls } from "../support/layout.mjs";
 const LANDSCAPE_PHONE = { width: 844, height: 390 };
 
 const TIERS = [
-  { name: "a laptop and the narrowest phone", details: {}, viewports: [{ width: 320, height: 640 }, LAPTOP], axe: true },
-  { name: "other screens", details: SOAK, viewports: [PHONE, { width: 768, height: 1024 }, LANDSCAPE_PHONE, PROJECTOR] },
+  {
+    name: "a laptop and the narrowest phone",
+    details: {},
+    viewports: [{ width: 320, height: 640 }, LAPTOP],
+    axe: true,
+  },
+  {
+    name: "other screens",
+    details: SOAK,
+    viewports: [PHONE, { width: 768, height: 1024 }, LANDSCAPE_PHONE, PROJECTOR],
+  },
 ];
 
 for (const { name, details, viewports, axe } of TIERS) {
@@ -28,7 +51,10 @@ for (const { name, details, viewports, axe } of TIERS) {
         await waitForStableLayout(page);
         const description = `${state} at ${viewport.width}x${viewport.height} in ${lang}`;
         // The stage is laid out again a few frames after the viewport changes.
-        await expect.configure({ soft: true }).poll(() => findUnreachableControls(page), { message: description, timeout: 5_000 }).toEqual([]);
+        await expect
+          .configure({ soft: true })
+          .poll(() => findUnreachableControls(page), { message: description, timeout: 5_000 })
+          .toEqual([]);
         if (languages.length > 1) await press(page, "l");
       }
     }
@@ -70,7 +96,11 @@ for (const { name, details, viewports, axe } of TIERS) {
     test("the pages behind the doors fit", async ({ page }) => {
       await openApp(page, "?page=article-1");
       await checkState(page, "an article", PHONE, "light");
-      for (const [door, colorScheme] of [["learn", "dark"], ["practice-door", "light"], ["teach", "dark"]]) {
+      for (const [door, colorScheme] of [
+        ["learn", "dark"],
+        ["practice-door", "light"],
+        ["teach", "dark"],
+      ]) {
         await page.getByTestId(door).click();
         await checkState(page, door, LAPTOP, colorScheme);
       }

@@ -1,7 +1,14 @@
 // The sandbox: the top bar's controls and the buttons on clients, by touch and by keyboard.
 
 import {
-  expectNodeState, expectPartitions, expectText, expectVerdict, openApp, openSettings, press, tabTo,
+  expectNodeState,
+  expectPartitions,
+  expectText,
+  expectVerdict,
+  openApp,
+  openSettings,
+  press,
+  tabTo,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -42,7 +49,11 @@ test.describe("on a phone", () => {
 test("the top bar switches between the modes of the majority vote", async ({ page }) => {
   await openApp(page, "?view=explore");
   await openSettings(page);
-  for (const [choice, mode] of [["vote-peer", "peer"], ["vote-coordinator", "coordinator"], ["vote", "leaderless"]]) {
+  for (const [choice, mode] of [
+    ["vote-peer", "peer"],
+    ["vote-coordinator", "coordinator"],
+    ["vote", "leaderless"],
+  ]) {
     await page.getByTestId("cluster-protocol").selectOption(choice);
     await expect(page.getByTestId("param-mode")).toHaveValue(mode);
     await expect(page.getByTestId("cluster-protocol")).toHaveValue(choice);
@@ -50,7 +61,12 @@ test("the top bar switches between the modes of the majority vote", async ({ pag
 });
 
 // Each protocol's id, and the first letters of its name, which select it in the list.
-for (const [protocol, typed] of [["vote", "Leaderless"], ["raft", "Raft"], ["paxos", "Paxos"], ["register", "Read"]]) {
+for (const [protocol, typed] of [
+  ["vote", "Leaderless"],
+  ["raft", "Raft"],
+  ["paxos", "Paxos"],
+  ["register", "Read"],
+]) {
   test(`the partition demo works by keyboard alone: ${protocol}`, SOAK, async ({ page }) => {
     const activate = async (target) => {
       await tabTo(page, target);
@@ -84,7 +100,9 @@ for (const [protocol, typed] of [["vote", "Leaderless"], ["raft", "Raft"], ["pax
 
     await activate(page.getByTestId("heal"));
     const values = async () => {
-      const labels = await page.locator("[data-testid^=node-][aria-label]").evaluateAll((nodes) => nodes.map((node) => node.ariaLabel));
+      const labels = await page
+        .locator("[data-testid^=node-][aria-label]")
+        .evaluateAll((nodes) => nodes.map((node) => node.ariaLabel));
       return labels.map((label) => label.match(/x\s=\s(\d)/)?.[1]).join("");
     };
     // A write whose outcome is unknown may have taken effect, but a failed one has not.

@@ -2,9 +2,27 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  EXPLORE, clickMenuItem, closeDialog, expectPaused, expectRun, expectSearchStatus, expectText, expectVerdict, openApp,
-  openExample, openModelChecker, openPaused, openProperties, openSettings, pause, press, readRun, readText,
-  shareLink, submitField, waitForFrames,
+  EXPLORE,
+  clickMenuItem,
+  closeDialog,
+  expectPaused,
+  expectRun,
+  expectSearchStatus,
+  expectText,
+  expectVerdict,
+  openApp,
+  openExample,
+  openModelChecker,
+  openPaused,
+  openProperties,
+  openSettings,
+  pause,
+  press,
+  readRun,
+  readText,
+  shareLink,
+  submitField,
+  waitForFrames,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, LAPTOP } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -70,53 +88,59 @@ test("an unsafe register is flagged, and one click finds its stale read", async 
   await expectViolated(page, "linearizable");
 });
 
-test("a search can be paused, resumed, and retried with lower limits after a crash", SOAK, async ({ page, pageErrors }) => {
-  await page.addInitScript(() => {
-    globalThis.Worker = class extends Worker {
-      constructor(...args) {
-        super(...args);
-        globalThis.lastWorker = this;
-      }
-    };
-  });
-  await openPaused(page);
-  const progress = page.getByTestId("search-progress");
-  const stateCount = () => readText(page.getByTestId("search-states"));
-  await openModelChecker(page);
-  await page.getByTestId("search-start").click();
-  await expect(progress).toBeVisible();
-  await page.getByTestId("search-pause").click();
-  await expectSearchStatus(page, "paused");
-  // The worker finishes its current slice first, so the count settles with some delay.
-  let pausedCount;
-  await expect(async () => {
-    pausedCount = await stateCount();
-    await waitForFrames(page, 40);
-    expect(await stateCount()).toBe(pausedCount);
-  }).toPass();
-  await page.getByTestId("search-resume").click();
-  await expectSearchStatus(page, "searching");
-  await expect.poll(stateCount).not.toBe(pausedCount);
+test(
+  "a search can be paused, resumed, and retried with lower limits after a crash",
+  SOAK,
+  async ({ page, pageErrors }) => {
+    await page.addInitScript(() => {
+      globalThis.Worker = class extends Worker {
+        constructor(...args) {
+          super(...args);
+          globalThis.lastWorker = this;
+        }
+      };
+    });
+    await openPaused(page);
+    const progress = page.getByTestId("search-progress");
+    const stateCount = () => readText(page.getByTestId("search-states"));
+    await openModelChecker(page);
+    await page.getByTestId("search-start").click();
+    await expect(progress).toBeVisible();
+    await page.getByTestId("search-pause").click();
+    await expectSearchStatus(page, "paused");
+    // The worker finishes its current slice first, so the count settles with some delay.
+    let pausedCount;
+    await expect(async () => {
+      pausedCount = await stateCount();
+      await waitForFrames(page, 40);
+      expect(await stateCount()).toBe(pausedCount);
+    }).toPass();
+    await page.getByTestId("search-resume").click();
+    await expectSearchStatus(page, "searching");
+    await expect.poll(stateCount).not.toBe(pausedCount);
 
-  // The search continues with the dialog closed, and the page stays usable.
-  await closeDialog(page);
-  await expect(progress).toHaveCount(0);
-  const { step } = await readRun(page);
-  await page.getByTestId("step-forward").click();
-  await expectRun(page, { step: step + 1 });
+    // The search continues with the dialog closed, and the page stays usable.
+    await closeDialog(page);
+    await expect(progress).toHaveCount(0);
+    const { step } = await readRun(page);
+    await page.getByTestId("step-forward").click();
+    await expectRun(page, { step: step + 1 });
 
-  // Imitates a worker that runs out of memory.
-  await page.evaluate(() => globalThis.lastWorker.dispatchEvent(new ErrorEvent("error", { message: "unreachable executed" })));
-  await page.getByTestId("notice").filter({ hasText: "The search failed" }).getByTestId("notice-action").click();
-  await expectSearchStatus(page, "failed");
-  await expectText(page.getByTestId("search-failed"), /out of memory.+unreachable executed/);
-  await page.getByTestId("search-retry").filter({ hasText: "lower limits" }).click();
-  await expectText(progress, "333,333");
-  await page.getByTestId("search-stop").click();
-  await expectSearchStatus(page, "finished");
-  await expectText(page.getByTestId("search-not-found"), "before you stopped the search");
-  pageErrors.splice(0);
-});
+    // Imitates a worker that runs out of memory.
+    await page.evaluate(() =>
+      globalThis.lastWorker.dispatchEvent(new ErrorEvent("error", { message: "unreachable executed" })),
+    );
+    await page.getByTestId("notice").filter({ hasText: "The search failed" }).getByTestId("notice-action").click();
+    await expectSearchStatus(page, "failed");
+    await expectText(page.getByTestId("search-failed"), /out of memory.+unreachable executed/);
+    await page.getByTestId("search-retry").filter({ hasText: "lower limits" }).click();
+    await expectText(progress, "333,333");
+    await page.getByTestId("search-stop").click();
+    await expectSearchStatus(page, "finished");
+    await expectText(page.getByTestId("search-not-found"), "before you stopped the search");
+    pageErrors.splice(0);
+  },
+);
 
 test.describe("on a phone in Chinese", () => {
   test.use(CHINESE_PHONE);

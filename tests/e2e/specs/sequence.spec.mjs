@@ -2,7 +2,14 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  openApp, openScenario, pause, readRun, setMaxSpeed, slowDownRendering, waitForFrames, waitForRun,
+  openApp,
+  openScenario,
+  pause,
+  readRun,
+  setMaxSpeed,
+  slowDownRendering,
+  waitForFrames,
+  waitForRun,
 } from "../support/app.mjs";
 import { CLIPBOARD_PERMISSIONS } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
@@ -64,7 +71,9 @@ test("the sequence diagram follows the run, seeks and copies itself as Mermaid",
   await expect(page.getByTestId("sequence-follow")).toBeHidden();
 
   await page.getByTestId("sequence-copy").click();
-  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toContain("Note over n4,n5: Nodes 4 and 5 crash");
+  await expect
+    .poll(() => page.evaluate(() => navigator.clipboard.readText()))
+    .toContain("Note over n4,n5: Nodes 4 and 5 crash");
 
   const end = await readRun(page);
   await scrollToTop(page);
@@ -77,7 +86,8 @@ test("the sequence diagram follows the run, seeks and copies itself as Mermaid",
   await list.focus();
   // Both keys arrive before the next frame is rendered.
   await list.evaluate((list) => {
-    for (const key of ["Home", "Enter"]) list.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+    for (const key of ["Home", "Enter"])
+      list.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
   });
   await waitForRun(page, ({ step }) => step < afterClick.step);
   await expect(rows).toHaveCount(1);
@@ -111,7 +121,9 @@ test("a scroll event that arrives after rows were added does not stop the follow
     globalThis.setTimeout = (callback, delay) =>
       delay ? setTimeout(callback, delay) : requestAnimationFrame(() => setTimeout(callback));
     // The event for the app's previous scrolling can arrive in that gap.
-    new MutationObserver(() => list.dispatchEvent(new Event("scroll"))).observe(list.firstChild, { attributeFilter: ["height"] });
+    new MutationObserver(() => list.dispatchEvent(new Event("scroll"))).observe(list.firstChild, {
+      attributeFilter: ["height"],
+    });
   });
   await page.getByTestId("write-A").click();
   await expect(page.getByRole("option", { name: "3 of 5: committed (x = 4)" })).toBeAttached();
@@ -172,7 +184,12 @@ test.describe("with a touch screen", () => {
 
 test("the diagram keeps up on a machine so slow that every frame renders late", async ({ page }) => {
   await openApp(page);
-  await openScenario(page, { version: 2, protocol: "vote", params: { nodes: 31 }, clients: { count: 8, request_interval: "10ms" } });
+  await openScenario(page, {
+    version: 2,
+    protocol: "vote",
+    params: { nodes: 31 },
+    clients: { count: 8, request_interval: "10ms" },
+  });
   await page.getByTestId("tab-sequence").click();
   await page.getByTestId("sequence-every-message").click();
   await page.getByTestId("speed").selectOption("4×");

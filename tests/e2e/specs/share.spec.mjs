@@ -3,9 +3,30 @@
 import jsqr from "jsqr";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  closeDialog, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPaused, expectPressed,
-  expectRun, expectText, expectVerdict, openApp, openExample, openPaused, openScenario, pause, press, readRun,
-  repeat, setMaxSpeed, shareLink, slowDownRendering, switchBranch, waitForFrames, waitForRun,
+  closeDialog,
+  expectCurrentBranch,
+  expectLanguage,
+  expectLessonStep,
+  expectNodeState,
+  expectPaused,
+  expectPressed,
+  expectRun,
+  expectText,
+  expectVerdict,
+  openApp,
+  openExample,
+  openPaused,
+  openScenario,
+  pause,
+  press,
+  readRun,
+  repeat,
+  setMaxSpeed,
+  shareLink,
+  slowDownRendering,
+  switchBranch,
+  waitForFrames,
+  waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CLIPBOARD_PERMISSIONS, PHONE, QUIZ_SCENARIO } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -37,7 +58,10 @@ async function openWithBranches(page) {
   await page.getByTestId("play").click();
   await expectVerdict(page, "committed");
   await pause(page);
-  for (const [steps, node] of [[6, "2"], [9, "4"]]) {
+  for (const [steps, node] of [
+    [6, "2"],
+    [9, "4"],
+  ]) {
     await press(page, "Home", ...repeat("ArrowRight", steps), node, "k");
     await expectNodeState(page, node, "down");
     await press(page, ...repeat("ArrowRight", 12), "Escape");

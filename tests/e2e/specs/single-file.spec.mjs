@@ -2,7 +2,16 @@
 
 import { pathToFileURL } from "node:url";
 import {
-  SINGLE_WRITE, continueLesson, closeDialog, expectSearchStatus, expectVerdict, openApp, openExample, openModelChecker, pause, press,
+  SINGLE_WRITE,
+  continueLesson,
+  closeDialog,
+  expectSearchStatus,
+  expectVerdict,
+  openApp,
+  openExample,
+  openModelChecker,
+  pause,
+  press,
   shareLink,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";

@@ -5,9 +5,25 @@ import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { findObscuredContent } from "../support/layout.mjs";
 
 const TIERS = [
-  { name: "a laptop and the narrowest phone", details: {}, viewports: [[1366, 650], [320, 640]] },
+  {
+    name: "a laptop and the narrowest phone",
+    details: {},
+    viewports: [
+      [1366, 650],
+      [320, 640],
+    ],
+  },
   // The last two are a laptop zoomed to 200% and 400%.
-  { name: "other screens", details: SOAK, viewports: [[1920, 1080], [390, 844], [683, 325], [341, 163]] },
+  {
+    name: "other screens",
+    details: SOAK,
+    viewports: [
+      [1920, 1080],
+      [390, 844],
+      [683, 325],
+      [341, 163],
+    ],
+  },
 ];
 
 /** Checks the current state in both languages and each viewport. */

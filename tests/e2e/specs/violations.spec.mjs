@@ -1,15 +1,26 @@
 // A violated property stops the run and is explained, and the right settings prevent it.
 
 import {
-  expectPaused, expectPlaying, expectText, expectVerdict, openApp, openExample, openProperties, openSettings,
-  setMaxSpeed, submitField, waitForRun,
+  expectPaused,
+  expectPlaying,
+  expectText,
+  expectVerdict,
+  openApp,
+  openExample,
+  openProperties,
+  openSettings,
+  setMaxSpeed,
+  submitField,
+  waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 test.describe("the quorum register", () => {
   async function expectQuorumsIntersect(page, intersect) {
     await openSettings(page);
-    await expect(page.locator(`[data-testid=intersection-summary].${intersect ? "guaranteed" : "not-guaranteed"}`)).toBeVisible();
+    await expect(
+      page.locator(`[data-testid=intersection-summary].${intersect ? "guaranteed" : "not-guaranteed"}`),
+    ).toBeVisible();
   }
 
   async function playToViolation(page, scenario) {

@@ -52,5 +52,7 @@ async function playDemo(page, url, screenshotPath) {
 }
 
 test("WebKit plays the core demo", SOAK, async ({ server }, testInfo) => {
-  await withWebKit({ width: 1366, height: 768 }, (page) => playDemo(page, server.url, testInfo.outputPath("partition.png")));
+  await withWebKit({ width: 1366, height: 768 }, (page) =>
+    playDemo(page, server.url, testInfo.outputPath("partition.png")),
+  );
 });

@@ -16,8 +16,7 @@ export const expect = baseExpect.configure({ timeout: TIMEOUT_MS });
 /** The explore view with its idle five-node sandbox. */
 export const EXPLORE = "?view=explore";
 /** A playing five-node majority vote in which client A writes x = 7 at 60 ms. */
-export const SINGLE_WRITE =
-  `${EXPLORE}#s=BQR2b3RlAgRtb2RlAQtjb29yZGluYXRvcgVub2RlcwAFAAcBoJwBgPEEAAABAeDGWwAAAAABAQAAAQIB4NQDDwAAAQAHAAAA&play`;
+export const SINGLE_WRITE = `${EXPLORE}#s=BQR2b3RlAgRtb2RlAQtjb29yZGluYXRvcgVub2RlcwAFAAcBoJwBgPEEAAABAeDGWwAAAAABAQAAAQIB4NQDDwAAAQAHAAAA&play`;
 
 /** Navigates to `url` and waits until the app has started and downloaded all its content. */
 export async function openApp(page, url = SINGLE_WRITE) {
@@ -180,7 +179,9 @@ export async function download(page, trigger) {
 
 /** Returns the state of the run. `at` is the simulated time in microseconds. */
 export async function readRun(page) {
-  const { hash, step, timeUs, endStep, inFlight } = await page.getByTestId("run").evaluate((root) => ({ ...root.dataset }));
+  const { hash, step, timeUs, endStep, inFlight } = await page
+    .getByTestId("run")
+    .evaluate((root) => ({ ...root.dataset }));
   return { hash, step: Number(step), at: Number(timeUs), end: Number(endStep), inFlight: Number(inFlight) };
 }
 
@@ -277,7 +278,9 @@ export const readText = async (locator) => normalizeSpaces(await locator.innerTe
 export async function expectText(locator, expected) {
   const visibleTexts = async () => {
     const visible = locator.filter({ visible: true });
-    const texts = await visible.evaluateAll((elements) => elements.map((element) => element.innerText ?? element.textContent));
+    const texts = await visible.evaluateAll((elements) =>
+      elements.map((element) => element.innerText ?? element.textContent),
+    );
     return texts.map(normalizeSpaces);
   };
   const matcher =

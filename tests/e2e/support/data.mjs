@@ -34,7 +34,10 @@ export const QUIZ_SCENARIO = {
     { at: "300ms", action: { kill: 5 } },
     { at: "400ms", action: { request: { client: "A", command: { write: { key: "x", value: 7 } } } } },
   ],
-  captions: [{ at: 0, en: "Five are there." }, { at: "300ms", en: "Node 5 goes down." }],
+  captions: [
+    { at: 0, en: "Five are there." },
+    { at: "300ms", en: "Node 5 goes down." },
+  ],
   question: {
     ask_at: "420ms",
     until: "1s",

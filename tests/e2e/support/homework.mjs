@@ -13,7 +13,9 @@ export const SUBMISSIONS = repositoryPath("classroom/grader/tests/fixtures/submi
 
 /** Returns the built-in tasks in course order, with their reference solutions as text. */
 export function readTasks() {
-  const tasks = readdirSync(repositoryPath("static/tasks")).sort().map((name) => readRepositoryJson(`static/tasks/${name}`));
+  const tasks = readdirSync(repositoryPath("static/tasks"))
+    .sort()
+    .map((name) => readRepositoryJson(`static/tasks/${name}`));
   return tasks.map((task) => ({ ...task, solution: task.solution.join("\n") + "\n" }));
 }
 

@@ -38,7 +38,9 @@ export const findUnreachableControls = (page) =>
     const isInScroller = (element) =>
       element && (/auto|scroll/.test(getComputedStyle(element).overflowY) || isInScroller(element.parentElement));
     const root = document.querySelector("dialog[open]") ?? document;
-    const elements = [...root.querySelectorAll("button, a, input, select, aside, nav, h1, h2, [data-testid=status-line]")]
+    const elements = [
+      ...root.querySelectorAll("button, a, input, select, aside, nav, h1, h2, [data-testid=status-line]"),
+    ]
       // The skip link and headings for screen readers are hidden on purpose.
       .filter((element) => !element.matches(".skip-link") && getComputedStyle(element).clipPath === "none")
       .filter((element) => element.checkVisibility({ visibilityProperty: true, opacityProperty: true }));
@@ -71,9 +73,11 @@ export const findObscuredContent = (page) =>
     const defects = new Set();
     const quote = (text) => `"${text.length > 40 ? `${text.slice(0, 38)}…` : text}"`;
     const nameOf = (element) =>
-      element.closest("[data-testid]:not(.app)")?.dataset.testid ?? (element.getAttribute("class") || element.localName);
+      element.closest("[data-testid]:not(.app)")?.dataset.testid ??
+      (element.getAttribute("class") || element.localName);
     const isVisible = (element) =>
-      element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && !element.closest(".sr-only, .skip-link");
+      element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) &&
+      !element.closest(".sr-only, .skip-link");
     const topmostAt = (x, y) =>
       document.elementsFromPoint(x, y).find((element) => !element.matches("canvas") && isVisible(element));
 
@@ -81,7 +85,11 @@ export const findObscuredContent = (page) =>
     const clipToAncestors = (box, element) => {
       let { left, right, top, bottom } = box;
       let scrollable = false;
-      for (let ancestor = element; ancestor && ancestor !== document.documentElement; ancestor = ancestor.parentElement) {
+      for (
+        let ancestor = element;
+        ancestor && ancestor !== document.documentElement;
+        ancestor = ancestor.parentElement
+      ) {
         const { overflowX, overflowY, clipPath, position } = getComputedStyle(ancestor);
         if (clipPath !== "none") return { left: 0, right: 0, top: 0, bottom: 0, scrollable: true };
         if (overflowX !== "visible" && ancestor !== element.ownerSVGElement) {
@@ -104,22 +112,32 @@ export const findObscuredContent = (page) =>
     while (walker.nextNode()) {
       const element = walker.currentNode.parentElement;
       const text = walker.currentNode.data.trim();
-      if (!text || element.matches("script, style, option, title, .run-title, .run-title *") || !isVisible(element)) continue;
+      if (!text || element.matches("script, style, option, title, .run-title, .run-title *") || !isVisible(element))
+        continue;
       const range = document.createRange();
       range.selectNodeContents(walker.currentNode);
       for (const line of range.getClientRects()) {
         // Glyphs fill about two thirds of a line's height.
         const leading = line.height * 0.2;
-        const box = { left: line.left + 1, right: line.right - 1, top: line.top + leading, bottom: line.bottom - leading };
+        const box = {
+          left: line.left + 1,
+          right: line.right - 1,
+          top: line.top + leading,
+          bottom: line.bottom - leading,
+        };
         if (box.right - box.left < 2) continue;
         const { scrollable, ...visible } = clipToAncestors(box, element);
         // Text that gets no space at all is omitted on purpose.
         if (visible.right <= visible.left || visible.bottom <= visible.top) continue;
         const isClipped =
-          visible.left > box.left + 2 || visible.right < box.right - 2 || visible.top > box.top + 2 || visible.bottom < box.bottom - 2;
+          visible.left > box.left + 2 ||
+          visible.right < box.right - 2 ||
+          visible.top > box.top + 2 ||
+          visible.bottom < box.bottom - 2;
         const isOffscreen = box.left < -1 || box.right > innerWidth + 1 || box.top < -1 || box.bottom > innerHeight + 1;
         if ((isClipped || isOffscreen) && !scrollable) defects.add(`${quote(text)} is clipped in ${nameOf(element)}`);
-        if (visible.right - visible.left > 2 && visible.bottom - visible.top > 2) lines.push({ ...visible, element, text });
+        if (visible.right - visible.left > 2 && visible.bottom - visible.top > 2)
+          lines.push({ ...visible, element, text });
       }
     }
 
@@ -127,7 +145,8 @@ export const findObscuredContent = (page) =>
     for (const element of (dialog ?? document).querySelectorAll(":not(.run-title, .run-title *)")) {
       const { textOverflow, webkitLineClamp, fontSize } = getComputedStyle(element);
       const hasEllipsis = textOverflow === "ellipsis" && element.scrollWidth > element.clientWidth + 1;
-      const isClamped = webkitLineClamp !== "none" && element.scrollHeight > element.clientHeight + parseFloat(fontSize) / 2;
+      const isClamped =
+        webkitLineClamp !== "none" && element.scrollHeight > element.clientHeight + parseFloat(fontSize) / 2;
       if ((hasEllipsis || isClamped) && isVisible(element)) {
         defects.add(`${quote(element.textContent.trim())} is truncated in ${nameOf(element)}`);
       }
@@ -136,13 +155,16 @@ export const findObscuredContent = (page) =>
     // Overlapping text. Text behind a dialog or a card is hidden and does not count.
     const exposedLines = lines.filter(({ left, right, top, bottom, element }) => {
       const topmost = topmostAt((left + right) / 2, (top + bottom) / 2);
-      return topmost && (topmost.contains(element) || element.contains(topmost) || element.closest("svg")?.contains(topmost));
+      return (
+        topmost && (topmost.contains(element) || element.contains(topmost) || element.closest("svg")?.contains(topmost))
+      );
     });
     for (const [index, a] of exposedLines.entries()) {
       for (const b of exposedLines.slice(index + 1)) {
         const width = Math.min(a.right, b.right) - Math.max(a.left, b.left);
         const height = Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top);
-        if (width > 1 && height > 1 && a.element !== b.element) defects.add(`${quote(a.text)} overlaps ${quote(b.text)}`);
+        if (width > 1 && height > 1 && a.element !== b.element)
+          defects.add(`${quote(a.text)} overlaps ${quote(b.text)}`);
       }
     }
 
@@ -151,8 +173,14 @@ export const findObscuredContent = (page) =>
     for (const node of nodes) {
       const { left, top, width, height } = node.querySelector(".body :first-child").getBoundingClientRect();
       // Tests the center and four points just inside the edge of the node.
-    const [x, y, dx, dy] = [left + width / 2, top + height / 2, width * 0.42, height * 0.42];
-      for (const point of [[x, y], [x - dx, y], [x + dx, y], [x, y - dy], [x, y + dy]]) {
+      const [x, y, dx, dy] = [left + width / 2, top + height / 2, width * 0.42, height * 0.42];
+      for (const point of [
+        [x, y],
+        [x - dx, y],
+        [x + dx, y],
+        [x, y - dy],
+        [x, y + dy],
+      ]) {
         const topmost = topmostAt(...point);
         if (!topmost && !clipToAncestors({}, node).scrollable) defects.add(`${nameOf(node)} is outside the viewport`);
         if (topmost && !topmost.closest(".stage")) defects.add(`${nameOf(node)} is covered by ${nameOf(topmost)}`);

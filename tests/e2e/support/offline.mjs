@@ -42,6 +42,9 @@ export async function publishVersion(page, server, version) {
 
   server.overrides.set(bootName, `document.documentElement.dataset.version = "${version}";\n${boot}`);
   server.overrides.set("index.html", index.replaceAll(oldBootName, bootName).replaceAll(/ integrity=[^ >]+/g, ""));
-  server.overrides.set("sw.js", worker.replace(oldBootName, bootName).replace(/VERSION = "\w+"/, `VERSION = "${version}"`));
+  server.overrides.set(
+    "sw.js",
+    worker.replace(oldBootName, bootName).replace(/VERSION = "\w+"/, `VERSION = "${version}"`),
+  );
   await page.evaluate((url) => navigator.serviceWorker.register(url), workerUrl);
 }

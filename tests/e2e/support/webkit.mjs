@@ -31,10 +31,14 @@ export async function withWebKit(size, use) {
   const port = await freePort();
   const url = `http://127.0.0.1:${port}`;
   // A process group of its own lets one signal stop the display, the driver and the browser.
-  const driver = spawn("xvfb-run", ["--auto-servernum", "--server-args=-screen 0 1920x1080x24", "WebKitWebDriver", `--port=${port}`], {
-    detached: true,
-    stdio: "ignore",
-  });
+  const driver = spawn(
+    "xvfb-run",
+    ["--auto-servernum", "--server-args=-screen 0 1920x1080x24", "WebKitWebDriver", `--port=${port}`],
+    {
+      detached: true,
+      stdio: "ignore",
+    },
+  );
   await once(driver, "spawn");
   try {
     await expect(() => request("GET", `${url}/status`)).toPass();
