@@ -1,6 +1,6 @@
 //! The loading skeleton that `index.html` shows until the app starts. `tests/it/skeleton.rs`
-//! renders it without text, so that it suits every language, and fails if `index.html` is out of
-//! date.
+//! renders it without text, so that it suits every language, and fails if `static/skeleton.html` is
+//! out of date.
 
 use quorate_session::active_run::sandbox::{self, DEFAULT_LAYOUT, DEFAULT_PROTOCOL};
 use quorate_session::{ActiveRun, Selection};
