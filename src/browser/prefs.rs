@@ -68,8 +68,8 @@ pub(crate) const DARK_SCHEME_QUERY: &str = "(prefers-color-scheme: dark)";
 
 pub(crate) const TOUCH_QUERY: &str = "(pointer: coarse)";
 
-/// Matches if there is room for the side panel beside the stage.
-pub(crate) const WIDE_SCREEN_QUERY: &str = "(min-width: 1100.1px)";
+/// Matches if there is room for the side panel beside the stage. `base.css` lists the thresholds.
+pub(crate) const WIDE_SCREEN_QUERY: &str = "(width > 1100px)";
 
 pub(crate) fn media_query(query: &str) -> Option<MediaQueryList> {
     window().match_media(query).ok().flatten()
