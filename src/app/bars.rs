@@ -5,7 +5,7 @@ use quorate_core::key;
 use quorate_render::export::flowchart::flowchart;
 use quorate_session::badge::Badge;
 use quorate_session::input::commands::heal_all;
-use quorate_session::{Intent, Panel, Selection, View};
+use quorate_session::{Intent, MenuId, Panel, Selection, View};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::cluster_sizes::ClusterSizes;
 use quorate_view::flow::ChartFocus;
@@ -15,7 +15,7 @@ use super::App;
 use crate::browser::clipboard;
 use crate::context::Button;
 use crate::plugin::Slot;
-use crate::shell::{ClusterControls, Menu, Toolbar, TopBar, layout_switcher};
+use crate::shell::{ClusterControls, Menu, Priority, RowItem, Toolbar, TopBar, layout_switcher};
 use crate::stage::compare::SideScope;
 use crate::widgets::CopyMermaid;
 use crate::widgets::icons::{Icon, outline_icon};
@@ -72,9 +72,12 @@ impl App {
     }
 
     fn menu(&self) -> Html {
-        let (session, active) = (&self.session, self.session.active_run());
-        let next_layout = active.panels.cluster.next_layout(active.layout);
-        html! { <Menu view={session.view()} theme={session.theme()} {next_layout} is_open={session.is_menu_open()}>{ self.slot(Slot::Menu, Html::default()) }</Menu> }
+        let session = &self.session;
+        html! {
+            <Menu view={session.view()} theme={session.theme()} is_open={session.open_menu() == Some(MenuId::Main)}>
+                { self.slot(Slot::Menu, Html::default()) }
+            </Menu>
+        }
     }
 
     /// Returns a callback that copies the flowchart as the stage shows it.
@@ -103,20 +106,33 @@ impl App {
         let is_open = self.panel_view().is_some_and(|panel| panel.is_docked);
         // The top bar already names the protocol.
         let has_title = is_exploring && name != t(lang, active.panels.protocol.name);
+        let title = html! {
+            <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
+        };
+        let copy = html! {
+            if is_exploring && active.layout == LayoutName::Chart && cluster.flow.is_some() {
+                <CopyMermaid id="flow-copy" on_copy={self.copy_flowchart()} />
+            }
+        };
+        let layouts = layout_switcher(active.layout, cluster.layouts(), lang);
+        let panel = html! {
+            if is_exploring {
+                <Button id="panel-open" class="tool panel-open" expanded={is_open}
+                    intent={Intent::Panel((!is_open).then_some(Panel::Sequence))}>
+                    { outline_icon(Icon::SidePanel) }<span>{ t(lang, key!("panel.sequence")) }</span>
+                </Button>
+            }
+        };
+        let trailing = vec![
+            RowItem::new("title", Priority::Pinned, title),
+            RowItem::new("copy", Priority::Low, copy),
+            RowItem::new("layouts", Priority::Medium, layouts),
+            RowItem::new("panel", Priority::High, panel),
+        ];
         html! {
-            <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()} node_count={cluster.nodes.len()}
-                can_vote_no={cluster.can_vote_no}>
-                <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
-                if is_exploring && active.layout == LayoutName::Chart && cluster.flow.is_some() {
-                    <CopyMermaid id="flow-copy" on_copy={self.copy_flowchart()} />
-                }
-                { layout_switcher(active.layout, cluster.layouts(), lang) }
-                if is_exploring {
-                    <Button id="panel-open" class="tool panel-open" intent={Intent::Panel((!is_open).then_some(Panel::Sequence))} expanded={is_open}>
-                        { outline_icon(Icon::SidePanel) }<span>{ t(lang, key!("panel.sequence")) }</span>
-                    </Button>
-                }
-            </Toolbar>
+            <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()}
+                node_count={cluster.nodes.len()} can_vote_no={cluster.can_vote_no} {trailing}
+                is_menu_open={session.open_menu() == Some(MenuId::Toolbar)} />
         }
     }
 }

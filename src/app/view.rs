@@ -55,11 +55,11 @@ impl App {
         let run = self.run_attributes();
         let view = session.view();
         let replaces_run = session.active_run().constraints.chrome.replaces_run;
+        let is_menu_open = session.open_menu().is_some();
         let class = classes!(
             "app",
             self.is_panel_docked().then_some("with-panel"),
-            (self.presentation.controls_visible || session.is_menu_open())
-                .then_some("pointer-active"),
+            (self.presentation.controls_visible || is_menu_open).then_some("pointer-active"),
             session.presentation().blacked_out.then_some("blacked-out"),
             self.plugin().map(|plugin| (plugin.classes)(session)),
         );
@@ -67,6 +67,8 @@ impl App {
             <div {class} data-view={view.id()} data-testid="run" data-has-all-content={session.has_all_content().to_string()} data-hash={run.hash} data-step={run.step}
                 data-time-us={run.time_us} data-end-step={run.end_step} data-in-flight={run.in_flight} data-branch={session.active_run().panels.branch.0.to_string()}
                 data-playing={session.active_run().playing.to_string()}>
+                <div class="menu-backdrop" hidden={!is_menu_open}
+                    onclick={self.context().callback::<MouseEvent>(Intent::Menu(None))} />
                 { self.header() }
                 // The workspace stays mounted behind a page, so that its forms keep their inputs.
                 <main class="workspace" id={(!replaces_run).then_some("stage-area")} tabindex="-1" hidden={replaces_run}>

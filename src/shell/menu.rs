@@ -1,9 +1,8 @@
-//! The drop-down menu.
+//! The main menu.
 
 use quorate_core::key;
 use quorate_session::share::ShareTab;
-use quorate_session::{Intent, Panel, Theme, Tool, View};
-use quorate_sim::scenario::file::LayoutName;
+use quorate_session::{Intent, MenuId, Panel, Theme, Tool, View};
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};
@@ -14,7 +13,6 @@ use crate::widgets::icons::{Icon, outline_icon};
 pub(crate) struct MenuProps {
     pub view: View,
     pub theme: Theme,
-    pub next_layout: LayoutName,
     pub is_open: bool,
     /// More items.
     pub children: Html,
@@ -26,7 +24,6 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     let MenuProps {
         view,
         theme,
-        next_layout,
         is_open,
         ..
     } = *props;
@@ -40,10 +37,9 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     let other_lang = context.lang.other();
     html! {
         <div class="menu" data-testid="main-menu">
-            <Button id="menu" class="quiet square" intent={Intent::Menu(!is_open)} label={context.t(key!("bar.more"))} expanded={is_open}>
+            <Button id="menu" class="quiet square" intent={Intent::Menu((!is_open).then_some(MenuId::Main))} label={context.t(key!("bar.more"))} expanded={is_open}>
                 { outline_icon(Icon::More) }
             </Button>
-            <div class="menu-backdrop" hidden={!is_open} onclick={context.callback::<MouseEvent>(Intent::Menu(false))} />
             <div class="menu-list" hidden={!is_open}>
                 if view == View::Present {
                     { item("present-rules", Intent::Panel(Some(Panel::Inspect)), key!("rules_tab.title"), "U") }
@@ -53,9 +49,6 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
                     <div class="narrow-only">
                         { item("menu-present", Intent::View(View::Present), key!("bar.present"), "F") }
                         { item("menu-share", share(ShareTab::Link), key!("share.title"), "Q") }
-                        if view == View::Explore {
-                            { item("menu-layout", Intent::Layout(next_layout), key!("keys.layout"), "Y") }
-                        }
                     </div>
                     { item("files", share(ShareTab::Files), key!("header.files_hint"), "E") }
                 }

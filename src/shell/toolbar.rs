@@ -9,6 +9,7 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use yew::prelude::*;
 
+use super::overflow_row::{OverflowRow, Priority, RowItem};
 use crate::context::{Button, use_app_context};
 use crate::widgets::icons::{Icon, outline_icon};
 
@@ -21,49 +22,110 @@ pub(crate) struct ToolbarProps {
     pub selected_nodes: NodeSet,
     pub node_count: usize,
     pub can_vote_no: bool,
-    /// The rest of the row, which gives way to a prompt.
-    pub children: Html,
+    /// The items after the tools and their prompt.
+    pub trailing: Vec<RowItem>,
+    pub is_menu_open: bool,
+}
+
+/// A tool that changes what a click on the stage does.
+struct PointerTool {
+    id: &'static str,
+    icon: Icon,
+    label: TextKey,
+    hint: TextKey,
+    mode: PointerMode,
+    priority: Priority,
+}
+
+const POINTER_TOOLS: &[PointerTool] = &[
+    PointerTool {
+        id: "tool-kill",
+        icon: Icon::Kill,
+        label: key!("stage.kill"),
+        hint: key!("tools.kill_hint"),
+        mode: PointerMode::Armed(PendingTool::Kill),
+        priority: Priority::Pinned,
+    },
+    PointerTool {
+        id: "tool-vote-no",
+        icon: Icon::VoteNo,
+        label: key!("tools.vote_no"),
+        hint: key!("tools.vote_no_hint"),
+        mode: PointerMode::Armed(PendingTool::VoteNo),
+        priority: Priority::High,
+    },
+    PointerTool {
+        id: "tool-partition",
+        icon: Icon::Partition,
+        label: key!("tools.partition"),
+        hint: key!("tools.partition_hint"),
+        mode: PointerMode::Partition,
+        priority: Priority::Pinned,
+    },
+    PointerTool {
+        id: "tool-cut",
+        icon: Icon::Cut,
+        label: key!("tools.cut"),
+        hint: key!("tools.cut_hint"),
+        mode: PointerMode::Armed(PendingTool::Cut),
+        priority: Priority::High,
+    },
+];
+
+impl PointerTool {
+    fn row_item(&self, pointer: PointerMode, lang: Lang) -> RowItem {
+        let pressed = pointer == self.mode;
+        let intent = match self.mode {
+            PointerMode::Armed(_) if pressed => Intent::DisarmTool,
+            PointerMode::Armed(tool) => Intent::ArmTool(tool),
+            PointerMode::Partition | PointerMode::Select => Intent::PartitionMode(!pressed),
+        };
+        let button = html! {
+            <Button id={self.id} class="tool" {intent} {pressed} hint={t(lang, self.hint)}>
+                { outline_icon(self.icon) }<span>{ t(lang, self.label) }</span>
+            </Button>
+        };
+        let priority = if pressed {
+            Priority::Pinned
+        } else {
+            self.priority
+        };
+        RowItem::new(self.id, priority, button)
+    }
 }
 
 #[component]
 pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
-    let context = use_app_context();
-    let toggle =
-        |id: &'static str, icon: Icon, label: TextKey, hint: TextKey, mode: PointerMode| {
-            let pressed = props.pointer == mode;
-            let intent = match mode {
-                PointerMode::Armed(_) if pressed => Intent::DisarmTool,
-                PointerMode::Armed(tool) => Intent::ArmTool(tool),
-                PointerMode::Partition | PointerMode::Select => Intent::PartitionMode(!pressed),
-            };
-            html! {
-                <Button {id} class="tool" {intent} {pressed} hint={context.t(hint)}>
-                    { outline_icon(icon) }<span>{ context.t(label) }</span>
-                </Button>
-            }
-        };
-    html! {
-        <nav class="tools" aria-label={context.t(key!("tools.label"))} data-testid="tools">
-            { toggle("tool-kill", Icon::Kill, key!("stage.kill"), key!("tools.kill_hint"), PointerMode::Armed(PendingTool::Kill)) }
-            if props.can_vote_no {
-                { toggle("tool-vote-no", Icon::VoteNo, key!("tools.vote_no"), key!("tools.vote_no_hint"), PointerMode::Armed(PendingTool::VoteNo)) }
-            }
-            { toggle("tool-partition", Icon::Partition, key!("tools.partition"), key!("tools.partition_hint"), PointerMode::Partition) }
-            if props.pointer.is_partitioning() {
-                { partition_prompt(props, context.lang) }
-            } else {
-                { toggle("tool-cut", Icon::Cut, key!("tools.cut"), key!("tools.cut_hint"), PointerMode::Armed(PendingTool::Cut)) }
-                <Button id="heal" class="tool" intent={Intent::ApplyActions(props.repairs.clone())}
-                    hint={context.t(key!("tools.heal_hint"))} disabled={props.repairs.is_empty()}>
-                    { outline_icon(Icon::Heal) }<span>{ context.t(key!("tools.heal")) }</span>
-                </Button>
-                <Button id="reset" class="tool" intent={Intent::ResetRun} hint={context.t(key!("settings.reset_hint"))}>
-                    { outline_icon(Icon::Undo) }<span>{ context.t(key!("bar.reset")) }</span>
-                </Button>
-                { props.pointer.armed().map_or_else(|| props.children.clone(), |tool| tool_prompt(tool, context.lang)) }
-            }
-        </nav>
-    }
+    let lang = use_app_context().lang;
+    let tools = POINTER_TOOLS
+        .iter()
+        .filter(|tool| props.can_vote_no || tool.mode != PointerMode::Armed(PendingTool::VoteNo));
+    let heal = html! {
+        <Button id="heal" class="tool" intent={Intent::ApplyActions(props.repairs.clone())}
+            hint={t(lang, key!("tools.heal_hint"))} disabled={props.repairs.is_empty()}>
+            { outline_icon(Icon::Heal) }<span>{ t(lang, key!("tools.heal")) }</span>
+        </Button>
+    };
+    let reset = html! {
+        <Button id="reset" class="tool" intent={Intent::ResetRun} hint={t(lang, key!("settings.reset_hint"))}>
+            { outline_icon(Icon::Undo) }<span>{ t(lang, key!("bar.reset")) }</span>
+        </Button>
+    };
+    let prompt = match props.pointer {
+        PointerMode::Select => Html::default(),
+        PointerMode::Partition => partition_prompt(props, lang),
+        PointerMode::Armed(tool) => tool_prompt(tool, lang),
+    };
+    let mut items: Vec<_> = tools
+        .map(|tool| tool.row_item(props.pointer, lang))
+        .collect();
+    items.extend([
+        RowItem::new("heal", Priority::Pinned, heal),
+        RowItem::new("reset", Priority::Medium, reset),
+        RowItem::new("prompt", Priority::Pinned, prompt),
+    ]);
+    items.extend_from_slice(&props.trailing);
+    html! { <OverflowRow {items} is_menu_open={props.is_menu_open} /> }
 }
 
 fn partition_prompt(props: &ToolbarProps, lang: Lang) -> Html {

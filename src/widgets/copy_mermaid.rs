@@ -12,7 +12,7 @@ const CONFIRMATION_MS: u32 = 2_000;
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct CopyMermaidProps {
-    /// The test id, which is also a class.
+    /// The test id.
     pub id: &'static str,
     /// Copies the diagram, and calls its argument with whether that succeeded.
     pub on_copy: Callback<Callback<bool>>,
@@ -38,7 +38,7 @@ pub(crate) fn CopyMermaid(props: &CopyMermaidProps) -> Html {
     };
     let onclick = props.on_copy.reform(move |_: MouseEvent| on_done.clone());
     html! {
-        <button type="button" class={classes!("small", props.id)} data-testid={props.id} {onclick}>
+        <button type="button" class="small" data-testid={props.id} {onclick}>
             <span aria-live="polite">
                 { context.t(if *is_copied { key!("export.copied") } else { key!("sequence.copy") }) }
             </span>

@@ -39,10 +39,20 @@ export async function clickMenuItem(page, testId) {
   await page.getByTestId(testId).click();
 }
 
+/** Returns a control of the toolbar. If the row has no room for it, this opens the toolbar's menu. */
+export async function toolbarControl(page, testId) {
+  await waitForFrames(page, 2);
+  const control = page.getByTestId(testId).filter({ visible: true });
+  if (!(await control.isVisible())) await page.getByTestId("more-tools").click();
+  return control;
+}
+
+export const clickTool = async (page, testId) => (await toolbarControl(page, testId)).click();
+
 /** Shows a tab of the side panel, which is closed by default on narrow screens. */
 export async function openTab(page, name) {
   const tab = page.getByTestId(`tab-${name}`);
-  if (!(await tab.isVisible())) await page.getByTestId("panel-open").click();
+  if (!(await tab.isVisible())) await clickTool(page, "panel-open");
   await tab.click();
 }
 

@@ -37,8 +37,8 @@ use quorate_session::playback::speed::Speed;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{
-    BranchIntent, Intent, Modal, Panel, PendingTool, PresentIntent, Session, Side, Theme, Tool,
-    View,
+    BranchIntent, Intent, MenuId, Modal, Panel, PendingTool, PresentIntent, Session, Side, Theme,
+    Tool, View,
 };
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::all_protocols;
@@ -103,7 +103,7 @@ impl Generator<'_> {
             2 => Theme(*self.pick(&Theme::ALL)),
             8 => View(*self.pick(&View::ALL)),
             4 => Panel(self.bool().then(|| self.panel())),
-            1 => Menu(self.bool()),
+            1 => Menu(*self.pick(&[None, Some(MenuId::Main), Some(MenuId::Toolbar)])),
             2 => Blackout(self.bool()),
             2 => CloseHelp,
             8 => OpenTool(self.tool()),

@@ -59,6 +59,14 @@ impl Selection {
     }
 }
 
+/// A drop-down menu.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum MenuId {
+    Main,
+    /// The controls for which the toolbar has no room.
+    Toolbar,
+}
+
 /// The color theme.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Theme {
@@ -234,8 +242,8 @@ pub enum Intent {
     View(View),
     /// Opens the side panel on the given tab, or closes the panel with `None`.
     Panel(Option<Panel>),
-    /// Opens or closes the menu. Any other intent also closes it.
-    Menu(bool),
+    /// Opens a menu, or closes the open one. Any other intent also closes it.
+    Menu(Option<MenuId>),
     /// Blacks out the presentation, or shows it again.
     Blackout(bool),
     CloseHelp,

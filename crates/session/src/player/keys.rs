@@ -11,8 +11,8 @@ impl Player {
             && let Some(intent) = self.presentation.key_binding(key, shift, &self.active_run)
         {
             Some(intent)
-        } else if key == "escape" && self.is_menu_open {
-            Some(Intent::Menu(false))
+        } else if key == "escape" && self.open_menu.is_some() {
+            Some(Intent::Menu(None))
         } else {
             self.preferences.key_binding(key)
         }

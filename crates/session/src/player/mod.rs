@@ -38,8 +38,8 @@ use crate::share::links::PageUrls;
 use crate::side_panel::{PanelView, SidePanel};
 use crate::toast::Toasts;
 use crate::{
-    ActiveRun, BrowserEffect, Clock, DecodeGbk, Modal, Panel, RunId, StartupParams, Storage, Theme,
-    View,
+    ActiveRun, BrowserEffect, Clock, DecodeGbk, MenuId, Modal, Panel, RunId, StartupParams,
+    Storage, Theme, View,
 };
 
 /// Plays runs, applies the user's actions to them, and holds the state of the panels and dialogs.
@@ -51,7 +51,7 @@ pub struct Player {
 
     pub(crate) view: View,
     pub side_panel: SidePanel,
-    pub(crate) is_menu_open: bool,
+    pub(crate) open_menu: Option<MenuId>,
     pub modal: Modal,
     pub toasts: Toasts,
     hint: Option<Hint>,
@@ -87,7 +87,7 @@ impl Player {
             has_acted: false,
             view,
             side_panel: SidePanel::default(),
-            is_menu_open: false,
+            open_menu: None,
             modal: Modal::None,
             toasts: Toasts::default(),
             hint: None,
@@ -196,8 +196,8 @@ impl Player {
         self.side_panel.view(active.selection, is_open_by_default)
     }
 
-    pub fn is_menu_open(&self) -> bool {
-        self.is_menu_open
+    pub fn open_menu(&self) -> Option<MenuId> {
+        self.open_menu
     }
 
     pub fn modal(&self) -> &Modal {

@@ -32,7 +32,7 @@ impl Player {
         }
         self.enter_view(view);
         self.side_panel.reset();
-        self.is_menu_open = false;
+        self.open_menu = None;
     }
 
     /// Changes the view and cancels whatever was waiting for input in the old one.

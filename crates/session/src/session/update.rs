@@ -45,7 +45,9 @@ impl Session {
         if let Intent::Download(intent) = intent {
             return self.on_download(intent);
         }
-        self.player.is_menu_open &= intent.is_incidental();
+        if !intent.is_incidental() {
+            self.player.open_menu = None;
+        }
         // A click on the background must not count as a use of the run.
         if intent == Intent::Select(Selection::Nothing)
             && self.active_run.selection == Selection::Nothing
@@ -175,7 +177,7 @@ impl Session {
                     View::Guided | View::Explore => player.side_panel.close(),
                 }
             }
-            Intent::Menu(is_open) => player.is_menu_open = is_open,
+            Intent::Menu(menu) => player.open_menu = menu,
             Intent::Blackout(blacked_out) => player.presentation.blacked_out = blacked_out,
             Intent::CloseHelp => player.modal.close(Modal::Help),
             Intent::CloseToast(id) => player.toasts.close(id),

@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_session::jobs::{JobError, JobId};
-use quorate_session::{Intent, PendingTool, PointerMode, Selection};
+use quorate_session::{Intent, MenuId, PendingTool, PointerMode, Selection};
 use quorate_sim::action::Action;
 
 use super::user::open_with_query;
@@ -56,9 +56,9 @@ fn partition_mode_cancels_armed_tool() {
 #[test]
 fn background_events_leave_a_menu_open() {
     let mut user = super::user::open_with_query(&[("view", "explore")]);
-    user.dispatch(Intent::Menu(true));
+    user.dispatch(Intent::Menu(Some(MenuId::Main)));
     let failure = Box::new(Err(JobError(String::new())));
     user.dispatch(Intent::JobEnded(JobId::default(), failure));
     user.dispatch(Intent::UpdateAvailable);
-    assert!(user.session.is_menu_open());
+    assert_eq!(user.session.open_menu(), Some(MenuId::Main));
 }
