@@ -39,19 +39,22 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
     let selected = choices
         .iter()
         .position(|choice| choice.matches(props.protocol_id, sizes.mode.as_ref()));
-    let option = |(index, choice): (usize, &ProtocolChoice)| {
-        let is_selected = selected == Some(index);
-        let name = match choice.preset {
+    let name = |index: usize| {
+        let ProtocolChoice { protocol, preset } = choices[index];
+        let name = match preset {
             Some(preset) => msg!(
                 "bar.protocol_mode",
-                protocol = choice.protocol.name,
+                protocol = protocol.name,
                 mode = preset.name
             ),
-            None if is_selected => props.protocol_name.into(),
-            None => choice.protocol.name.into(),
+            None if selected == Some(index) => props.protocol_name.into(),
+            None => protocol.name.into(),
         };
+        render(&name, context.lang)
+    };
+    let option = |(index, choice): (usize, &ProtocolChoice)| {
         html! {
-            <option key={choice.id()} value={choice.id()} selected={is_selected}>{ render(&name, context.lang) }</option>
+            <option key={choice.id()} value={choice.id()} selected={selected == Some(index)}>{ name(index) }</option>
         }
     };
     let stepper = |stepper: &SizeStepper| {
@@ -83,10 +86,13 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
     let protocol_label = context.t(key!("settings.protocol"));
     html! {
         <>
-            <select class="protocol-picker" data-testid="cluster-protocol" aria-label={protocol_label} title={protocol_label}
-                data-selected-index={selected.unwrap_or_default().to_string()} onchange={on_protocol}>
-                { for choices.iter().enumerate().map(option) }
-            </select>
+            <div class="protocol-picker">
+                <select data-testid="cluster-protocol" aria-label={protocol_label} title={protocol_label}
+                    data-selected-index={selected.unwrap_or_default().to_string()} onchange={on_protocol}>
+                    { for choices.iter().enumerate().map(option) }
+                </select>
+                <span aria-hidden="true">{ selected.map(name) }</span>
+            </div>
             <div class="size-controls">
                 <>{ for sizes.steppers.iter().map(stepper) }</>
                 if let Some(nodes) = sizes.derived_nodes {

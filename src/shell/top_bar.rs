@@ -40,29 +40,30 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
             <a class="skip-link" href="#stage-area">{ context.t(key!("header.skip")) }</a>
             // The label remains when a narrow screen hides the button.
             <h1 class="brand" aria-label="Quorate">
-                <Button id="home" class="quiet" intent={Intent::GoHome} hint={context.t(key!("bar.home"))}>{ logo() }<span>{ "Quorate" }</span></Button>
+                <Button id="home" class="quiet" intent={Intent::GoHome} label="Quorate" hint={context.t(key!("bar.home"))}>{ logo() }<span class="optional-label">{ "Quorate" }</span></Button>
             </h1>
             <nav class="segmented-control sections" aria-label={context.t(key!("bar.views"))}>
                 { for props.links.sections.iter().map(section) }
             </nav>
-            if let Some(Link { id, label, intent }) = props.examples.clone() {
-                <Button {id} class="examples" {intent} label={context.t(label)}>
-                    { outline_icon(Icon::Library) }<span>{ context.t(label) }</span>
-                </Button>
-            }
-            { props.children.clone() }
-            if let Some(badge) = props.badge.filter(|_| props.has_run) {
-                { warning_chip(badge, &context) }
-            }
-            <span class="spacer" />
+            <div class="cluster-bar">
+                if let Some(Link { id, label, intent }) = props.examples.clone() {
+                    <Button {id} class="examples" {intent} label={context.t(label)}>
+                        { outline_icon(Icon::Library) }<span>{ context.t(label) }</span>
+                    </Button>
+                }
+                { props.children.clone() }
+                if let Some(badge) = props.badge.filter(|_| props.has_run) {
+                    { warning_chip(badge, &context) }
+                }
+            </div>
             if let Some(Link { id, label, intent }) = props.links.search.clone() {
                 <Button {id} class="quiet square" {intent} label={context.t(label)}>{ outline_icon(Icon::Search) }</Button>
             }
-            <Button id="present" class="quiet wide-label" intent={Intent::View(View::Present)} hint={context.t(key!("bar.present_hint"))}>
+            <Button id="present" class="quiet wide-label" intent={Intent::View(View::Present)} label={context.t(key!("bar.present"))} hint={context.t(key!("bar.present_hint"))}>
                 { outline_icon(Icon::Present) }<span class="optional-label">{ context.t(key!("bar.present")) }</span>
             </Button>
             if props.has_run {
-                <Button id="share" class="quiet wide-label" intent={Intent::OpenTool(Tool::Share(ShareTab::Link))}>
+                <Button id="share" class="quiet wide-label" intent={Intent::OpenTool(Tool::Share(ShareTab::Link))} label={context.t(key!("share.title"))}>
                     { outline_icon(Icon::Share) }<span class="optional-label">{ context.t(key!("share.title")) }</span>
                 </Button>
             }
