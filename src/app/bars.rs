@@ -114,7 +114,12 @@ impl App {
                 <CopyMermaid id="flow-copy" on_copy={self.copy_flowchart()} />
             }
         };
-        let layouts = layout_switcher(active.layout, cluster.layouts(), lang);
+        let layouts = layout_switcher(
+            active.layout,
+            self.is_layout_fallback,
+            cluster.layouts(),
+            lang,
+        );
         let panel = html! {
             if is_exploring {
                 <Button id="panel-open" class="tool panel-open" expanded={is_open}

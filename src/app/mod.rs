@@ -70,6 +70,8 @@ pub enum Msg {
     ExportOptionsChanged(ExportOptions),
     /// Copies the sequence diagram as Mermaid text, and reports whether that succeeded.
     CopySequence(Callback<bool>),
+    /// Whether the stage shows rings in place of the chosen layout.
+    LayoutFallback(bool),
     /// A canvas needs repainting.
     Repaint,
     FullscreenChanged,
@@ -108,6 +110,9 @@ pub struct App {
 
     /// There is room for the side panel beside the stage.
     is_wide_screen: bool,
+    /// The stage shows rings in place of the chosen layout.
+    is_layout_fallback: bool,
+    on_layout_fallback: Callback<bool>,
 
     live_status: LiveStatus,
     /// Screen reader text for the latest selection or action.
@@ -184,6 +189,8 @@ impl Component for App {
             clock: NodeRef::default(),
             clock_updated_ms: f64::NEG_INFINITY,
             is_wide_screen: prefs::media_matches(prefs::WIDE_SCREEN_QUERY),
+            is_layout_fallback: false,
+            on_layout_fallback: scope.callback(Msg::LayoutFallback),
             live_status: LiveStatus::default(),
             announcement: String::new(),
             link_is_stale: false,
@@ -300,6 +307,9 @@ impl App {
             Msg::StorageChanged => {
                 self.session.on_storage_change();
                 true
+            }
+            Msg::LayoutFallback(is_fallback) => {
+                std::mem::replace(&mut self.is_layout_fallback, is_fallback) != is_fallback
             }
             Msg::Repaint => false,
             Msg::PointerActivity(active) => return self.on_pointer_activity(active),

@@ -172,8 +172,10 @@ impl App {
             next_value: active.next_value(),
             supports_read: panels.protocol.supports_read,
         });
+        // The layout switcher describes the first of two stages.
+        let on_fallback = (*handle == self.stage).then(|| self.on_layout_fallback.clone());
         html! {
-            <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout}
+            <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout} {on_fallback}
                 selection={active.selection} partitioning={active.pointer.is_partitioning()} {requests} has_action_bar={self.parent.is_some()}
                 selected_key={active.selected_key} has_tool={active.pointer.armed().is_some()}
                 played_node={chrome.played_node} incoming_message={chrome.incoming_message}

@@ -165,13 +165,19 @@ fn tool_prompt(tool: PendingTool, lang: Lang) -> Html {
     }
 }
 
-/// Returns a button for each of the `offered` layouts, if there is a choice.
-pub(crate) fn layout_switcher(current: LayoutName, offered: Vec<LayoutName>, lang: Lang) -> Html {
+/// Returns a button for each of the `offered` layouts, if there is a choice. `is_fallback` says
+/// that the stage shows rings in place of the `chosen` one.
+pub(crate) fn layout_switcher(
+    chosen: LayoutName,
+    is_fallback: bool,
+    offered: Vec<LayoutName>,
+    lang: Lang,
+) -> Html {
     if offered.len() < 2 {
         return Html::default();
     }
-    let current = if offered.contains(&current) {
-        current
+    let shown = if offered.contains(&chosen) && !is_fallback {
+        chosen
     } else {
         LayoutName::Ring
     };
@@ -181,9 +187,16 @@ pub(crate) fn layout_switcher(current: LayoutName, offered: Vec<LayoutName>, lan
             LayoutName::Chart => key!("layout.flow"),
             LayoutName::Logs => key!("layout.logs"),
         };
+        let lacks_room = is_fallback && layout == chosen;
+        let label = if lacks_room {
+            msg!("layout.no_room", layout = name)
+        } else {
+            name.into()
+        };
+        let hint = lacks_room.then(|| t(lang, key!("layout.no_room_hint")));
         html! {
             <Button key={layout.name()} id={format!("layout-{}", layout.name())} intent={Intent::Layout(layout)}
-                pressed={layout == current}>{ t(lang, name) }</Button>
+                pressed={layout == shown} {hint}>{ render(&label, lang) }</Button>
         }
     };
     html! {

@@ -39,6 +39,9 @@ pub struct StageViewProps {
     pub cluster: Rc<ClusterView>,
     pub selection: Selection,
     pub layout: LayoutName,
+    /// Told whether the stage shows rings in place of `layout`.
+    #[prop_or_default]
+    pub on_fallback: Option<Callback<bool>>,
     /// The key whose replicas are outlined.
     #[prop_or_default]
     pub selected_key: Option<Key>,
@@ -277,6 +280,13 @@ fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>, focus: Focus) ->
             layout
         },
     );
+    let is_fallback = layout.arrangement != arrangement;
+    let on_fallback = props.on_fallback.clone();
+    use_effect_with(is_fallback, move |is_fallback| {
+        if let Some(on_fallback) = on_fallback {
+            on_fallback.emit(*is_fallback);
+        }
+    });
     let at_rest = use_mut_ref(|| layout.clone());
     match props.slide {
         Some(progress) => Rc::new(layout.sliding_from(&at_rest.borrow(), progress)),
