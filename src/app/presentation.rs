@@ -120,14 +120,6 @@ impl App {
             && active.constraints.is_live_demo.is_none()
     }
 
-    /// Returns the protocol and the cluster size, for a notice that replaces their controls.
-    pub(super) fn presented_cluster(&self) -> Option<String> {
-        let panels = &self.session.active_run().panels;
-        let (context, nodes) = (self.context(), panels.cluster.nodes.len());
-        self.presents_sandbox()
-            .then(|| format!("{} · N = {nodes}", context.t(panels.protocol.name)))
-    }
-
     /// Renders the way back from a what-if run.
     pub(super) fn what_if_card(&self) -> Option<Html> {
         let (what_if, context) = (self.session.active_run().what_if()?, self.context());

@@ -27,7 +27,7 @@ impl App {
                 if session.active_run().can_return_to_present() {
                     <RewindNotice />
                 } else if let Some(hold) = session.active_run().hold().filter(|_| !is_side_by_side) {
-                    <HoldNotice {hold} cluster={self.presented_cluster()} />
+                    <HoldNotice {hold} />
                 }
                 if is_presenting {
                     { self.presentation_corner() }

@@ -12,8 +12,6 @@ use crate::context::{Button, use_app_context};
 #[derive(Properties, PartialEq)]
 pub(crate) struct HoldNoticeProps {
     pub hold: Hold,
-    /// The protocol and the cluster size, if the notice hides their controls.
-    pub cluster: Option<String>,
 }
 
 #[component]
@@ -28,9 +26,6 @@ pub(crate) fn HoldNotice(props: &HoldNoticeProps) -> Html {
     };
     html! {
         <div class="hold-notice" data-testid="hold">
-            if let Some(cluster) = &props.cluster {
-                <span class="held-cluster">{ cluster.clone() }</span>
-            }
             <span role="alert">{ render(&text, context.lang) }</span>
             <Button {id} intent={Intent::Play(true)}>{ context.t(props.hold.resume_label()) }</Button>
         </div>

@@ -189,7 +189,8 @@ test("a live presentation is large, shows its tools on demand and survives a ref
   await page.getByTestId("write-A").click();
   await page.getByTestId("write-B").click();
   await expectBothVerdicts(page);
-  await expect(page.getByTestId("hold").getByText("N = 7")).toBeVisible();
+  await expect(page.getByTestId("hold")).toBeVisible();
+  await expect(page.getByTestId("cluster-nodes").filter({ visible: true })).toHaveValue("7");
 
   const widthShare = async (testId) => (await page.getByTestId(testId).boundingBox()).width / PROJECTOR.width;
   expect(await widthShare("stage")).toBeCloseTo(0.6, 1);
