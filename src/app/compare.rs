@@ -5,6 +5,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_session::Side;
+use quorate_view::protocol_choices::MODE_PARAM;
 
 use super::App;
 use crate::dialogs::branches::branch_name;
@@ -94,19 +95,22 @@ pub(crate) fn describe_differences(
     let mut parts = vec![t(lang, protocol.name).to_owned()];
     if protocol.id == other.id {
         let differs = |param: &&ParamSpec| {
-            let same = |other_param: &ParamSpec| {
-                other_param.id == param.id && other_param.value == param.value
+            // A parameter that only one side shows follows from another difference.
+            let has_other_value = |theirs: &ParamSpec| {
+                theirs.id == param.id && !theirs.hidden && theirs.value != param.value
             };
             // Program source is too long for a label.
             let is_short = !param.hidden && param.kind != ParamKind::Program;
-            is_short && !other.params.iter().any(same)
+            is_short && other.params.iter().any(has_other_value)
         };
         for param in protocol.params.iter().filter(differs) {
-            parts.push(format!(
-                "{} {}",
-                t(lang, param.name),
-                format_value(param, lang)
-            ));
+            let value = format_value(param, lang);
+            if param.id != MODE_PARAM {
+                parts.push(format!("{} {value}", t(lang, param.name)));
+            } else if protocol.name == other.name {
+                // The mode comes first, as in the protocol picker.
+                parts.insert(0, value);
+            }
         }
     }
     let is_disabled_only_here = |id: &str| {

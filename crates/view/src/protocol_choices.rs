@@ -8,7 +8,7 @@ use quorate_sim::scenario::Scenario;
 use crate::cluster_sizes::NODES_PARAM;
 
 /// The id of the parameter that selects among a protocol's modes.
-pub(crate) const MODE_PARAM: &str = "mode";
+pub const MODE_PARAM: &str = "mode";
 
 /// A protocol or, if its presets differ in their mode, one of those.
 #[derive(Clone, Copy)]

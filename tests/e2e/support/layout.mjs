@@ -181,8 +181,11 @@ export const findObscuredContent = (page) =>
         [x, y - dy],
         [x, y + dy],
       ]) {
+        // A point that is scrolled out of view is not covered.
+        const shown = clipToAncestors({ top: point[1], bottom: point[1] }, node);
+        if (shown.scrollable && shown.top > shown.bottom) continue;
         const topmost = topmostAt(...point);
-        if (!topmost && !clipToAncestors({}, node).scrollable) defects.add(`${nameOf(node)} is outside the viewport`);
+        if (!topmost && !shown.scrollable) defects.add(`${nameOf(node)} is outside the viewport`);
         if (topmost && !topmost.closest(".stage")) defects.add(`${nameOf(node)} is covered by ${nameOf(topmost)}`);
       }
     }
