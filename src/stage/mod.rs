@@ -10,9 +10,11 @@ mod aria_labels;
 mod client_buttons;
 pub(crate) mod compare;
 mod endpoint_button;
+mod endpoints;
 mod gesture;
 pub mod handle;
 mod handlers;
+mod hooks;
 pub mod measure;
 mod painter;
 

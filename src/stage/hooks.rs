@@ -1,0 +1,143 @@
+//! The hooks that lay out the stage and keep its canvas up to date.
+
+use std::rc::Rc;
+
+use quorate_render::layout::{Arrangement, StageLayout};
+use quorate_render::stage::{Focus, Foreground, Ripple};
+use quorate_render::viewport::Viewport;
+use quorate_session::Selection;
+use web_sys::HtmlCanvasElement;
+use yew::prelude::*;
+
+use super::client_buttons::button_height_px;
+use super::view::StageViewProps;
+use crate::browser::canvas::{Palette, Surface};
+use crate::context::use_app_context;
+
+/// The assumed size of the stage before it is measured: that of a first visit on a small laptop.
+const DEFAULT_SIZE: (f64, f64) = (888.0, 431.0);
+
+/// Returns the layout for a stage of the given size in pixels. During a slide, it is on the way from
+/// the last layout at rest.
+#[hook]
+pub(super) fn use_layout(
+    props: &StageViewProps,
+    size: Option<(f64, f64)>,
+    focus: Focus,
+) -> Rc<StageLayout> {
+    let cluster = &props.cluster;
+    let arrangement = Arrangement::from_layout(props.layout, cluster.coordinator);
+    // An iframe on an upcoming slide has zero size, and browsers may report its real size late.
+    let size = size.filter(|(width, height)| *width > 0.0 && *height > 0.0);
+    let (width, height) = size.unwrap_or(DEFAULT_SIZE);
+    let has_buttons = props.requests.is_some();
+    let settled = props.reduced_motion || props.paused;
+    let members = (
+        cluster.nodes.len(),
+        cluster.clients.len(),
+        cluster.sides.clone(),
+        cluster.datacenters.clone(),
+    );
+    let tree = cluster.blocktree.clone().map(|tree| (tree, settled));
+    let charts = cluster
+        .flow
+        .as_ref()
+        .filter(|_| arrangement == Arrangement::Flow);
+    let collectors = charts.map(|flow| {
+        let sides = 0..cluster.sides.len();
+        let collectors = sides.map(|side| {
+            (
+                cluster.chart_collector(side, focus.into()),
+                cluster.chart_hub(side, focus.into()),
+                cluster.chart_past_phase(side),
+            )
+        });
+        (
+            flow.counting,
+            flow.grid_width,
+            collectors.collect::<Vec<_>>(),
+        )
+    });
+    let layout = use_memo(
+        (
+            width,
+            height,
+            has_buttons,
+            arrangement,
+            members,
+            tree,
+            collectors,
+        ),
+        |_| {
+            let mut viewport = Viewport::from_pixels(width, height);
+            if has_buttons {
+                viewport = viewport.with_client_buttons(button_height_px());
+            }
+            let mut layout = StageLayout::for_cluster(viewport, arrangement, cluster, settled);
+            layout.focus_on(cluster, focus.into());
+            layout
+        },
+    );
+    let is_fallback = layout.arrangement != arrangement;
+    let on_fallback = props.on_fallback.clone();
+    use_effect_with(is_fallback, move |is_fallback| {
+        if let Some(on_fallback) = on_fallback {
+            on_fallback.emit(*is_fallback);
+        }
+    });
+    let at_rest = use_mut_ref(|| layout.clone());
+    match props.slide {
+        Some(progress) => Rc::new(layout.sliding_from(&at_rest.borrow(), progress)),
+        None => {
+            at_rest.replace(layout.clone());
+            layout
+        }
+    }
+}
+
+/// Connects the painter to `canvas`, and keeps it up to date.
+#[hook]
+pub(super) fn use_painter(
+    props: &StageViewProps,
+    canvas: &NodeRef,
+    layout: &Rc<StageLayout>,
+    foreground: Foreground,
+) {
+    let handle = props.handle.clone();
+    use_effect_with((canvas.clone(), handle.clone()), |(canvas, handle)| {
+        handle.update_painter(|painter| {
+            painter.surface = canvas.cast::<HtmlCanvasElement>().and_then(Surface::new);
+            painter.palette = Palette::read("--stage");
+        });
+        let handle = handle.clone();
+        move || handle.update_painter(|painter| painter.surface = None)
+    });
+    // A ripple would freeze while time stands still.
+    let ripples = if props.paused {
+        Vec::new()
+    } else {
+        Ripple::all(&props.cluster, layout)
+    };
+    let options = (
+        use_app_context().lang,
+        props.selection,
+        props.incoming_message,
+        props.reduced_motion,
+    );
+    let inputs = (handle, layout.clone(), foreground, ripples, options);
+    use_effect_with(inputs, |(handle, layout, foreground, ripples, options)| {
+        let (lang, selection, incoming_message, reduced_motion) = *options;
+        handle.update_painter(|painter| {
+            painter.layout = Some(layout.clone());
+            painter.foreground.clone_from(foreground);
+            painter.ripples.clone_from(ripples);
+            (painter.lang, painter.reduced_motion) = (lang, reduced_motion);
+            (painter.selected, painter.selected_node) = match selection {
+                Selection::Message(id) => (Some(id), None),
+                Selection::Node(node) => (incoming_message, Some(node)),
+                _ => (incoming_message, None),
+            };
+            painter.layer.only_message = incoming_message;
+        });
+    });
+}
