@@ -10,6 +10,7 @@ pub mod node;
 mod node_list;
 pub mod properties;
 pub(crate) mod received_matrix;
+mod request_form;
 pub mod votes;
 
 use std::rc::Rc;
