@@ -17,8 +17,8 @@ use yew::prelude::*;
 use super::step_title;
 use crate::lecture::state::store::{LectureEdit, LectureIntent, set_translation};
 use crate::lecture::{Slide, SlideContent};
+use crate::lesson::LessonStep;
 use crate::lesson::validate::MAX_NOTES_LEN;
-use crate::lesson::{LessonStep, QuizOption};
 
 /// The form for the selected slide.
 pub(super) struct SlideForm {
@@ -30,8 +30,7 @@ pub(super) struct SlideForm {
 
 impl SlideForm {
     pub(super) fn render_fields(&self) -> Html {
-        let minutes =
-            self.edit_slide(|slide, minutes| slide.minutes = Some(minutes).filter(|n| *n > 0));
+        let minutes = self.edit_slide(Slide::set_minutes);
         let notes = self.slide.notes().cloned().unwrap_or_default();
         let if_asked = self.slide.if_asked.clone().unwrap_or_default();
         let lang = self.context.lang;
@@ -43,14 +42,8 @@ impl SlideForm {
                         <p>{ step_index.step().map(|step| step.question.prompt.in_lang(lang)) }{ " " }<span class="muted">{ self.context.t(key!("lecture.lesson_slide")) }</span></p>
                     },
                 } }
-                { self.text_area("slide-notes", key!("lecture.notes"), &notes, move |slide, text| {
-                    let mut localized = slide.notes().cloned().unwrap_or_default();
-                    set_translation(&mut localized, lang, text);
-                    slide.notes = Some(localized);
-                }) }
-                { self.text_area("slide-if-asked", key!("lecture.if_asked"), &if_asked, move |slide, text| {
-                    set_translation(slide.if_asked.get_or_insert_default(), lang, text);
-                }) }
+                { self.text_area("slide-notes", key!("lecture.notes"), &notes, Slide::set_notes) }
+                { self.text_area("slide-if-asked", key!("lecture.if_asked"), &if_asked, Slide::set_if_asked) }
                 <div class="slide-timing">
                     { self.time_fields() }
                     <NumberField id="slide-minutes" label={self.context.t(key!("lecture.minutes"))} min={0} max={MAX_SLIDE_MINUTES}
@@ -86,27 +79,10 @@ impl SlideForm {
         let letter = char::from(b'A' + index as u8).to_string();
         let option = step.question.options.get(index);
         let on_text = self.edit_step(move |step, event: Event| {
-            let text = field_value(&event);
-            match step.question.options.get_mut(index) {
-                Some(_) if text.trim().is_empty() => drop(step.question.options.remove(index)),
-                Some(option) => set_translation(&mut option.text, lang, text),
-                None if text.trim().is_empty() => {}
-                None => {
-                    let mut localized = LocalizedString::default();
-                    set_translation(&mut localized, lang, text);
-                    step.question.options.push(QuizOption {
-                        text: localized,
-                        correct: false,
-                        asserts: None,
-                    });
-                }
-            }
+            step.set_option(index, lang, field_value(&event));
         });
-        let on_toggle_correct = self.edit_step(move |step, _: MouseEvent| {
-            for (number, option) in step.question.options.iter_mut().enumerate() {
-                option.correct = number == index && !option.correct;
-            }
-        });
+        let on_toggle_correct =
+            self.edit_step(move |step, _: MouseEvent| step.toggle_correct(index));
         let is_correct = option.is_some_and(|option| option.correct);
         html! {
             <div key={index} class="slide-option">
@@ -123,19 +99,10 @@ impl SlideForm {
         let lang = self.context.lang;
         let row = |(index, caption): (usize, &Caption)| {
             let on_time = self.edit_slide(move |slide, time_ms: u32| {
-                slide.captions[index].at = Micros::from_millis(time_ms.into());
-                slide.captions.sort_by_key(|caption| caption.at);
+                slide.move_caption(index, from_millis(time_ms));
             });
             let on_text = self.edit_slide(move |slide, event: Event| {
-                let caption = &mut slide.captions[index];
-                let localized = match lang {
-                    Lang::En => &mut caption.en,
-                    Lang::Zh => &mut caption.zh,
-                };
-                *localized = field_value(&event).replace('\n', " ");
-                if caption.en.is_empty() && caption.zh.is_empty() {
-                    slide.captions.remove(index);
-                }
+                slide.set_caption(index, lang, &field_value(&event));
             });
             let on_remove =
                 self.edit_slide(move |slide, _: MouseEvent| drop(slide.captions.remove(index)));
@@ -167,16 +134,8 @@ impl SlideForm {
         let SlideContent::Custom(step) = &self.slide.content else {
             return Html::default();
         };
-        let on_start = self.edit_slide(|slide: &mut Slide, time_ms: u32| {
-            slide.start_event = None;
-            if let SlideContent::Custom(step) = &mut slide.content {
-                step.question.ask_at = Micros::from_millis(time_ms.into());
-                step.question.until = step.question.until.max(step.question.ask_at);
-            }
-        });
-        let on_end = self.edit_step(|step, time_ms: u32| {
-            step.question.until = Micros::from_millis(time_ms.into()).max(step.question.ask_at);
-        });
+        let on_start = self.edit_slide(|slide, time_ms| slide.set_start(from_millis(time_ms)));
+        let on_end = self.edit_step(|step, time_ms| step.set_end(from_millis(time_ms)));
         html! {
             <>
                 <NumberField id="slide-start" label={self.context.t(key!("lecture.begins"))} unit="ms" min={0} max={MAX_TIME_MS} step={100}
@@ -209,10 +168,11 @@ impl SlideForm {
         id: &'static str,
         label: TextKey,
         localized: &LocalizedString,
-        change: impl Fn(&mut Slide, String) + 'static,
+        change: fn(&mut Slide, Lang, String),
     ) -> Html {
+        let lang = self.context.lang;
         let onchange =
-            self.edit_slide(move |slide, event: Event| change(slide, field_value(&event)));
+            self.edit_slide(move |slide, event: Event| change(slide, lang, field_value(&event)));
         html! {
             <label class="form-field">{ self.context.t(label) }
                 <textarea data-testid={id} rows="2" maxlength={MAX_NOTES_LEN.to_string()} value={localized.in_lang(self.context.lang).to_owned()} {onchange} />
@@ -247,4 +207,8 @@ const MAX_TIME_MS: u32 = 3_600_000;
 
 fn to_millis(time: Micros) -> u32 {
     (time.0 / 1_000) as u32
+}
+
+fn from_millis(time_ms: u32) -> Micros {
+    Micros::from_millis(time_ms.into())
 }

@@ -1,0 +1,88 @@
+//! The rules for editing the fields of a slide.
+
+use quorate_core::i18n::Lang;
+use quorate_core::ids::Micros;
+use quorate_core::localized::LocalizedString;
+
+use super::store::set_translation;
+use crate::lecture::{Slide, SlideContent};
+use crate::lesson::{LessonStep, QuizOption};
+
+impl Slide {
+    /// Overrides the step's notes in one language, and keeps them in the other.
+    pub(crate) fn set_notes(&mut self, lang: Lang, text: String) {
+        let mut notes = self.notes().cloned().unwrap_or_default();
+        set_translation(&mut notes, lang, text);
+        self.notes = Some(notes);
+    }
+
+    pub(crate) fn set_if_asked(&mut self, lang: Lang, text: String) {
+        set_translation(self.if_asked.get_or_insert_default(), lang, text);
+    }
+
+    /// Sets the speaking time. Zero means that none is planned.
+    pub(crate) fn set_minutes(&mut self, minutes: u32) {
+        self.minutes = (minutes > 0).then_some(minutes);
+    }
+
+    /// Moves the start of a custom run, and its end if that would be earlier.
+    pub(crate) fn set_start(&mut self, at: Micros) {
+        self.start_event = None;
+        if let SlideContent::Custom(step) = &mut self.content {
+            step.question.ask_at = at;
+            step.set_end(step.question.until);
+        }
+    }
+
+    /// Moves a caption, and keeps the captions in the order of their times.
+    pub(crate) fn move_caption(&mut self, index: usize, at: Micros) {
+        self.captions[index].at = at;
+        self.captions.sort_by_key(|caption| caption.at);
+    }
+
+    /// Sets a caption's text, as one line. A caption without text in any language is removed.
+    pub(crate) fn set_caption(&mut self, index: usize, lang: Lang, text: &str) {
+        let caption = &mut self.captions[index];
+        let translation = match lang {
+            Lang::En => &mut caption.en,
+            Lang::Zh => &mut caption.zh,
+        };
+        *translation = text.replace('\n', " ");
+        if caption.en.is_empty() && caption.zh.is_empty() {
+            self.captions.remove(index);
+        }
+    }
+}
+
+impl LessonStep {
+    /// Moves the end of the run, but not before its start.
+    pub(crate) fn set_end(&mut self, at: Micros) {
+        self.question.until = at.max(self.question.ask_at);
+    }
+
+    /// Sets an option's text. Blank text removes the option, and an index past the end appends one.
+    pub(crate) fn set_option(&mut self, index: usize, lang: Lang, text: String) {
+        let options = &mut self.question.options;
+        match options.get_mut(index) {
+            Some(_) if text.trim().is_empty() => drop(options.remove(index)),
+            Some(option) => set_translation(&mut option.text, lang, text),
+            None if text.trim().is_empty() => {}
+            None => {
+                let mut localized = LocalizedString::default();
+                set_translation(&mut localized, lang, text);
+                options.push(QuizOption {
+                    text: localized,
+                    correct: false,
+                    asserts: None,
+                });
+            }
+        }
+    }
+
+    /// Makes an option the only correct one or, if it is correct already, leaves none.
+    pub(crate) fn toggle_correct(&mut self, index: usize) {
+        for (number, option) in self.question.options.iter_mut().enumerate() {
+            option.correct = number == index && !option.correct;
+        }
+    }
+}
