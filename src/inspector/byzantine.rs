@@ -60,7 +60,7 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                             <dt>{ render(&msg!("node.twin_peers", to = endpoint_list(*endpoints, lang).as_str()), lang) }</dt>
                             <dd>
                                 { render(&report.role, lang) }
-                                { report.caption.iter().map(|message| format!(" · {}", render(message, lang))).collect::<String>() }
+                                { for report.caption.iter().map(|message| format!(" · {}", render(message, lang))) }
                             </dd>
                         </div>
                     }

@@ -142,9 +142,14 @@ pub fn StageView(props: &StageViewProps) -> Html {
         _ => None,
     };
     let label = msg!("stage.label", nodes = cluster.nodes.len() as u32);
+    let class = classes!(
+        "stage",
+        props.partitioning.then_some("partitioning"),
+        props.is_under_load.then_some("under-load")
+    );
     let components = &cluster.components;
     html! {
-        <div class={classes!("stage", props.partitioning.then_some("partitioning"), props.is_under_load.then_some("under-load"))} role="group"
+        <div {class} role="group"
             aria-label={render(&label, lang)} data-testid="stage" tabindex="-1"
             data-components={format_components(components)} data-faults={cluster.faults.len().to_string()}
             data-sliding={props.slide.map(|_| "true")} ref={wrapper}

@@ -159,10 +159,12 @@ impl Component for IntersectionPicture {
         let (props, link) = (ctx.props(), ctx.link());
         let Viewport { width, height, .. } = props.viewport;
         let x = |event: &PointerEvent| f64::from(event.client_x());
+        let onpointermove = link
+            .callback(move |event: PointerEvent| Msg::PointerMove(x(&event), event.pointer_id()));
         html! {
             <svg ref={self.root.clone()} class="quorums" viewBox={format!("0 0 {width} {height}")} role="group" aria-label={props.context.t(key!("intersection.stage"))}
                 onpointerdown={link.callback(move |event: PointerEvent| Msg::PointerDown(x(&event)))}
-                onpointermove={link.callback(move |event: PointerEvent| Msg::PointerMove(x(&event), event.pointer_id()))}
+                {onpointermove}
                 onpointerup={link.callback(|_| Msg::PointerUp)} onpointercancel={link.callback(|_| Msg::PointerUp)}>
                 <g>{ for self.animation.background(props.context.lang).iter().map(draw_shape) }</g>
                 { for self.animation.discs().map(|(id, disc)| self.node(ctx, id, disc)) }
