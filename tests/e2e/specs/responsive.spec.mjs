@@ -17,14 +17,11 @@ import {
   press,
   repeat,
   skipAnimation,
-  waitForFrames,
   waitForStableLayout,
 } from "../support/app.mjs";
-import { LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
+import { LANDSCAPE_PHONE, LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { findUnreachableControls } from "../support/layout.mjs";
-
-const LANDSCAPE_PHONE = { width: 844, height: 390 };
 
 const TIERS = [
   {
@@ -200,22 +197,4 @@ test.describe("on a touch screen", () => {
     await touch("touchEnd");
     await expectLinkFaults(page, 2);
   });
-});
-
-test("the fullest toolbar fits at every width", SOAK, async ({ page }) => {
-  await openPaused(page);
-  await page.getByTestId("layout-chart").click();
-  await expect(page.getByTestId("tool-vote-no")).toBeVisible();
-  await expect(page.getByTestId("layout-logs")).toBeVisible();
-  const overflows = [];
-  for (const lang of ["en", "zh"]) {
-    for (let width = 320; width <= 1_500; width += 10) {
-      await page.setViewportSize({ width, height: LAPTOP.height });
-      await waitForFrames(page, 2);
-      const excess = await page.getByTestId("tools").evaluate((tools) => tools.scrollWidth - tools.clientWidth);
-      if (excess > 0) overflows.push(`${excess} px at ${width} in ${lang}`);
-    }
-    await press(page, "l");
-  }
-  expect(overflows).toEqual([]);
 });

@@ -17,6 +17,7 @@ export function readLessons() {
 export const LAPTOP = { width: 1366, height: 650 };
 export const PROJECTOR = { width: 1920, height: 1080 };
 export const PHONE = { width: 390, height: 844 };
+export const LANDSCAPE_PHONE = { width: 844, height: 390 };
 
 export const CHINESE_PHONE = { viewport: PHONE, hasTouch: true, locale: "zh-CN" };
 export const CLIPBOARD_PERMISSIONS = ["clipboard-read", "clipboard-write"];

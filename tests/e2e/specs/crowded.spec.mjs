@@ -1,0 +1,87 @@
+// Screens on which several parts compete for room.
+
+import {
+  EXPLORE,
+  expectNodeState,
+  expectPartitions,
+  expectPressed,
+  expectText,
+  openApp,
+  press,
+  setMaxSpeed,
+  submitField,
+  waitForStableLayout,
+} from "../support/app.mjs";
+import { LANDSCAPE_PHONE, LAPTOP, PHONE } from "../support/data.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { findObscuredContent } from "../support/layout.mjs";
+
+test.use({ viewport: LAPTOP });
+
+async function blockWrite(page) {
+  await openApp(page, EXPLORE);
+  await setMaxSpeed(page);
+  await press(page, "s", "1", "2", "Enter");
+  await expectPartitions(page, "3 4 5|1 2");
+  await page.getByTestId("write-B").click();
+  await page.getByTestId("write-A").click();
+  await expect(page.getByTestId("hold")).toBeVisible();
+}
+
+/** Plays a run of an article to its end, and shows that on a phone. */
+async function finishOnPhone(page, article, run) {
+  await openApp(page, `?page=article-${article}`);
+  await page.getByTestId(`run-${run}`).click();
+  await setMaxSpeed(page);
+  await expect(page.getByTestId("article-verdict")).toBeVisible({ timeout: 120_000 });
+  await page.setViewportSize(PHONE);
+  await waitForStableLayout(page);
+}
+
+test("a phone in landscape says that Flow has no room, and shows the whole status", async ({ page }) => {
+  await blockWrite(page);
+  await page.setViewportSize(LANDSCAPE_PHONE);
+  await expectText(page.getByTestId("layout-chart"), "no room");
+  await expectPressed(page, "layout-ring");
+  expect(await findObscuredContent(page)).toEqual([]);
+  await page.setViewportSize(LAPTOP);
+  await expectPressed(page, "layout-chart");
+  await expect(page.locator(".flow-collector")).toHaveCount(2);
+});
+
+test("a presenter changes N while a write is blocked", async ({ page }) => {
+  await blockWrite(page);
+  await page.getByTestId("present").click();
+  await expect(page.getByTestId("presenter-bar")).toBeAttached();
+  await expect(page.getByTestId("hold")).toBeVisible();
+  await expect.poll(() => findObscuredContent(page)).toEqual([]);
+  await submitField(page, "cluster-nodes", "7");
+  await expectNodeState(page, 7, "up");
+});
+
+test("the protocol's whole name shows beside three sizes and a warning", SOAK, async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await page.getByTestId("cluster-protocol").selectOption("register");
+  await submitField(page, "cluster-read", "1");
+  await expect(page.getByTestId("properties-open")).toBeVisible();
+  const name = await page.getByTestId("cluster-protocol").locator(":checked").textContent();
+  for (const viewport of [LAPTOP, PHONE]) {
+    await page.setViewportSize(viewport);
+    await expectText(page.locator(".protocol-picker span"), name);
+    await expect.poll(() => findObscuredContent(page)).toEqual([]);
+  }
+});
+
+test("compared runs on a phone keep their text on the stage, under plain headings", SOAK, async ({ page }) => {
+  await finishOnPhone(page, 1, "backup-takes-over-2");
+  for (const stage of await page.getByTestId("stage").all()) {
+    const [outer, inner] = [await stage.boundingBox(), await stage.getByTestId("tally").boundingBox()];
+    expect(inner.y + inner.height).toBeLessThanOrEqual(outer.y + outer.height);
+  }
+  await expect(page.getByTestId("side")).toHaveText(["Coordinator · Majority vote", "Leaderless · Majority vote"]);
+});
+
+test("the Program/Cluster switch is in view on a phone at the end of a run", SOAK, async ({ page }) => {
+  await finishOnPhone(page, 1, "quorum-vote-code-1");
+  await expect(page.locator(".program .tabs")).toBeInViewport({ ratio: 1 });
+});
