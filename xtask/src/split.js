@@ -1,6 +1,7 @@
 // Replaces the loader that wasm_split generates, which imports wasm-bindgen's script under a name
 // without its hash. This text becomes part of that script, which defines `wasm` and `__wbg_load`.
 
+// biome-ignore lint/correctness/noUnusedVariables: wasm-bindgen's script uses it.
 const import1 = { __wasm_split_load_deferred: loadDeferred };
 
 function loadDeferred(callbackIndex, callbackData) {

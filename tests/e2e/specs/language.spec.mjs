@@ -51,7 +51,9 @@ test("no view shows a message key or an unfilled placeholder", SOAK, async ({ pa
       for (const shortcut of ["/", "?"]) {
         await press(page, shortcut);
         await expect(dialog).toBeVisible();
-        await dialog.locator("details").evaluateAll((sections) => sections.forEach((section) => (section.open = true)));
+        await dialog.locator("details").evaluateAll((sections) => {
+          for (const section of sections) section.open = true;
+        });
         expect(await readText(page.locator("body"))).not.toMatch(MESSAGE_KEY_OR_PLACEHOLDER);
         await closeDialog(page);
       }

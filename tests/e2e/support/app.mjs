@@ -289,6 +289,7 @@ export async function expectText(locator, expected) {
   const visibleTexts = async () => {
     const visible = locator.filter({ visible: true });
     const texts = await visible.evaluateAll((elements) =>
+      // biome-ignore lint/performance/useDomNodeTextContent: Hidden text must not count.
       elements.map((element) => element.innerText ?? element.textContent),
     );
     return texts.map(normalizeSpaces);

@@ -23,6 +23,7 @@ export const test = base.extend({
   baseURL: ({ server }, use) => use(server.url),
 
   /** The errors reported so far. A test that provokes some removes them with `pageErrors.splice(0)`. */
+  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.
   pageErrors: async ({}, use) => {
     const errors = [];
     await use(errors);

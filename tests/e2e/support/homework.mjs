@@ -16,7 +16,7 @@ export function readTasks() {
   const tasks = readdirSync(repositoryPath("static/tasks"))
     .sort()
     .map((name) => readRepositoryJson(`static/tasks/${name}`));
-  return tasks.map((task) => ({ ...task, solution: task.solution.join("\n") + "\n" }));
+  return tasks.map((task) => ({ ...task, solution: `${task.solution.join("\n")}\n` }));
 }
 
 /** Runs the native `quorate grade`, which `cargo test --workspace` builds, and returns its standard output. */
