@@ -2,10 +2,10 @@
 // lists layout defects. Usage: `node screenshots.mjs DIRECTORY [PREFIX…]`, for example with the
 // prefixes `lessons/split slides`.
 
-import { chromium } from "@playwright/test";
 import { mkdir, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { chromium } from "@playwright/test";
 import {
   openApp,
   openExample,

@@ -2,7 +2,7 @@
 // responsive.spec.mjs.
 
 import { expectPaused, openApp, openSettings, pause, press, waitForRun, waitForStableLayout } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 const MAX_TAB_STOPS = 120;
 

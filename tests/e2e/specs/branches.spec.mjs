@@ -14,7 +14,7 @@ import {
   waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
 const branchButton = (page, branch, action) => page.getByTestId(`branch-${branch}`).getByTestId(`branch-${action}`);

@@ -13,7 +13,7 @@ import {
   waitForStableLayout,
 } from "../support/app.mjs";
 import { LANDSCAPE_PHONE, LAPTOP, PHONE } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findObscuredContent } from "../support/layout.mjs";
 
 test.use({ viewport: LAPTOP });

@@ -4,11 +4,11 @@ import { fileURLToPath } from "node:url";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
   EXPLORE,
-  FAST_POLL,
   expectLanguage,
   expectPaused,
   expectRun,
   expectText,
+  FAST_POLL,
   openApp,
   openExample,
   openScenario,
@@ -20,7 +20,7 @@ import {
   waitForFrames,
 } from "../support/app.mjs";
 import { QUIZ_SCENARIO } from "../support/data.mjs";
-import { SOAK, test as base, expect } from "../support/fixtures.mjs";
+import { test as base, expect, SOAK } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 import { startServer } from "../support/server.mjs";
 

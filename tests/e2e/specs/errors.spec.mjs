@@ -18,7 +18,7 @@ import {
   submitField,
   waitForRun,
 } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test("an invalid setting is rejected at its field, and a valid one can be undone", async ({ page }) => {
   await openApp(page);

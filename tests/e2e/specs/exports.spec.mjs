@@ -4,8 +4,8 @@
 import { createRequire } from "node:module";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  continueLesson,
   closeDialog,
+  continueLesson,
   download,
   openApp,
   openExample,
@@ -19,7 +19,7 @@ import {
   waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CHINESE_TEXT, CLIPBOARD_PERMISSIONS, LAPTOP } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 const MERMAID_JS = createRequire(import.meta.url).resolve("@mermaid-js/tiny/dist/mermaid.tiny.js");
 

@@ -12,7 +12,7 @@ import {
   press,
   tabTo,
 } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 async function dragThrough(page, start, ...points) {
   await page.mouse.move(start.x, start.y);

@@ -22,7 +22,7 @@ import {
   waitForRun,
 } from "../support/app.mjs";
 import { readRepositoryFile, readRepositoryJson } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 const SCENARIO = {
   version: 2,

@@ -2,7 +2,7 @@
 
 import { expectNodeState, expectVerdict, openApp, openEditor, press, waitForRun } from "../support/app.mjs";
 import { END_OF_TEXT } from "../support/browsers.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test("Firefox plays a run, edits a program and finds a counterexample", SOAK, async ({ page }) => {
   await openApp(page);

@@ -1,7 +1,7 @@
 // The bundled font, which makes the layout independent of the fonts installed on the machine.
 
 import { createHash } from "node:crypto";
-import { readFile, readdir } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { openApp, waitForStableLayout } from "../support/app.mjs";

@@ -3,9 +3,9 @@
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expectAccessible } from "../support/accessibility.mjs";
-import { EXPLORE, download, expectText, openApp, submitField } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
-import { SUBMISSIONS, checkProgram, chooseFiles, gradeNatively, readTasks } from "../support/homework.mjs";
+import { download, EXPLORE, expectText, openApp, submitField } from "../support/app.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
+import { checkProgram, chooseFiles, gradeNatively, readTasks, SUBMISSIONS } from "../support/homework.mjs";
 
 const TASKS = readTasks();
 

@@ -1,9 +1,9 @@
 // Programming tasks: checking, handing in, and working in two tabs.
 
 import { expectAccessible } from "../support/accessibility.mjs";
-import { EXPLORE, clickMenuItem, download, expectText, openApp, press } from "../support/app.mjs";
+import { clickMenuItem, download, EXPLORE, expectText, openApp, press } from "../support/app.mjs";
 import { PHONE } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { checkProgram, chooseFiles, readTasks } from "../support/homework.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 

@@ -1,7 +1,7 @@
 // Actions on a selected link or node, with the keyboard alone.
 
 import { expectText, openPaused, press, tabTo } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 /** Moves the focus to `target` with Tab or Shift+Tab alone and presses `key` there. */
 async function tabToAndPress(page, target, key) {

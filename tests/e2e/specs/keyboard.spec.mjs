@@ -1,7 +1,7 @@
 // Focus handling. A digit selects a node, `s` starts a partition and `h` heals.
 
 import { expectPartitions, openPaused, press, tabTo } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test("focus moves on when the focused button is replaced", SOAK, async ({ page }) => {
   await openPaused(page);

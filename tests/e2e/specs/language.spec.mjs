@@ -11,7 +11,7 @@ import {
   readText,
 } from "../support/app.mjs";
 import { CHINESE_TEXT } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 const MESSAGE_KEY_OR_PLACEHOLDER = /\b[a-z]+\.[a-z_]+(\.[a-z_]+)?\b(?=\s|$)|[{}]/;
 

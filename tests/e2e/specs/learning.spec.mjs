@@ -16,7 +16,7 @@ import {
   skipAnimation,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test("a first visit leads through crashes, a partition and a read to the first lesson", async ({ page }) => {
   await page.goto("./");

@@ -2,7 +2,6 @@
 // Escape.
 
 import {
-  FAST_POLL,
   chooseFile,
   clickMenuItem,
   closeDialog,
@@ -15,6 +14,7 @@ import {
   expectText,
   expectTimeFrozen,
   expectView,
+  FAST_POLL,
   openPaused,
   openScenario,
   press,
@@ -25,7 +25,7 @@ import {
   waitForRun,
 } from "../support/app.mjs";
 import { LAPTOP, QUIZ_SCENARIO } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 const PARTITION_QUESTION = "Which side can commit its write?";
 const CRASH_QUESTION = "Can node 5 supply the missing vote?";

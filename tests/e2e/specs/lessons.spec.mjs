@@ -2,7 +2,7 @@
 
 import { continueLesson, expectLessonStep, press, skipAnimation, waitForFrames } from "../support/app.mjs";
 import { LAPTOP, PHONE, readLessons } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findLessonOverflow } from "../support/layout.mjs";
 
 const LESSONS = readLessons();

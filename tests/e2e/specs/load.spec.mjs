@@ -1,11 +1,11 @@
 // Start-up, start-up failures and download size.
 
-import { readFile, readdir, stat } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliDecompressSync, gunzipSync, gzipSync } from "node:zlib";
 import { LINKS } from "../bench/corpus.mjs";
 import { watchStartup } from "../bench/load.mjs";
-import { EXPLORE, SINGLE_WRITE, expectText, openApp, waitForRun } from "../support/app.mjs";
+import { EXPLORE, expectText, openApp, SINGLE_WRITE, waitForRun } from "../support/app.mjs";
 import { CHINESE_TEXT } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { DIST, HASHED_NAME } from "../support/server.mjs";

@@ -1,8 +1,8 @@
 // URLs and the browser's Back and Forward buttons. The session's tests cover the decisions in detail.
 
 import {
-  continueLesson,
   closeDialog,
+  continueLesson,
   expectLessonStep,
   expectNodeState,
   expectPartitions,

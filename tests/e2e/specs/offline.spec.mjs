@@ -1,7 +1,7 @@
 // The service worker: offline use and updates.
 
 import { expectVerdict, openApp, openExample, readRun, setMaxSpeed } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { prepareSecondVisit, publishVersion, stallNetwork, waitForServiceWorker } from "../support/offline.mjs";
 
 const updateButton = (page) => page.getByRole("button", { name: "Update" });

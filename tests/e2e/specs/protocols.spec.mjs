@@ -15,7 +15,7 @@ import {
   shareLink,
   waitForRun,
 } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 const historyRows = (page, outcome) => page.locator(`[data-testid=history-row][data-status="${outcome}"]`);
 

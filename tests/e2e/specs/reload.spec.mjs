@@ -20,7 +20,7 @@ import {
   skipAnimation,
   waitForRun,
 } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 async function revealAnswer(page) {
   await skipAnimation(page);

@@ -20,7 +20,7 @@ import {
   waitForStableLayout,
 } from "../support/app.mjs";
 import { LANDSCAPE_PHONE, LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findUnreachableControls } from "../support/layout.mjs";
 
 const TIERS = [

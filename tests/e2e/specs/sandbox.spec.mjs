@@ -11,7 +11,7 @@ import {
   tabTo,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test.describe("on a phone", () => {
   test.use({ viewport: PHONE, hasTouch: true, isMobile: true });

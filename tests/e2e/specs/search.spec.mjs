@@ -2,9 +2,9 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  EXPLORE,
   clickMenuItem,
   closeDialog,
+  EXPLORE,
   expectPaused,
   expectRun,
   expectSearchStatus,
@@ -25,7 +25,7 @@ import {
   waitForFrames,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, LAPTOP } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
 async function expectViolated(page, property) {

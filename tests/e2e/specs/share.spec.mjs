@@ -29,7 +29,7 @@ import {
   waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CLIPBOARD_PERMISSIONS, PHONE, QUIZ_SCENARIO } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
 const displayedLink = (page) => page.getByTestId("share-link").inputValue();

@@ -2,9 +2,8 @@
 
 import { pathToFileURL } from "node:url";
 import {
-  SINGLE_WRITE,
-  continueLesson,
   closeDialog,
+  continueLesson,
   expectSearchStatus,
   expectVerdict,
   openApp,
@@ -12,9 +11,10 @@ import {
   openModelChecker,
   pause,
   press,
+  SINGLE_WRITE,
   shareLink,
 } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { checkProgram, readTasks } from "../support/homework.mjs";
 
 test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask test e2e` builds the file and sets it");

@@ -1,7 +1,7 @@
 // No text is clipped or overlaps, and no node is covered, in a sample of states. screenshots.mjs checks all states.
 
 import { openApp, pause, press, skipAnimation, waitForStableLayout } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findObscuredContent } from "../support/layout.mjs";
 
 const TIERS = [

@@ -3,7 +3,7 @@
 import { expectAccessible } from "../support/accessibility.mjs";
 import { expectPressed, openPaused, press, tabTo, waitForFrames } from "../support/app.mjs";
 import { LAPTOP, readRepositoryFile } from "../support/data.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findObscuredContent, findUnreachableControls } from "../support/layout.mjs";
 
 const [MIN_WIDTH, MAX_WIDTH] = [320, 1920];

@@ -13,7 +13,7 @@ import {
   submitField,
   waitForRun,
 } from "../support/app.mjs";
-import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test.describe("the quorum register", () => {
   async function expectQuorumsIntersect(page, intersect) {

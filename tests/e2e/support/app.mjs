@@ -1,7 +1,7 @@
 // Actions and assertions on the app's UI. URLs are relative to the context's `baseURL`.
 
-import { expect as baseExpect } from "@playwright/test";
 import { readFile } from "node:fs/promises";
+import { expect as baseExpect } from "@playwright/test";
 
 const TIMEOUT_MS = 45_000;
 

@@ -1,6 +1,6 @@
 // Test data: context options, a sample scenario and files from the repository.
 
-import { readFileSync, readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 const REPOSITORY = new URL("../../../", import.meta.url);
 
