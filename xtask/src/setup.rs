@@ -22,8 +22,10 @@ pub fn run(sh: &Shell) -> Result<()> {
     // System packages come last: if they cannot be installed, serving still works.
     let for_other_tests = [system::CHROMEDRIVER, system::FIREFOX];
     system::install(sh, &[e2e::REQUIREMENTS, &for_other_tests].concat())?;
+    let npm_tools = tools::npm_tools(sh)?;
     // `trunk build --release` would download wasm-opt.
-    add_to_path(sh, &tools::npm_tools(sh)?, "wasm-opt")?;
+    add_to_path(sh, &npm_tools, "wasm-opt")?;
+    add_to_path(sh, &npm_tools, "biome")?;
     e2e::install_packages(sh)
 }
 

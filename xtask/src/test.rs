@@ -11,7 +11,7 @@ use crate::pipeline::{self, Artifact, Phase};
 use crate::system::{self, Requirement};
 use crate::test_counts::libtest;
 use crate::tools::{self, WASM_TARGET};
-use crate::{browsers, e2e, paths};
+use crate::{browsers, e2e, paths, programs};
 
 #[derive(clap::Args)]
 pub struct Args {
@@ -21,7 +21,7 @@ pub struct Args {
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Part {
-    /// rustfmt and clippy, with warnings denied
+    /// rustfmt, Biome and clippy, with warnings denied
     Lint,
     /// Unit, integration and documentation tests
     Native,
@@ -38,6 +38,17 @@ const RUSTFMT: Phase = Phase {
     requirements: &[],
     waits_for: None,
     run: |sh, _| Ok(cmd!(sh, "cargo fmt --all --check").run()?),
+};
+
+/// Checks the format of the CSS and JavaScript, and lints them.
+const BIOME: Phase = Phase {
+    name: "Biome",
+    requirements: &[],
+    waits_for: None,
+    run: |sh, _| {
+        let biome = programs::find(tools::npm_tools(sh)?.join("biome"))?;
+        Ok(cmd!(sh, "{biome} ci --error-on-warnings").run()?)
+    },
 };
 
 /// The app compiles natively too, so this covers all but the few `cfg(target_arch = "wasm32")`
@@ -91,6 +102,8 @@ pub fn run(sh: &Shell, args: &Args) -> Result<ExitCode> {
     let is_selected = |part| args.parts.is_empty() || args.parts.contains(&part);
     if is_selected(Part::Lint) {
         tools::lint_components(sh)?;
+        // This may install Node.js, which must not overlap the pipeline's own installations.
+        tools::npm_tools(sh)?;
     }
     let lane = |phases: &[(Part, Phase)]| {
         let selected = phases.iter().filter(|(part, _)| is_selected(*part));
@@ -101,6 +114,7 @@ pub fn run(sh: &Shell, args: &Args) -> Result<ExitCode> {
     let lanes = [
         lane(&[
             (Part::Lint, RUSTFMT),
+            (Part::Lint, BIOME),
             (Part::Lint, CLIPPY),
             (Part::Native, NATIVE),
         ]),

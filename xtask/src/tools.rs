@@ -143,13 +143,14 @@ pub fn wasm_split(sh: &Shell) -> Result<PathBuf> {
 ///
 /// - `wasm-opt`, because Debian's Binaryen is too old for the compiler's output.
 /// - `terser`, because Trunk's minifier cannot parse wasm-bindgen's script.
+/// - `biome`, which formats and lints the CSS and JavaScript.
 pub fn npm_tools(sh: &Shell) -> Result<PathBuf> {
     let _dir = sh.push_dir(paths::root().join("xtask/npm"));
     system::install(sh, &[system::NODE])?;
     let hash = Sha256::digest(sh.read_file("package-lock.json")?);
     let root = paths::tool("npm", &format!("{hash:.16x}"))?;
     if !root.is_dir() {
-        step("Install wasm-opt and terser", || {
+        step("Install wasm-opt, terser and Biome", || {
             // npm does not lock its prefix, so install elsewhere and then move the result into place.
             let staging = tempfile::tempdir_in(sh.create_dir(paths::tool_cache()?)?)?;
             let prefix = sh.create_dir(staging.path().join("npm"))?;
