@@ -72,7 +72,8 @@ fn rule(check: &RuleCheck, lang: Lang) -> Html {
             <i aria-hidden="true">{ mark }</i>
             <div>
                 <span class="rule-statement">{ t(lang, check.fact()) }</span>{ " " }
-                <b class={if is_broken { "rule-status" } else { "sr-only" }}>{ t(lang, check.status.label()) }</b>{ " " }
+                <b class={if is_broken { "rule-status" } else { "sr-only" }}>{ t(lang, check.status.label()) }</b>
+                { " " }
                 <cite>{ render(&(check.rule.source)(), lang) }</cite>
                 <div class="operands">
                     { operand_group(key!("rules_tab.message"), &check.message, lang) }

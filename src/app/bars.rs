@@ -33,7 +33,8 @@ impl App {
         let has_controls = has_run && view == View::Explore;
         let examples = self.links.examples.clone().filter(|_| has_controls);
         html! {
-            <TopBar links={self.links.clone()} {section} {examples} {has_run} badge={Badge::new(&active.panels)} menu={self.menu()}>
+            <TopBar links={self.links.clone()} {section} {examples} {has_run} badge={Badge::new(&active.panels)}
+                menu={self.menu()}>
                 if has_controls { { self.cluster_controls() } }
             </TopBar>
         }
@@ -63,7 +64,8 @@ impl App {
                 <h1 class="sr-only">{ session.run_name() }</h1>
                 { self.toolbar() }
                 { self.playback_controls() }
-                <Button id="present-end" intent={Intent::View(View::Guided)} hint={t(lang, key!("keys.end_presentation"))}>
+                <Button id="present-end" intent={Intent::View(View::Guided)}
+                    hint={t(lang, key!("keys.end_presentation"))}>
                     { t(lang, key!("presentation.end")) }
                 </Button>
                 { self.menu() }

@@ -87,9 +87,12 @@ impl App {
             _ => return html! { <p hidden={true} /> },
         };
         html! {
-            <p class="stage-caption search-caption" data-testid="search-running" hidden={*session.modal() == Modal::Search || session.search().is_verifying()}>
+            <p class="stage-caption search-caption" data-testid="search-running"
+                hidden={*session.modal() == Modal::Search || session.search().is_verifying()}>
                 <span>{ render(&text, lang) }</span>
-                <Button id="search-show" class="small" intent={Intent::Search(SearchIntent::Open)}>{ t(lang, key!("search.show")) }</Button>
+                <Button id="search-show" class="small" intent={Intent::Search(SearchIntent::Open)}>
+                    { t(lang, key!("search.show")) }
+                </Button>
             </p>
         }
     }

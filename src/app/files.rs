@@ -40,9 +40,10 @@ impl App {
     pub(super) fn files_tab(&self) -> Option<Html> {
         let files = self.session.files();
         let (export, (_, request)) = (self.exporter.current()?, files.export_request);
-        Some(
-            html! { <FilesTab key={request} {export} on_options={self.on_export_options.clone()} error={files.error().cloned()} /> },
-        )
+        Some(html! {
+            <FilesTab key={request} {export} on_options={self.on_export_options.clone()}
+                error={files.error().cloned()} />
+        })
     }
 
     pub(super) fn drop_overlay(&self) -> Html {
@@ -94,7 +95,11 @@ impl App {
                 <h2 data-testid="about-title" dir="auto" lang={lang.tag()}>{ title }</h2>
                 { description.map(|(text, lang)| html! { <p dir="auto" lang={lang.tag()}>{ text }</p> }) }
                 { failures.map(|failures| assertion_results(failures, session.lang())) }
-                { lint_warnings(key!("file.no_effect_heading"), opened.map_or(&[][..], |opened| &opened.warnings), session.lang()) }
+                { lint_warnings(
+                    key!("file.no_effect_heading"),
+                    opened.map_or(&[][..], |opened| &opened.warnings),
+                    session.lang(),
+                ) }
             </section>
         }
     }

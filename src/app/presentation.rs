@@ -97,7 +97,9 @@ impl App {
         }
         let counter = html! {
             if !session.is_live_demo() {
-                <span class="step-counter" data-testid="step-counter">{ session.narration().step_counter().to_string() }</span>
+                <span class="step-counter" data-testid="step-counter">
+                    { session.narration().step_counter().to_string() }
+                </span>
             }
         };
         let names_protocol =
@@ -105,7 +107,9 @@ impl App {
         html! {
             <div class="presentation-corner">
                 if names_protocol {
-                    <span class="presented-protocol" data-testid="presented-protocol">{ self.context().t(active.panels.protocol.name) }</span>
+                    <span class="presented-protocol" data-testid="presented-protocol">
+                        { self.context().t(active.panels.protocol.name) }
+                    </span>
                 }
                 { self.slot(Slot::StepCounter, counter) }
             </div>
@@ -126,7 +130,9 @@ impl App {
         Some(html! {
             <p class="slide-card what-if" data-testid="what-if">
                 { render(&msg!("presentation.what_if", action = what_if.description.clone()), context.lang) }
-                <Button id="what-if-back" class="primary" intent={Intent::Present(PresentIntent::DiscardChanges)}>{ context.t(key!("presentation.back")) }</Button>
+                <Button id="what-if-back" class="primary" intent={Intent::Present(PresentIntent::DiscardChanges)}>
+                    { context.t(key!("presentation.back")) }
+                </Button>
             </p>
         })
     }

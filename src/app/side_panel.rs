@@ -52,9 +52,11 @@ impl App {
         let id = tab_id(tab);
         html! {
             <aside class="side-panel" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.label"))}>
-                <div key="head" class="side-panel-head" hidden={self.session.view() == View::Present && tab == Panel::Sequence}>
+                <div key="head" class="side-panel-head"
+                    hidden={self.session.view() == View::Present && tab == Panel::Sequence}>
                     if has_tabs { <TabList selected={tab} /> }
-                    <Button id="panel-close" class="quiet square" intent={Intent::Panel(None)} label={t(lang, key!("dialog.close"))}>
+                    <Button id="panel-close" class="quiet square" intent={Intent::Panel(None)}
+                        label={t(lang, key!("dialog.close"))}>
                         { outline_icon(Icon::Close) }
                     </Button>
                 </div>
@@ -162,13 +164,15 @@ impl App {
             <>
                 { self.about() }
                 <div class="card">
-                    <Switch id="compare" on={side.is_some()} onchange={context.callback(Intent::OpenTool(Tool::Compare))}>
+                    <Switch id="compare" on={side.is_some()}
+                        onchange={context.callback(Intent::OpenTool(Tool::Compare))}>
                         { context.t(key!("settings.compare")) }
                     </Switch>
                     <p class="muted small-text">{ context.t(key!("settings.compare_hint")) }</p>
                 </div>
                 <SideScope {side}>
-                    <Settings scenario={focused.initial_scenario.clone()} protocol={focused.panels.protocol.clone()} error={active.param_error.clone()}
+                    <Settings scenario={focused.initial_scenario.clone()} protocol={focused.panels.protocol.clone()}
+                        error={active.param_error.clone()}
                         cluster_note={self.slot(Slot::ClusterNote, Html::default())} />
                 </SideScope>
             </>

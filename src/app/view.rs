@@ -64,14 +64,17 @@ impl App {
             self.plugin().map(|plugin| (plugin.classes)(session)),
         );
         html! {
-            <div {class} data-view={view.id()} data-testid="run" data-has-all-content={session.has_all_content().to_string()} data-hash={run.hash} data-step={run.step}
-                data-time-us={run.time_us} data-end-step={run.end_step} data-in-flight={run.in_flight} data-branch={session.active_run().panels.branch.0.to_string()}
+            <div {class} data-view={view.id()} data-testid="run"
+                data-has-all-content={session.has_all_content().to_string()} data-hash={run.hash} data-step={run.step}
+                data-time-us={run.time_us} data-end-step={run.end_step} data-in-flight={run.in_flight}
+                data-branch={session.active_run().panels.branch.0.to_string()}
                 data-playing={session.active_run().playing.to_string()}>
                 <div class="menu-backdrop" hidden={!is_menu_open}
                     onclick={self.context().callback::<MouseEvent>(Intent::Menu(None))} />
                 { self.header() }
                 // The workspace stays mounted behind a page, so that its forms keep their inputs.
-                <main class="workspace" id={(!replaces_run).then_some("stage-area")} tabindex="-1" hidden={replaces_run}>
+                <main class="workspace" id={(!replaces_run).then_some("stage-area")} tabindex="-1"
+                    hidden={replaces_run}>
                     if view == View::Explore { { self.toolbar() } }
                     if view == View::Explore { { replica_bar(session.active_run(), &self.context()) } }
                     { self.caption_area() }
@@ -147,7 +150,10 @@ impl App {
                 <SideScope side={Some(side)} key={id}>
                     <section class="side" data-testid={id}>
                         <Button id="side" class="side-name" intent={Intent::Select(Selection::Nothing)}
-                            hint={t(session.lang(), key!("compare.side_hint"))} pressed={side == session.active_run().comparison.side}>{ name }</Button>
+                            hint={t(session.lang(), key!("compare.side_hint"))}
+                            pressed={side == session.active_run().comparison.side}>
+                            { name }
+                        </Button>
                         { self.render_stage(panels, handle) }
                     </section>
                 </SideScope>
@@ -155,7 +161,9 @@ impl App {
         };
         html! {
             <div class="compared-runs">
-                <p class="fork-note" data-testid="fork-summary" hidden={second.compared_branch.is_none()}>{ self.fork_summary() }</p>
+                <p class="fork-note" data-testid="fork-summary" hidden={second.compared_branch.is_none()}>
+                    { self.fork_summary() }
+                </p>
                 { column(Side::First, &session.active_run().panels, &second.active_run.panels, &self.stage) }
                 { column(Side::Second, &second.active_run.panels, &session.active_run().panels, &self.second_stage) }
             </div>
@@ -176,10 +184,11 @@ impl App {
         let on_fallback = (*handle == self.stage).then(|| self.on_layout_fallback.clone());
         html! {
             <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout} {on_fallback}
-                selection={active.selection} partitioning={active.pointer.is_partitioning()} {requests} has_action_bar={self.parent.is_some()}
-                selected_key={active.selected_key} has_tool={active.pointer.armed().is_some()}
-                played_node={chrome.played_node} incoming_message={chrome.incoming_message}
-                slide={session.node_motion()} paused={!active.playing} reduced_motion={session.reduced_motion()} is_under_load={active.is_under_load()}
+                selection={active.selection} partitioning={active.pointer.is_partitioning()} {requests}
+                has_action_bar={self.parent.is_some()} selected_key={active.selected_key}
+                has_tool={active.pointer.armed().is_some()} played_node={chrome.played_node}
+                incoming_message={chrome.incoming_message} slide={session.node_motion()} paused={!active.playing}
+                reduced_motion={session.reduced_motion()} is_under_load={active.is_under_load()}
                 overlay={self.slot(Slot::StageOverlay, Html::default())} />
         }
     }

@@ -68,7 +68,9 @@ pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
                             </Button>
                         </p>
                     }
-                    <p class="branch-retention" data-testid="branches-retention">{ retention_text(tree.retention, lang) }</p>
+                    <p class="branch-retention" data-testid="branches-retention">
+                        { retention_text(tree.retention, lang) }
+                    </p>
                 </>
             }
         </Dialog>
@@ -150,7 +152,8 @@ fn row(context: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSum
                     { t(lang, key!("branches.rename")) }
                 </Button>
                 <Button id="branch-delete" intent={Intent::Branches(BranchIntent::Remove(id))} class="small"
-                    hint={t(lang, undeletable_reason.unwrap_or(key!("branches.delete")))} disabled={undeletable_reason.is_some()}>
+                    hint={t(lang, undeletable_reason.unwrap_or(key!("branches.delete")))}
+                    disabled={undeletable_reason.is_some()}>
                     { t(lang, key!("branches.delete")) }
                 </Button>
             </div>

@@ -25,7 +25,8 @@ pub(crate) struct ShareDialogProps {
 pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
     let (context, state) = (&use_app_context(), props.state.as_ref());
     html! {
-        <Dialog id="share-dialog" open={state.is_some()} title={context.t(key!("share.title"))} close_intent={Intent::Share(ShareIntent::Close)}>
+        <Dialog id="share-dialog" open={state.is_some()} title={context.t(key!("share.title"))}
+            close_intent={Intent::Share(ShareIntent::Close)}>
             if let Some(state) = state {
                 { tabs(state.tab, context) }
                 { match state.tab {
@@ -40,7 +41,11 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
 
 fn tabs(selected: ShareTab, context: &AppContext) -> Html {
     let tab = |id: &'static str, tab, label| {
-        html! { <Button {id} intent={Intent::OpenTool(Tool::Share(tab))} pressed={tab == selected}>{ context.t(label) }</Button> }
+        html! {
+            <Button {id} intent={Intent::OpenTool(Tool::Share(tab))} pressed={tab == selected}>
+                { context.t(label) }
+            </Button>
+        }
     };
     html! {
         <div class="segmented-control share-tabs" role="group" aria-label={context.t(key!("share.title"))}>
@@ -59,7 +64,9 @@ fn slides_tab(context: &AppContext, state: &ShareState) -> Html {
     html! {
         <div class="slides">
             <p>{ inline_markup(context.t(key!("slides.web"))) }</p>
-            <div class="share-row">{ share("share-embed", "primary", key!("share.embed"), ShareIntent::CopyEmbedCode) }</div>
+            <div class="share-row">
+                { share("share-embed", "primary", key!("share.embed"), ShareIntent::CopyEmbedCode) }
+            </div>
             <p>{ inline_markup(context.t(key!("slides.office"))) }</p>
             <div class="share-row">
                 { export("slides-gif", key!("slides.animation"), ExportKind::Gif) }
@@ -70,10 +77,14 @@ fn slides_tab(context: &AppContext, state: &ShareState) -> Html {
             { single_file_url().map(|url| html! {
                 <>
                     <p>{ inline_markup(context.t(key!("slides.offline"))) }</p>
-                    <a class="download" href={url} download="quorate.html">{ context.t(key!("bar.download_offline")) }</a>
+                    <a class="download" href={url} download="quorate.html">
+                        { context.t(key!("bar.download_offline")) }
+                    </a>
                 </>
             }) }
-            <p class="share-status" role="status" data-testid="share-status">{ copy_status(state.copy_status).map(|key| context.t(key)) }</p>
+            <p class="share-status" role="status" data-testid="share-status">
+                { copy_status(state.copy_status).map(|key| context.t(key)) }
+            </p>
         </div>
     }
 }
@@ -131,7 +142,9 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
                 </div>
                 <p class="share-status" role="status" data-testid="share-status">{ t(lang, status) }</p>
                 if !is_reachable_url(&link) {
-                    <p class="share-unreachable" data-testid="share-unreachable">{ inline_markup(t(lang, key!("share.local_only"))) }</p>
+                    <p class="share-unreachable" data-testid="share-unreachable">
+                        { inline_markup(t(lang, key!("share.local_only"))) }
+                    </p>
                 }
                 if !is_reachable_url(&state.own_page) {
                     { public_url_field(context, &link) }
@@ -147,7 +160,12 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
                         ) }
                     }
                     if state.has_narration() {
-                        { option("share-narration", state.with_narration, ShareIntent::IncludeNarration, context.t(key!("share.with_narration")).to_owned()) }
+                        { option(
+                            "share-narration",
+                            state.with_narration,
+                            ShareIntent::IncludeNarration,
+                            context.t(key!("share.with_narration")).to_owned(),
+                        ) }
                     }
                     { option("share-lang", state.with_lang, ShareIntent::IncludeLang, render(&language, lang)) }
                     { option(
@@ -171,7 +189,8 @@ fn public_url_field(context: &AppContext, link: &str) -> Html {
         .reform(|event: Event| Intent::Share(ShareIntent::SetPublicUrl(field_value(&event))));
     html! {
         <label class="form-field">{ context.t(key!("share.public_url")) }
-            <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={current} {onchange} />
+            <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={current}
+                {onchange} />
         </label>
     }
 }

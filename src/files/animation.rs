@@ -89,7 +89,10 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
                         { t(lang, key!("export.animation.stop")) }
                     </button>
                     <p class="files-progress" role="status" data-testid="gif-progress">
-                        { render(&msg!("export.animation.progress", done = progress as u32, total = total as u32), lang) }
+                        { render(
+                            &msg!("export.animation.progress", done = progress as u32, total = total as u32),
+                            lang,
+                        ) }
                     </p>
                 </>
             } else {

@@ -70,14 +70,29 @@ pub(crate) fn options(
                     <NumberField id="export-seconds" label={t(lang, key!("export.animation.length"))} min={1} max={30}
                         value={current.seconds}
                         on_change={on_change.reform(move |seconds| ExportOptions { seconds, ..current })} />
-                    { switch("export-captions", t(lang, key!("export.animation.narrate")), current.narrate, toggle_captions) }
+                    { switch(
+                        "export-captions",
+                        t(lang, key!("export.animation.narrate")),
+                        current.narrate,
+                        toggle_captions,
+                    ) }
                 </>
             }
             if current.kind == ExportKind::Sequence {
-                { switch("export-collapse", t(lang, key!("export.fold")), current.collapse_background, toggle_collapsed) }
+                { switch(
+                    "export-collapse",
+                    t(lang, key!("export.fold")),
+                    current.collapse_background,
+                    toggle_collapsed,
+                ) }
             }
             if current.kind == ExportKind::Scenario {
-                { switch("export-assertions", t(lang, key!("export.expect")), current.include_expectations, toggle_assertions) }
+                { switch(
+                    "export-assertions",
+                    t(lang, key!("export.expect")),
+                    current.include_expectations,
+                    toggle_assertions,
+                ) }
             }
         </>
     }
@@ -113,7 +128,8 @@ fn range_controls(
             <div class="segmented-control">{ for RangeMode::ALL.map(button) }</div>
             if current.range_mode == RangeMode::LastEvents {
                 <NumberField id="export-last-count" label={t(lang, key!("export.last"))} min={1} max={MAX_EVENTS}
-                    value={current.event_count} on_change={on_change.reform(move |event_count| ExportOptions { event_count, ..current })} />
+                    value={current.event_count}
+                    on_change={on_change.reform(move |event_count| ExportOptions { event_count, ..current })} />
             }
             if current.range_mode == RangeMode::Between {
                 <div class="files-times">
@@ -121,7 +137,8 @@ fn range_controls(
                         value={current.from_ms}
                         on_change={on_change.reform(move |from_ms| ExportOptions { from_ms, ..current })} />
                     <NumberField id="export-to" label={t(lang, key!("export.to"))} min={0} max={MAX_TIME_MS}
-                        value={current.to_ms} on_change={on_change.reform(move |to_ms| ExportOptions { to_ms, ..current })} />
+                        value={current.to_ms}
+                        on_change={on_change.reform(move |to_ms| ExportOptions { to_ms, ..current })} />
                 </div>
             }
         </fieldset>

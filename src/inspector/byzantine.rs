@@ -57,7 +57,12 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                 <dl data-testid="twins">
                     for (index, (endpoints, report)) in props.detail.twins.iter().enumerate() {
                         <div key={index} class={classes!("field", twin_class(index))}>
-                            <dt>{ render(&msg!("node.twin_peers", to = endpoint_list(*endpoints, lang).as_str()), lang) }</dt>
+                            <dt>
+                                { render(
+                                    &msg!("node.twin_peers", to = endpoint_list(*endpoints, lang).as_str()),
+                                    lang,
+                                ) }
+                            </dt>
                             <dd>
                                 { render(&report.role, lang) }
                                 { for report.caption.iter().map(|message| format!(" · {}", render(message, lang))) }
@@ -67,11 +72,14 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                 </dl>
             }
             <details data-testid="equivocation">
-                <summary>{ t(lang, if is_byzantine { key!("node.equivocate_more") } else { key!("node.equivocate") }) }</summary>
+                <summary>
+                    { t(lang, if is_byzantine { key!("node.equivocate_more") } else { key!("node.equivocate") }) }
+                </summary>
                 <p class="muted small-text">{ t(lang, key!("node.equivocate_hint")) }</p>
                 <div class="actions">{ for endpoints.map(endpoint) }</div>
                 <div class="actions">
-                    <Button id="equivocate" class="danger" intent={Intent::ApplyAction(Action::Equivocate { node, to: *recipients })}>
+                    <Button id="equivocate" class="danger"
+                        intent={Intent::ApplyAction(Action::Equivocate { node, to: *recipients })}>
                         { t(lang, key!("node.equivocate")) }
                     </Button>
                 </div>

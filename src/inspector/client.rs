@@ -39,7 +39,10 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                 if let Some((pending, node, attempts)) = detail.pending {
                     <>
                         { row(t(lang, key!("client.pending_request")), format_command(pending, lang)) }
-                        { row(t(lang, key!("client.last_contacted")), render(&msg!("endpoint.node", node = node), lang)) }
+                        { row(
+                            t(lang, key!("client.last_contacted")),
+                            render(&msg!("endpoint.node", node = node), lang),
+                        ) }
                         { row(t(lang, key!("client.attempts")), attempts.to_string()) }
                     </>
                 }

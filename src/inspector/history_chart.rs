@@ -34,9 +34,11 @@ pub fn HistoryChart(HistoryChartProps { history }: &HistoryChartProps) -> Html {
                     }
                 </svg>
                 <div class="history-lanes" tabindex="0" role="group" aria-label={context.t(key!("history.title"))}>
-                    <svg width={layout.width.ceil().to_string()} {height} font-size={FONT_SIZE.to_string()} aria-hidden="true">
+                    <svg width={layout.width.ceil().to_string()} {height} font-size={FONT_SIZE.to_string()}
+                        aria-hidden="true">
                         for lane in &layout.lanes {
-                            <line class="lane" x2="100%" y1={lane.center_y.to_string()} y2={lane.center_y.to_string()} />
+                            <line class="lane" x2="100%" y1={lane.center_y.to_string()}
+                                y2={lane.center_y.to_string()} />
                         }
                         <>{ for bars.map(|(op, bar)| bar_view(op, bar, layout.width, &context)) }</>
                     </svg>

@@ -61,7 +61,8 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                     disabled={is_immutable}>
                     { t(lang, key!("message.deliver")) }
                 </Button>
-                <Button id="drop" intent={Intent::ApplyAction(Action::Drop(key))} class="danger" disabled={is_immutable}>
+                <Button id="drop" intent={Intent::ApplyAction(Action::Drop(key))} class="danger"
+                    disabled={is_immutable}>
                     { t(lang, key!("message.drop")) }
                 </Button>
                 <Button id="delay" intent={Intent::ApplyAction(Action::Delay { message: key, by: DELAY_BY })}

@@ -60,7 +60,10 @@ pub fn Inspector(props: &InspectorProps) -> Html {
         Selection::Node(id) => {
             let detail = cluster.nodes.get(id.index()).zip(props.node_state.as_ref());
             detail.map_or_else(empty, |(detail, state)| {
-                html! { <NodePanel detail={detail.clone()} state={state.clone()} {now} cluster={cluster.clone()} actions={props.node_actions.clone()} /> }
+                html! {
+                    <NodePanel detail={detail.clone()} state={state.clone()} {now} cluster={cluster.clone()}
+                        actions={props.node_actions.clone()} />
+                }
             })
         }
         Selection::Client(id) => cluster

@@ -86,8 +86,8 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     </Button>
                 }
                 if cluster.can_vote_no {
-                    <Button id="vote-no" intent={Intent::ApplyAction(toggle_refusal(detail))} pressed={detail.is_refusing}
-                        disabled={detail.status != NodeStatus::Up}>
+                    <Button id="vote-no" intent={Intent::ApplyAction(toggle_refusal(detail))}
+                        pressed={detail.is_refusing} disabled={detail.status != NodeStatus::Up}>
                         { t(lang, key!("tools.vote_no")) }
                     </Button>
                 }
@@ -113,7 +113,8 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                         <dt>{ render(name, lang) }</dt>
                         <dd>
                             { render(&msg!("node.timer_left", duration = due_at.saturating_sub(now)), lang) }
-                            <Button id={FIRE_TIMER_IDS[index.min(FIRE_TIMER_IDS.len() - 1)]} class="tiny" hint={t(lang, key!("node.fire_timer_hint"))}
+                            <Button id={FIRE_TIMER_IDS[index.min(FIRE_TIMER_IDS.len() - 1)]} class="tiny"
+                                hint={t(lang, key!("node.fire_timer_hint"))}
                                 intent={Intent::ApplyAction(Action::FireTimer { node: id, timer: index as u8 })}
                                 disabled={detail.status != NodeStatus::Up}>
                                 { t(lang, key!("node.fire_timer")) }
@@ -146,7 +147,9 @@ fn admin_commands(detail: &NodeDetail, lang: Lang) -> Html {
             <summary>{ t(lang, key!("node.admin_commands")) }</summary>
             <div class="actions">
                 for (index, (label, command)) in detail.admin_commands.iter().enumerate() {
-                    <Button key={index} id="admin-command" intent={send(*command)}>{ render_capitalized(label, lang) }</Button>
+                    <Button key={index} id="admin-command" intent={send(*command)}>
+                        { render_capitalized(label, lang) }
+                    </Button>
                 }
             </div>
         </details>

@@ -23,7 +23,9 @@ pub(super) fn node_list(cluster: &ClusterView, partitioning: bool, lang: Lang) -
                     <Button key={node.id.0} id={format!("inspect-node-{}", node.id.display_number())}
                         intent={Intent::Select(Selection::Node(node.id))}>
                         <span>{ render_capitalized(&msg!("endpoint.node", node = node.id), lang) }</span>
-                        <span class={classes!("pill", color_class(node.view.kind.color()))}>{ render(&node.view.role, lang) }</span>
+                        <span class={classes!("pill", color_class(node.view.kind.color()))}>
+                            { render(&node.view.role, lang) }
+                        </span>
                         if let Some(caption) = &node.view.caption {
                             <span class="node-list-caption muted">{ render(caption, lang) }</span>
                         }

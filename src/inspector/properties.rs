@@ -46,8 +46,8 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
         step => Intent::GoToStep(step),
     };
     html! {
-        <li key={state.property.id.as_str()} class={classes!("row", "property", status_id)} data-property={state.property.id.as_str()}
-            data-status={status_id}>
+        <li key={state.property.id.as_str()} class={classes!("row", "property", status_id)}
+            data-property={state.property.id.as_str()} data-status={status_id}>
             <details>
                 <summary>
                     <span>{ t(lang, state.property.name) }</span>

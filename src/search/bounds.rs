@@ -42,8 +42,8 @@ pub(crate) fn bounds_form(context: &AppContext, state: &SearchState) -> Html {
                 <h3 class="eyebrow">{ t(lang, key!("search.budgets")) }</h3>
                 { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
                 if let Workload::Planned { extra_requests } = job.workload {
-                    <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
-                        value={u32::from(extra_requests)}
+                    <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0}
+                        max={MAX_REQUESTS} value={u32::from(extra_requests)}
                         on_change={change(context, |count| SearchIntent::SetRequests(count as u8))} />
                 }
                 <NumberField id="search-max-states" label={t(lang, key!("search.states"))} min={KILOSTATE_RANGE.0}

@@ -53,7 +53,9 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
                     { coverage(state, lang) }
                     { action_buttons(state, lang) }
                     // Announces status changes only, not every progress update.
-                    <p class="sr-only" role="status" data-testid="search-announcement">{ status_announcement(state, lang) }</p>
+                    <p class="sr-only" role="status" data-testid="search-announcement">
+                        { status_announcement(state, lang) }
+                    </p>
                 </div>
             }
         </Dialog>

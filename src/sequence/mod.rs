@@ -75,7 +75,8 @@ pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
     let rows = (frame.first_row..).zip(&frame.rows).map(|(index, row)| {
         let is_focused = frame.focused_row == Some(index);
         html! {
-            <Row key={index} {index} row={row.clone()} columns={Rc::clone(&columns)} handle={handle.clone()} {is_focused} />
+            <Row key={index} {index} row={row.clone()} columns={Rc::clone(&columns)} handle={handle.clone()}
+                {is_focused} />
         }
     });
     let svg_height = (frame.content_height * scale).max(height);

@@ -21,7 +21,8 @@ pub(super) struct HeaderProps {
 #[component]
 pub(super) fn Header(HeaderProps { columns, scale }: &HeaderProps) -> Html {
     html! {
-        <svg aria-hidden="true" width={format_coord(columns.width * scale)} height={format_coord(HEADER_HEIGHT * scale)}>
+        <svg aria-hidden="true" width={format_coord(columns.width * scale)}
+            height={format_coord(HEADER_HEIGHT * scale)}>
             <g transform={format!("scale({scale})")}>{ for columns.header().iter().map(draw_shape) }</g>
         </svg>
     }
@@ -70,9 +71,9 @@ pub(super) fn Row(props: &RowProps) -> Html {
         move |_: MouseEvent| activate(index, &row, &handle, &context)
     };
     html! {
-        <g id={row_id(index)} class="sequence-row" role="option"
-            aria-selected={props.is_focused.to_string()} aria-posinset={(index + 1).to_string()} aria-setsize="-1"
-            data-testid="sequence-row" data-kind={kind_id(&row.row.content)} data-fold={fold} data-lost={lost.to_string()}
+        <g id={row_id(index)} class="sequence-row" role="option" aria-selected={props.is_focused.to_string()}
+            aria-posinset={(index + 1).to_string()} aria-setsize="-1" data-testid="sequence-row"
+            data-kind={kind_id(&row.row.content)} data-fold={fold} data-lost={lost.to_string()}
             transform={format!("translate(0 {})", row_top(index))} {onclick}>
             <title>{ columns.describe(row) }</title>
             { for columns.draw(row).iter().map(draw_shape) }

@@ -98,10 +98,9 @@ fn clients(form: &SettingsForm) -> Html {
                 hint={t(lang, key!("clients.timeout_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
                 step={100} value={millis(clients.timeout)}
                 on_change={change(|clients, duration| clients.timeout = Micros::from_millis(duration.into()))} />
-            <NumberField id="request-interval" label={t(lang, key!("clients.think_time"))} hint={t(lang, key!("clients.think_time_hint"))}
-                unit={t(lang, key!("unit.ms"))} min={0} max={60_000} step={100}
-                value={clients.request_interval.map_or(0, millis)}
-                on_change={change(|clients, interval_ms| {
+            <NumberField id="request-interval" label={t(lang, key!("clients.think_time"))}
+                hint={t(lang, key!("clients.think_time_hint"))} unit={t(lang, key!("unit.ms"))} min={0} max={60_000}
+                step={100} value={clients.request_interval.map_or(0, millis)} on_change={change(|clients, interval_ms| {
                     clients.request_interval = (interval_ms > 0).then(|| Micros::from_millis(interval_ms.into()));
                 })} />
             if form.protocol.supports_read {

@@ -62,8 +62,8 @@ pub(crate) fn network(form: &SettingsForm) -> Html {
         <>
             <div class="param">
                 <label for="delay-distribution">{ t(lang, key!("network.distribution")) }</label>
-                <select id="delay-distribution" data-testid="delay-distribution" data-selected-index={selected.to_string()}
-                    onchange={on_distribution}>
+                <select id="delay-distribution" data-testid="delay-distribution"
+                    data-selected-index={selected.to_string()} onchange={on_distribution}>
                     for (index, key) in DISTRIBUTION_NAMES.iter().enumerate() {
                         <option key={index} selected={index == selected}>{ t(lang, *key) }</option>
                     }

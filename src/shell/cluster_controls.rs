@@ -75,7 +75,9 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
                 <NumberField id={format!("cluster-{param}")} label={symbol} hint={context.t(name)}
                     {min} {max} {value} {on_change} />
                 if let Some(size) = effective {
-                    <span class="derived-size" data-testid="cluster-effective">{ render(&msg!("bar.effective", symbol = symbol, size = size), context.lang) }</span>
+                    <span class="derived-size" data-testid="cluster-effective">
+                        { render(&msg!("bar.effective", symbol = symbol, size = size), context.lang) }
+                    </span>
                 }
             </>
         }

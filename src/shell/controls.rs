@@ -37,15 +37,18 @@ pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
         _ => "outline",
     };
     html! {
-        <div class="controls" role="toolbar" aria-label={context.t(key!("playback.label"))} data-playing={playing.to_string()}>
-            <Button id="step-back" class="quiet square" intent={Intent::StepBack} label={context.t(key!("playback.back"))}>
+        <div class="controls" role="toolbar" aria-label={context.t(key!("playback.label"))}
+            data-playing={playing.to_string()}>
+            <Button id="step-back" class="quiet square" intent={Intent::StepBack}
+                label={context.t(key!("playback.back"))}>
                 { outline_icon(Icon::Back) }
             </Button>
             <Button id="play" class={classes!("play", play_class)} intent={Intent::TogglePlay} disabled={blocked}
                 hint={context.t(key)}>
                 { outline_icon(icon) }<span>{ context.t(key) }</span>
             </Button>
-            <Button id="step-forward" class="quiet square" intent={Intent::StepForward} label={context.t(key!("playback.step"))} disabled={blocked}>
+            <Button id="step-forward" class="quiet square" intent={Intent::StepForward}
+                label={context.t(key!("playback.step"))} disabled={blocked}>
                 { outline_icon(Icon::Forward) }
             </Button>
             { speed_picker(props.speed, props.auto_speed, context) }
@@ -74,8 +77,9 @@ fn speed_picker(current: Speed, auto_speed: bool, context: &AppContext) -> Html 
         }
     };
     html! {
-        <select class="speed-picker" data-testid="speed" data-selected-index={(current as usize).to_string()} data-auto-speed={auto_speed.to_string()}
-            title={context.t(key!("playback.speed"))} aria-label={context.t(key!("playback.speed"))} {onchange}>
+        <select class="speed-picker" data-testid="speed" data-selected-index={(current as usize).to_string()}
+            data-auto-speed={auto_speed.to_string()} title={context.t(key!("playback.speed"))}
+            aria-label={context.t(key!("playback.speed"))} {onchange}>
             { for Speed::ALL.into_iter().map(option) }
             <option key="auto">{ if auto_speed { "✓ " } else { "" } }{ context.t(key!("playback.auto_speed")) }</option>
         </select>

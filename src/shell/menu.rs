@@ -37,7 +37,8 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     let other_lang = context.lang.other();
     html! {
         <div class="menu" data-testid="main-menu">
-            <Button id="menu" class="quiet square" intent={Intent::Menu((!is_open).then_some(MenuId::Main))} label={context.t(key!("bar.more"))} expanded={is_open}>
+            <Button id="menu" class="quiet square" intent={Intent::Menu((!is_open).then_some(MenuId::Main))}
+                label={context.t(key!("bar.more"))} expanded={is_open}>
                 { outline_icon(Icon::More) }
             </Button>
             <div class="menu-list" hidden={!is_open}>
@@ -62,7 +63,9 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
                 </Button>
                 { item("theme", Intent::Theme(theme.next()), theme_name, "T") }
                 if let Some(url) = is_open.then(single_file_url).flatten() {
-                    <a class="download" href={url} download="quorate.html" data-testid="one-file">{ context.t(key!("bar.download_offline")) }</a>
+                    <a class="download" href={url} download="quorate.html" data-testid="one-file">
+                        { context.t(key!("bar.download_offline")) }
+                    </a>
                 }
                 { item("help", Intent::OpenTool(Tool::Help), key!("header.help"), "?") }
             </div>

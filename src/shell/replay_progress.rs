@@ -11,7 +11,9 @@ pub(crate) fn replay_progress(percent: u8, context: &AppContext) -> Html {
         <div class="replay-progress" data-testid="replay-progress">
             <span id="replay-label" role="status">{ context.t(key!("replay.progress")) }</span>
             <progress max="100" value={percent.to_string()} aria-labelledby="replay-label" />
-            <Button id="replay-cancel" class="small" intent={Intent::CancelReplay}>{ context.t(key!("tools.cancel")) }</Button>
+            <Button id="replay-cancel" class="small" intent={Intent::CancelReplay}>
+                { context.t(key!("tools.cancel")) }
+            </Button>
         </div>
     }
 }

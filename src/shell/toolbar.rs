@@ -139,14 +139,19 @@ fn partition_prompt(props: &ToolbarProps, lang: Lang) -> Html {
     html! {
         <div class="prompt" data-testid="partition-prompt">
             if selected.is_empty() && props.repairs.contains(&Action::HealAll) {
-                <Button id="heal-network" intent={Intent::ApplyAction(Action::HealAll)}>{ t(lang, key!("tools.heal_network")) }</Button>
+                <Button id="heal-network" intent={Intent::ApplyAction(Action::HealAll)}>
+                    { t(lang, key!("tools.heal_network")) }
+                </Button>
             } else {
-                <Button id="partition-confirm" class="primary" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>
+                <Button id="partition-confirm" class="primary" intent={Intent::PartitionSelection}
+                    disabled={!is_proper_subset}>
                     { t(lang, key!("tools.apply_partition")) }
                 </Button>
             }
             <span>{ prompt }</span>
-            <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>{ t(lang, key!("tools.cancel")) }</Button>
+            <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>
+                { t(lang, key!("tools.cancel")) }
+            </Button>
         </div>
     }
 }
@@ -200,6 +205,8 @@ pub(crate) fn layout_switcher(
         }
     };
     html! {
-        <div class="layouts segmented-control" role="group" aria-label={t(lang, key!("tools.layout"))}>{ for offered.into_iter().map(layout) }</div>
+        <div class="layouts segmented-control" role="group" aria-label={t(lang, key!("tools.layout"))}>
+            { for offered.into_iter().map(layout) }
+        </div>
     }
 }

@@ -32,7 +32,9 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
     let context = use_app_context();
     let section = |link: &Link| {
         html! {
-            <Button key={link.id} id={link.id} intent={link.intent.clone()} pressed={props.section == link.id}>{ context.t(link.label) }</Button>
+            <Button key={link.id} id={link.id} intent={link.intent.clone()} pressed={props.section == link.id}>
+                { context.t(link.label) }
+            </Button>
         }
     };
     html! {
@@ -40,7 +42,10 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
             <a class="skip-link" href="#stage-area">{ context.t(key!("header.skip")) }</a>
             // The label remains when a narrow screen hides the button.
             <h1 class="brand" aria-label="Quorate">
-                <Button id="home" class="quiet" intent={Intent::GoHome} label="Quorate" hint={context.t(key!("bar.home"))}>{ logo() }<span class="optional-label">{ "Quorate" }</span></Button>
+                <Button id="home" class="quiet" intent={Intent::GoHome} label="Quorate"
+                    hint={context.t(key!("bar.home"))}>
+                    { logo() }<span class="optional-label">{ "Quorate" }</span>
+                </Button>
             </h1>
             <nav class="segmented-control sections" aria-label={context.t(key!("bar.views"))}>
                 { for props.links.sections.iter().map(section) }
@@ -57,13 +62,17 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
                 }
             </div>
             if let Some(Link { id, label, intent }) = props.links.search.clone() {
-                <Button {id} class="quiet square" {intent} label={context.t(label)}>{ outline_icon(Icon::Search) }</Button>
+                <Button {id} class="quiet square" {intent} label={context.t(label)}>
+                    { outline_icon(Icon::Search) }
+                </Button>
             }
-            <Button id="present" class="quiet wide-label" intent={Intent::View(View::Present)} label={context.t(key!("bar.present"))} hint={context.t(key!("bar.present_hint"))}>
+            <Button id="present" class="quiet wide-label" intent={Intent::View(View::Present)}
+                label={context.t(key!("bar.present"))} hint={context.t(key!("bar.present_hint"))}>
                 { outline_icon(Icon::Present) }<span class="optional-label">{ context.t(key!("bar.present")) }</span>
             </Button>
             if props.has_run {
-                <Button id="share" class="quiet wide-label" intent={Intent::OpenTool(Tool::Share(ShareTab::Link))} label={context.t(key!("share.title"))}>
+                <Button id="share" class="quiet wide-label" intent={Intent::OpenTool(Tool::Share(ShareTab::Link))}
+                    label={context.t(key!("share.title"))}>
                     { outline_icon(Icon::Share) }<span class="optional-label">{ context.t(key!("share.title")) }</span>
                 </Button>
             }
@@ -81,7 +90,8 @@ fn warning_chip(badge: Badge, context: &AppContext) -> Html {
     let (label, short) = badge.labels();
     let label = render(&label, context.lang);
     html! {
-        <Button id="properties-open" class={classes!("chip", class)} intent={Intent::Panel(Some(Panel::Check))} hint={label.clone()}>
+        <Button id="properties-open" class={classes!("chip", class)} intent={Intent::Panel(Some(Panel::Check))}
+            hint={label.clone()}>
             { outline_icon(icon) }
             <span class="chip-label">{ label }</span><span class="chip-short">{ render(&short, context.lang) }</span>
         </Button>

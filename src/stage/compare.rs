@@ -27,7 +27,9 @@ pub(crate) fn SideScope(props: &SideScopeProps) -> Html {
         },
     });
     html! {
-        <ContextProvider<AppContext> context={(*context).clone()}>{ props.children.clone() }</ContextProvider<AppContext>>
+        <ContextProvider<AppContext> context={(*context).clone()}>
+            { props.children.clone() }
+        </ContextProvider<AppContext>>
     }
 }
 

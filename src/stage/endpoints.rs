@@ -51,8 +51,9 @@ pub(super) fn use_endpoint_buttons(
             }
         };
         Some(html! {
-            <EndpointButton key={endpoint_key(endpoint)} {endpoint} groups={groups.to_vec()} ring={layout.ring_around(endpoint)?} {status}
-                {selected} {in_selection} tab_stop={tab_stop == endpoint} {name} on_focus={focused.clone()} />
+            <EndpointButton key={endpoint_key(endpoint)} {endpoint} groups={groups.to_vec()}
+                ring={layout.ring_around(endpoint)?} {status} {selected} {in_selection} tab_stop={tab_stop == endpoint}
+                {name} on_focus={focused.clone()} />
         })
     };
     bodies

@@ -65,10 +65,13 @@ pub fn draw(shape: &Shape) -> Html {
         } => {
             let has_halo = style.halo > 0.0;
             html! {
-                <text x={format_coord(position.x)} y={format_coord(position.y)} font-size={format_coord(style.size)} text-anchor={style.anchor.svg_name()}
-                    fill={style.color.css()} font-weight={style.bold.then_some("600")}
-                    stroke={has_halo.then(|| ColorToken::Background.css())} stroke-width={has_halo.then(|| format_coord(style.halo))}
-                    paint-order={has_halo.then_some("stroke")} opacity={opacity_attribute(style.opacity)}>{ text }</text>
+                <text x={format_coord(position.x)} y={format_coord(position.y)} font-size={format_coord(style.size)}
+                    text-anchor={style.anchor.svg_name()} fill={style.color.css()}
+                    font-weight={style.bold.then_some("600")} stroke={has_halo.then(|| ColorToken::Background.css())}
+                    stroke-width={has_halo.then(|| format_coord(style.halo))} paint-order={has_halo.then_some("stroke")}
+                    opacity={opacity_attribute(style.opacity)}>
+                    { text }
+                </text>
             }
         }
     }

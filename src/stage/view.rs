@@ -162,7 +162,8 @@ pub fn StageView(props: &StageViewProps) -> Html {
                 <g key="ground">{ for layer(true) }</g>
             </svg>
             <canvas key="messages" class="messages" aria-hidden="true" ref={canvas} />
-            <svg key="picture" class="picture" viewBox={stage_layout.viewport.view_box()} ontouchend={suppress_touch_click}>
+            <svg key="picture" class="picture" viewBox={stage_layout.viewport.view_box()}
+                ontouchend={suppress_touch_click}>
                 <g key="cards">{ for layer(false) }</g>
                 <g key="bodies">{ endpoints }</g>
                 <path key="affected" class="preview-affected" ref={affected} />
@@ -185,7 +186,9 @@ fn controls(props: &StageViewProps, layout: &Rc<StageLayout>, selected: Option<N
     html! {
         <>
             <div key="overlay">
-                <ContextProvider<Rc<StageLayout>> context={layout.clone()}>{ props.overlay.clone() }</ContextProvider<Rc<StageLayout>>>
+                <ContextProvider<Rc<StageLayout>> context={layout.clone()}>
+                    { props.overlay.clone() }
+                </ContextProvider<Rc<StageLayout>>>
             </div>
             <div key="client-buttons">{ for client_buttons }</div>
             <div key="node-action-bar">

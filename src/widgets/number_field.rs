@@ -137,7 +137,9 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
                     { "+" }
                 </button>
             </span>
-            <p class="field-error" id={error_id} role="alert" hidden={error_text.is_none()}>{ error_text.unwrap_or_default() }</p>
+            <p class="field-error" id={error_id} role="alert" hidden={error_text.is_none()}>
+                { error_text.unwrap_or_default() }
+            </p>
         </div>
     }
 }

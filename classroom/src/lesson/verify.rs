@@ -96,7 +96,8 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
     for omitted in 0..challenge.solution.len() {
         let mut shortened = challenge.solution.clone();
         shortened.remove(omitted);
-        if matches!(status_after(challenge, &shortened)?, ChallengeStatus::Solved { actions } if actions < challenge.min_actions)
+        if matches!(status_after(challenge, &shortened)?, ChallengeStatus::Solved { actions }
+        if actions < challenge.min_actions)
         {
             return Err(msg!("lesson.redundant_action", number = omitted as u32 + 1));
         }

@@ -20,7 +20,8 @@ pub(crate) fn page(article: &'static Article, context: &AppContext) -> Html {
         let target = section.rows.first().map(|row| row.id.as_str());
         html! {
             <li key={index}>
-                <Button id={format!("section-{}", index + 1)} class="preset" intent={Intent::from(OpenPage { page, target })}>
+                <Button id={format!("section-{}", index + 1)} class="preset"
+                    intent={Intent::from(OpenPage { page, target })}>
                     <span>{ heading(section, lang) }</span>
                 </Button>
             </li>
@@ -28,9 +29,13 @@ pub(crate) fn page(article: &'static Article, context: &AppContext) -> Html {
     };
     html! {
         <article class="article">
-            <Button id="article-back" class="link" intent={Intent::from(Page::Learn)}>{ "‹ " }{ context.t(key!("article.back")) }</Button>
+            <Button id="article-back" class="link" intent={Intent::from(Page::Learn)}>
+                { "‹ " }{ context.t(key!("article.back")) }
+            </Button>
             <h2>{ page.title(lang) }{ " · " }{ article.title.in_lang(lang) }</h2>
-            <p class="lead">{ article.summary.in_lang(lang) }{ sentence_separator(lang) }{ context.t(key!("article.note")) }</p>
+            <p class="lead">
+                { article.summary.in_lang(lang) }{ sentence_separator(lang) }{ context.t(key!("article.note")) }
+            </p>
             <details class="article-contents">
                 <summary>{ context.t(key!("article.contents")) }</summary>
                 <ol>{ for article.sections.iter().enumerate().map(jump) }</ol>
@@ -65,7 +70,9 @@ fn row_view(article: &Article, row: &'static Row, context: &AppContext) -> Html 
     };
     html! {
         <li key={row.id.clone()} id={row.id.clone()} class="article-row" data-testid={format!("row-{}", row.id)}>
-            <p class="article-text"><span class="pill">{ context.t(kind_label(row.kind)) }</span>{ " " }{ row.text.in_lang(lang) }</p>
+            <p class="article-text">
+                <span class="pill">{ context.t(kind_label(row.kind)) }</span>{ " " }{ row.text.in_lang(lang) }
+            </p>
             <p>{ verdict(row, context) }</p>
             if let Some(reason) = &row.no_run {
                 <p class="lead">{ render(&msg!("article.no_run", reason = reason.in_lang(lang)), lang) }</p>
@@ -107,7 +114,10 @@ pub(crate) fn conclusion(app: &App) -> Option<Html> {
 fn verdict(row: &Row, context: &AppContext) -> Html {
     let (label, tone) = verdict_label(row.verdict);
     html! {
-        <><span class={classes!("pill", tone)}>{ context.t(label) }</span>{ " " }{ row.explanation.in_lang(context.lang) }</>
+        <>
+            <span class={classes!("pill", tone)}>{ context.t(label) }</span>
+            { " " }{ row.explanation.in_lang(context.lang) }
+        </>
     }
 }
 

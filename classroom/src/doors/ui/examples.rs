@@ -23,14 +23,17 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
             { heading(key!("bar.examples"), key!("door.examples.lead"), context) }
             <div class="door-buttons">
                 for preset in well_known {
-                    <Button key={preset.id} id={format!("well-known-{}", preset.id)} intent={Intent::OpenPreset(preset.id)}>
+                    <Button key={preset.id} id={format!("well-known-{}", preset.id)}
+                        intent={Intent::OpenPreset(preset.id)}>
                         { preset.name.in_lang(context.lang) }
                     </Button>
                 }
             </div>
             <section>
                 <h3>{ context.t(key!("door.examples.protocols")) }</h3>
-                <div class="protocol-list">{ for session.presets().groups.iter().map(|group| protocol(group, context)) }</div>
+                <div class="protocol-list">
+                    { for session.presets().groups.iter().map(|group| protocol(group, context)) }
+                </div>
             </section>
             <section data-testid="systems">
                 <h3>{ context.t(key!("library.systems")) }</h3>
@@ -60,10 +63,13 @@ fn protocol(group: &PresetGroup, context: &AppContext) -> Html {
             <ul>
                 for preset in runs {
                     <li key={preset.id}>
-                        <Button id={format!("preset-{}", preset.id)} class="preset" intent={Intent::OpenPreset(preset.id)}
+                        <Button id={format!("preset-{}", preset.id)} class="preset"
+                            intent={Intent::OpenPreset(preset.id)}
                             hint={preset.description.in_lang(context.lang).to_owned()}>
                             <span>{ preset.name.in_lang(context.lang) }</span>
-                            if preset.is_known_failure { <small class="pill danger">{ context.t(key!("door.examples.failure")) }</small> }
+                            if preset.is_known_failure {
+                                <small class="pill danger">{ context.t(key!("door.examples.failure")) }</small>
+                            }
                         </Button>
                     </li>
                 }

@@ -37,7 +37,8 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
             { heading(key!("bar.learn"), key!("door.learn.lead"), context) }
             <p class="door-buttons">
                 { continue_button(session, context) }
-                <Button id="articles" class="single-column-only" intent={Intent::from(OpenPage { page: Page::Learn, target: Some(ARTICLES_ID) })}>
+                <Button id="articles" class="single-column-only"
+                    intent={Intent::from(OpenPage { page: Page::Learn, target: Some(ARTICLES_ID) })}>
                     { context.t(key!("door.articles")) }
                 </Button>
             </p>
@@ -65,7 +66,9 @@ fn continue_button(session: &Session, context: &AppContext) -> Html {
         msg!("door.learn.continue", n = n, title = title)
     };
     html! {
-        <Button id="learn-continue" class="primary" intent={Intent::View(View::Guided)}>{ render(&label, context.lang) }</Button>
+        <Button id="learn-continue" class="primary" intent={Intent::View(View::Guided)}>
+            { render(&label, context.lang) }
+        </Button>
     }
 }
 

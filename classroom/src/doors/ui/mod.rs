@@ -80,7 +80,8 @@ fn PageFrame(props: &PageFrameProps) -> Html {
         SCROLL_POSITIONS.with_borrow_mut(|positions| positions.insert(page, position));
     };
     html! {
-        <main class="door-page" id="stage-area" tabindex="-1" data-testid="page" data-page={page.name()} ref={node} {onscroll}>
+        <main class="door-page" id="stage-area" tabindex="-1" data-testid="page" data-page={page.name()} ref={node}
+            {onscroll}>
             { props.children.clone() }
         </main>
     }

@@ -32,7 +32,12 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
                     <section class="door-card">
                         <h3>{ context.t(key!("editor.begin")) }</h3>
                         <p class="lead">{ context.t(key!("door.practice.editor")) }</p>
-                        { context.button("editor-open", "", key!("door.practice.open_editor"), ProgramIntent::Open.into()) }
+                        { context.button(
+                            "editor-open",
+                            "",
+                            key!("door.practice.open_editor"),
+                            ProgramIntent::Open.into(),
+                        ) }
                     </section>
                 </div>
                 { tasks(session, context) }
@@ -48,7 +53,10 @@ fn be_a_node(context: &AppContext) -> Html {
             <p class="lead">{ context.t(key!("play.description")) }</p>
             <p class="door-buttons">
                 for topic in Topic::ALL {
-                    <Button id={format!("practice-{}", topic.id())} intent={Intent::from(PracticeIntent::StartRound(topic))}>{ context.t(topic.name()) }</Button>
+                    <Button id={format!("practice-{}", topic.id())}
+                        intent={Intent::from(PracticeIntent::StartRound(topic))}>
+                        { context.t(topic.name()) }
+                    </Button>
                 }
             </p>
         </section>
@@ -88,12 +96,18 @@ fn exam_questions(context: &AppContext) -> Html {
             <p class="lead">{ context.t(key!("door.practice.topics")) }</p>
             <p class="door-buttons">
                 for (index, lesson) in lessons {
-                    <Button id={format!("topic-{}", lesson.id)} intent={Intent::from(LearnIntent::GoTo(StepIndex { lesson: index, step: 0 }))}>
+                    <Button id={format!("topic-{}", lesson.id)}
+                        intent={Intent::from(LearnIntent::GoTo(StepIndex { lesson: index, step: 0 }))}>
                         { lesson.title.in_lang(context.lang) }
                     </Button>
                 }
                 if let Some(step) = StepIndex::from_name(HISTORY_STEP) {
-                    { context.button("topic-histories", "", key!("door.practice.histories"), LearnIntent::GoTo(step).into()) }
+                    { context.button(
+                        "topic-histories",
+                        "",
+                        key!("door.practice.histories"),
+                        LearnIntent::GoTo(step).into(),
+                    ) }
                 }
             </p>
         </section>
@@ -119,7 +133,9 @@ fn tasks(session: &Session, context: &AppContext) -> Html {
         <section class="door-card" data-testid="tasks">
             { progress_heading(key!("library.feature.tasks"), done, task::all().len(), context) }
             <ol>{ for rows }</ol>
-            <p class="door-buttons">{ context.button("progress-open", "", key!("progress.title"), ProgressIntent::Open.into()) }</p>
+            <p class="door-buttons">
+                { context.button("progress-open", "", key!("progress.title"), ProgressIntent::Open.into()) }
+            </p>
         </section>
     }
 }

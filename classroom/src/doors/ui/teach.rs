@@ -65,7 +65,9 @@ fn own_lectures(session: &Session, context: &AppContext) -> Html {
         <section class="door-card">
             <h3>{ context.t(key!("door.teach.own")) }</h3>
             <ol>{ for rows }</ol>
-            <p class="door-buttons">{ context.button("lecture-create", "", key!("lecture.create"), LectureIntent::Open(true).into()) }</p>
+            <p class="door-buttons">
+                { context.button("lecture-create", "", key!("lecture.create"), LectureIntent::Open(true).into()) }
+            </p>
         </section>
     }
 }

@@ -13,10 +13,12 @@ use crate::editor::state::ProgramIntent;
 pub(super) fn buttons(context: &AppContext) -> Html {
     html! {
         <>
-            <Button id="program-open" class="quiet file" intent={Intent::Files(FilesIntent::Browse)} label={context.t(key!("editor.open_hint"))}>
+            <Button id="program-open" class="quiet file" intent={Intent::Files(FilesIntent::Browse)}
+                label={context.t(key!("editor.open_hint"))}>
                 { outline_icon(Icon::Folder) }<span>{ context.t(key!("editor.open")) }</span>
             </Button>
-            <Button id="program-download" class="quiet file" intent={Intent::from(ProgramIntent::Download)} label={context.t(key!("editor.download_hint"))}>
+            <Button id="program-download" class="quiet file" intent={Intent::from(ProgramIntent::Download)}
+                label={context.t(key!("editor.download_hint"))}>
                 { outline_icon(Icon::Download) }<span>{ context.t(key!("editor.download")) }</span>
             </Button>
         </>
@@ -24,7 +26,9 @@ pub(super) fn buttons(context: &AppContext) -> Html {
 }
 
 pub(super) fn unsaved_notice(context: &AppContext) -> Html {
-    html! { <p class="editor-notice" role="alert" data-testid="program-unsaved">{ context.t(key!("editor.not_saved")) }</p> }
+    html! {
+        <p class="editor-notice" role="alert" data-testid="program-unsaved">{ context.t(key!("editor.not_saved")) }</p>
+    }
 }
 
 pub(super) fn versions_notice(count: usize, context: &AppContext) -> Html {

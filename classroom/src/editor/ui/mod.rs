@@ -63,9 +63,12 @@ pub(crate) fn panel(app: &App) -> Option<Html> {
         || active.tour.is_some()
         || check.is_some_and(|check| check.watched_failure().is_some());
     Some(html! {
-        <ProgramPanel {text} other_versions={scene.other_program_versions(&classroom.programs).len()} unsaved={classroom.programs.is_unsaved()}
-            attempt={scene.activity.task().cloned()} solved={classroom.solved_tasks.clone()} description={description.map(AttrValue::from)} verification_status={verification::status(session.search(), scene)} verifying={session.search().is_verifying()}
-            {replaying} faulty_line={verification::faulty_line(scene)} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
+        <ProgramPanel {text} other_versions={scene.other_program_versions(&classroom.programs).len()}
+            unsaved={classroom.programs.is_unsaved()} attempt={scene.activity.task().cloned()}
+            solved={classroom.solved_tasks.clone()} description={description.map(AttrValue::from)}
+            verification_status={verification::status(session.search(), scene)}
+            verifying={session.search().is_verifying()} {replaying} faulty_line={verification::faulty_line(scene)}
+            error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
             examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
     })
 }
@@ -183,7 +186,9 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
             </p>
         },
         (None, Some((word, key))) => html! {
-            <p class="editor-status" data-testid="program-status"><code>{ *word }</code>{ " " }{ inline_markup(context.t(*key)) }</p>
+            <p class="editor-status" data-testid="program-status">
+                <code>{ *word }</code>{ " " }{ inline_markup(context.t(*key)) }
+            </p>
         },
         (None, None) => {
             // An example may lack a method on purpose.
@@ -206,7 +211,8 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         }
     };
     html! {
-        <aside class={classes!("program", "floating", "left", shows_program.then_some("open"))} aria-label={context.t(key!("scripted.param.program"))} data-testid="program-panel">
+        <aside class={classes!("program", "floating", "left", shows_program.then_some("open"))}
+            aria-label={context.t(key!("scripted.param.program"))} data-testid="program-panel">
             <div class="segmented-control tabs" role="group">
                 { tab(true, key!("scripted.param.program"), "tab-program") }
                 { tab(false, key!("editor.stage"), "tab-stage") }
@@ -224,7 +230,8 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
                 { files::versions_notice(props.other_versions, &context) }
             }
             <Editor text={props.text.clone()} label={context.t(key!("scripted.param.program"))}
-                error_line={props.error.as_ref().map(|(line, _)| *line)} active_lines={props.active_lines.clone()} {on_input} {on_word} />
+                error_line={props.error.as_ref().map(|(line, _)| *line)} active_lines={props.active_lines.clone()}
+                {on_input} {on_word} />
             <div role="status" hidden={results.is_some()}>{ status }</div>
             { results }
         </aside>
@@ -258,7 +265,8 @@ pub(crate) fn line_link(line: u32, context: &AppContext) -> Html {
     html! {
         <>
             { " " }
-            <button type="button" class="link" data-testid="program-show-line" onclick={move |_: MouseEvent| go_to_line(line)}>
+            <button type="button" class="link" data-testid="program-show-line"
+                onclick={move |_: MouseEvent| go_to_line(line)}>
                 { context.t(key!("editor.show_line")) }
             </button>
         </>
@@ -279,7 +287,8 @@ fn example_picker(examples: &[Preset], context: &AppContext) -> Html {
         }
     });
     html! {
-        <select data-testid="program-examples" aria-label={context.t(key!("editor.examples"))} data-selected-index="0" {onchange}>
+        <select data-testid="program-examples" aria-label={context.t(key!("editor.examples"))} data-selected-index="0"
+            {onchange}>
             <option selected={true}>{ context.t(key!("editor.examples")) }</option>
             for example in examples {
                 <option key={example.id}>{ example.name.in_lang(context.lang).to_owned() }</option>
@@ -298,11 +307,13 @@ fn task_picker(solved: &CompletedSet, context: &AppContext) -> Html {
                 None => Intent::Panel(None),
             });
     html! {
-        <select data-testid="program-tasks" aria-label={context.t(key!("editor.tasks"))} data-selected-index="0" {onchange}>
+        <select data-testid="program-tasks" aria-label={context.t(key!("editor.tasks"))} data-selected-index="0"
+            {onchange}>
             <option selected={true}>{ context.t(key!("editor.tasks")) }</option>
             for (index, task) in task::all().iter().enumerate() {
                 <option key={index}>
-                    { index + 1 }{ if solved.contains(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(context.lang) }
+                    { index + 1 }
+                    { if solved.contains(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(context.lang) }
                 </option>
             }
         </select>

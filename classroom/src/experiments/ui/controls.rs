@@ -52,7 +52,10 @@ impl ExperimentPanel {
                 { slider.draw(ctx, Msg::SelectX) }
                 { row.map(|row| html! {
                     <dl class="sr-only" data-testid="experiment-values">
-                        { row.measured.map(|measured| field(key!("experiment.measured"), format_measured(measured, experiment.unit))) }
+                        { row.measured.map(|measured| field(
+                            key!("experiment.measured"),
+                            format_measured(measured, experiment.unit),
+                        )) }
                         { for curves(row.curves) }
                     </dl>
                 }) }
@@ -71,8 +74,10 @@ impl ExperimentPanel {
             return html! {
                 <>
                     { error }
-                    <button type="button" class="primary" data-testid="experiment-start" hidden={self.runs >= RUNS_PER_POINT}
-                        onclick={link.callback(|_| Msg::Start)}>{ t(lang, key!("experiment.begin")) }</button>
+                    <button type="button" class="primary" data-testid="experiment-start"
+                        hidden={self.runs >= RUNS_PER_POINT} onclick={link.callback(|_| Msg::Start)}>
+                        { t(lang, key!("experiment.begin")) }
+                    </button>
                 </>
             };
         }
@@ -88,7 +93,8 @@ impl ExperimentPanel {
         };
         html! {
             <div class="actions" data-testid="experiment-progress">
-                <progress max={RUNS_PER_POINT.to_string()} value={self.runs.to_string()} aria-label={render(&progress, lang)} />
+                <progress max={RUNS_PER_POINT.to_string()} value={self.runs.to_string()}
+                    aria-label={render(&progress, lang)} />
                 <span role="status">{ render(&progress, lang) }</span>
                 <button type="button" onclick={link.callback(|_| Msg::TogglePause)}>{ t(lang, pause) }</button>
                 <button type="button" onclick={link.callback(|_| Msg::Stop)}>{ t(lang, key!("search.stop")) }</button>
@@ -128,8 +134,12 @@ impl ExperimentPanel {
         let save_table = save(name("csv"), "text/csv", plot.csv());
         html! {
             <div class="actions">
-                <button type="button" data-testid="experiment-svg" onclick={save_picture}>{ t(lang, key!("experiment.save_svg")) }</button>
-                <button type="button" data-testid="experiment-csv" onclick={save_table}>{ t(lang, key!("experiment.save_csv")) }</button>
+                <button type="button" data-testid="experiment-svg" onclick={save_picture}>
+                    { t(lang, key!("experiment.save_svg")) }
+                </button>
+                <button type="button" data-testid="experiment-csv" onclick={save_table}>
+                    { t(lang, key!("experiment.save_csv")) }
+                </button>
             </div>
         }
     }
@@ -157,8 +167,8 @@ impl SliderView<'_> {
         html! {
             <label class="slider">
                 <span>{ self.name }</span><b>{ self.value }</b>
-                <input type="range" data-testid={format!("experiment-{}", self.id)} min={first.to_string()} max={last.to_string()}
-                    step={step.to_string()} value={self.value.to_string()}
+                <input type="range" data-testid={format!("experiment-{}", self.id)} min={first.to_string()}
+                    max={last.to_string()} step={step.to_string()} value={self.value.to_string()}
                     oninput={ctx.link().callback(move |event| on_input(value(event)))}
                     onchange={ctx.link().callback(|_| Msg::OpenRun(SAMPLE_SEED))} />
             </label>

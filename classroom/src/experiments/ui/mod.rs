@@ -35,7 +35,8 @@ pub(crate) fn panel(app: &App) -> Option<Html> {
     let start = app.session().classroom().experiment_start.clone();
     let start = start.filter(|start| start.index == index);
     Some(html! {
-        <ExperimentPanel key={format!("{index} {start:?}")} start={start.clone()} initial_experiment={index} context={app.context()} theme={app.picture_theme()} workers={app.workers().clone()} />
+        <ExperimentPanel key={format!("{index} {start:?}")} start={start.clone()} initial_experiment={index}
+            context={app.context()} theme={app.picture_theme()} workers={app.workers().clone()} />
     })
 }
 
@@ -151,10 +152,13 @@ impl Component for ExperimentPanel {
                 <select data-testid="experiment-picker" aria-label={t(lang, key!("experiment.title"))}
                     onchange={link.callback(|event: Event| Msg::SelectExperiment(selected_index(&event)))}>
                     { for EXPERIMENTS.iter().enumerate().map(|(index, experiment)| html! {
-                        <option key={experiment.id} selected={index == self.experiment}>{ t(lang, experiment.question) }</option>
+                        <option key={experiment.id} selected={index == self.experiment}>
+                            { t(lang, experiment.question) }
+                        </option>
                     }) }
                 </select>
-                <figure ref={self.figure.clone()} data-testid="experiment-plot" title={t(lang, key!("experiment.chart_hint"))}
+                <figure ref={self.figure.clone()} data-testid="experiment-plot"
+                    title={t(lang, key!("experiment.chart_hint"))}
                     onpointermove={link.callback(|event: PointerEvent| Msg::PointerMoved(event.client_x()))}
                     onclick={link.callback(|_| Msg::OpenRun(SAMPLE_SEED))}>
                     { Html::from_html_unchecked(picture.into()) }

@@ -160,8 +160,8 @@ pub(super) fn GridInputs(props: &GridInputsProps) -> Html {
     // The stage would take a press for the start of a gesture.
     let keep = |event: PointerEvent| event.stop_propagation();
     html! {
-        <div role="group" aria-label={context.t(key!("figure.cells"))} {oninput} {onkeydown} onpointerdown={keep} onpointerup={keep}
-            onclick={|event: MouseEvent| event.stop_propagation()}>
+        <div role="group" aria-label={context.t(key!("figure.cells"))} {oninput} {onkeydown} onpointerdown={keep}
+            onpointerup={keep} onclick={|event: MouseEvent| event.stop_propagation()}>
             { for props.places.iter().map(field) }
         </div>
     }

@@ -64,7 +64,9 @@ pub(crate) fn status(app: &App) -> Option<Html> {
                     <b data-testid="status-headline">{ non_breaking(&render_capitalized(&figure.headline(), lang)) }</b>
                 </p>
                 <div class="status-detail">
-                    <p class={hint_class} hidden={toast.is_some()} data-testid="status-detail">{ render(&figure.hint(), lang) }</p>
+                    <p class={hint_class} hidden={toast.is_some()} data-testid="status-detail">
+                        { render(&figure.hint(), lang) }
+                    </p>
                     { toast_view(toast, context) }
                 </div>
             </div>
@@ -85,7 +87,9 @@ pub(crate) fn origin_bar(app: &App) -> Option<Html> {
     };
     Some(html! {
         <p class="figure-origin">
-            <Button id="figure-back" class="small" intent={Intent::from(FigureIntent::Back)}>{ context.t(label) }</Button>
+            <Button id="figure-back" class="small" intent={Intent::from(FigureIntent::Back)}>
+                { context.t(label) }
+            </Button>
             if let Some(warning) = origin.run_warning() {
                 <span class="figure-error" data-testid="figure-warning">{ render(&warning, context.lang) }</span>
             }

@@ -30,8 +30,18 @@ pub(crate) fn questions(session: &Session, context: &AppContext) -> Html {
             <>
                 <p>{ context.t(key!("figure.offer")) }</p>
                 <div class="figure-buttons">
-                    { context.button("figure-from-run", "", key!("figure.from_run"), Intent::from(FigureIntent::FromRun)) }
-                    { context.button("figure-exercise", "", key!("figure.new_exercise"), Intent::from(FigureIntent::NewExercise(GridKind::Logs))) }
+                    { context.button(
+                        "figure-from-run",
+                        "",
+                        key!("figure.from_run"),
+                        Intent::from(FigureIntent::FromRun),
+                    ) }
+                    { context.button(
+                        "figure-exercise",
+                        "",
+                        key!("figure.new_exercise"),
+                        Intent::from(FigureIntent::NewExercise(GridKind::Logs)),
+                    ) }
                 </div>
             </>
         },
@@ -63,8 +73,10 @@ fn picker(figure: &Figure, session: &Session, context: &AppContext) -> Html {
         Some(Intent::OpenScenario(preset.scenario.clone()))
     });
     html! {
-        <select data-testid="figure-picker" aria-label={context.t(key!("figure.choose"))} data-selected-index={selected.to_string()}
-            onchange={move |event| { onchange.emit(event); }}>{ options }</select>
+        <select data-testid="figure-picker" aria-label={context.t(key!("figure.choose"))}
+            data-selected-index={selected.to_string()} onchange={move |event| { onchange.emit(event); }}>
+            { options }
+        </select>
     }
 }
 
@@ -90,7 +102,12 @@ fn exercise(figure: &Figure, guess: &Guess, context: &AppContext) -> Html {
                 } else {
                     { check("figure-check", guess.clone(), key!("figure.check")) }
                 }
-                { context.button("figure-reveal", "quiet", key!("figure.reveal"), Intent::from(FigureIntent::Check(None))) }
+                { context.button(
+                    "figure-reveal",
+                    "quiet",
+                    key!("figure.reveal"),
+                    Intent::from(FigureIntent::Check(None)),
+                ) }
             </div>
         </>
     }
@@ -104,7 +121,9 @@ fn result(figure: &Figure, context: &AppContext) -> Option<Html> {
         key!("figure.wrong")
     };
     Some(html! {
-        <p class="figure-result" role="status" data-testid="figure-result" data-correct={is_correct.to_string()}>{ context.t(text) }</p>
+        <p class="figure-result" role="status" data-testid="figure-result" data-correct={is_correct.to_string()}>
+            { context.t(text) }
+        </p>
     })
 }
 
@@ -123,10 +142,22 @@ fn answers(figure: &Figure, context: &AppContext) -> Html {
         <>
             { for kind.questions().iter().filter(is_shown).map(|question| answer(figure, *question, context)) }
             <div class="figure-buttons">
-                <Button id="figure-run" intent={Intent::Play(true)} disabled={figure.obstacle().is_some()}>{ context.t(key!("figure.run")) }</Button>
-                { context.button("figure-exercise", next_class, key!("figure.new_exercise"), Intent::from(FigureIntent::NewExercise(kind))) }
+                <Button id="figure-run" intent={Intent::Play(true)} disabled={figure.obstacle().is_some()}>
+                    { context.t(key!("figure.run")) }
+                </Button>
+                { context.button(
+                    "figure-exercise",
+                    next_class,
+                    key!("figure.new_exercise"),
+                    Intent::from(FigureIntent::NewExercise(kind)),
+                ) }
                 if figure.mode != Mode::Editing {
-                    { context.button("figure-all", "quiet", key!("figure.all_answers"), Intent::from(FigureIntent::Open(figure.exercise.question))) }
+                    { context.button(
+                        "figure-all",
+                        "quiet",
+                        key!("figure.all_answers"),
+                        Intent::from(FigureIntent::Open(figure.exercise.question)),
+                    ) }
                 } else if figure.exercise.key().is_some() {
                     { context.button("figure-ask", "quiet", key!("figure.ask"), Intent::from(FigureIntent::Ask)) }
                 }
@@ -142,14 +173,19 @@ fn answer(figure: &Figure, question: Question, context: &AppContext) -> Html {
     let has_elections = matches!(answer.evidence.first(), Some(Evidence::Election(_)));
     html! {
         <div class="figure-answer">
-            <Button id={format!("question-{}", question.id())} intent={Intent::from(FigureIntent::Open(question))} expanded={is_open}>
+            <Button id={format!("question-{}", question.id())} intent={Intent::from(FigureIntent::Open(question))}
+                expanded={is_open}>
                 <span>{ context.t(question.text()) }</span>{ " " }<b>{ text(&answer.verdict) }</b>
             </Button>
             if is_open {
                 { for answer.reasons.iter().map(|reason| html! { <p>{ text(reason) }</p> }) }
                 <div class="figure-buttons">
                     if has_elections { <span>{ context.t(key!("figure.play_election")) }</span> }
-                    { for answer.evidence.iter().enumerate().map(|(index, evidence)| evidence_button(index, evidence, context)) }
+                    { for answer.evidence.iter().enumerate().map(|(index, evidence)| evidence_button(
+                        index,
+                        evidence,
+                        context,
+                    )) }
                 </div>
                 { question.assumption().map(|text| html! { <p class="muted">{ context.t(text) }</p> }) }
                 if question == Question::Possible && figure.mode == Mode::Editing { { unknown_rows(figure, context) } }
@@ -176,7 +212,9 @@ fn unknown_rows(figure: &Figure, context: &AppContext) -> Html {
         let text = if row.is_some() { "?" } else { "-" };
         let intent = Intent::from(FigureIntent::Enter(Cell { node, column: 0 }, text.to_owned()));
         let number = node.display_number();
-        html! { <Button id={format!("unknown-{number}")} class="small" {intent} pressed={row.is_none()}>{ number }</Button> }
+        html! {
+            <Button id={format!("unknown-{number}")} class="small" {intent} pressed={row.is_none()}>{ number }</Button>
+        }
     });
     let label = context.t(key!("figure.unknown_rows"));
     html! { <div class="figure-buttons" role="group" aria-label={label}><span>{ label }</span>{ for toggles }</div> }

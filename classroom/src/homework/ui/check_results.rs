@@ -36,11 +36,13 @@ pub(crate) fn results(
         row(check, status, on_watch.reform(move |_| index), context)
     });
     html! {
-        <section class="check-results" data-testid="check-results" data-outcome={outcome} tabindex="0" aria-labelledby="check-summary">
+        <section class="check-results" data-testid="check-results" data-outcome={outcome} tabindex="0"
+            aria-labelledby="check-summary">
             <header>
                 <p id="check-summary" role="status">{ render(&task_check.summary(), context.lang) }</p>
                 if task_check.outcome() == CheckOutcome::Running {
-                    <progress max={statuses.len().to_string()} value={done.to_string()} aria-labelledby="check-summary" />
+                    <progress max={statuses.len().to_string()} value={done.to_string()}
+                        aria-labelledby="check-summary" />
                 }
             </header>
             if let Some(failure) = &task_check.syntax_failure {
@@ -92,7 +94,9 @@ fn row(
                 <b>{ check.name.in_lang(context.lang) }</b>{ " " }{ detail }
                 if failure.is_some_and(|failure| failure.replay.is_some() && !is_unsupported(failure)) {
                     { " " }
-                    <button type="button" class="link" data-testid="check-watch" onclick={on_watch}>{ context.t(key!("task_check.watch")) }</button>
+                    <button type="button" class="link" data-testid="check-watch" onclick={on_watch}>
+                        { context.t(key!("task_check.watch")) }
+                    </button>
                 }
             </p>
         </li>

@@ -42,7 +42,9 @@ pub(crate) fn ProgressDialog(props: &ProgressDialogProps) -> Html {
                         <Button id="progress-download" class="primary" intent={Intent::from(ProgressIntent::Download)}>
                             { context.t(key!("progress.download")) }
                         </Button>
-                        <Button id="progress-open" intent={Intent::Files(FilesIntent::Browse)}>{ context.t(key!("progress.open")) }</Button>
+                        <Button id="progress-open" intent={Intent::Files(FilesIntent::Browse)}>
+                            { context.t(key!("progress.open")) }
+                        </Button>
                     </div>
                     if let Some(reason) = &props.error {
                         <p class="files-error" role="alert" data-testid="progress-error">

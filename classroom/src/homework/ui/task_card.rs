@@ -14,7 +14,8 @@ pub(crate) fn card(attempt: &TaskAttempt, context: &AppContext) -> Html {
     let hint = attempt.hints.min(task.hints.len()).checked_sub(1);
     let has_more_hints = attempt.hints < task.hints.len();
     html! {
-        <section class={classes!("task-card", attempt.solved.then_some("solved"))} data-testid="program-task" tabindex="0" aria-labelledby="task-title">
+        <section class={classes!("task-card", attempt.solved.then_some("solved"))} data-testid="program-task"
+            tabindex="0" aria-labelledby="task-title">
             <Button id="program-task-leave" class="quiet square close" intent={Intent::from(TaskIntent::Leave)}
                 label={context.t(key!("editor.task.leave"))}>{ outline_icon(Icon::Close) }</Button>
             // The key unfolds the card when its text changes.
@@ -35,7 +36,9 @@ pub(crate) fn card(attempt: &TaskAttempt, context: &AppContext) -> Html {
                         }
                     </ul>
                     if let Some(hint) = hint {
-                        <p class="hint" data-testid="program-hint">{ inline_markup(task.hints[hint].in_lang(context.lang)) }</p>
+                        <p class="hint" data-testid="program-hint">
+                            { inline_markup(task.hints[hint].in_lang(context.lang)) }
+                        </p>
                     }
                     if has_more_hints {
                         <Button id="program-task-hint" class="quiet small" intent={Intent::from(TaskIntent::Hint)}>

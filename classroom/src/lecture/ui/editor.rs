@@ -41,34 +41,75 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
     let lecture = props.lecture.as_ref().filter(|_| open);
     let slide_count = lecture.map_or(0, |lecture| lecture.slides.len());
     html! {
-        <Dialog id="lecture-dialog" {open} title={context.t(key!("lecture.title"))} close_intent={Intent::from(LectureIntent::Open(false))}>
+        <Dialog id="lecture-dialog" {open} title={context.t(key!("lecture.title"))}
+            close_intent={Intent::from(LectureIntent::Open(false))}>
             if open {
                 <div class="lecture-editor">
-                    { lecture.filter(|_| slide_count > 0).map(|lecture| editor_body(lecture, props.slide.min(slide_count - 1), context)) }
+                    { lecture.filter(|_| slide_count > 0).map(|lecture| editor_body(
+                        lecture,
+                        props.slide.min(slide_count - 1),
+                        context,
+                    )) }
                     if slide_count == 0 {
                         <div class="lecture-empty" data-testid="lecture-empty">
                             <p>{ inline_markup(context.t(key!("lecture.empty"))) }</p>
-                            { context.button("lecture-add-slide", "primary large", key!("lecture.add_current"), Intent::from(LectureIntent::AddSlide)) }
-                            { context.button("lecture-add-built-in", "large", key!("lecture.built_in"), Intent::from(LectureIntent::Edit(LectureEdit::AppendBuiltIn))) }
+                            { context.button(
+                                "lecture-add-slide",
+                                "primary large",
+                                key!("lecture.add_current"),
+                                Intent::from(LectureIntent::AddSlide),
+                            ) }
+                            { context.button(
+                                "lecture-add-built-in",
+                                "large",
+                                key!("lecture.built_in"),
+                                Intent::from(LectureIntent::Edit(LectureEdit::AppendBuiltIn)),
+                            ) }
                         </div>
                     }
                     { props.error.as_ref().map(|reason| html! {
-                        <p class="files-error" role="alert" data-testid="lecture-error">{ render(&msg!("file.rejected", reason = reason.clone()), context.lang) }</p>
+                        <p class="files-error" role="alert" data-testid="lecture-error">
+                            { render(&msg!("file.rejected", reason = reason.clone()), context.lang) }
+                        </p>
                     }) }
                     if let Some(notice) = props.conflict {
                         <p class="files-error" role="alert" data-testid="lecture-conflict">{ context.t(notice) }</p>
                     }
                     <footer>
                         if props.can_undo {
-                            { context.button("lecture-undo", "", key!("playback.undo"), Intent::from(LectureIntent::Edit(LectureEdit::Undo))) }
+                            { context.button(
+                                "lecture-undo",
+                                "",
+                                key!("playback.undo"),
+                                Intent::from(LectureIntent::Edit(LectureEdit::Undo)),
+                            ) }
                         }
-                        <span class="muted" role="status">{ context.t(if props.unsaved { key!("lecture.not_saved") } else { key!("lecture.saved") }) }</span>
+                        <span class="muted" role="status">
+                            { context.t(if props.unsaved { key!("lecture.not_saved") } else { key!("lecture.saved") }) }
+                        </span>
                         <span class="spacer" />
-                        <Button id="lecture-open-file" intent={Intent::Files(FilesIntent::Browse)}>{ context.t(key!("lecture.open_file")) }</Button>
+                        <Button id="lecture-open-file" intent={Intent::Files(FilesIntent::Browse)}>
+                            { context.t(key!("lecture.open_file")) }
+                        </Button>
                         if slide_count > 0 {
-                            { context.button("lecture-save", "", key!("lecture.save"), Intent::from(LectureIntent::Save)) }
-                            { context.button("lecture-new", "", key!("lecture.new"), Intent::from(LectureIntent::Edit(LectureEdit::New))) }
-                            { context.button("lecture-delete", "quiet", key!("lecture.delete"), Intent::from(LectureIntent::Edit(LectureEdit::Delete))) }
+                            { context.button(
+                                "lecture-save",
+                                "",
+                                key!("lecture.save"),
+                                Intent::from(LectureIntent::Save),
+                            ) }
+                            { context.button(
+                                "lecture-new",
+                                "",
+                                key!("lecture.new"),
+                                Intent::from(LectureIntent::Edit(LectureEdit::New)),
+                            ) }
+                            { context.button(
+                                "lecture-delete",
+                                "quiet",
+                                key!("lecture.delete"),
+                                Intent::from(LectureIntent::Edit(LectureEdit::Delete)),
+                            ) }
                         }
                     </footer>
                 </div>
@@ -96,13 +137,23 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
         let is_selected = index == selected;
         html! {
             <li key={index} class={is_selected.then_some("current")}>
-                <Button id={format!("slide-{}", index + 1)} class="lesson" intent={change(LectureEdit::SelectSlide(index))} pressed={is_selected}>
+                <Button id={format!("slide-{}", index + 1)} class="lesson"
+                    intent={change(LectureEdit::SelectSlide(index))} pressed={is_selected}>
                     <i>{ index + 1 }</i><span>{ name }</span>
                 </Button>
                 if is_selected {
-                    <Button id="slide-move-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))} disabled={index == 0} label={context.t(key!("lecture.move_up"))}>{ outline_icon(Icon::Up) }</Button>
-                    <Button id="slide-move-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))} disabled={index == last} label={context.t(key!("lecture.move_down"))}>{ outline_icon(Icon::Down) }</Button>
-                    <Button id="slide-remove" class="quiet square" intent={change(LectureEdit::RemoveSlide(index))} label={context.t(key!("lecture.remove"))}>{ outline_icon(Icon::Close) }</Button>
+                    <Button id="slide-move-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))}
+                        disabled={index == 0} label={context.t(key!("lecture.move_up"))}>
+                        { outline_icon(Icon::Up) }
+                    </Button>
+                    <Button id="slide-move-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))}
+                        disabled={index == last} label={context.t(key!("lecture.move_down"))}>
+                        { outline_icon(Icon::Down) }
+                    </Button>
+                    <Button id="slide-remove" class="quiet square" intent={change(LectureEdit::RemoveSlide(index))}
+                        label={context.t(key!("lecture.remove"))}>
+                        { outline_icon(Icon::Close) }
+                    </Button>
                 }
             </li>
         }
@@ -115,20 +166,28 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
     html! {
         <>
             <div class="lecture-head">
-                <input type="text" data-testid="lecture-name" aria-label={context.t(key!("lecture.name"))} maxlength={MAX_LINE_LEN.to_string()}
-                    value={lecture.title.in_lang(lang).to_owned()} onchange={on_edit(LectureEdit::SetTitle)} />
+                <input type="text" data-testid="lecture-name" aria-label={context.t(key!("lecture.name"))}
+                    maxlength={MAX_LINE_LEN.to_string()} value={lecture.title.in_lang(lang).to_owned()}
+                    onchange={on_edit(LectureEdit::SetTitle)} />
                 <Button id="lecture-present" class="primary large" intent={Intent::from(LectureIntent::Present(0))}>
                     { outline_icon(Icon::Present) }{ context.t(key!("bar.present")) }
                 </Button>
             </div>
             <div class="lecture-slides">
                 <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
-                { context.button("lecture-add-slide", "", key!("lecture.add_current"), Intent::from(LectureIntent::AddSlide)) }
+                { context.button(
+                    "lecture-add-slide",
+                    "",
+                    key!("lecture.add_current"),
+                    Intent::from(LectureIntent::AddSlide),
+                ) }
                 <label class="form-field">{ context.t(key!("lecture.closing")) }
-                    <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_edit(LectureEdit::SetClosing)} />
+                    <textarea rows="3" data-testid="lecture-closing" value={closing}
+                        onchange={on_edit(LectureEdit::SetClosing)} />
                 </label>
             </div>
-            <section class="slide-form" key={selected} aria-label={render(&msg!("speaker.slide", n = (selected + 1) as u32, total = (last + 1) as u32), lang)}>
+            <section class="slide-form" key={selected}
+                aria-label={render(&msg!("speaker.slide", n = (selected + 1) as u32, total = (last + 1) as u32), lang)}>
                 { form.render_fields() }
             </section>
         </>

@@ -30,9 +30,9 @@ pub(crate) fn overlays(app: &App) -> Html {
                 { closing_slide(lecture, session.public_page(), &app.context()) }
             }
             <SlideList open={*session.modal() == dialogs::SLIDE_LIST} position={classroom.run.position.clone()} />
-            <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()} slide={lectures.selected_slide()}
-                can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()} conflict={lectures.conflict_notice()}
-                error={session.files().error().cloned().filter(|_| is_editing)} />
+            <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()}
+                slide={lectures.selected_slide()} can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
+                conflict={lectures.conflict_notice()} error={session.files().error().cloned().filter(|_| is_editing)} />
             if session.view() == View::Present { { speaker::sender(app) } }
         </>
     }

@@ -54,7 +54,8 @@ pub(crate) fn slide_counter(app: &App) -> Option<Html> {
             html! { <span class="step-counter">{ number }{ " " }<kbd>{ "Enter" }</kbd></span> }
         }
         None => html! {
-            <Button id="step-counter" class="step-counter quiet" intent={Intent::from(SlideIntent::SlideList(true))} hint={app.context().t(key!("keys.slides"))}>
+            <Button id="step-counter" class="step-counter quiet" intent={Intent::from(SlideIntent::SlideList(true))}
+                hint={app.context().t(key!("keys.slides"))}>
                 { counter.to_string() }
             </Button>
         },
@@ -91,7 +92,10 @@ pub(crate) fn closing_slide(lecture: &Lecture, url: &str, context: &AppContext) 
                 <figure>{ qr_code(&code, url, lang) }<figcaption>{ url }</figcaption></figure>
             }) }
             if !is_reachable_url(url) {
-                <Button id="closing-share" class="while-pointer-active" intent={Intent::OpenTool(Tool::Share(ShareTab::Link))}>{ context.t(key!("presentation.show_qr")) }</Button>
+                <Button id="closing-share" class="while-pointer-active"
+                    intent={Intent::OpenTool(Tool::Share(ShareTab::Link))}>
+                    { context.t(key!("presentation.show_qr")) }
+                </Button>
             }
         </section>
     }
@@ -102,7 +106,8 @@ pub(crate) fn closing_slide(lecture: &Lecture, url: &str, context: &AppContext) 
 fn lettered_options(step: &LessonStep, is_answer_shown: bool, lang: Lang) -> Html {
     let option = |(letter, choice): (char, &QuizOption)| {
         html! {
-            <li class={classes!((is_answer_shown && choice.correct).then_some("correct"))} hidden={is_answer_shown && !choice.correct}>
+            <li class={classes!((is_answer_shown && choice.correct).then_some("correct"))}
+                hidden={is_answer_shown && !choice.correct}>
                 <i>{ letter }</i><span>{ non_breaking(choice.text.in_lang(lang)) }</span>
             </li>
         }
@@ -132,8 +137,8 @@ pub(crate) fn SlideList(props: &SlideListProps) -> Html {
         let minutes = minutes.map(|n| render(&msg!("presentation.minutes", n = n), context.lang));
         html! {
             <li key={index}>
-                <Button id={format!("go-to-slide-{}", index + 1)} class="lesson" intent={Intent::from(SlideIntent::GoToSlide(index))}
-                    pressed={index == position.slide_index()}>
+                <Button id={format!("go-to-slide-{}", index + 1)} class="lesson"
+                    intent={Intent::from(SlideIntent::GoToSlide(index))} pressed={index == position.slide_index()}>
                     <i>{ index + 1 }</i><span>{ name }</span><small>{ minutes }</small>
                 </Button>
             </li>
@@ -142,7 +147,8 @@ pub(crate) fn SlideList(props: &SlideListProps) -> Html {
     let rows = position.slides().into_iter().enumerate();
     let rows = rows.filter(|_| open).map(slide);
     html! {
-        <Dialog id="slide-list-dialog" {open} title={context.t(key!("presentation.slides"))} close_intent={Intent::from(SlideIntent::SlideList(false))}>
+        <Dialog id="slide-list-dialog" {open} title={context.t(key!("presentation.slides"))}
+            close_intent={Intent::from(SlideIntent::SlideList(false))}>
             <ol class="slide-list">{ for rows }</ol>
         </Dialog>
     }

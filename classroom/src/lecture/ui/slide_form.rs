@@ -37,19 +37,29 @@ impl SlideForm {
         html! {
             <>
                 { match &self.slide.content {
-                    SlideContent::Custom(step) => html! { <>{ self.custom_step_fields(step) }{ self.caption_fields() }</> },
+                    SlideContent::Custom(step) => html! {
+                        <>{ self.custom_step_fields(step) }{ self.caption_fields() }</>
+                    },
                     SlideContent::BuiltIn(step_index) => html! {
-                        <p>{ step_index.step().map(|step| step.question.prompt.in_lang(lang)) }{ " " }<span class="muted">{ self.context.t(key!("lecture.lesson_slide")) }</span></p>
+                        <p>
+                            { step_index.step().map(|step| step.question.prompt.in_lang(lang)) }
+                            { " " }<span class="muted">{ self.context.t(key!("lecture.lesson_slide")) }</span>
+                        </p>
                     },
                 } }
                 { self.text_area("slide-notes", key!("lecture.notes"), &notes, Slide::set_notes) }
                 { self.text_area("slide-if-asked", key!("lecture.if_asked"), &if_asked, Slide::set_if_asked) }
                 <div class="slide-timing">
                     { self.time_fields() }
-                    <NumberField id="slide-minutes" label={self.context.t(key!("lecture.minutes"))} min={0} max={MAX_SLIDE_MINUTES}
-                        value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
+                    <NumberField id="slide-minutes" label={self.context.t(key!("lecture.minutes"))} min={0}
+                        max={MAX_SLIDE_MINUTES} value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
                 </div>
-                { self.context.button("slide-present", "", key!("lecture.from_here"), Intent::from(LectureIntent::Present(self.index))) }
+                { self.context.button(
+                    "slide-present",
+                    "",
+                    key!("lecture.from_here"),
+                    Intent::from(LectureIntent::Present(self.index)),
+                ) }
             </>
         }
     }
@@ -64,8 +74,22 @@ impl SlideForm {
         let default_title = step_title(&unasked, lang);
         html! {
             <>
-                { self.text_field("slide-card", key!("lecture.slide_text"), &step.card, placeholder(&step.card, &default_title), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
-                { self.text_field("slide-prompt", key!("lecture.question"), &step.question.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.question.prompt, lang, text)) }
+                { self.text_field(
+                    "slide-card",
+                    key!("lecture.slide_text"),
+                    &step.card,
+                    placeholder(&step.card, &default_title),
+                    MAX_CARD_LEN,
+                    move |step, text| set_translation(&mut step.card, lang, text),
+                ) }
+                { self.text_field(
+                    "slide-prompt",
+                    key!("lecture.question"),
+                    &step.question.prompt,
+                    None,
+                    MAX_LINE_LEN,
+                    move |step, text| set_translation(&mut step.question.prompt, lang, text),
+                ) }
                 <fieldset class="slide-options">
                     <legend>{ self.context.t(key!("lecture.options")) }</legend>
                     { for (0..MAX_OPTIONS).map(|index| self.option(step, index)) }
@@ -86,10 +110,13 @@ impl SlideForm {
         let is_correct = option.is_some_and(|option| option.correct);
         html! {
             <div key={index} class="slide-option">
-                <input type="text" data-testid={format!("slide-option-{}", index + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={MAX_LINE_LEN.to_string()}
+                <input type="text" data-testid={format!("slide-option-{}", index + 1)} aria-label={letter.clone()}
+                    placeholder={letter} maxlength={MAX_LINE_LEN.to_string()}
                     value={option.map_or("", |option| option.text.in_lang(lang)).to_owned()} onchange={on_text} />
-                <button type="button" class="small" data-testid={format!("slide-correct-{}", index + 1)} hidden={option.is_none()}
-                    aria-pressed={is_correct.to_string()} onclick={on_toggle_correct}>{ self.context.t(key!("lecture.correct")) }</button>
+                <button type="button" class="small" data-testid={format!("slide-correct-{}", index + 1)}
+                    hidden={option.is_none()} aria-pressed={is_correct.to_string()} onclick={on_toggle_correct}>
+                    { self.context.t(key!("lecture.correct")) }
+                </button>
             </div>
         }
     }
@@ -109,12 +136,18 @@ impl SlideForm {
             let text = with_fallback(lang, &caption.en, &caption.zh).0.to_owned();
             html! {
                 <li key={format!("{} {text}", caption.at.0)}>
-                    <NumberField id={format!("slide-caption-{}-time", index + 1)} label={self.context.t(key!("lecture.stop_at"))} unit="ms" min={0} max={MAX_TIME_MS} step={50}
+                    <NumberField id={format!("slide-caption-{}-time", index + 1)}
+                        label={self.context.t(key!("lecture.stop_at"))} unit="ms" min={0} max={MAX_TIME_MS} step={50}
                         value={to_millis(caption.at)} on_change={on_time} />
-                    <textarea rows="2" data-testid={format!("slide-caption-{}", index + 1)} aria-label={self.context.t(key!("lecture.stop_caption"))} maxlength={MAX_CARD_LEN.to_string()}
+                    <textarea rows="2" data-testid={format!("slide-caption-{}", index + 1)}
+                        aria-label={self.context.t(key!("lecture.stop_caption"))} maxlength={MAX_CARD_LEN.to_string()}
                         value={text} onchange={on_text} />
-                    <button type="button" class="quiet square" data-testid={format!("slide-caption-{}-remove", index + 1)} aria-label={self.context.t(key!("lecture.remove_stop"))}
-                        title={self.context.t(key!("lecture.remove_stop"))} onclick={on_remove}>{ outline_icon(Icon::Close) }</button>
+                    <button type="button" class="quiet square"
+                        data-testid={format!("slide-caption-{}-remove", index + 1)}
+                        aria-label={self.context.t(key!("lecture.remove_stop"))}
+                        title={self.context.t(key!("lecture.remove_stop"))} onclick={on_remove}>
+                        { outline_icon(Icon::Close) }
+                    </button>
                 </li>
             }
         };
@@ -138,10 +171,11 @@ impl SlideForm {
         let on_end = self.edit_step(|step, time_ms| step.set_end(from_millis(time_ms)));
         html! {
             <>
-                <NumberField id="slide-start" label={self.context.t(key!("lecture.begins"))} unit="ms" min={0} max={MAX_TIME_MS} step={100}
-                    value={to_millis(step.question.ask_at)} on_change={on_start} />
-                <NumberField id="slide-end" label={self.context.t(key!("lecture.ends"))} hint={self.context.t(key!("lecture.ends_hint"))} unit="ms" min={to_millis(step.question.ask_at)} max={MAX_TIME_MS} step={100}
-                    value={to_millis(step.question.until)} on_change={on_end} />
+                <NumberField id="slide-start" label={self.context.t(key!("lecture.begins"))} unit="ms" min={0}
+                    max={MAX_TIME_MS} step={100} value={to_millis(step.question.ask_at)} on_change={on_start} />
+                <NumberField id="slide-end" label={self.context.t(key!("lecture.ends"))}
+                    hint={self.context.t(key!("lecture.ends_hint"))} unit="ms" min={to_millis(step.question.ask_at)}
+                    max={MAX_TIME_MS} step={100} value={to_millis(step.question.until)} on_change={on_end} />
             </>
         }
     }
@@ -158,7 +192,8 @@ impl SlideForm {
         let onchange = self.edit_step(move |step, event: Event| change(step, field_value(&event)));
         html! {
             <label class="form-field">{ self.context.t(label) }
-                <input type="text" data-testid={id} {placeholder} maxlength={max_length.to_string()} value={localized.in_lang(self.context.lang).to_owned()} {onchange} />
+                <input type="text" data-testid={id} {placeholder} maxlength={max_length.to_string()}
+                    value={localized.in_lang(self.context.lang).to_owned()} {onchange} />
             </label>
         }
     }
@@ -175,7 +210,8 @@ impl SlideForm {
             self.edit_slide(move |slide, event: Event| change(slide, lang, field_value(&event)));
         html! {
             <label class="form-field">{ self.context.t(label) }
-                <textarea data-testid={id} rows="2" maxlength={MAX_NOTES_LEN.to_string()} value={localized.in_lang(self.context.lang).to_owned()} {onchange} />
+                <textarea data-testid={id} rows="2" maxlength={MAX_NOTES_LEN.to_string()}
+                    value={localized.in_lang(self.context.lang).to_owned()} {onchange} />
             </label>
         }
     }

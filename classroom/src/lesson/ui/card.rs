@@ -55,7 +55,12 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
                 <div class="lesson-progress">
                     // User-defined lessons have no course number.
                     if lesson.built_in_index().is_some() {
-                        <span class="eyebrow">{ render(&msg!("learn.position", n = u32::from(lesson.number), total = lesson_count()), context.lang) }</span>
+                        <span class="eyebrow">
+                            { render(
+                                &msg!("learn.position", n = u32::from(lesson.number), total = lesson_count()),
+                                context.lang,
+                            ) }
+                        </span>
                     }
                     { progress_dots(lesson, position.step_index) }
                 </div>
@@ -95,9 +100,13 @@ fn question(step: &LessonStep, props: &LessonCardProps, context: &AppContext) ->
             // The buttons are on opposite sides of the prompt, so that a late click on Skip cannot
             // reveal the answer.
             <p class="aside">
-                if !is_waiting { { context.button("learn-skip", "link", key!("learn.skip"), Intent::from(LearnIntent::Skip)) } }
+                if !is_waiting {
+                    { context.button("learn-skip", "link", key!("learn.skip"), Intent::from(LearnIntent::Skip)) }
+                }
                 <span>{ " " }{ context.t(prompt) }{ " " }</span>
-                if is_waiting { { context.button("learn-reveal", "link", key!("learn.reveal"), Intent::from(LearnIntent::Reveal)) } }
+                if is_waiting {
+                    { context.button("learn-reveal", "link", key!("learn.reveal"), Intent::from(LearnIntent::Reveal)) }
+                }
             </p>
         </>
     }
@@ -108,8 +117,8 @@ pub(crate) fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> 
     let option = |(index, choice): (usize, &lesson::QuizOption)| {
         let guessed = answer == Some(Answer::Guessed(index));
         html! {
-            <Button key={index} id={format!("option-{}", index + 1)} class="option" intent={Intent::from(LearnIntent::Guess(index))}
-                disabled={answer.is_some()} pressed={guessed}>
+            <Button key={index} id={format!("option-{}", index + 1)} class="option"
+                intent={Intent::from(LearnIntent::Guess(index))} disabled={answer.is_some()} pressed={guessed}>
                 <kbd>{ index + 1 }</kbd><span>{ non_breaking(choice.text.in_lang(lang)) }</span>
             </Button>
         }
@@ -137,14 +146,21 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
                 <h3>{ context.t(key!("learn.explanation")) }</h3>
                 <p>{ inline_markup(step.question.explanation.in_lang(lang)) }</p>
                 { step.experiment().map(|experiment| html! {
-                    <Button id="learn-experiment" class="link" intent={Intent::Panel(Some(experiments::state::panel(experiment)))}>{ context.t(key!("learn.open_experiment")) }</Button>
+                    <Button id="learn-experiment" class="link"
+                        intent={Intent::Panel(Some(experiments::state::panel(experiment)))}>
+                        { context.t(key!("learn.open_experiment")) }
+                    </Button>
                 }) }
             </div>
             { props.conclusion.clone() }
-            <Button id="learn-next" class="primary large" intent={Intent::from(LearnIntent::Next)}>{ context.t(next) }</Button>
+            <Button id="learn-next" class="primary large" intent={Intent::from(LearnIntent::Next)}>
+                { context.t(next) }
+            </Button>
             <p class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }
-                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ context.t(key!("learn.free_play")) }</Button>
+                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>
+                    { context.t(key!("learn.free_play")) }
+                </Button>
             </p>
         </>
     }
@@ -210,7 +226,9 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             let query = format!("?lesson={}", js_sys::encode_uri_component(next_url));
             let onclick = move |_: MouseEvent| url::navigate(&query);
             html! {
-                <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ context.t(key!("learn.next_custom_lesson")) }</button>
+                <button type="button" data-testid="learn-next" class="primary large" {onclick}>
+                    { context.t(key!("learn.next_custom_lesson")) }
+                </button>
             }
         }
         None => html! {
@@ -222,8 +240,12 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
     if *exercise_open {
         return html! {
             <>
-                { lesson.parameter_exercise.as_ref().map(|exercise| html! { <ParameterExerciseView exercise={exercise.clone()} /> }) }
-                { lesson.classify_exercise.as_ref().map(|exercise| html! { <ClassifyExerciseView exercise={exercise.clone()} /> }) }
+                { lesson.parameter_exercise.as_ref().map(|exercise| html! {
+                    <ParameterExerciseView exercise={exercise.clone()} />
+                }) }
+                { lesson.classify_exercise.as_ref().map(|exercise| html! {
+                    <ClassifyExerciseView exercise={exercise.clone()} />
+                }) }
                 { next_button }
             </>
         };
@@ -238,12 +260,18 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
         }
     };
     let start_challenge = html! {
-        <Button id="exercise-start" class="outline" intent={Intent::from(LearnIntent::StartChallenge(0))}>{ context.t(key!("exercise.begin")) }</Button>
+        <Button id="exercise-start" class="outline" intent={Intent::from(LearnIntent::StartChallenge(0))}>
+            { context.t(key!("exercise.begin")) }
+        </Button>
     };
     let start_exercise = || {
         let exercise_open = exercise_open.clone();
         let onclick = move |_: MouseEvent| exercise_open.set(true);
-        html! { <button type="button" class="outline" data-testid="exercise-start" {onclick}>{ context.t(key!("exercise.begin")) }</button> }
+        html! {
+            <button type="button" class="outline" data-testid="exercise-start" {onclick}>
+                { context.t(key!("exercise.begin")) }
+            </button>
+        }
     };
     html! {
         <>
@@ -252,7 +280,9 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             { lesson.parameter_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
             { lesson.classify_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
             { lesson.built_in_index().and(Topic::for_lesson(lesson.number)).map(|_| html! {
-                <Button id="learn-practice" class="outline" intent={Intent::from(PracticeIntent::ReviewLesson(lesson.number))} hint={context.t(key!("play.description"))}>
+                <Button id="learn-practice" class="outline"
+                    intent={Intent::from(PracticeIntent::ReviewLesson(lesson.number))}
+                    hint={context.t(key!("play.description"))}>
                     { context.t(key!("play.start")) }
                 </Button>
             }) }
@@ -260,12 +290,16 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
                 <><h3>{ context.t(key!("learn.used_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
             }) }
             if lesson.id == MAJORITY_LESSON_ID {
-                <Button id="learn-intersection" class="outline" intent={Intent::from(IntersectionIntent::OpenTutorial)}>{ context.t(key!("intersection.why_three")) }</Button>
+                <Button id="learn-intersection" class="outline" intent={Intent::from(IntersectionIntent::OpenTutorial)}>
+                    { context.t(key!("intersection.why_three")) }
+                </Button>
             }
             { next_button }
             <p class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }
-                <Button id="learn-library" class="link" intent={Intent::from(Page::Learn)}>{ context.t(key!("learn.all")) }</Button>
+                <Button id="learn-library" class="link" intent={Intent::from(Page::Learn)}>
+                    { context.t(key!("learn.all")) }
+                </Button>
             </p>
         </>
     }
@@ -276,10 +310,14 @@ fn changed_run_notice(context: &AppContext) -> Html {
     html! {
         <>
             <p>{ context.t(key!("learn.run_modified")) }</p>
-            <Button id="learn-return" class="primary large" intent={Intent::Present(PresentIntent::DiscardChanges)}>{ context.t(key!("learn.return")) }</Button>
+            <Button id="learn-return" class="primary large" intent={Intent::Present(PresentIntent::DiscardChanges)}>
+                { context.t(key!("learn.return")) }
+            </Button>
             <p class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }
-                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ context.t(key!("learn.continue")) }</Button>
+                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>
+                    { context.t(key!("learn.continue")) }
+                </Button>
             </p>
         </>
     }

@@ -48,15 +48,35 @@ pub(crate) fn challenge_banner(
             <b>{ challenge.text.in_lang(context.lang) }</b>
             <span data-testid="challenge-feedback">{ feedback.map(|feedback| render(&feedback, context.lang)) }</span>
             if has_next {
-                { context.button("challenge-next", "small primary", key!("exercise.next"), Intent::from(LearnIntent::StartChallenge(index + 1))) }
+                { context.button(
+                    "challenge-next",
+                    "small primary",
+                    key!("exercise.next"),
+                    Intent::from(LearnIntent::StartChallenge(index + 1)),
+                ) }
             }
             if finished {
-                { context.button("challenge-retry", "small", key!("exercise.again"), Intent::from(LearnIntent::StartChallenge(index))) }
+                { context.button(
+                    "challenge-retry",
+                    "small",
+                    key!("exercise.again"),
+                    Intent::from(LearnIntent::StartChallenge(index)),
+                ) }
             }
             if challenge.is_impossible() && !search_found_nothing {
-                { context.button("challenge-search", "small", key!("exercise.search"), Intent::from(LearnIntent::GiveUp)) }
+                { context.button(
+                    "challenge-search",
+                    "small",
+                    key!("exercise.search"),
+                    Intent::from(LearnIntent::GiveUp),
+                ) }
             }
-            { context.button("challenge-leave", "small quiet", key!("exercise.leave"), Intent::Present(PresentIntent::DiscardChanges)) }
+            { context.button(
+                "challenge-leave",
+                "small quiet",
+                key!("exercise.leave"),
+                Intent::Present(PresentIntent::DiscardChanges),
+            ) }
         </p>
     }
 }

@@ -74,7 +74,9 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             <li {class}>
                 { outline_icon(icon) }
                 <span>{ trial.text.in_lang(lang) }{ " " }{ availability }</span>
-                <Button id="trial-watch" class="link" intent={Intent::OpenScenario(result.scenario.clone())}>{ context.t(key!("exercise.watch")) }</Button>
+                <Button id="trial-watch" class="link" intent={Intent::OpenScenario(result.scenario.clone())}>
+                    { context.t(key!("exercise.watch")) }
+                </Button>
             </li>
         }
     };
@@ -89,7 +91,8 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
         <div class="exercise" data-testid="exercise">
             <p>{ exercise.text.in_lang(lang) }</p>
             { for exercise.settings.iter().enumerate().map(setting) }
-            <button type="button" class="outline" data-testid="exercise-check" aria-disabled={(!ready).then_some("true")} {onclick}>
+            <button type="button" class="outline" data-testid="exercise-check"
+                aria-disabled={(!ready).then_some("true")} {onclick}>
                 { context.t(key!("exercise.begin")) }
             </button>
             <div role="status">
@@ -128,7 +131,11 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
             ("danger", Icon::Close)
         };
         let category = exercise.kinds[item.kind - 1].in_lang(lang);
-        html! { <p class={classes!("previous-answer", class)}>{ outline_icon(icon) }<b>{ item.name.in_lang(lang) }</b><span>{ category }</span></p> }
+        html! {
+            <p class={classes!("previous-answer", class)}>
+                { outline_icon(icon) }<b>{ item.name.in_lang(lang) }</b><span>{ category }</span>
+            </p>
+        }
     });
     let current = match exercise.items.get(answers.len()) {
         Some(item) => {
@@ -139,7 +146,12 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
                     updated.push(index + 1);
                     answers.set(updated);
                 };
-                html! { <button type="button" key={index} class="option" data-testid={format!("category-{}", index + 1)} {onclick}>{ category.in_lang(lang) }</button> }
+                html! {
+                    <button type="button" key={index} class="option" data-testid={format!("category-{}", index + 1)}
+                        {onclick}>
+                        { category.in_lang(lang) }
+                    </button>
+                }
             };
             html! {
                 <>
@@ -158,7 +170,9 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
             html! {
                 <>
                     <p data-testid="exercise-feedback">{ feedback }</p>
-                    <button type="button" class="outline" data-testid="classify-again" {onclick}>{ context.t(key!("exercise.again")) }</button>
+                    <button type="button" class="outline" data-testid="classify-again" {onclick}>
+                        { context.t(key!("exercise.again")) }
+                    </button>
                 </>
             }
         }

@@ -27,8 +27,9 @@ pub(crate) fn card(app: &App) -> Html {
     html! {
         <aside class="lesson-card floating left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
             if is_mounted {
-                <LessonCard position={scene.position.clone()} is_run_unchanged={scene.is_step_unchanged()} awaiting_answer={scene.is_asking()}
-                    figure={history_chart(session)} conclusion={articles::ui::conclusion(app).filter(|_| is_visible)} />
+                <LessonCard position={scene.position.clone()} is_run_unchanged={scene.is_step_unchanged()}
+                    awaiting_answer={scene.is_asking()} figure={history_chart(session)}
+                    conclusion={articles::ui::conclusion(app).filter(|_| is_visible)} />
                 { lint_warnings(key!("lesson.has_errors"), &scene.position.failed_assertions, session.lang()) }
             }
         </aside>

@@ -35,7 +35,8 @@ pub(crate) fn dialog(app: &App) -> Html {
     let session = app.session();
     let open = *session.modal() == dialogs::LIBRARY;
     html! {
-        <Dialog id="library-dialog" {open} title={app.context().t(key!("bar.search"))} close_intent={Intent::from(LibraryIntent::Close)}>
+        <Dialog id="library-dialog" {open} title={app.context().t(key!("bar.search"))}
+            close_intent={Intent::from(LibraryIntent::Close)}>
             if open { <Search presets={session.presets().clone()} /> }
         </Dialog>
     }
@@ -86,8 +87,9 @@ fn Search(props: &SearchProps) -> Html {
         <div class="library">
             <div class="library-search">
                 { outline_icon(Icon::Search) }
-                <input type="search" autofocus={true} {onkeydown} value={(*query).clone()} {oninput} data-testid="library-search"
-                    placeholder={context.t(key!("library.find"))} aria-label={context.t(key!("library.find"))} />
+                <input type="search" autofocus={true} {onkeydown} value={(*query).clone()} {oninput}
+                    data-testid="library-search" placeholder={context.t(key!("library.find"))}
+                    aria-label={context.t(key!("library.find"))} />
             </div>
             <div class="library-body">
                 if results.is_empty() {
@@ -96,7 +98,9 @@ fn Search(props: &SearchProps) -> Html {
                     }
                     <p class="library-suggestions">{ for suggestions(context.lang).map(suggestion) }</p>
                 } else {
-                    <ol data-testid="library-results" aria-label={context.t(key!("library.results"))}>{ for results.iter().map(result) }</ol>
+                    <ol data-testid="library-results" aria-label={context.t(key!("library.results"))}>
+                        { for results.iter().map(result) }
+                    </ol>
                 }
             </div>
         </div>

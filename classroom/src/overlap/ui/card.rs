@@ -35,7 +35,9 @@ pub(crate) fn card(
         <section class="intersection-card">
             { step_nav(picker.step, context) }
             <h1 data-testid="intersection-heading">{ render(&card_text.heading, lang) }</h1>
-            { card_text.body.as_ref().map(|text| html! { <p class="intersection-text">{ inline_markup(&render(text, lang)) }</p> }) }
+            { card_text.body.as_ref().map(|text| html! {
+                <p class="intersection-text">{ inline_markup(&render(text, lang)) }</p>
+            }) }
             if picker.step == TutorialStep::CustomRule {
                 { rules(picker, run_rules, context) }
             }
@@ -46,10 +48,15 @@ pub(crate) fn card(
                 { candidates(picker, context) }
             }
             if picker.is_revealed() && !picker.is_auto_trying() {
-                <Button id="intersection-separate" class="outline" intent={Intent::from(IntersectionIntent::Separate(!is_separated))}>{ context.t(toggle_label(!is_separated)) }</Button>
+                <Button id="intersection-separate" class="outline"
+                    intent={Intent::from(IntersectionIntent::Separate(!is_separated))}>
+                    { context.t(toggle_label(!is_separated)) }
+                </Button>
             }
             if picker.step == TutorialStep::Read && picker.is_revealed() {
-                <Button id="intersection-watch" class="outline" intent={Intent::from(IntersectionIntent::OpenRun)}>{ context.t(key!("intersection.watch")) }</Button>
+                <Button id="intersection-watch" class="outline" intent={Intent::from(IntersectionIntent::OpenRun)}>
+                    { context.t(key!("intersection.watch")) }
+                </Button>
             }
             { next_button(picker, context) }
         </section>
@@ -66,10 +73,15 @@ fn step_nav(current: TutorialStep, context: &AppContext) -> Html {
             TutorialStep::Vote => (key!("intersection.vote"), "intersection-vote"),
         };
         html! {
-            <Button {id} key={id} label={context.t(name)} pressed={step == current} intent={Intent::from(IntersectionIntent::GoTo(step))} />
+            <Button {id} key={id} label={context.t(name)} pressed={step == current}
+                intent={Intent::from(IntersectionIntent::GoTo(step))} />
         }
     };
-    html! { <nav class="intersection-steps" aria-label={context.t(key!("intersection.steps"))}>{ for TutorialStep::ALL.map(step) }</nav> }
+    html! {
+        <nav class="intersection-steps" aria-label={context.t(key!("intersection.steps"))}>
+            { for TutorialStep::ALL.map(step) }
+        </nav>
+    }
 }
 
 /// Renders a button for every candidate second quorum, marking those already tried.
@@ -80,16 +92,23 @@ fn candidates(picker: &QuorumPicker, context: &AppContext) -> Html {
         let was_tried = picker.tried.contains(quorum);
         let label = msg!("intersection.group", nodes = *quorum);
         html! {
-            <Button id="intersection-try" class={classes!("glyph", was_tried.then_some("tried"))} intent={Intent::from(IntersectionIntent::TrySecond(*quorum))}
-                label={render(&label, context.lang)} pressed={*quorum == picker.second}>{ glyph(*quorum, picker.first, was_tried) }</Button>
+            <Button id="intersection-try" class={classes!("glyph", was_tried.then_some("tried"))}
+                intent={Intent::from(IntersectionIntent::TrySecond(*quorum))} label={render(&label, context.lang)}
+                pressed={*quorum == picker.second}>
+                { glyph(*quorum, picker.first, was_tried) }
+            </Button>
         }
     };
     html! {
         <>
             <div class="glyphs">{ for quorums.iter().map(button) }</div>
             <p class="tried">
-                <span data-testid="intersection-tried">{ render(&msg!("intersection.tried", n = n, total = total), context.lang) }</span>
-                <Button id="intersection-reset" class="link" intent={Intent::from(IntersectionIntent::Reset)}>{ context.t(key!("intersection.reset")) }</Button>
+                <span data-testid="intersection-tried">
+                    { render(&msg!("intersection.tried", n = n, total = total), context.lang) }
+                </span>
+                <Button id="intersection-reset" class="link" intent={Intent::from(IntersectionIntent::Reset)}>
+                    { context.t(key!("intersection.reset")) }
+                </Button>
             </p>
         </>
     }
@@ -123,7 +142,8 @@ fn pigeonhole_figure() -> Html {
             <rect class="quorum-a" x="0" y="4" width="120" height="9" rx="4.5" />
             <rect class="quorum-b" x="80" y="55" width="120" height="9" rx="4.5" />
             { for (0..5).map(seat) }
-            <path class="quorum-a" d="M100 22a12 12 0 0 0 0 24z" /><path class="quorum-b" d="M100 22a12 12 0 0 1 0 24z" />
+            <path class="quorum-a" d="M100 22a12 12 0 0 0 0 24z" />
+            <path class="quorum-b" d="M100 22a12 12 0 0 1 0 24z" />
         </svg>
     }
 }

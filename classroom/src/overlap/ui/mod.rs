@@ -68,17 +68,22 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
         TutorialStep::Vote => "vote",
     };
     html! {
-        <section class={classes!("intersection", step)} ref={root} tabindex="-1" aria-label={context.t(key!("intersection.title"))}
-            data-testid="intersection" data-step={step} data-shared={picker.is_revealed().then(|| picker.shared().len().to_string())}>
+        <section class={classes!("intersection", step)} ref={root} tabindex="-1"
+            aria-label={context.t(key!("intersection.title"))} data-testid="intersection" data-step={step}
+            data-shared={picker.is_revealed().then(|| picker.shared().len().to_string())}>
             { card::card(picker, &props.run_rules, &text, &context) }
             <div class="intersection-diagram" ref={container}>
-                <IntersectionPicture pair={picker.render_data()} viewport={Viewport::from_pixels(w, h)} reduced_motion={props.reduced_motion} context={context.clone()} />
+                <IntersectionPicture pair={picker.render_data()} viewport={Viewport::from_pixels(w, h)}
+                    reduced_motion={props.reduced_motion} context={context.clone()} />
             </div>
             <p class={classes!("intersection-caption", class)} aria-live="polite" data-testid="intersection-caption">
                 <span>{ inline_markup(&render(&text.caption, context.lang)) }</span>
-                { text.detail.as_ref().map(|detail| html! { <small>{ inline_markup(&render(detail, context.lang)) }</small> }) }
+                { text.detail.as_ref().map(|detail| html! {
+                    <small>{ inline_markup(&render(detail, context.lang)) }</small>
+                }) }
             </p>
-            <Button id="intersection-close" class="quiet square close" intent={Intent::from(IntersectionIntent::Close)} label={context.t(key!("dialog.close"))}>
+            <Button id="intersection-close" class="quiet square close" intent={Intent::from(IntersectionIntent::Close)}
+                label={context.t(key!("dialog.close"))}>
                 { outline_icon(Icon::Close) }
             </Button>
         </section>

@@ -162,9 +162,9 @@ impl Component for IntersectionPicture {
         let onpointermove = link
             .callback(move |event: PointerEvent| Msg::PointerMove(x(&event), event.pointer_id()));
         html! {
-            <svg ref={self.root.clone()} class="quorums" viewBox={format!("0 0 {width} {height}")} role="group" aria-label={props.context.t(key!("intersection.stage"))}
-                onpointerdown={link.callback(move |event: PointerEvent| Msg::PointerDown(x(&event)))}
-                {onpointermove}
+            <svg ref={self.root.clone()} class="quorums" viewBox={format!("0 0 {width} {height}")} role="group"
+                aria-label={props.context.t(key!("intersection.stage"))}
+                onpointerdown={link.callback(move |event: PointerEvent| Msg::PointerDown(x(&event)))} {onpointermove}
                 onpointerup={link.callback(|_| Msg::PointerUp)} onpointercancel={link.callback(|_| Msg::PointerUp)}>
                 <g>{ for self.animation.background(props.context.lang).iter().map(draw_shape) }</g>
                 { for self.animation.discs().map(|(id, disc)| self.node(ctx, id, disc)) }
@@ -204,9 +204,11 @@ impl IntersectionPicture {
         });
         let hit_radius = (disc.r * 1.3).max(MIN_HIT_RADIUS / props.viewport.scale);
         html! {
-            <g key={id.0} class="pick" role="button" tabindex="0" aria-label={render(&label, lang)} aria-pressed={is_member.contains(&true).to_string()}
+            <g key={id.0} class="pick" role="button" tabindex="0" aria-label={render(&label, lang)}
+                aria-pressed={is_member.contains(&true).to_string()}
                 data-testid={format!("pick-{}", id.display_number())} onclick={pick} onkeydown={press}>
-                <circle class="hit-area" cx={format_coord(disc.center.x)} cy={format_coord(disc.center.y)} r={format_coord(hit_radius)} />
+                <circle class="hit-area" cx={format_coord(disc.center.x)} cy={format_coord(disc.center.y)}
+                    r={format_coord(hit_radius)} />
                 { for self.animation.node_shapes(id, disc, lang).iter().map(draw_shape) }
             </g>
         }

@@ -25,13 +25,18 @@ pub fn rules(picker: &QuorumPicker, rules: &[QuorumIntersection], context: &AppC
             QuorumSystemKind::Grid => (key!("intersection.kind.grid"), "intersection-grid"),
         };
         html! {
-            <Button {id} key={id} intent={Intent::from(IntersectionIntent::SetKind(kind))} pressed={kind == picker.kind()}>{ context.t(text) }</Button>
+            <Button {id} key={id} intent={Intent::from(IntersectionIntent::SetKind(kind))}
+                pressed={kind == picker.kind()}>
+                { context.t(text) }
+            </Button>
         }
     };
     html! {
         <>
             { run_rule_buttons(picker, rules, context) }
-            <div class="segmented-control" role="group" aria-label={context.t(key!("intersection.kind"))}>{ for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }</div>
+            <div class="segmented-control" role="group" aria-label={context.t(key!("intersection.kind"))}>
+                { for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }
+            </div>
             { size_sliders(picker, context) }
             if picker.kind() == QuorumSystemKind::Weights {
                 { weight_slider(picker, context) }
@@ -55,7 +60,8 @@ fn run_rule_buttons(
         let name = |key| t(context.lang, key);
         let intent = Intent::from(IntersectionIntent::OpenForRun(index));
         html! {
-            <Button id={format!("intersection-run-rule-{}", index + 1)} key={index} {intent} pressed={index == current && !changed}>
+            <Button id={format!("intersection-run-rule-{}", index + 1)} key={index} {intent}
+                pressed={index == current && !changed}>
                 { format!("{} + {}", name(rule.first.name), name(rule.second.name)) }
             </Button>
         }
@@ -64,7 +70,10 @@ fn run_rule_buttons(
         if rules.len() > 1 {
             <div class="run-rules">{ for rules.iter().enumerate().map(rule) }</div>
         } else if changed {
-            <Button id="intersection-run-rule" class="link" intent={Intent::from(IntersectionIntent::OpenForRun(current))}>{ context.t(key!("intersection.rules.back")) }</Button>
+            <Button id="intersection-run-rule" class="link"
+                intent={Intent::from(IntersectionIntent::OpenForRun(current))}>
+                { context.t(key!("intersection.rules.back")) }
+            </Button>
         }
     }
 }
@@ -93,8 +102,9 @@ fn size_sliders(picker: &QuorumPicker, context: &AppContext) -> Html {
                     <rect x={format!("{x:.2}")} y="0" width={format!("{percent:.2}")} height="10" />
                 </svg>
                 // The second bar is anchored on the right and grows to the left.
-                <input type="range" min="1" max={n.to_string()} value={quorum_size.to_string()} dir={if class == "quorum-a" { "ltr" } else { "rtl" }}
-                    aria-label={text(label)} data-testid={format!("intersection-size-{class}")} oninput={on_slide(context, intent)} />
+                <input type="range" min="1" max={n.to_string()} value={quorum_size.to_string()}
+                    dir={if class == "quorum-a" { "ltr" } else { "rtl" }} aria-label={text(label)}
+                    data-testid={format!("intersection-size-{class}")} oninput={on_slide(context, intent)} />
             </div>
         }
     };
@@ -125,8 +135,8 @@ fn weight_slider(picker: &QuorumPicker, context: &AppContext) -> Html {
     html! {
         <label class="weight">
             <span>{ label }{ " " }<b>{ picker.weight() }</b></span>
-            <input type="range" min="2" max={MAX_WEIGHT.to_string()} value={picker.weight().to_string()} data-testid="intersection-weight"
-                oninput={on_slide(context, IntersectionIntent::SetWeight)} />
+            <input type="range" min="2" max={MAX_WEIGHT.to_string()} value={picker.weight().to_string()}
+                data-testid="intersection-weight" oninput={on_slide(context, IntersectionIntent::SetWeight)} />
         </label>
     }
 }
@@ -147,7 +157,8 @@ fn cluster_size_buttons(picker: &QuorumPicker, context: &AppContext) -> Html {
         };
         let tolerated = usize::from(n.saturating_sub(quorum_size));
         html! {
-            <Button id={format!("intersection-nodes-{n}")} key={n} intent={Intent::from(IntersectionIntent::SetNodeCount(n))} pressed={is_current}>
+            <Button id={format!("intersection-nodes-{n}")} key={n}
+                intent={Intent::from(IntersectionIntent::SetNodeCount(n))} pressed={is_current}>
                 <span class="tolerance" aria-hidden="true">{ for (0..tolerated).map(|_| html! { <u /> }) }</span>{ n }
             </Button>
         }

@@ -31,6 +31,9 @@ pub(crate) fn summary(app: &App) -> Html {
         first_disjoint.unwrap_or_default(),
     ));
     html! {
-        <Button id="intersection-summary" class={classes!("intersection-summary", class)} {intent} hint={t(lang, key!("intersection.tool_hint"))}>{ t(lang, text) }</Button>
+        <Button id="intersection-summary" class={classes!("intersection-summary", class)} {intent}
+            hint={t(lang, key!("intersection.tool_hint"))}>
+            { t(lang, text) }
+        </Button>
     }
 }

@@ -53,7 +53,14 @@ pub(super) fn feedback(
             </div>
             { rule_list(&question.record, lang) }
             if practice.consequence().is_none() && !practice.is_at_decision() && turn.harmful_choice().is_some() {
-                <p class="aside">{ context.button("practice-demonstrate", "link", key!("play.demonstrate"), Intent::from(PracticeIntent::Demonstrate)) }</p>
+                <p class="aside">
+                    { context.button(
+                        "practice-demonstrate",
+                        "link",
+                        key!("play.demonstrate"),
+                        Intent::from(PracticeIntent::Demonstrate),
+                    ) }
+                </p>
             }
             if !practice.is_at_decision() {
                 { buttons(practice, choice, context) }
@@ -68,7 +75,9 @@ fn text(message: &LocalizedMsg, lang: Lang) -> String {
 
 fn correct_choice(choice: &Choice, lang: Lang) -> Html {
     html! {
-        <p class="option correct" data-testid="correct-choice">{ outline_icon(Icon::Check) }<span>{ text(&choice.text, lang) }</span></p>
+        <p class="option correct" data-testid="correct-choice">
+            { outline_icon(Icon::Check) }<span>{ text(&choice.text, lang) }</span>
+        </p>
     }
 }
 
@@ -119,7 +128,12 @@ fn buttons(practice: &Practice, choice: Option<&Choice>, context: &AppContext) -
     html! {
         <div class="practice-buttons">
             if verdict != Verdict::Correct {
-                { context.button("decide-again", again_class, key!("play.decide_again"), Intent::from(PracticeIntent::DecideAgain)) }
+                { context.button(
+                    "decide-again",
+                    again_class,
+                    key!("play.decide_again"),
+                    Intent::from(PracticeIntent::DecideAgain),
+                ) }
             }
             if verdict == Verdict::Wrong {
                 { context.button("practice-replay", "", key!("play.replay"), Intent::from(PracticeIntent::Replay)) }

@@ -29,7 +29,8 @@ pub(crate) fn play_node_button(app: &App, node: NodeId) -> Html {
     let (session, context) = (app.session(), app.context());
     html! {
         if session.scene().can_play_node(session) {
-            <Button id="play-node" class="outline" intent={Intent::from(PracticeIntent::PlayNode(node))} hint={context.t(key!("play.node_hint"))}>
+            <Button id="play-node" class="outline" intent={Intent::from(PracticeIntent::PlayNode(node))}
+                hint={context.t(key!("play.node_hint"))}>
                 { context.t(key!("play.node")) }
             </Button>
         }
@@ -77,7 +78,8 @@ fn header(practice: &Practice, context: &AppContext) -> Html {
     html! {
         <div class="lesson-progress">
             <span class="eyebrow" data-testid="practice-position">{ render(&title, context.lang) }</span>
-            <Button id="practice-leave" class="quiet square" intent={Intent::from(PracticeIntent::Leave)} label={context.t(key!("play.leave"))}>
+            <Button id="practice-leave" class="quiet square" intent={Intent::from(PracticeIntent::Leave)}
+                label={context.t(key!("play.leave"))}>
                 { outline_icon(Icon::Close) }
             </Button>
         </div>
@@ -97,7 +99,12 @@ fn waiting_notice(practice: &Practice, context: &AppContext) -> Html {
             <p role="status">{ context.t(text) }</p>
             if has_failed {
                 <div class="practice-buttons">
-                    { context.button("practice-next", "primary", key!("play.retry"), Intent::from(PracticeIntent::Next)) }
+                    { context.button(
+                        "practice-next",
+                        "primary",
+                        key!("play.retry"),
+                        Intent::from(PracticeIntent::Next),
+                    ) }
                 </div>
             }
         </>

@@ -16,7 +16,8 @@ pub(super) fn question(question: &Question, context: &AppContext) -> Html {
     let lang = context.lang;
     let choice = |(index, choice): (usize, &Choice)| {
         html! {
-            <Button key={index} id={format!("choice-{}", index + 1)} class="option" intent={Intent::from(PracticeIntent::Choose(index))}>
+            <Button key={index} id={format!("choice-{}", index + 1)} class="option"
+                intent={Intent::from(PracticeIntent::Choose(index))}>
                 <kbd>{ index + 1 }</kbd><span>{ non_breaking(&render(&choice.text, lang)) }</span>
             </Button>
         }
@@ -35,7 +36,12 @@ pub(super) fn question(question: &Question, context: &AppContext) -> Html {
                     <summary>{ context.t(key!("play.show_rules")) }</summary>
                     <ul>{ for rules.map(|rule| html! { <li>{ context.t(rule.statement) }</li> }) }</ul>
                 </details>
-                { context.button("practice-reveal", "link", key!("learn.reveal"), Intent::from(PracticeIntent::Reveal)) }
+                { context.button(
+                    "practice-reveal",
+                    "link",
+                    key!("learn.reveal"),
+                    Intent::from(PracticeIntent::Reveal),
+                ) }
             </div>
         </>
     }

@@ -34,8 +34,15 @@ pub(super) fn summary(round: &Round, context: &AppContext) -> Html {
                 <p class="aside">{ context.t(key!("play.will_repeat")) }</p>
             }
             <div class="practice-buttons">
-                { context.button("practice-again", "primary", key!("play.another_round"), Intent::from(round.restart_intent())) }
-                <Button id="practice-library" intent={Intent::from(Page::Practice)}>{ context.t(key!("play.to_library")) }</Button>
+                { context.button(
+                    "practice-again",
+                    "primary",
+                    key!("play.another_round"),
+                    Intent::from(round.restart_intent()),
+                ) }
+                <Button id="practice-library" intent={Intent::from(Page::Practice)}>
+                    { context.t(key!("play.to_library")) }
+                </Button>
             </div>
         </>
     }
@@ -58,7 +65,10 @@ fn result_item(result: &DecisionResult, context: &AppContext) -> Html {
                 <span class="rule-statement">{ context.t(result.point.title) }</span>
                 <span class="sr-only">{ context.t(label) }</span>
                 for rule in missed {
-                    <div>{ render(&msg!("play.missed_rule", rule = rule.statement), context.lang) }{ " " }<cite>{ render(&(rule.source)(), context.lang) }</cite></div>
+                    <div>
+                        { render(&msg!("play.missed_rule", rule = rule.statement), context.lang) }
+                        { " " }<cite>{ render(&(rule.source)(), context.lang) }</cite>
+                    </div>
                 }
             </div>
         </li>

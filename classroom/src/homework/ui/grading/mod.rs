@@ -48,14 +48,17 @@ pub(crate) fn GradingDialog(props: &GradingDialogProps) -> Html {
             close_intent={Intent::from(GradingIntent::Close)}>
             if let Some(form) = &props.form {
                 <div class="homework-form grading">
-                    <Settings tasks={form.tasks.clone()} selected_task={form.selected_task} seed={form.seed.clone()} is_seed_valid={form.is_seed_valid} />
+                    <Settings tasks={form.tasks.clone()} selected_task={form.selected_task} seed={form.seed.clone()}
+                        is_seed_valid={form.is_seed_valid} />
                     <div class={classes!("drop-zone", "button-row", form.is_dragging.then_some("active"))}>
                         <p>{ context.t(key!("grading.drop")) }</p>
                         <Chooser id="grading-choose-files" label={key!("grading.choose_files")} is_folder=false />
                         <Chooser id="grading-choose-folder" label={key!("grading.choose_folder")} is_folder=true />
                     </div>
                     if let Some(reason) = &form.error {
-                        <p class="files-error" role="alert" data-testid="grading-error">{ render(reason, context.lang) }</p>
+                        <p class="files-error" role="alert" data-testid="grading-error">
+                            { render(reason, context.lang) }
+                        </p>
                     }
                     { status(form, &context) }
                 </div>
@@ -95,10 +98,14 @@ fn Settings(props: &SettingsProps) -> Html {
                     }
                 </select>
             </label>
-            <Button id="grading-open-task" intent={Intent::Files(FilesIntent::Browse)}>{ context.t(key!("grading.open_task")) }</Button>
+            <Button id="grading-open-task" intent={Intent::Files(FilesIntent::Browse)}>
+                { context.t(key!("grading.open_task")) }
+            </Button>
             <label class="form-field" title={context.t(key!("grading.seed_hint"))}>{ context.t(key!("grading.seed")) }
-                <input type="text" inputmode="numeric" data-testid="grading-seed" placeholder={context.t(key!("grading.default_seed"))}
-                    aria-invalid={(!props.is_seed_valid).then_some("true")} value={props.seed.clone()} onchange={on_seed} />
+                <input type="text" inputmode="numeric" data-testid="grading-seed"
+                    placeholder={context.t(key!("grading.default_seed"))}
+                    aria-invalid={(!props.is_seed_valid).then_some("true")} value={props.seed.clone()}
+                    onchange={on_seed} />
             </label>
             if !props.is_seed_valid {
                 <p class="files-error" role="alert">{ context.t(key!("grading.invalid_seed")) }</p>
@@ -155,9 +162,13 @@ fn status(form: &GradingForm, context: &AppContext) -> Html {
         }
         GradingStatus::Running { done, total } => html! {
             <div class="button-row" data-testid="grading-progress">
-                <span id="grading-label">{ render(&msg!("grading.running", done = *done as u32, total = *total as u32), context.lang) }</span>
+                <span id="grading-label">
+                    { render(&msg!("grading.running", done = *done as u32, total = *total as u32), context.lang) }
+                </span>
                 <progress max={total.to_string()} value={done.to_string()} aria-labelledby="grading-label" />
-                <Button id="grading-cancel" intent={Intent::from(GradingIntent::Cancel)}>{ context.t(key!("tools.cancel")) }</Button>
+                <Button id="grading-cancel" intent={Intent::from(GradingIntent::Cancel)}>
+                    { context.t(key!("tools.cancel")) }
+                </Button>
             </div>
         },
         GradingStatus::Ended {

@@ -44,17 +44,22 @@ pub(super) fn GradingResults(props: &GradingResultsProps) -> Html {
             if props.ungraded > 0 {
                 <div class="button-row files-error" role="alert" data-testid="grading-incomplete">
                     <span>{ render(&msg!("grading.incomplete", count = props.ungraded as u32), lang) }</span>
-                    <Button id="grading-resume" intent={Intent::from(GradingIntent::Resume)}>{ context.t(key!("grading.resume")) }</Button>
+                    <Button id="grading-resume" intent={Intent::from(GradingIntent::Resume)}>
+                        { context.t(key!("grading.resume")) }
+                    </Button>
                 </div>
             }
             <div class="button-row">
-                <b id="grading-summary" role="status" data-testid="grading-summary">{ render(&gradebook.summary(), lang) }</b>
+                <b id="grading-summary" role="status" data-testid="grading-summary">
+                    { render(&gradebook.summary(), lang) }
+                </b>
                 <span class="spacer" />
                 <div class="segmented-control" role="group">
                     { tab(GradeTable::Submissions, key!("grading.submissions"), "grading-submissions") }
                     { tab(GradeTable::Totals, key!("grading.totals"), "grading-totals") }
                 </div>
-                <Button id="grading-download" class="primary" disabled={!has_all_rows} intent={Intent::from(GradingIntent::Download(*shown))}>
+                <Button id="grading-download" class="primary" disabled={!has_all_rows}
+                    intent={Intent::from(GradingIntent::Download(*shown))}>
                     { context.t(key!("grading.download")) }
                 </Button>
             </div>

@@ -249,7 +249,8 @@ impl SpeakerView {
         html! {
             <main class="speaker" data-testid="speaker">
                 <header>
-                    <b data-testid="elapsed-time">{ elapsed_text(state) }</b><span>{ schedule_status(position, state) }</span>
+                    <b data-testid="elapsed-time">{ elapsed_text(state) }</b>
+                    <span>{ schedule_status(position, state) }</span>
                     <span class="spacer" /><span data-testid="speaker-slide">{ render(&progress, lang) }</span>
                 </header>
                 <section class="speaker-notes">{ position.step().map(|step| notes(step, position, state)) }</section>
@@ -290,7 +291,11 @@ impl SpeakerView {
                 channel.send(&SpeakerMessage::Key(key.to_owned(), false));
             }
         };
-        html! { <button type="button" class={classes!("large", class)} data-testid={format!("speaker-{key}")} {onclick}>{ t(self.lang, text) }</button> }
+        html! {
+            <button type="button" class={classes!("large", class)} data-testid={format!("speaker-{key}")} {onclick}>
+                { t(self.lang, text) }
+            </button>
+        }
     }
 }
 
@@ -345,7 +350,9 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
         return html! {
             <>
                 <h1>{ inline_markup(heading) }</h1>
-                <p class="speaker-text" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
+                <p class="speaker-text" data-testid="speaker-notes">
+                    { notes.map(|notes| inline_markup(notes.in_lang(lang))) }
+                </p>
                 { if_asked_section.filter(|_| is_intersection_slide) }
             </>
         };
@@ -353,7 +360,9 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
     html! {
         <>
             <h1>{ step_title(step, lang) }</h1>
-            <p class="speaker-text" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
+            <p class="speaker-text" data-testid="speaker-notes">
+                { notes.map(|notes| inline_markup(notes.in_lang(lang))) }
+            </p>
             { letter.map(|letter| html! {
                 <h2>{ render(&msg!("speaker.answer", letter = letter.to_string().as_str()), lang) }</h2>
             }) }

@@ -25,7 +25,8 @@ pub(crate) fn sender(app: &App) -> Html {
         start_ms: app.presentation_start_ms(),
     };
     html! {
-        <Sender {state} position={scene.position.clone()} run={Rc::new(scene.active.run().scenario())} on_intent={app.context().on_intent} />
+        <Sender {state} position={scene.position.clone()} run={Rc::new(scene.active.run().scenario())}
+            on_intent={app.context().on_intent} />
     }
 }
 
