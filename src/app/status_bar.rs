@@ -22,7 +22,8 @@ impl App {
         let is_side_by_side =
             caption.is_none() && session.active_run().comparison.second().is_some();
         html! {
-            <section class={classes!("status-bar", is_side_by_side.then_some("side-by-side"))} aria-label={t(session.lang(), key!("status.label"))}>
+            <section class={classes!("status-bar", is_side_by_side.then_some("side-by-side"))}
+                aria-label={t(session.lang(), key!("status.label"))}>
                 { self.slot(Slot::Status, caption.unwrap_or_else(|| self.status_lines())) }
                 if session.active_run().can_return_to_present() {
                     <RewindNotice />
@@ -80,7 +81,8 @@ impl App {
             <div class="timeline-bar">
                 <span class="clock" data-testid="clock" ref={self.clock.clone()} />
                 <TimelineView handle={self.timeline.clone()} now={panels.position.at} end={panels.end.at} />
-                <Button id="branches" class="quiet" intent={Intent::OpenTool(Tool::Branches)} hint={t(lang, key!("playback.branches"))}>
+                <Button id="branches" class="quiet" intent={Intent::OpenTool(Tool::Branches)}
+                    hint={t(lang, key!("playback.branches"))}>
                     { outline_icon(Icon::Branches) }<span class="wide-label">{ t(lang, key!("branches.title")) }</span>
                     if branch_count > 1 { <span class="pill accent">{ branch_count }</span> }
                 </Button>

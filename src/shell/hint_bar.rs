@@ -18,7 +18,8 @@ pub(crate) fn hint_bar(hint: Hint, first_lesson: Option<&Link>, context: &AppCon
             if let Some(link) = link {
                 <Button id={link.id} class="small" intent={link.intent.clone()}>{ context.t(link.label) }</Button>
             }
-            <Button id="hint-dismiss" class="quiet tiny" intent={Intent::DismissHints} label={context.t(key!("hint.dismiss"))}>
+            <Button id="hint-dismiss" class="quiet tiny" intent={Intent::DismissHints}
+                label={context.t(key!("hint.dismiss"))}>
                 { outline_icon(Icon::Close) }
             </Button>
         </div>

@@ -52,10 +52,12 @@ pub(super) fn RequestRowView(props: &RequestRowProps) -> Html {
         }
     });
     html! {
-        <ul ref={node} class={classes!("request-row", row.is_ordered.then_some("ordered"))} data-testid="requests" aria-label={context.t(key!("requests.label"))}>
+        <ul ref={node} class={classes!("request-row", row.is_ordered.then_some("ordered"))} data-testid="requests"
+            aria-label={context.t(key!("requests.label"))}>
             if let Some(label) = row.folded_label() {
                 <li class="folded">
-                    <Button id="requests-folded" intent={Intent::Panel(Some(Panel::Check))} hint={context.t(key!("history.title"))} {disabled}>
+                    <Button id="requests-folded" intent={Intent::Panel(Some(Panel::Check))}
+                        hint={context.t(key!("history.title"))} {disabled}>
                         { render(&label, lang) }
                     </Button>
                 </li>

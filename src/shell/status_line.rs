@@ -57,10 +57,12 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     let detail = non_breaking(&text.advice.unwrap_or_default());
     let lines = text.lines.iter().zip(LINE_TEST_IDS);
     html! {
-        <div class={classes!("status-line", severity_class(props.status.severity()))} data-testid="status-line" data-kind={kind}>
+        <div class={classes!("status-line", severity_class(props.status.severity()))} data-testid="status-line"
+            data-kind={kind}>
             <div class={classes!("status-text", (text.lines.len() > 1).then_some("two-lines"))}>
                 { for lines.map(|(line, test_ids)| line_view(line, test_ids, lang)) }
-                <RequestRowView row={props.status.requests.clone()} chosen={props.chosen_request} is_interactive={props.is_interactive} />
+                <RequestRowView row={props.status.requests.clone()} chosen={props.chosen_request}
+                    is_interactive={props.is_interactive} />
                 <div class="status-detail">
                     <p hidden={props.toast.is_some()} data-testid="status-detail">
                         if let Some(remarks) = &text.remarks {
@@ -128,7 +130,8 @@ pub fn toast_view(toast: Option<&Toast>, context: &AppContext) -> Html {
             <>
                 <span>{ render(&toast.text, context.lang) }</span>
                 { action }
-                <Button id="notice-close" class="quiet tiny" intent={Intent::CloseToast(toast.id)} label={context.t(key!("dialog.close"))}>
+                <Button id="notice-close" class="quiet tiny" intent={Intent::CloseToast(toast.id)}
+                    label={context.t(key!("dialog.close"))}>
                     { outline_icon(Icon::Close) }
                 </Button>
             </>
@@ -140,7 +143,8 @@ pub fn toast_view(toast: Option<&Toast>, context: &AppContext) -> Html {
         ToastKind::Violation => "violation",
     });
     html! {
-        <div class={classes!("notice", class)} role="status" aria-live="polite" data-testid="notice" hidden={content.is_none()}>
+        <div class={classes!("notice", class)} role="status" aria-live="polite" data-testid="notice"
+            hidden={content.is_none()}>
             { content }
         </div>
     }
