@@ -32,7 +32,7 @@ jobs:
           path: tests/e2e/test-results
           if-no-files-found: ignore
 
-  # `cargo xtask test` lints the native build of the workspace, which leaves out these two.
+  # `cargo xtask ci` lints the native build of the workspace, which leaves out these two.
   lint:
     runs-on: ubuntu-latest
     timeout-minutes: 30

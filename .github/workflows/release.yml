@@ -22,7 +22,7 @@ jobs:
       - name: Install zip
         run: sudo apt-get update -q && sudo apt-get install -y -q zip
       - name: Test
-        run: cargo xtask test
+        run: cargo xtask ci
       - name: Build the site and the Linux command
         run: cargo xtask dist --tag "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       - uses: ./.github/actions/setup
       - uses: ./.github/actions/browsers
-      - run: cargo xtask test
+      - run: cargo xtask ci
       - if: runner.os == 'Linux'
         run: cargo xtask soak docs
       - if: failure()

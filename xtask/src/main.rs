@@ -53,8 +53,10 @@ enum Task {
     Build(build::Args),
     /// Build the files of a release: the site, the Linux command and the Gradescope bundle
     Dist(dist::Args),
-    /// Run the checks that every change must pass
-    Test(test::Args),
+    /// Run the Rust tests, natively and in a headless browser
+    Test(test::TestArgs),
+    /// Run the checks that every change must pass: the Rust tests, the lints and the end-to-end tests
+    Ci(test::CiArgs),
     /// Run the long randomized, mutation and exhaustive browser tests
     Soak(soak::Args),
     /// Check that the model checker detects each bug in tests/mutants.txt
@@ -80,7 +82,8 @@ fn run(task: Task) -> Result<ExitCode> {
     let sh = &shell()?;
     match task {
         // These report their own failures, so that the test counts remain the last line.
-        Task::Test(args) => return test::run(sh, &args),
+        Task::Test(args) => return test::run(sh, &args.parts),
+        Task::Ci(args) => return test::run(sh, &args.parts),
         Task::Soak(args) => return soak::run(sh, &args),
         Task::Serve(args) => serve::run(sh, &args)?,
         Task::Build(args) => build::run(sh, &args)?,

@@ -42,7 +42,7 @@ const RUSTDOC: Phase = Phase {
     waits_for: None,
     run: |sh, _| {
         // Including the examples enables the dev-dependencies. Their features then match those in
-        // `cargo xtask test lint`, so that no dependency is checked twice.
+        // `cargo xtask ci lint`, so that no dependency is checked twice.
         let doc = cmd!(sh, "cargo doc --locked --workspace --no-deps --keep-going");
         let doc = doc.args(["--lib", "--bin=quorate", "--bin=xtask", "--examples"]);
         Ok(doc.env("RUSTDOCFLAGS", "-Dwarnings").run()?)

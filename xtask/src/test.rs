@@ -1,4 +1,5 @@
-//! `cargo xtask test`: the checks that every change must pass.
+//! `cargo xtask test`, which runs the Rust tests, and `cargo xtask ci`, which adds the other checks
+//! that every change must pass.
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -14,13 +15,21 @@ use crate::tools::{self, WASM_TARGET};
 use crate::{browsers, e2e, paths, programs};
 
 #[derive(clap::Args)]
-pub struct Args {
-    /// The parts to run [default: all]
-    parts: Vec<Part>,
+pub struct TestArgs {
+    /// The parts to run
+    #[arg(default_values = ["native", "browser"])]
+    pub parts: Vec<Part>,
+}
+
+#[derive(clap::Args)]
+pub struct CiArgs {
+    /// The parts to run
+    #[arg(value_enum, default_values_t = Part::value_variants().to_vec())]
+    pub parts: Vec<Part>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Part {
+pub enum Part {
     /// rustfmt, Biome and clippy, with warnings denied
     Lint,
     /// Unit, integration and documentation tests
@@ -98,8 +107,8 @@ pub fn browser_tests(sh: &Shell) -> Result<Cmd<'_>> {
         .args(["--package=quorate-grader", "--test=determinism"]))
 }
 
-pub fn run(sh: &Shell, args: &Args) -> Result<ExitCode> {
-    let is_selected = |part| args.parts.is_empty() || args.parts.contains(&part);
+pub fn run(sh: &Shell, parts: &[Part]) -> Result<ExitCode> {
+    let is_selected = |part| parts.contains(&part);
     if is_selected(Part::Lint) {
         tools::lint_components(sh)?;
         // This may install Node.js, which must not overlap the pipeline's own installations.

@@ -120,7 +120,7 @@ test("the demo works while the rest of the app is still downloading", async ({ p
 });
 
 test("the single file plays the demo offline", async ({ page, context }) => {
-  test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask test e2e` builds the file and sets it");
+  test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask ci e2e` builds the file and sets it");
   const requests = [];
   context.on("request", (request) => requests.push(request.url()));
   await context.setOffline(true);

@@ -17,7 +17,7 @@ import {
 import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { checkProgram, readTasks } from "../support/homework.mjs";
 
-test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask test e2e` builds the file and sets it");
+test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask ci e2e` builds the file and sets it");
 
 test("the single file plays a run, searches in a worker and shares links", async ({ page }) => {
   await openApp(page, pathToFileURL(process.env.ONE_FILE).href + SINGLE_WRITE);
