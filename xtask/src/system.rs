@@ -1,9 +1,11 @@
-//! System packages. They are installed with apt-get when running as root. Otherwise the error says
-//! how to install them.
+//! System packages. They are installed with apt-get when running as root. A user at a terminal is
+//! offered the commands that install them, and otherwise the error lists those.
 
 use std::env::consts::OS;
+use std::io::{self, BufRead, IsTerminal as _};
+use std::process::Command;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use xshell::{Shell, cmd};
 
 use self::PackageManager::{Apt, Dnf, Homebrew, Winget};
@@ -23,6 +25,11 @@ impl Requirement {
     fn packages_for(&self, manager: PackageManager) -> Option<&'static str> {
         let entry = self.packages.iter().find(|(other, _)| *other == manager);
         entry.map(|(_, packages)| *packages)
+    }
+
+    fn install_command(&self, manager: PackageManager) -> Option<String> {
+        let packages = self.packages_for(manager)?;
+        Some(format!("{} {packages}", manager.install_command()))
     }
 }
 
@@ -160,8 +167,16 @@ pub fn install(sh: &Shell, requirements: &[Requirement]) -> Result<()> {
             missing.push(*requirement);
         }
     }
-    if !missing.is_empty() && can_use_apt(sh) {
+    if missing.is_empty() {
+        return Ok(());
+    }
+    if can_use_apt(sh) {
         install_with_apt(sh, &missing)?;
+    } else if let Some(manager) = PackageManager::detect()
+        && io::stdin().is_terminal()
+        && io::stderr().is_terminal()
+    {
+        offer_to_install(&missing, manager)?;
     }
     missing.retain(|requirement| !(requirement.is_installed)(sh));
     ensure!(
@@ -179,13 +194,55 @@ fn instructions(missing: &[Requirement], manager: Option<PackageManager>) -> Str
     let mut text = "please install".to_owned();
     for requirement in missing {
         text += &format!("\n- {}", requirement.name);
-        if let Some(manager) = manager
-            && let Some(packages) = requirement.packages_for(manager)
-        {
-            text += &format!(": {} {packages}", manager.install_command());
+        if let Some(command) = manager.and_then(|manager| requirement.install_command(manager)) {
+            text += &format!(": {command}");
         }
     }
     text
+}
+
+/// Shows the commands that install the missing software, and runs them if the user agrees.
+fn offer_to_install(missing: &[Requirement], manager: PackageManager) -> Result<()> {
+    let mut commands: Vec<String> = missing
+        .iter()
+        .filter_map(|it| it.install_command(manager))
+        .collect();
+    if commands.is_empty() {
+        return Ok(());
+    }
+    if manager == Apt {
+        // A new system has no package lists.
+        commands.insert(0, "sudo apt-get update".to_owned());
+    }
+    eprintln!("This task needs:");
+    for requirement in missing {
+        eprintln!("- {}", requirement.name);
+    }
+    eprint!(
+        "\n    {}\n\nRun these commands now? [y/N] ",
+        commands.join("\n    ")
+    );
+    if !read_consent(io::stdin().lock())? {
+        return Ok(());
+    }
+    for command in commands {
+        let (program, args) = command.split_once(' ').expect("a command has arguments");
+        // Unlike xshell, this passes the terminal on, for the package manager's own questions.
+        let status = Command::new(program)
+            .args(args.split(' '))
+            .status()
+            .with_context(|| format!("failed to start `{command}`"))?;
+        if !status.success() {
+            eprintln!("warning: `{command}` failed ({status})");
+        }
+    }
+    Ok(())
+}
+
+fn read_consent(mut input: impl BufRead) -> io::Result<bool> {
+    let mut answer = String::new();
+    input.read_line(&mut answer)?;
+    Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
 }
 
 fn install_with_apt(sh: &Shell, missing: &[Requirement]) -> Result<()> {
@@ -228,6 +285,16 @@ fn has_chinese_font(sh: &Shell) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_an_explicit_yes_is_consent() {
+        for answer in ["y\n", "Yes\r\n"] {
+            assert!(read_consent(answer.as_bytes()).unwrap(), "{answer:?}");
+        }
+        for answer in ["", "\n", "n\n", "why?\n"] {
+            assert!(!read_consent(answer.as_bytes()).unwrap(), "{answer:?}");
+        }
+    }
 
     #[test]
     fn instructions_name_the_command_of_the_users_system() {
