@@ -87,8 +87,10 @@ fn program_without_write_gets_the_updates_that_it_supports() {
 }
 
 /// The examples that violate no property. `python-never-confirmed` is safe because every write fails.
-const CORRECT_EXAMPLES: [&str; 6] = [
+/// `python-join` is safe because only one node joins, so the old and new majorities overlap.
+const CORRECT_EXAMPLES: [&str; 7] = [
     "python-abd",
+    "python-join",
     "python-leader-election",
     "python-majority-lock",
     "python-majority-result",
@@ -109,6 +111,7 @@ fn buggy_examples_violate_the_expected_property() {
     let expected = [
         ("python-async-replication", PropertyId::Linearizable),
         ("python-article-election", PropertyId::RequestsAnswered),
+        ("python-join-partition", PropertyId::Agreement),
         ("python-lease-no-fencing", PropertyId::NoProgramFailure),
         // The lock service is a single point of failure.
         ("python-lease-fencing", PropertyId::RequestsAnswered),
