@@ -143,7 +143,10 @@ impl Entry<'_> {
     fn searchable_text(&self) -> (String, String) {
         match self {
             Entry::Feature(feature) => (translations(feature.name), feature.keywords.to_owned()),
-            Entry::Lesson(_, lesson) => (both_languages(&lesson.title), lesson.search_text()),
+            Entry::Lesson(_, lesson) => {
+                let topics = [&lesson.title, &lesson.objective].map(both_languages);
+                (topics.join(" "), lesson.search_text())
+            }
             Entry::Article(article) => (article.search_title(), article.search_text()),
             Entry::Run(group, preset) => {
                 let is_default = group.defaults.iter().any(|default| default.id == preset.id);

@@ -49,7 +49,7 @@ struct Document {
 
 /// A search query.
 pub(super) struct Query {
-    /// The [normalized](normalize) query, followed by its variants with synonyms.
+    /// The [normalized](normalize) query, followed by its subject and its variants with synonyms.
     phrases: Vec<String>,
     terms: Vec<Term>,
 }
@@ -58,6 +58,7 @@ impl Query {
     pub(super) fn new(text: &str) -> Query {
         let phrase = normalize(text);
         let (mut phrases, mut terms) = (vec![phrase.clone()], terms::split(text));
+        phrases.extend(terms::subject(text).filter(|subject| *subject != phrase));
         for (term, synonym) in SYNONYMS.iter().flat_map(|&(a, b)| [(a, b), (b, a)]) {
             let term = normalize(term);
             if count_whole(&phrase, &term) > 0 {
@@ -207,6 +208,14 @@ mod tests {
         ];
         let expected = ["Stale reads", "In text", "Scattered"];
         assert_eq!(titles(" stale  read ", &entries), expected);
+    }
+
+    #[test]
+    fn question_ranks_entries_as_its_subject_does() {
+        let entries = [("Leases 租约", ""), ("A lease 租约", "lease 租约")];
+        for query in ["What is the lease?", "什么是租约？"] {
+            assert_eq!(titles(query, &entries), titles("lease", &entries));
+        }
     }
 
     #[test]

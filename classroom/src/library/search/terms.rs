@@ -57,6 +57,16 @@ pub(super) fn split(query: &str) -> Vec<Term> {
     terms
 }
 
+/// Returns the [normalized](normalize) query without its question words, if anything remains.
+pub(super) fn subject(query: &str) -> Option<String> {
+    let mut tokens = format!("{} ", normalize(query));
+    for word in QUESTION_WORDS.split(' ') {
+        tokens = tokens.replace(&format!("{} ", normalize(word)), " ");
+    }
+    tokens.pop();
+    (!tokens.is_empty()).then_some(tokens)
+}
+
 fn stem(word: &str) -> &str {
     let mut stems = INFLECTIONS.iter().filter_map(|it| word.strip_suffix(it));
     stems

@@ -196,7 +196,10 @@ fn textbook_terms_find_the_entries_that_demonstrate_them() {
 fn everyday_questions_have_an_answer_among_the_first_three_results() {
     let user = open_with_query(&[]);
     let cases = [
-        ("防止脑裂", "row-at-least-half"),
+        ("脑裂", "lesson-partitions"),
+        ("防止脑裂", "lesson-partitions"),
+        ("什么是脑裂", "lesson-partitions"),
+        ("what is split brain?", "lesson-partitions"),
         ("旧数据", "preset-register-stale-read"),
         ("状态机", "lesson-log-replication"),
         ("主节点挂了怎么办", "lesson-async-replication"),
