@@ -37,11 +37,14 @@ async function playSteps(page, { id, steps }, lang) {
     await skipAnimation(page);
     await expect(page.getByTestId("learn-reveal")).toBeVisible();
     await expectNoOverflow(page, `question ${index + 1}`);
+    const history = page.getByTestId("card").getByTestId("history-chart");
+    const hasHistory = await history.isVisible();
     // Mixes right answers, wrong answers and asking for the answer.
     await click(page, ["option-1", "option-2", "learn-reveal"][index % 3]);
     await skipAnimation(page);
     const answer = options.find(({ correct }) => correct).text[lang];
     await expect(page.getByTestId("lesson-answer").getByText(answer, { exact: true })).toBeVisible();
+    if (hasHistory) await expect(history).toBeVisible();
     await expectNoOverflow(page, `answer ${index + 1}`);
     await click(page, "learn-next");
   }
