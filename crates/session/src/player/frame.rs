@@ -3,7 +3,6 @@
 use quorate_core::{key, msg};
 
 use super::Player;
-use crate::hints::Hint;
 use crate::playback::hold::HoldState;
 use crate::{Intent, ToastKind, playback};
 
@@ -120,10 +119,6 @@ impl Player {
         let is_present = run.position().step == run.end().step;
         if let Some(hint) = self.hint().filter(|_| is_present) {
             self.hint = Some(hint.advance(&self.active_run));
-            // On a phone, the prompt of an armed tool takes the place of the button that this hint names.
-            if hint != Hint::Partition && self.hint == Some(Hint::Partition) {
-                self.active_run.pointer.disarm();
-            }
         }
         let Some(before) = before else {
             return second_changed || has_paused;

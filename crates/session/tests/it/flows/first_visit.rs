@@ -13,16 +13,6 @@ fn has_first_write(session: &Session) -> bool {
 }
 
 #[test]
-fn hint_to_partition_disarms_the_tool_that_hides_its_button() {
-    let mut user = open_with_query(&[]);
-    user.press_keys(&["k", "5", "4", "3", "r"]);
-    user.wait_until_settled("the blocked write");
-    user.press_keys(&["h"]);
-    assert_eq!(user.session.hint(), Some(Hint::Partition));
-    assert_eq!(user.session.active_run().pointer.armed(), None);
-}
-
-#[test]
 fn dismissed_hints_return_only_through_the_logo() {
     let mut user = open_with_query(&[]);
     user.dispatch(Intent::DismissHints);
