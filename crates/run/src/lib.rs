@@ -54,7 +54,7 @@ pub use forecast::Forecast;
 pub use lint_no_ops::find_no_ops;
 pub use open::{build_protocol, open, protocol_info};
 pub use properties::{PropertyState, first_new_violation};
-pub use quorate_check::fate::{Fate, WriteFate, WritePosition};
+pub use quorate_check::fate::{FateRecord, WriteFate, WritePosition};
 pub use quorate_sim::scenario::assertions::PropertyStatus;
 pub use quorate_sim::scenario::tree::RunPosition;
 pub use record::{LeaderTerm, MessageId};

@@ -16,7 +16,7 @@ use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;
 use crate::forecast::{HORIZON, MAX_EVENTS};
-use crate::{Deadline, Fate, Run};
+use crate::{Deadline, Run, WriteFate};
 
 /// The time in which a request reaches a node and gets a round of votes, on the default network.
 const FIRST_ROUND: Micros = Micros::from_millis(240);
@@ -73,7 +73,7 @@ impl StandstillSearch {
             horizon: not_before.saturating_add(horizon),
             events: 0,
             has_abandoned_write: run.reported_requests().iter().any(|request| {
-                request.answered.is_some() && request.write_fate() == Some(Fate::Pending)
+                request.answered.is_some() && request.write_fate() == Some(WriteFate::Pending)
             }),
         }
     }

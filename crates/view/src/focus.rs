@@ -6,7 +6,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::op::Response;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_run::any::AnyProtocol;
-use quorate_run::{Fate, Run};
+use quorate_run::{Run, WriteFate};
 
 use crate::ShownTally;
 
@@ -71,7 +71,7 @@ fn phases_between_votes(run: &Run, cluster: &ClusterSnapshot<'_, AnyProtocol>) -
         run.requests()
             .next_back()
             .is_some_and(|request| match (request.fate, request.answered) {
-                (Some(write), _) => write.fate == Fate::Committed,
+                (Some(write), _) => write.fate == WriteFate::Committed,
                 (None, answer) => matches!(
                     answer,
                     Some((_, Response::Done { .. } | Response::Swapped { .. }))

@@ -6,7 +6,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand};
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
-use quorate_run::{Fate, RequestState, Run};
+use quorate_run::{RequestState, Run, WriteFate};
 
 use crate::node::shows_key;
 use crate::spotlight::{Spotlight, Verdict};
@@ -126,7 +126,7 @@ impl NodeLabeler<'_> {
         let has_other_verdict = cards.any(|shown| {
             shown.tally.request == Some(request.id) && shown.verdict != Verdict::Discarded
         });
-        request.write_fate() == Some(Fate::Discarded) && !has_other_verdict
+        request.write_fate() == Some(WriteFate::Discarded) && !has_other_verdict
     }
 
     /// Returns a write that the node has stored in vain, as long as that is news.
@@ -141,7 +141,7 @@ impl NodeLabeler<'_> {
         };
         let lost = self.requests.iter().filter(|request| {
             request.fate.is_some_and(|write| {
-                matches!(write.fate, Fate::Discarded | Fate::Lost)
+                matches!(write.fate, WriteFate::Discarded | WriteFate::Lost)
                     && (write.since_step > last_action || is_shown(request))
                     && write.peak_holders.contains(node)
                     && !self.has_applied(node, request.command)

@@ -2,7 +2,7 @@
 //!
 //! While a simulation runs, the tracker only collects facts from the protocol's events: who stores
 //! a write, who decided it, and what the client heard. `slots` does so for logs and `versions` for
-//! registers. A [`Fate`] is judged on demand, from those facts and the state of the world, so an
+//! registers. A [`WriteFate`] is judged on demand, from those facts and the state of the world, so an
 //! ordinary step never searches nodes or messages for a write.
 
 mod placement;
@@ -29,7 +29,7 @@ use crate::monitor::{Monitor, MonitorEvent};
 /// What became of a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Fate {
+pub enum WriteFate {
     /// It is not committed, but can still take effect.
     Pending,
     /// It is committed by the protocol's own rule. A later write to the key does not change this.
@@ -41,10 +41,10 @@ pub enum Fate {
     Lost,
 }
 
-/// A write's [`Fate`] and the circumstances.
+/// A write's [`WriteFate`] and the circumstances.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct WriteFate {
-    pub fate: Fate,
+pub struct FateRecord {
+    pub fate: WriteFate,
     /// When a pending write was issued, or a committed one was committed. Otherwise, the last time
     /// that the write lost a copy or its slot, or that its client was answered.
     pub since: Micros,
@@ -214,7 +214,7 @@ impl FateTracker {
 
     /// Returns the fate of a write in `world`, the state that was observed last. Returns `None` for
     /// a read, for a write that is too old, and if the protocol's storage is opaque.
-    pub fn fate<P: LocateWrites>(&self, world: &World<P>, id: RequestId) -> Option<WriteFate> {
+    pub fn fate<P: LocateWrites>(&self, world: &World<P>, id: RequestId) -> Option<FateRecord> {
         Some(self.judge(world, self.writes.find(id)?))
     }
 
@@ -227,7 +227,7 @@ impl FateTracker {
                 && !write.placements.iter().any(Placement::is_intact)
                 && !write.version.is_some_and(VersionState::is_intact)
         });
-        let lost = suspects.filter(|&index| self.judge(world, index).fate == Fate::Lost);
+        let lost = suspects.filter(|&index| self.judge(world, index).fate == WriteFate::Lost);
         let last = lost.max_by_key(|&index| self.writes[index].changed.step)?;
         Some(self.writes[last].id)
     }

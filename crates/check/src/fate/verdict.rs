@@ -9,7 +9,7 @@ use quorate_sim::world::World;
 
 use super::placement::Placement;
 use super::versions::{Standing, VersionState};
-use super::{Fate, FateTracker, TrackedWrite, WriteFate, all_nodes};
+use super::{FateRecord, FateTracker, TrackedWrite, WriteFate, all_nodes};
 use crate::monitor::durable_content;
 use crate::predicates::preserves;
 
@@ -27,7 +27,7 @@ enum Copies {
 }
 
 impl FateTracker {
-    pub(super) fn judge<P: LocateWrites>(&self, world: &World<P>, index: usize) -> WriteFate {
+    pub(super) fn judge<P: LocateWrites>(&self, world: &World<P>, index: usize) -> FateRecord {
         let write = &self.writes[index];
         let copies = match write.version {
             Some(state) => self.version_copies(world, index, state),
@@ -37,20 +37,20 @@ impl FateTracker {
         let is_refused = write.response() == Some(Response::Failed)
             && matches!(write.command, Command::Append { .. });
         let (fate, holders) = match copies {
-            _ if is_refused => (Fate::Discarded, NodeSet::EMPTY),
-            Copies::Committed(holders) => (Fate::Committed, holders),
-            Copies::Viable(holders) => (Fate::Pending, holders),
+            _ if is_refused => (WriteFate::Discarded, NodeSet::EMPTY),
+            Copies::Committed(holders) => (WriteFate::Committed, holders),
+            Copies::Viable(holders) => (WriteFate::Pending, holders),
             Copies::Gone { is_restorable } => (
                 fate_without_copies(world, write, is_restorable),
                 NodeSet::EMPTY,
             ),
         };
         let (since, replaced_by) = match fate {
-            Fate::Pending => (write.invoked, None),
-            Fate::Committed => (write.committed.unwrap_or(write.changed), None),
-            Fate::Discarded | Fate::Lost => (write.changed, write.replaced_by),
+            WriteFate::Pending => (write.invoked, None),
+            WriteFate::Committed => (write.committed.unwrap_or(write.changed), None),
+            WriteFate::Discarded | WriteFate::Lost => (write.changed, write.replaced_by),
         };
-        WriteFate {
+        FateRecord {
             fate,
             since: since.at,
             since_step: since.step,
@@ -164,10 +164,10 @@ fn fate_without_copies<P: LocateWrites>(
     world: &World<P>,
     write: &TrackedWrite,
     is_restorable: bool,
-) -> Fate {
+) -> WriteFate {
     // A node that proposes such a write again does not undo its loss until it has stored it.
     if write.is_acknowledged() && write.committed.is_some() {
-        return Fate::Lost;
+        return WriteFate::Lost;
     }
     let value = write.log_command();
     let is_rejected = write.response() == Some(Response::Failed)
@@ -176,11 +176,11 @@ fn fate_without_copies<P: LocateWrites>(
         world.may_deliver_request(write.id) || is_found_as(world, value, WriteForm::Request);
     let can_be_restored = is_restorable && is_found_as(world, value, WriteForm::Entry);
     if !is_rejected && (can_be_proposed || can_be_restored) {
-        Fate::Pending
+        WriteFate::Pending
     } else if write.is_acknowledged() {
-        Fate::Lost
+        WriteFate::Lost
     } else {
-        Fate::Discarded
+        WriteFate::Discarded
     }
 }
 

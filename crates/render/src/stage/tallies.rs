@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::tally::Requirement;
-use quorate_run::Fate;
+use quorate_run::WriteFate;
 use quorate_view::{ClusterView, ShownTally};
 
 use super::cards::CardPlaces;
@@ -83,7 +83,11 @@ fn least_important(tallies: &[&ShownTally]) -> usize {
     let rank = |index: &usize| {
         let shown = tallies[*index];
         let on_side = tallies.iter().filter(|other| other.side == shown.side);
-        (on_side.count(), shown.side, shown.fate != Some(Fate::Lost))
+        (
+            on_side.count(),
+            shown.side,
+            shown.fate != Some(WriteFate::Lost),
+        )
     };
     (0..tallies.len())
         .max_by_key(rank)

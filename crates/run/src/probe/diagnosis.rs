@@ -7,7 +7,7 @@ use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId};
 use serde::Serialize;
 
-use crate::Fate;
+use crate::WriteFate;
 
 /// Whether the cluster is available, which repairs would help, and which failures it tolerates.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
@@ -57,7 +57,7 @@ pub struct Outlook {
     pub command: Command,
     /// Its fate if nothing is repaired. A read counts as committed if it succeeds, and as discarded
     /// if it fails.
-    pub unaided: Fate,
+    pub unaided: WriteFate,
     /// What gets a write committed, if it needs help and anything helps.
     pub rescue: Option<Remedy>,
     /// There are faults, and the write is discarded even if all of them are repaired now.

@@ -18,7 +18,7 @@ use super::connectivity::Connectivity;
 use super::rollout::{MAX_EVENTS, TimeScale, nodes_likely_to_answer};
 use super::{OutOfBudget, Outlook, Probe};
 use crate::any::AnyProtocol;
-use crate::{Fate, Run};
+use crate::{Run, WriteFate};
 
 /// Judging a fate searches the nodes and the network, so a rollout does it once in this many events.
 const EVENTS_PER_JUDGMENT: u64 = 32;
@@ -39,7 +39,7 @@ impl Run {
         let requests = self.reported_requests().into_iter();
         let mut pending = requests
             .filter(|request| match request.fate {
-                Some(write) => write.fate == Fate::Pending,
+                Some(write) => write.fate == WriteFate::Pending,
                 None => !request.command.is_write() && request.answered.is_none(),
             })
             .map(|request| PendingOutcome {
@@ -59,7 +59,7 @@ impl Run {
 #[derive(Debug, Default)]
 pub(super) struct FateRollouts {
     /// The fate of a write after a list of actions.
-    results: Vec<(RequestId, Vec<Action>, Fate)>,
+    results: Vec<(RequestId, Vec<Action>, WriteFate)>,
     /// The rollout that the last slice could not finish.
     suspended: Option<FateRollout>,
 }
@@ -79,24 +79,24 @@ impl Probe {
         let has_faults = !stopped.is_empty()
             || !self.world.network.is_healthy()
             || !self.world.refusing_nodes().is_empty();
-        let needs_help = matches!(outlook.unaided, Fate::Pending | Fate::Discarded);
+        let needs_help = matches!(outlook.unaided, WriteFate::Pending | WriteFate::Discarded);
         if !(has_faults && needs_help && command.is_write()) {
             return Ok(outlook);
         }
         let commits = |probe: &mut Probe, actions: &[Action]| {
-            Ok(probe.fate_after(id, actions)? == Fate::Committed)
+            Ok(probe.fate_after(id, actions)? == WriteFate::Committed)
         };
         outlook.rescue = self.find_remedy(commits)?;
         if outlook.rescue.is_none() {
             let (_, repair_all) = self.combined_repair(true, stopped, stopped);
-            outlook.is_doomed = self.fate_after(id, &repair_all)? == Fate::Discarded;
+            outlook.is_doomed = self.fate_after(id, &repair_all)? == WriteFate::Discarded;
         }
         Ok(outlook)
     }
 
     /// Returns a write's fate after `actions`, running or resuming its rollout unless the result is
     /// cached.
-    fn fate_after(&mut self, id: RequestId, actions: &[Action]) -> Result<Fate, OutOfBudget> {
+    fn fate_after(&mut self, id: RequestId, actions: &[Action]) -> Result<WriteFate, OutOfBudget> {
         let mut cached = self.fate_rollouts.results.iter();
         if let Some((.., fate)) = cached.find(|(write, after, _)| *write == id && after == actions)
         {
@@ -173,7 +173,7 @@ impl FateRollout {
 
     /// Simulates while `budget` is positive, decrementing it. Returns the write's fate at the end
     /// of the rollout, or `None` if that is not yet known.
-    fn run(&mut self, budget: &mut u64) -> Option<Fate> {
+    fn run(&mut self, budget: &mut u64) -> Option<WriteFate> {
         loop {
             let next = self.world.next_event_time();
             let comes_first = |at: &mut Micros| next.is_none_or(|next| *at < next);
@@ -190,12 +190,12 @@ impl FateRollout {
             self.events += 1;
             if self.events.is_multiple_of(EVENTS_PER_JUDGMENT) {
                 match self.fate() {
-                    Fate::Pending => {}
-                    Fate::Committed => {
+                    WriteFate::Pending => {}
+                    WriteFate::Committed => {
                         let settled_at = self.world.now().saturating_add(self.detection);
                         self.deadline = self.deadline.min(settled_at);
                     }
-                    fate @ (Fate::Discarded | Fate::Lost) => return Some(fate),
+                    fate @ (WriteFate::Discarded | WriteFate::Lost) => return Some(fate),
                 }
             }
         }
@@ -213,13 +213,13 @@ impl FateRollout {
         }
     }
 
-    fn fate(&self) -> Fate {
+    fn fate(&self) -> WriteFate {
         let write = self.fates.fate(&self.world, self.id);
         match (write, self.response) {
             (Some(write), _) => write.fate,
-            (None, None) => Fate::Pending,
-            (None, Some(Response::Done { .. })) => Fate::Committed,
-            (None, Some(_)) => Fate::Discarded,
+            (None, None) => WriteFate::Pending,
+            (None, Some(Response::Done { .. })) => WriteFate::Committed,
+            (None, Some(_)) => WriteFate::Discarded,
         }
     }
 

@@ -16,7 +16,7 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::TallyView;
 
 use crate::probe::Diagnosis;
-use crate::{Fate, RequestState, Run};
+use crate::{RequestState, Run, WriteFate};
 pub(crate) use count::Reach;
 pub use count::{Electorate, QuorumShortage};
 pub use doubt::Doubt;
@@ -90,18 +90,18 @@ pub fn prospect(run: &Run, request: &RequestState, probe: Option<&Diagnosis>) ->
         Some(Response::Done { .. } | Response::Swapped { .. })
     );
     match (request.write_fate(), response) {
-        (Some(Fate::Discarded), None) if situation.prediction(false) == Some(true) => {
+        (Some(WriteFate::Discarded), None) if situation.prediction(false) == Some(true) => {
             Prospect::Stuck(situation.final_obstacle())
         }
-        (Some(Fate::Discarded), _) => Prospect::Ended(situation.final_obstacle()),
+        (Some(WriteFate::Discarded), _) => Prospect::Ended(situation.final_obstacle()),
         // Even a committed write is stuck if its client cannot be told.
         (_, None) if situation.is_stuck() => Prospect::Stuck(situation.present_obstacle()),
         (_, None) => Prospect::Proceeding,
-        (Some(Fate::Committed | Fate::Lost), _) => Prospect::Ended(None),
-        (Some(Fate::Pending), _) if situation.is_stuck() => {
+        (Some(WriteFate::Committed | WriteFate::Lost), _) => Prospect::Ended(None),
+        (Some(WriteFate::Pending), _) if situation.is_stuck() => {
             Prospect::Stuck(situation.final_obstacle())
         }
-        (Some(Fate::Pending), _) => Prospect::Proceeding,
+        (Some(WriteFate::Pending), _) => Prospect::Proceeding,
         (None, _) if is_acknowledged => Prospect::Ended(None),
         (None, _) => Prospect::Ended(situation.final_obstacle()),
     }
@@ -158,10 +158,10 @@ impl<'a> Situation<'a> {
         let is_spared = self.run.protocol.capabilities().is_sharded && self.shortage.is_none();
         let is_blocked = diagnosis.blocked && !is_spared;
         match diagnosis.outlook(request.id).map(|outlook| outlook.unaided) {
-            Some(Fate::Pending) => Some(true),
+            Some(WriteFate::Pending) => Some(true),
             // The write may be about to lose to a competing one, which is no fault of the cluster.
-            Some(Fate::Discarded) => Some(is_stuck_by_count || is_blocked),
-            Some(Fate::Committed | Fate::Lost) => Some(false),
+            Some(WriteFate::Discarded) => Some(is_stuck_by_count || is_blocked),
+            Some(WriteFate::Committed | WriteFate::Lost) => Some(false),
             None if is_blocked || self.doubt().is_some() => Some(true),
             None if diagnosis.request == Some(request.command) => Some(diagnosis.stranded),
             None => None,

@@ -5,7 +5,7 @@ use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::MessageBody;
 use quorate_sim::observer::DeliveryStatus;
 
-use crate::{Fate, RequestState, Run, WriteFate};
+use crate::{FateRecord, RequestState, Run, WriteFate};
 
 /// How many of the most recent requests are considered.
 const MAX_CANDIDATES: usize = 32;
@@ -18,8 +18,8 @@ impl Run {
         let newest_first = self.requests().rev().take(MAX_CANDIDATES).enumerate();
         let last_invocation = self.requests().next_back().map(|it| it.invoke_step);
         // A loss is news only until the next request.
-        let is_old_loss = |write: WriteFate| {
-            write.fate == Fate::Lost && Some(write.since_step) <= last_invocation
+        let is_old_loss = |write: FateRecord| {
+            write.fate == WriteFate::Lost && Some(write.since_step) <= last_invocation
         };
         let mut candidates = newest_first
             .take_while(|(_, request)| !request.fate.is_some_and(is_old_loss))
@@ -88,8 +88,8 @@ impl Run {
         if tally.is_quorum(side.union(tally.yes)) {
             return None;
         }
-        let is_earlier = |write: WriteFate| {
-            write.fate == Fate::Committed
+        let is_earlier = |write: FateRecord| {
+            write.fate == WriteFate::Committed
                 && write.position < own.position
                 && write
                     .commit_step

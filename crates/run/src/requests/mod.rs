@@ -4,7 +4,7 @@ mod history;
 mod latest;
 
 pub use history::ClientOp;
-use quorate_check::fate::{Fate, WriteFate};
+use quorate_check::fate::{FateRecord, WriteFate};
 use quorate_core::ids::Micros;
 use quorate_core::op::{Command, RequestId, Response};
 
@@ -25,12 +25,12 @@ pub struct RequestState {
     /// Present if the request ended without success while its client could reach no quorum.
     pub shortage: Option<QuorumShortage>,
     /// See [`Run::fate`].
-    pub fate: Option<WriteFate>,
+    pub fate: Option<FateRecord>,
 }
 
 impl RequestState {
     /// Returns the fate of a write, without its circumstances.
-    pub fn write_fate(&self) -> Option<Fate> {
+    pub fn write_fate(&self) -> Option<WriteFate> {
         self.fate.map(|write| write.fate)
     }
 }
@@ -67,7 +67,7 @@ impl Run {
 
     /// Returns what has become of a write by the cursor. Returns `None` for a read, for a request
     /// to a Python program, and for a write that thousands of others have followed.
-    pub fn fate(&self, id: RequestId) -> Option<WriteFate> {
+    pub fn fate(&self, id: RequestId) -> Option<FateRecord> {
         self.cursor.fates.fate(&self.cursor.world, id)
     }
 

@@ -7,7 +7,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::Counting;
-use quorate_run::Fate;
+use quorate_run::WriteFate;
 
 use super::attempts::Request;
 use super::builder::ChartBuilder;
@@ -134,7 +134,7 @@ impl ChartBuilder<'_> {
                     .chain([msg!("flow.result.refused")]);
                 return (wordings.collect(), Tone::Failed);
             }
-            _ if request.state.write_fate() == Some(Fate::Discarded) => {
+            _ if request.state.write_fate() == Some(WriteFate::Discarded) => {
                 let never = msg!("flow.result.never", command = request.state.command);
                 return (vec![never, msg!("stage.verdict.discarded")], Tone::Failed);
             }
@@ -294,7 +294,7 @@ impl ChartBuilder<'_> {
     /// Describes a count that goes on, which it may do after its value has been decided.
     fn open_count(&self, shown: &ShownTally, traffic: &VoteTraffic) -> Wordings {
         let (tally, decided) = (&shown.tally, shown.decision_verb);
-        let is_decided = traffic.is_chosen || shown.fate == Some(Fate::Committed);
+        let is_decided = traffic.is_chosen || shown.fate == Some(WriteFate::Committed);
         let sentence = match (tally.subject, command_name(tally)) {
             (Subject::Value { .. }, Some(command)) if is_decided => {
                 // The collector may have learned of the value from another vote.

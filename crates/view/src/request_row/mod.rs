@@ -14,7 +14,7 @@ use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_protocol_api::{PropertyId, Protocol as _};
-use quorate_run::{Fate, RequestState, Run, WritePosition};
+use quorate_run::{RequestState, Run, WriteFate, WritePosition};
 
 use crate::spotlight::{effect_step, missed_write, response_step};
 pub use rewind::{is_settled, rewind_to_outcome};
@@ -40,7 +40,7 @@ pub struct RequestEntry {
     /// What its client has concluded.
     pub response: Option<Response>,
     /// Present for a write that the protocol can locate.
-    pub fate: Option<Fate>,
+    pub fate: Option<WriteFate>,
     /// The nodes, running or not, whose value is that of this plain write.
     pub holders: NodeSet,
     /// The nodes on which this write is in doubt.
@@ -161,7 +161,7 @@ fn response(request: &RequestState) -> Option<Response> {
 /// is still open.
 fn settling_step(run: &Run, request: &RequestState) -> Option<u64> {
     match request.fate {
-        Some(write) if write.fate == Fate::Pending => None,
+        Some(write) if write.fate == WriteFate::Pending => None,
         write => effect_step(run, request)
             .or_else(|| Some(response_step(run, request)? + 1))
             .or(write.map(|write| write.since_step)),
@@ -171,7 +171,7 @@ fn settling_step(run: &Run, request: &RequestState) -> Option<u64> {
 fn committed_position(request: &RequestState) -> Option<WritePosition> {
     request
         .fate
-        .filter(|write| write.fate == Fate::Committed)?
+        .filter(|write| write.fate == WriteFate::Committed)?
         .position
 }
 
@@ -215,12 +215,12 @@ fn tone(run: &Run, request: &RequestState, is_current: bool) -> EntryTone {
         operation.is_some_and(|operation| missed_write(run, operation).is_some())
     };
     match (request.write_fate(), response(request)) {
-        (Some(Fate::Committed), _) if is_current => EntryTone::Current,
-        (Some(Fate::Committed), _) => EntryTone::Done,
-        (Some(Fate::Discarded | Fate::Lost), _) | (None, Some(Response::Failed)) => {
+        (Some(WriteFate::Committed), _) if is_current => EntryTone::Current,
+        (Some(WriteFate::Committed), _) => EntryTone::Done,
+        (Some(WriteFate::Discarded | WriteFate::Lost), _) | (None, Some(Response::Failed)) => {
             EntryTone::Failed
         }
-        (Some(Fate::Pending), _) | (None, None | Some(Response::Indeterminate)) => {
+        (Some(WriteFate::Pending), _) | (None, None | Some(Response::Indeterminate)) => {
             EntryTone::Pending
         }
         _ if request.command.is_write() => EntryTone::Done,

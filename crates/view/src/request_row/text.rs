@@ -3,7 +3,7 @@
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Response;
-use quorate_run::Fate;
+use quorate_run::WriteFate;
 
 use super::{EntryTone, RequestEntry, RequestRow};
 
@@ -64,25 +64,25 @@ impl RequestEntry {
         let decided = self.decision_verb;
         match (self.fate, self.response) {
             (_, Some(Response::Swapped { succeeded: false })) => msg!("message.not_swapped"),
-            (Some(Fate::Lost), _) => msg!("requests.lost"),
-            (Some(Fate::Committed), Some(Response::Indeterminate)) => {
+            (Some(WriteFate::Lost), _) => msg!("requests.lost"),
+            (Some(WriteFate::Committed), Some(Response::Indeterminate)) => {
                 msg!("requests.despite_timeout", fate = decided)
             }
-            (Some(Fate::Committed), Some(Response::Failed)) => {
+            (Some(WriteFate::Committed), Some(Response::Failed)) => {
                 msg!("requests.despite_failure", fate = decided)
             }
-            (Some(Fate::Committed), _) => decided.into(),
-            (Some(Fate::Pending), Some(Response::Indeterminate)) => {
+            (Some(WriteFate::Committed), _) => decided.into(),
+            (Some(WriteFate::Pending), Some(Response::Indeterminate)) => {
                 msg!("requests.despite_timeout", fate = msg!("requests.pending"))
             }
-            (Some(Fate::Pending), Some(Response::Failed)) => {
+            (Some(WriteFate::Pending), Some(Response::Failed)) => {
                 msg!("requests.despite_failure", fate = msg!("requests.pending"))
             }
-            (Some(Fate::Pending), Some(_)) => msg!("requests.acknowledged_early"),
-            (Some(Fate::Pending) | None, None) => msg!("requests.pending"),
+            (Some(WriteFate::Pending), Some(_)) => msg!("requests.acknowledged_early"),
+            (Some(WriteFate::Pending) | None, None) => msg!("requests.pending"),
             (_, Some(Response::Failed)) => msg!("client.failed"),
-            (Some(Fate::Discarded), Some(_)) => msg!("requests.discarded_unnoticed"),
-            (Some(Fate::Discarded), None) => msg!("stage.verdict.discarded"),
+            (Some(WriteFate::Discarded), Some(_)) => msg!("requests.discarded_unnoticed"),
+            (Some(WriteFate::Discarded), None) => msg!("stage.verdict.discarded"),
             (None, Some(Response::Indeterminate)) => msg!("requests.timed_out"),
             (None, Some(Response::Done { value })) if !self.command.is_write() => {
                 self.read_result(value)

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use quorate_core::msg;
-use quorate_run::{Fate, Run, RunPosition};
+use quorate_run::{Run, RunPosition, WriteFate};
 
 use super::builder::StoryBuilder;
 use super::story::{Story, Topic};
@@ -149,7 +149,8 @@ impl Story {
 fn with_loss(run: &Run, row: &SequenceRow) -> Option<Rc<SequenceRow>> {
     let note = row.note()?;
     let (request, command) = note.write?;
-    run.fate(request).filter(|write| write.fate == Fate::Lost)?;
+    run.fate(request)
+        .filter(|write| write.fate == WriteFate::Lost)?;
     let text = match note.kind {
         NoteKind::Discard => msg!("sequence.lost", command = command),
         _ => msg!("sequence.later_lost", verdict = note.text.clone()),

@@ -9,7 +9,7 @@ use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::probe::Diagnosis;
 use quorate_run::prospect::{Doubt, Obstacle, Prospect, prospect};
-use quorate_run::{Fate, RequestState, Run, WriteFate};
+use quorate_run::{FateRecord, RequestState, Run, WriteFate};
 
 use super::tally::is_same_vote;
 use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, caveat};
@@ -124,9 +124,9 @@ impl Facts<'_> {
             return self.progress_at_client();
         };
         match write.fate {
-            Fate::Pending => self.progress_at_client(),
-            Fate::Committed => Progress::Committed(self.commit(write)),
-            Fate::Discarded => {
+            WriteFate::Pending => self.progress_at_client(),
+            WriteFate::Committed => Progress::Committed(self.commit(write)),
+            WriteFate::Discarded => {
                 let (cause, obstacle) = self.explain_discard(write);
                 Progress::Discarded {
                     cause,
@@ -134,7 +134,7 @@ impl Facts<'_> {
                     lacks_quorum: self.run.shortage_around(self.state).is_some(),
                 }
             }
-            Fate::Lost => Progress::Lost,
+            WriteFate::Lost => Progress::Lost,
         }
     }
 
@@ -186,7 +186,7 @@ impl Facts<'_> {
     }
 
     /// Returns why a write is discarded, and the obstacle if that is part of the explanation.
-    fn explain_discard(&self, write: WriteFate) -> (DiscardCause, Option<&Obstacle>) {
+    fn explain_discard(&self, write: FateRecord) -> (DiscardCause, Option<&Obstacle>) {
         let has_failed = self.response() == Some(Response::Failed);
         if let (Command::Write { .. }, true, Some(reason)) = (
             self.state.command,
@@ -209,7 +209,7 @@ impl Facts<'_> {
         }
     }
 
-    fn commit(&self, write: WriteFate) -> Commit {
+    fn commit(&self, write: FateRecord) -> Commit {
         if self.response() == Some(Response::Swapped { succeeded: false }) {
             return Commit::NotSwapped;
         }

@@ -9,7 +9,7 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::{Counting, ProtocolInfo};
 use quorate_run::fault_history::{Change, ChangeKind};
 use quorate_run::probe::Diagnosis;
-use quorate_run::{Fate, RequestState, Run};
+use quorate_run::{RequestState, Run, WriteFate};
 
 use super::Severity;
 use crate::{LinkFault, Side};
@@ -199,7 +199,7 @@ impl Assessor<'_> {
 
     fn last_committed_value(&self, key: Key) -> Option<u32> {
         let committed = self.recent.iter().filter(|request| {
-            request.command.key() == Some(key) && request.write_fate() == Some(Fate::Committed)
+            request.command.key() == Some(key) && request.write_fate() == Some(WriteFate::Committed)
         });
         let last = committed.max_by_key(|request| request.fate.and_then(|write| write.position))?;
         match last.command {

@@ -9,7 +9,7 @@ use quorate_core::ids::NodeSet;
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::tally::Subject;
 use quorate_run::record::TallyRecord;
-use quorate_run::{Fate, RequestState, Run};
+use quorate_run::{RequestState, Run, WriteFate};
 
 use super::choice::SideTallies;
 use super::{Caveat, Condition, ShownTally, Standing, caveat};
@@ -110,7 +110,9 @@ impl<'a> SceneBuilder<'a> {
         } else if is_released && current.clone().count() > 1 {
             current.find(|it| is_unsettled(it) && !self.is_overwritten(it))
         } else if self.is_overwritten(latest) {
-            current.find(|it| it.write_fate() == Some(Fate::Committed) && !self.is_overwritten(it))
+            current.find(|it| {
+                it.write_fate() == Some(WriteFate::Committed) && !self.is_overwritten(it)
+            })
         } else {
             Some(latest)
         }
@@ -118,7 +120,10 @@ impl<'a> SceneBuilder<'a> {
 
     /// Returns whether a write is committed, and a node on this side has a later one to its key.
     fn is_overwritten(&self, request: &RequestState) -> bool {
-        let Some(own) = request.fate.filter(|write| write.fate == Fate::Committed) else {
+        let Some(own) = request
+            .fate
+            .filter(|write| write.fate == WriteFate::Committed)
+        else {
             return false;
         };
         let is_on = |write: &RequestState, node| {
@@ -159,7 +164,7 @@ impl<'a> SceneBuilder<'a> {
         if let Some(step) = effect_step(self.run, request) {
             return step > since && !condition.is_blocked();
         }
-        let is_discarded = request.write_fate() == Some(Fate::Discarded);
+        let is_discarded = request.write_fate() == Some(WriteFate::Discarded);
         let count = self.tallies.of_request(request.id);
         let had_ended = |count: &TallyRecord| count.step < since && !count.tally.outcome.is_open();
         if is_discarded && count.is_some_and(had_ended) {
@@ -190,7 +195,7 @@ impl<'a> SceneBuilder<'a> {
             matches!(condition.standing, Standing::Violated(_))
                 && condition.cause.step > request.invoke_step
         });
-        request.write_fate() == Some(Fate::Lost)
+        request.write_fate() == Some(WriteFate::Lost)
             || count.is_some_and(|count| self.tallies.conflict(&count.tally).is_some())
             || !shows_violation && is_stale()
     }
@@ -235,7 +240,7 @@ pub(crate) fn response_step(run: &Run, request: &RequestState) -> Option<u64> {
 /// Returns the number of events after which a write was committed, or another request had succeeded.
 pub(crate) fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
     match (request.fate, request.answered) {
-        (Some(write), _) if matches!(write.fate, Fate::Committed | Fate::Lost) => {
+        (Some(write), _) if matches!(write.fate, WriteFate::Committed | WriteFate::Lost) => {
             write.commit_step.or(Some(write.since_step))
         }
         (None, Some((_, Response::Done { .. } | Response::Swapped { .. }))) => {
@@ -246,5 +251,5 @@ pub(crate) fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
 }
 
 fn is_unsettled(request: &RequestState) -> bool {
-    request.answered.is_none() || request.write_fate() == Some(Fate::Pending)
+    request.answered.is_none() || request.write_fate() == Some(WriteFate::Pending)
 }

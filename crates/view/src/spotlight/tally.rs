@@ -10,7 +10,7 @@ use quorate_core::op::Command;
 use quorate_protocol_api::tally::{Outcome, Requirement, Tally};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_run::prospect::Obstacle;
-use quorate_run::{Fate, Run};
+use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
@@ -32,7 +32,7 @@ pub struct ShownTally {
     /// In Paxos, the promises that allowed the proposer to ask for these acceptances.
     pub promises: Option<Box<ShownTally>>,
     /// What has become of the write that the tally is for.
-    pub fate: Option<Fate>,
+    pub fate: Option<WriteFate>,
     /// When every node counts votes, the other nodes' tallies for the same vote.
     pub peers: Vec<TallyView>,
 }
@@ -73,29 +73,35 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    pub(super) fn of(view: &TallyView, fate: Option<Fate>) -> Verdict {
+    pub(super) fn of(view: &TallyView, fate: Option<WriteFate>) -> Verdict {
         let tally = &view.tally;
         // While too few nodes can be reached, that explains a discarded write better.
-        let is_discarded =
-            fate == Some(Fate::Discarded) && !tally.outcome.is_success() && view.is_reachable();
+        let is_discarded = fate == Some(WriteFate::Discarded)
+            && !tally.outcome.is_success()
+            && view.is_reachable();
         let answering = tally
             .yes
             .union(tally.no.difference(tally.refusers()))
             .union(view.possible);
         match tally.outcome {
-            _ if fate == Some(Fate::Lost) => Verdict::Lost,
+            _ if fate == Some(WriteFate::Lost) => Verdict::Lost,
             _ if is_discarded => Verdict::Discarded,
             Outcome::Elected => Verdict::Elected,
             Outcome::Committed => Verdict::Committed,
             Outcome::Reached => Verdict::Reached,
             Outcome::Stored => Verdict::Stored,
             Outcome::InDoubt if view.possible.is_empty() => Verdict::InDoubt,
-            _ if tally.is_outvoted() && !view.is_reachable() && fate != Some(Fate::Committed) => {
+            _ if tally.is_outvoted()
+                && !view.is_reachable()
+                && fate != Some(WriteFate::Committed) =>
+            {
                 Verdict::Outvoted
             }
             Outcome::Rejected => Verdict::Rejected,
             _ if view.state() == QuorumState::Collecting => Verdict::Counting,
-            outcome if !outcome.is_open() && fate == Some(Fate::Committed) => Verdict::DecidedLater,
+            outcome if !outcome.is_open() && fate == Some(WriteFate::Committed) => {
+                Verdict::DecidedLater
+            }
             _ if view.is_reachable() => Verdict::Abandoned,
             _ if tally.is_quorum(answering) => Verdict::Rejected,
             _ => Verdict::NoQuorum,

@@ -7,7 +7,7 @@ use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_run::probe::Diagnosis;
 use quorate_run::prospect::{Doubt, Obstacle};
-use quorate_run::{Fate, PropertyState, PropertyStatus, Run};
+use quorate_run::{PropertyState, PropertyStatus, Run, WriteFate};
 
 use super::{Advice, Dissent, Remark, StatusLine, Tolerance};
 use crate::ClusterView;
@@ -236,7 +236,7 @@ pub(super) fn advice(
     requests.sort_by_key(|request| (run.side_of(request, &cluster.components), request.id));
     let pending = requests
         .iter()
-        .filter(|request| request.write_fate() == Some(Fate::Pending));
+        .filter(|request| request.write_fate() == Some(WriteFate::Pending));
     let mut outlooks = pending.filter_map(|request| diagnosis.outlook(request.id));
     let blocker = diagnosis.blocker;
     let rescue = outlooks.clone().find_map(|outlook| {
@@ -259,7 +259,7 @@ pub(super) fn advice(
     if diagnosis.blocked {
         let is_discarded = requests
             .iter()
-            .any(|request| request.write_fate() == Some(Fate::Discarded));
+            .any(|request| request.write_fate() == Some(WriteFate::Discarded));
         return diagnosis.remedy().map(|remedy| Advice::Restore {
             remedy,
             blocker,

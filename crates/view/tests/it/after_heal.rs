@@ -4,7 +4,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_run::prospect::{Prospect, prospect};
-use quorate_run::{Fate, Run, catalog};
+use quorate_run::{Run, WriteFate, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, open_scenario, scenario_with};
 use quorate_view::cluster_sizes::ClusterSizes;
@@ -126,7 +126,7 @@ fn both_failed_writes_are_reported_until_the_heal() {
             );
             let entries = diagnosed_status(&run).requests.entries;
             let fates = Vec::from_iter(entries[1..].iter().map(|entry| entry.fate));
-            assert_eq!(fates, [Some(Fate::Discarded); 2], "{case}");
+            assert_eq!(fates, [Some(WriteFate::Discarded); 2], "{case}");
         }
     }
 }

@@ -3,7 +3,7 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
-use quorate_run::{Fate, Run};
+use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_test_support::{load_test, millis, open_scenario, scenario_with};
 use quorate_view::cluster_view;
@@ -209,7 +209,7 @@ fn handover_neither_commits_nor_destroys_a_partial_write() {
         run.step_forward();
         let fate = run.requests().last().and_then(|request| request.fate);
         let fate = fate.expect("a write has a fate");
-        assert_eq!(fate.fate, Fate::Pending);
+        assert_eq!(fate.fate, WriteFate::Pending);
         holders.push(fate.holders);
     }
     holders.dedup();
@@ -257,7 +257,7 @@ fn write_to_each_data_center_is_pending_until_both_have_a_majority() {
     act(&mut run, &[write(X)], 700);
     let write = run.requests().last().and_then(|request| request.fate);
     let write = write.expect("a write has a fate");
-    assert_eq!((write.fate, write.holders.len()), (Fate::Pending, 4));
+    assert_eq!((write.fate, write.holders.len()), (WriteFate::Pending, 4));
     assert!(
         status_text(&run).contains("1 of 3 (DC 2)"),
         "{}",

@@ -9,7 +9,7 @@ use quorate_core::i18n::{Lang, render, with_fallback};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
 use quorate_run::probe::diagnose;
-use quorate_run::{Fate, PropertyStatus, Run};
+use quorate_run::{PropertyStatus, Run, WriteFate};
 use quorate_sim::scenario::file::Caption;
 use quorate_view::diagnosed_cluster_view;
 use quorate_view::expect::check_expectations;
@@ -140,7 +140,7 @@ struct Operation {
 #[derive(Serialize)]
 struct WriteResult {
     /// Null for a Python program.
-    fate: Option<Fate>,
+    fate: Option<WriteFate>,
 }
 
 #[derive(Serialize)]

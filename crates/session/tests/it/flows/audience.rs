@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
-use quorate_run::{Fate, Run};
+use quorate_run::{Run, WriteFate};
 use quorate_session::ActiveRun;
 use quorate_view::flow::{ChartFocus, Tone};
 use quorate_view::request_row::{EntryTone, RequestRow};
@@ -98,7 +98,7 @@ impl Audience {
                 return Err(format!("{entry:?} stands for {operation:?} on {holders:?}"));
             }
             let is_reversed = entries.any(|later| {
-                [entry.fate, later.fate] == [Some(Fate::Committed); 2]
+                [entry.fate, later.fate] == [Some(WriteFate::Committed); 2]
                     && self.has_replaced(entry.command, later.command)
             });
             if row.is_ordered && is_reversed {
@@ -117,11 +117,11 @@ impl Audience {
                 .iter()
                 .filter(|(_, values)| values.contains(&entry.command));
             let applied: NodeSet = nodes.map(|(node, _)| *node).collect();
-            if entry.fate == Some(Fate::Discarded) {
+            if entry.fate == Some(WriteFate::Discarded) {
                 self.impossible.entry(entry.command).or_insert(applied);
             }
             let has_succeeded = matches!(entry.response, Some(Response::Done { .. }))
-                || entry.fate == Some(Fate::Committed);
+                || entry.fate == Some(WriteFate::Committed);
             if self
                 .impossible
                 .get(&entry.command)

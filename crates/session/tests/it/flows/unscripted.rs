@@ -4,7 +4,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
 use quorate_run::probe::{Remedy, Repair};
-use quorate_run::{Fate, Run};
+use quorate_run::{Run, WriteFate};
 use quorate_session::input::commands::heal_all;
 use quorate_session::playback::speed::Speed;
 use quorate_session::{ActiveRun, BranchIntent, Intent, PendingTool, Selection, Session, Tool};
@@ -208,12 +208,12 @@ impl Lecturer {
         let fate_in = |session: &Session| Some(session.active_run().run().fate(id)?.fate);
         // With cut links, it can take many elections.
         self.user.wait_for(&self.context(), |session| {
-            fate_in(session) != Some(Fate::Pending) || !session.active_run().playing
+            fate_in(session) != Some(WriteFate::Pending) || !session.active_run().playing
         });
         let fate = fate_in(&self.user.session);
         assert_eq!(
             fate,
-            Some(Fate::Committed),
+            Some(WriteFate::Committed),
             "{remedy:?}: {}",
             self.context()
         );

@@ -8,7 +8,7 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::probe::{Remedy, Repair, diagnose};
-use quorate_run::{Fate, Run};
+use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_sim::rng::KeyedRng;
 use quorate_test_support::any_scenario::random_scenario;
@@ -279,7 +279,7 @@ fn is_committed_soon(run: &mut Run, id: RequestId, write: Command) -> bool {
                 || world.protocol.is_external_service(node) && stores(run, node, write)
         };
         run.fate(id)
-            .is_some_and(|write| write.fate == Fate::Committed)
+            .is_some_and(|write| write.fate == WriteFate::Committed)
             && (has_a_value || all_nodes(run).iter().any(is_held))
     })
 }

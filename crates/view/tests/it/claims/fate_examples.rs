@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
-use quorate_run::Fate::{self, Committed, Discarded, Lost, Pending};
-use quorate_run::{Run, WriteFate};
+use quorate_run::WriteFate::{self, Committed, Discarded, Lost, Pending};
+use quorate_run::{FateRecord, Run};
 use quorate_sim::action::Action;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
 
@@ -49,12 +49,12 @@ fn write(run: &mut Run, client: u8, node: NodeId, value: u32) {
     act(run, request);
 }
 
-fn writes(run: &Run) -> Vec<WriteFate> {
+fn writes(run: &Run) -> Vec<FateRecord> {
     run.requests().filter_map(|request| request.fate).collect()
 }
 
 /// Waits, and returns the fates of all writes.
-fn fates_after(run: &mut Run, ms: u64) -> Vec<Fate> {
+fn fates_after(run: &mut Run, ms: u64) -> Vec<WriteFate> {
     wait(run, millis(ms));
     writes(run).iter().map(|write| write.fate).collect()
 }

@@ -8,7 +8,7 @@ use quorate_protocol_api::MessageBody;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
-use quorate_run::{ClientOp, Fate, PropertyState, Run};
+use quorate_run::{ClientOp, PropertyState, Run, WriteFate};
 use quorate_view::spotlight::{Commit, DiscardCause, Progress};
 use quorate_view::status::StatusLine;
 use quorate_view::{ClusterView, retained_event};
@@ -336,7 +336,8 @@ impl Evidence<'_> {
             client: write.client,
             number: write.number,
         };
-        past.fate(id).is_some_and(|write| write.fate == Fate::Lost)
+        past.fate(id)
+            .is_some_and(|write| write.fate == WriteFate::Lost)
     }
 
     /// Returns the step at which the last copy of a write vanished, unless a message could restore it

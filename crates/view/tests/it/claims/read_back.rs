@@ -6,7 +6,7 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::{MessageBody, PropertyId, Protocol};
 use quorate_run::any::AnyProtocol;
-use quorate_run::{Fate, RequestState, Run};
+use quorate_run::{RequestState, Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{millis, tier};
@@ -24,14 +24,14 @@ const MAX_ROUND_TRIP: Micros = millis(160);
 
 #[test]
 fn fates_match_what_is_read_back() {
-    let fates: Vec<Fate> = check_all(tier::seed_range(15, 1_000), check_seed).concat();
-    for fate in [Fate::Committed, Fate::Discarded] {
+    let fates: Vec<WriteFate> = check_all(tier::seed_range(15, 1_000), check_seed).concat();
+    for fate in [WriteFate::Committed, WriteFate::Discarded] {
         assert!(fates.contains(&fate), "no write ends as {fate:?}");
     }
 }
 
 /// Returns the fates of the checked writes.
-fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Fate>, String> {
+fn check_seed(protocol: &str, seed: u64) -> Result<Vec<WriteFate>, String> {
     let mut random = RandomRun::new(scenario(protocol, seed));
     // Losing a disk can break agreement, and then replicas hold different writes forever. One that
     // does not promise agreement must cope.
@@ -71,9 +71,9 @@ fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Fate>, String> {
     for (step, writes, acknowledged) in samples.into_iter().rev() {
         for (then, now) in writes.iter().zip(&outcomes) {
             // A destroyed write counts as lost once its acknowledgment reaches the client.
-            let stays_destroyed = fate(now) == Fate::Discarded
-                || fate(now) == Fate::Lost && acknowledged.contains(&then.id);
-            if fate(then) == Fate::Discarded && !stays_destroyed {
+            let stays_destroyed = fate(now) == WriteFate::Discarded
+                || fate(now) == WriteFate::Lost && acknowledged.contains(&then.id);
+            if fate(then) == WriteFate::Discarded && !stays_destroyed {
                 return Err(format!("discarded at step {step}, but finally {now:?}"));
             }
         }
@@ -105,7 +105,7 @@ fn checked_writes(run: &Run) -> Vec<RequestState> {
     run.requests().filter(is_checked).collect()
 }
 
-fn fate(write: &RequestState) -> Fate {
+fn fate(write: &RequestState) -> WriteFate {
     write.fate.expect("a write has a fate").fate
 }
 
@@ -157,19 +157,19 @@ fn check_write(run: &mut Run, write: RequestState) -> Result<(), &'static str> {
         }
     } else {
         // A queue may have a long backlog.
-        if !is_on_a_replica(run, key) && fate(&write) == Fate::Committed {
+        if !is_on_a_replica(run, key) && fate(&write) == WriteFate::Committed {
             wait(run, millis(120_000));
         }
         is_on_a_replica(run, key)
     };
     match fate(&write) {
-        Fate::Committed if !is_visible => Err("committed, but not read back"),
-        Fate::Discarded | Fate::Lost if is_visible => Err("destroyed, but read back"),
-        Fate::Discarded if is_acknowledged => Err("discarded, but acknowledged"),
-        Fate::Lost if !is_acknowledged => Err("lost, but never acknowledged"),
-        Fate::Pending if is_acknowledged => Err("acknowledged, but still pending"),
-        Fate::Pending => check_pending(run, write, key),
-        Fate::Committed | Fate::Discarded | Fate::Lost => Ok(()),
+        WriteFate::Committed if !is_visible => Err("committed, but not read back"),
+        WriteFate::Discarded | WriteFate::Lost if is_visible => Err("destroyed, but read back"),
+        WriteFate::Discarded if is_acknowledged => Err("discarded, but acknowledged"),
+        WriteFate::Lost if !is_acknowledged => Err("lost, but never acknowledged"),
+        WriteFate::Pending if is_acknowledged => Err("acknowledged, but still pending"),
+        WriteFate::Pending => check_pending(run, write, key),
+        WriteFate::Committed | WriteFate::Discarded | WriteFate::Lost => Ok(()),
     }
 }
 
@@ -183,7 +183,7 @@ fn check_pending(run: &mut Run, write: RequestState, key: Key) -> Result<(), &'s
     settle(run);
     let is_pending = run
         .fate(write.id)
-        .is_some_and(|write| write.fate == Fate::Pending);
+        .is_some_and(|write| write.fate == WriteFate::Pending);
     let (command, mut nodes) = (
         format!("{:?}", write.command),
         run.cursor().world.nodes.iter(),

@@ -12,7 +12,7 @@ use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
 use quorate_protocol_api::{Protocol, ProtocolEvent};
 use quorate_run::record::MarkerEvent;
-use quorate_run::{Fate, Run};
+use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::cluster_sizes::ClusterSizes;
@@ -192,7 +192,7 @@ impl Reader {
             let mut entries = status.requests.entries.iter();
             entries.position(|entry| {
                 entry.command == Command::Write { key, value }
-                    && entry.fate == Some(Fate::Committed)
+                    && entry.fate == Some(WriteFate::Committed)
             })
         };
         for (&(node, key), values) in &self.values {
