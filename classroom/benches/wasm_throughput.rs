@@ -14,7 +14,7 @@ use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy}
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 use quorate_classroom::practice::{
-    Question, QuestionRequest, ROUND_LENGTH, Topic, Verdict, find_consequence, generate,
+    AnswerVerdict, Question, QuestionRequest, ROUND_LENGTH, Topic, find_consequence, generate,
 };
 use quorate_core::ids::Micros;
 use quorate_run::{Run, catalog, open};
@@ -45,7 +45,7 @@ fn practice_latency() {
             }));
             let question = question.expect("every request yields a question");
             for (index, choice) in question.choices.iter().enumerate() {
-                if choice.verdict == Verdict::Wrong {
+                if choice.verdict == AnswerVerdict::Wrong {
                     consequence_ms.push(elapsed_ms(|| find_consequence(&question.decision, index)));
                 }
             }

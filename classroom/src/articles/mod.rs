@@ -56,7 +56,7 @@ pub struct Row {
     pub kind: RowKind,
     /// Our paraphrase. It is not a quotation.
     pub text: LocalizedString,
-    pub verdict: Verdict,
+    pub verdict: ClaimVerdict,
     /// The reason for the verdict.
     pub explanation: LocalizedString,
     /// The runs that show it, the most direct first. A concept map has one for each term.
@@ -83,7 +83,7 @@ pub enum RowKind {
 /// Whether what the article shows or says is right.
 #[derive(Clone, Copy, Deserialize, PartialEq, Eq, Debug)]
 #[serde(rename_all = "snake_case")]
-pub enum Verdict {
+pub enum ClaimVerdict {
     Holds,
     /// Holds in part, or only under a condition that the article omits.
     Partly,

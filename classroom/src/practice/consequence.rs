@@ -76,11 +76,11 @@ pub struct Consequence {
     pub actions: Vec<TimedAction>,
     /// The time of the harm or, without one, a time shortly after the choice.
     pub until: Micros,
-    pub outcome: Outcome,
+    pub outcome: MistakeOutcome,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Outcome {
+pub enum MistakeOutcome {
     Harm(Harm),
     NoHarmFound {
         /// The number of continuations tried.
@@ -99,8 +99,8 @@ impl Consequence {
 
     pub fn harm(&self) -> Option<Harm> {
         match self.outcome {
-            Outcome::Harm(harm) => Some(harm),
-            Outcome::NoHarmFound { .. } => None,
+            MistakeOutcome::Harm(harm) => Some(harm),
+            MistakeOutcome::NoHarmFound { .. } => None,
         }
     }
 
@@ -124,12 +124,12 @@ impl Consequence {
     /// Describes the harm or, without one, the bounds of the search.
     pub fn description(&self) -> LocalizedMsg {
         match self.outcome {
-            Outcome::Harm(harm) => harm.description(),
-            Outcome::NoHarmFound {
+            MistakeOutcome::Harm(harm) => harm.description(),
+            MistakeOutcome::NoHarmFound {
                 continuations,
                 is_refusal: true,
             } => msg!("practice.no_harm.refusal", count = continuations),
-            Outcome::NoHarmFound { continuations, .. } => {
+            MistakeOutcome::NoHarmFound { continuations, .. } => {
                 msg!("practice.no_harm.detail", count = continuations)
             }
         }
@@ -152,7 +152,7 @@ pub fn find_consequence(decision: &Decision, choice: usize) -> Option<Consequenc
         from: decision.at,
         actions: overrides.clone(),
         until: question.arrives_at.saturating_add(SETTLE_TIME),
-        outcome: Outcome::NoHarmFound {
+        outcome: MistakeOutcome::NoHarmFound {
             continuations: search.continuations,
             is_refusal: choice.is_refusal,
         },
@@ -248,7 +248,7 @@ impl<'a> HarmSearch<'a> {
             from: self.start.now(),
             actions: trial.schedule,
             until,
-            outcome: Outcome::Harm(harm),
+            outcome: MistakeOutcome::Harm(harm),
         })
     }
 

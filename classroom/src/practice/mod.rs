@@ -41,9 +41,9 @@ mod topic;
 pub(crate) mod ui;
 mod value_question;
 
-pub use consequence::{Consequence, Outcome, find_consequence};
+pub use consequence::{Consequence, MistakeOutcome, find_consequence};
 pub use harm::{DecidedValue, Harm};
 pub use plan::ROUND_LENGTH;
-pub use question::{Choice, Decision, Question, Verdict, is_playable, next_question};
+pub use question::{AnswerVerdict, Choice, Decision, Question, is_playable, next_question};
 pub use round::{PreparedQuestion, QuestionRequest, generate};
 pub use topic::Topic;

@@ -69,31 +69,31 @@ pub struct Choice {
     pub text: LocalizedMsg,
     /// The node declines to act.
     pub(super) is_refusal: bool,
-    pub verdict: Verdict,
+    pub verdict: AnswerVerdict,
     /// The feedback for a student who makes this choice.
     pub explanation: LocalizedMsg,
     /// The rules that such a student has applied correctly or, for any other verdict, misjudged.
     /// Empty for a correct "yes", which does not show that the student can tell when a rule fails.
     pub rules: Vec<Rule>,
     /// The actions that force the node to make this choice. Empty unless the verdict is
-    /// [`Verdict::Wrong`].
+    /// [`AnswerVerdict::Wrong`].
     pub overrides: Vec<TimedAction>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum AnswerVerdict {
     Correct,
     /// The node does say no, but because of another rule.
     WrongReason,
     Wrong,
 }
 
-impl Verdict {
+impl AnswerVerdict {
     pub fn label(self) -> TextKey {
         match self {
-            Verdict::Correct => key!("practice.verdict.correct"),
-            Verdict::WrongReason => key!("practice.verdict.wrong_reason"),
-            Verdict::Wrong => key!("practice.verdict.wrong"),
+            AnswerVerdict::Correct => key!("practice.verdict.correct"),
+            AnswerVerdict::WrongReason => key!("practice.verdict.wrong_reason"),
+            AnswerVerdict::Wrong => key!("practice.verdict.wrong"),
         }
     }
 }
@@ -188,7 +188,7 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
         None => Choice {
             text: msg!("practice.yes"),
             is_refusal: false,
-            verdict: Verdict::Correct,
+            verdict: AnswerVerdict::Correct,
             explanation: msg!("practice.explain.yes"),
             rules: Vec::new(),
             overrides: Vec::new(),
@@ -196,7 +196,7 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
         Some(rule) => Choice {
             text: msg!("practice.yes"),
             is_refusal: false,
-            verdict: Verdict::Wrong,
+            verdict: AnswerVerdict::Wrong,
             explanation: explain_refusal(rule)?,
             rules: failed.clone(),
             overrides: delivery.step.override_actions(&record.overrides_for_yes()),
@@ -208,7 +208,7 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
             Some(_) if failed.contains(&rule) => Choice {
                 text,
                 is_refusal: true,
-                verdict: Verdict::Correct,
+                verdict: AnswerVerdict::Correct,
                 explanation: rule.refusal?.purpose.into(),
                 rules: vec![rule],
                 overrides: Vec::new(),
@@ -216,7 +216,7 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
             Some(actual) => Choice {
                 text,
                 is_refusal: true,
-                verdict: Verdict::WrongReason,
+                verdict: AnswerVerdict::WrongReason,
                 explanation: explain_refusal(actual)?,
                 rules: failed.clone(),
                 overrides: Vec::new(),
@@ -224,7 +224,7 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
             None => Choice {
                 text,
                 is_refusal: true,
-                verdict: Verdict::Wrong,
+                verdict: AnswerVerdict::Wrong,
                 explanation: msg!("practice.explain.rule_holds", rule = rule.statement),
                 rules: vec![rule],
                 overrides: delivery

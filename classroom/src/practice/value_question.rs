@@ -8,7 +8,7 @@ use quorate_core::msg;
 use quorate_protocol_api::rules::{DecisionPoint, DecisionRecord, Operand};
 use quorate_protocols::paxos::rules as paxos;
 
-use super::question::{Choice, Question, Verdict};
+use super::question::{AnswerVerdict, Choice, Question};
 use super::simulation::Delivery;
 
 pub(super) const POINT: DecisionPoint = paxos::ADOPT_VALUE;
@@ -41,7 +41,7 @@ pub(super) fn convert(mut question: Question, delivery: &Delivery) -> Option<Que
     let own_choice = Choice {
         text: msg!("practice.value.own", value = own.values.first()?.clone()),
         is_refusal: false,
-        verdict: Verdict::Wrong,
+        verdict: AnswerVerdict::Wrong,
         explanation: paxos::NO_VALUE_REPORTED.refusal?.purpose.into(),
         rules: vec![paxos::NO_VALUE_REPORTED],
         overrides: delivery.step.override_actions(

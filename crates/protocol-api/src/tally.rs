@@ -32,7 +32,7 @@ pub struct Tally {
     /// What the counted nodes have said, if yes or no does not tell.
     pub replies: Vec<(NodeId, Reply)>,
     pub requirement: Requirement,
-    pub outcome: Outcome,
+    pub outcome: TallyOutcome,
 }
 
 /// The content of a counted reply.
@@ -131,7 +131,7 @@ impl JointKind {
 
 /// The state of a vote, as the collector judges it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Outcome {
+pub enum TallyOutcome {
     Open,
     /// A quorum stores the value, but the protocol does not commit it yet. The tally is still open.
     Stored,
@@ -177,7 +177,7 @@ impl Tally {
 
     /// Returns whether the votes have decided a command other than a new leader's no-op.
     pub fn is_decision(&self) -> bool {
-        self.outcome == Outcome::Committed && self.subject.command() != Some(Command::Noop)
+        self.outcome == TallyOutcome::Committed && self.subject.command() != Some(Command::Noop)
     }
 
     /// Returns whether the votes of `nodes` meet the requirement. An unknown one is never met.
@@ -425,22 +425,25 @@ impl Requirement {
     }
 }
 
-impl Outcome {
-    /// Returns this outcome if `condition` holds, and otherwise [`Outcome::Open`].
+impl TallyOutcome {
+    /// Returns this outcome if `condition` holds, and otherwise [`TallyOutcome::Open`].
     #[must_use]
-    pub fn when(self, condition: bool) -> Outcome {
-        if condition { self } else { Outcome::Open }
+    pub fn when(self, condition: bool) -> TallyOutcome {
+        if condition { self } else { TallyOutcome::Open }
     }
 
     /// Returns whether the collector is still counting.
     pub fn is_open(self) -> bool {
-        matches!(self, Outcome::Open | Outcome::Stored | Outcome::InDoubt)
+        matches!(
+            self,
+            TallyOutcome::Open | TallyOutcome::Stored | TallyOutcome::InDoubt
+        )
     }
 
     pub fn is_success(self) -> bool {
         matches!(
             self,
-            Outcome::Reached | Outcome::Elected | Outcome::Committed
+            TallyOutcome::Reached | TallyOutcome::Elected | TallyOutcome::Committed
         )
     }
 }

@@ -9,7 +9,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::tally::{Outcome, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::TallyView;
 
 use crate::prospect::Reach;
@@ -61,7 +61,7 @@ impl Run {
         let later = history
             .at_step(step)
             .filter(|record| {
-                record.tally.outcome == Outcome::Committed
+                record.tally.outcome == TallyOutcome::Committed
                     && record.tally.subject.slot() > Some(slot)
             })
             .max_by_key(|record| record.tally.subject.slot())?;
@@ -107,7 +107,7 @@ impl<'a> Tallies<'a> {
         attempts: impl Iterator<Item = &'r TallyRecord>,
     ) -> Option<&'r TallyRecord> {
         let (committed, others): (Vec<_>, Vec<_>) =
-            attempts.partition(|record| record.tally.outcome == Outcome::Committed);
+            attempts.partition(|record| record.tally.outcome == TallyOutcome::Committed);
         let rank = |record: &&TallyRecord| {
             let tally = &record.tally;
             // Open attempts compete with each other, whereas closed ones followed one another.

@@ -9,7 +9,7 @@ use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
 use quorate_run::{RequestState, Run, WriteFate};
 
 use crate::node::shows_key;
-use crate::spotlight::{Spotlight, Verdict};
+use crate::spotlight::{Spotlight, TallyVerdict};
 
 /// The labels of one node.
 #[derive(Clone, PartialEq, Debug)]
@@ -124,7 +124,7 @@ impl NodeLabeler<'_> {
     fn is_called_discarded(&self, request: &RequestState) -> bool {
         let mut cards = self.spotlight.tallies.iter();
         let has_other_verdict = cards.any(|shown| {
-            shown.tally.request == Some(request.id) && shown.verdict != Verdict::Discarded
+            shown.tally.request == Some(request.id) && shown.verdict != TallyVerdict::Discarded
         });
         request.write_fate() == Some(WriteFate::Discarded) && !has_other_verdict
     }

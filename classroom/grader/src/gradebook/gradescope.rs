@@ -5,7 +5,7 @@ use quorate_core::{key, msg};
 use serde_json::{Value, json};
 
 use super::{Entry, Format, Gradebook, VERSION, max_score};
-use crate::task::{FailureKind, Task, Verdict};
+use crate::task::{CheckVerdict, FailureKind, Task};
 
 impl Gradebook {
     /// Returns Gradescope's `results.json`, with one test for each check.
@@ -18,7 +18,7 @@ impl Gradebook {
             let entries = self.entries().filter(|entry| entry.task.id == task.id);
             let best = entries.max_by_key(Entry::score);
             score += best.and_then(|entry| entry.score()).unwrap_or(0);
-            if best.is_some_and(|entry| entry.verdict() == Some(Verdict::Unsupported)) {
+            if best.is_some_and(|entry| entry.verdict() == Some(CheckVerdict::Unsupported)) {
                 let note = msg!("gradebook.note.unsupported", task = task.id.as_str());
                 output.push(render(&note, format.lang));
                 unsupported.push(&task.id);

@@ -21,7 +21,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
 use crate::program_file::GbkDecoder;
-use crate::task::{self, Check, CheckResult, Failure, Report, Seeds, Task, Verdict};
+use crate::task::{self, Check, CheckResult, CheckVerdict, Failure, Report, Seeds, Task};
 use intake::Intake;
 pub use intake::{Notice, NoticeKind, Submission, SubmittedFile};
 pub use paths::{is_hidden, read_limit};
@@ -175,12 +175,12 @@ impl Gradebook {
 
 impl<'a> Entry<'a> {
     /// Returns `None` if the grader failed.
-    pub fn verdict(&self) -> Option<Verdict> {
+    pub fn verdict(&self) -> Option<CheckVerdict> {
         self.report.ok().map(Report::verdict)
     }
 
     pub fn is_solved(&self) -> bool {
-        self.verdict() == Some(Verdict::Passed)
+        self.verdict() == Some(CheckVerdict::Passed)
     }
 
     /// Returns the points for all checks, or `None` if the grader failed.

@@ -7,7 +7,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 
 use super::{Cell, Entry, Format, Gradebook, NoticeKind, Submission, Table, VERSION, max_score};
-use crate::task::{Check, Task, Verdict};
+use crate::task::{Check, CheckVerdict, Task};
 
 const LEADING_COLUMNS: [TextKey; 6] = [
     key!("gradebook.student"),
@@ -149,7 +149,7 @@ impl Gradebook {
         }
         if reports
             .iter()
-            .any(|report| report.verdict() == Verdict::Unsupported)
+            .any(|report| report.verdict() == CheckVerdict::Unsupported)
         {
             notes.push(msg!("gradebook.note.unsupported", task = id));
         }
@@ -165,10 +165,10 @@ fn sentences(messages: &[LocalizedMsg], lang: Lang) -> Cell {
 /// Returns the leading cells of an entry's row and the scores of its checks.
 fn score_cells(entry: Entry, check_columns: Option<&[Check]>, lang: Lang) -> Vec<Cell> {
     let result = match entry.verdict() {
-        Some(Verdict::Passed) => key!("gradebook.result.solved"),
-        Some(Verdict::Wrong) => key!("gradebook.result.wrong"),
-        Some(Verdict::Unsupported) => key!("gradebook.result.unsupported"),
-        Some(Verdict::DoesNotCompile) => key!("gradebook.result.does_not_compile"),
+        Some(CheckVerdict::Passed) => key!("gradebook.result.solved"),
+        Some(CheckVerdict::Wrong) => key!("gradebook.result.wrong"),
+        Some(CheckVerdict::Unsupported) => key!("gradebook.result.unsupported"),
+        Some(CheckVerdict::DoesNotCompile) => key!("gradebook.result.does_not_compile"),
         None => key!("gradebook.result.not_graded"),
     };
     let mut cells = vec![

@@ -238,8 +238,8 @@ fn run_random(
 }
 
 /// Simplifies a failed run by leaving out the faults and delays that the failure does not need.
-fn shrink(trial: &Trial<'_>, mut failed: trial::Outcome) -> Failure {
-    let symptom = |outcome: &trial::Outcome| {
+fn shrink(trial: &Trial<'_>, mut failed: trial::TrialOutcome) -> Failure {
+    let symptom = |outcome: &trial::TrialOutcome| {
         let violation: &Violation = outcome.violation.as_ref()?;
         Some((violation.kind, violation.reason.key))
     };

@@ -31,7 +31,7 @@ use check::{Method, implied_name};
 
 pub use check::Check;
 pub use grader::{DEFAULT_SEED, Seeds, check_syntax};
-pub use report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report, Verdict};
+pub use report::{Bounds, CheckResult, CheckVerdict, Failure, FailureKind, Replay, Report};
 
 /// The maximum number of checks, and also of requirements.
 const MAX_CHECKS: usize = 32;

@@ -14,7 +14,7 @@ pub struct Report {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Verdict {
+pub enum CheckVerdict {
     Passed,
     Wrong,
     /// The program uses Python that the interpreter lacks, so it may or may not be correct.
@@ -71,12 +71,12 @@ pub struct Replay {
 }
 
 impl Report {
-    pub fn verdict(&self) -> Verdict {
+    pub fn verdict(&self) -> CheckVerdict {
         match self.first_failure().map(|(_, failure)| failure.kind) {
-            None => Verdict::Passed,
-            Some(FailureKind::Wrong) => Verdict::Wrong,
-            Some(FailureKind::Unsupported) => Verdict::Unsupported,
-            Some(FailureKind::DoesNotCompile) => Verdict::DoesNotCompile,
+            None => CheckVerdict::Passed,
+            Some(FailureKind::Wrong) => CheckVerdict::Wrong,
+            Some(FailureKind::Unsupported) => CheckVerdict::Unsupported,
+            Some(FailureKind::DoesNotCompile) => CheckVerdict::DoesNotCompile,
         }
     }
 

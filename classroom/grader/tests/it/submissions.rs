@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use quorate_core::i18n::{Lang, render};
-use quorate_grader::task::{DEFAULT_SEED, Seeds, Task, Verdict};
+use quorate_grader::task::{CheckVerdict, DEFAULT_SEED, Seeds, Task};
 use quorate_test_support::{list_repo_dir, par_map, tier};
 
 use crate::tasks::load_tasks;
@@ -48,9 +48,9 @@ fn find_escape(task: &Task, program: &str, seeds: Seeds) -> Option<String> {
     let verdict = seeds
         .iter()
         .map(|seed| task.grade_until_failure(program, seed).verdict())
-        .find(|verdict| *verdict != Verdict::Passed)
-        .unwrap_or(Verdict::Passed);
-    (verdict != Verdict::Wrong).then(|| format!("{verdict:?}"))
+        .find(|verdict| *verdict != CheckVerdict::Passed)
+        .unwrap_or(CheckVerdict::Passed);
+    (verdict != CheckVerdict::Wrong).then(|| format!("{verdict:?}"))
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_grader::mutation::mutants;
-use quorate_grader::task::{self, CheckResult, DEFAULT_SEED, Report, Seeds, Task, Verdict};
+use quorate_grader::task::{self, CheckResult, CheckVerdict, DEFAULT_SEED, Report, Seeds, Task};
 use quorate_sim::scenario::assertions::PropertyStatus;
 use quorate_sim::scenario::permalink;
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
@@ -65,7 +65,7 @@ fn only_correct_mutants_of_the_solutions_survive() {
         survivors.retain(|mutant| {
             task.grade_until_failure(&mutant.source, DEFAULT_SEED)
                 .verdict()
-                == Verdict::Passed
+                == CheckVerdict::Passed
         });
         let survivors: Vec<String> = survivors.iter().map(ToString::to_string).collect();
         assert_eq!(survivors, expected, "{}", task.id);
@@ -153,15 +153,15 @@ fn seed_determines_the_runs() {
 fn verdict_distinguishes_unsupported_from_wrong() {
     let task = load_task("durability");
     for (statement, verdict, named) in [
-        ("with x: pass", Verdict::Unsupported, "with"),
+        ("with x: pass", CheckVerdict::Unsupported, "with"),
         (
             "max([1, 2], key=lambda x: sleep(10))",
-            Verdict::Unsupported,
+            CheckVerdict::Unsupported,
             "Line 3",
         ),
-        ("retrun True", Verdict::DoesNotCompile, "Line 3"),
-        ("1 // 0", Verdict::Wrong, "Line 3"),
-        ("assert key == 'x', 'only x'", Verdict::Wrong, "only x"),
+        ("retrun True", CheckVerdict::DoesNotCompile, "Line 3"),
+        ("1 // 0", CheckVerdict::Wrong, "Line 3"),
+        ("assert key == 'x', 'only x'", CheckVerdict::Wrong, "only x"),
     ] {
         let program =
             task.solution
@@ -178,10 +178,10 @@ fn request_that_hangs_only_because_iteration_is_eager_is_unsupported() {
     let task = load_task("majority-quorums");
     let calls = "ask(nodes).store(key, value)";
     for (expression, verdict) in [
-        ("zip(range(majority), CALLS)", Verdict::Unsupported),
-        ("(ok for ok in CALLS if ok)", Verdict::Unsupported),
-        ("list(ok for ok in CALLS if ok)", Verdict::Wrong),
-        ("[ok for ok in CALLS if ok]", Verdict::Wrong),
+        ("zip(range(majority), CALLS)", CheckVerdict::Unsupported),
+        ("(ok for ok in CALLS if ok)", CheckVerdict::Unsupported),
+        ("list(ok for ok in CALLS if ok)", CheckVerdict::Wrong),
+        ("[ok for ok in CALLS if ok]", CheckVerdict::Wrong),
     ] {
         let program = task
             .solution

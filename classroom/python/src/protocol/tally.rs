@@ -2,7 +2,7 @@
 //! declare which replies it counts or how many it needs, so these tallies have no threshold.
 
 use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome};
 
 use super::StepContext;
 use super::inspect::CALL_PHASE;
@@ -30,11 +30,11 @@ impl StepContext<'_> {
             let mut awaited = awaited_calls(&self.state.volatile.memory);
             let has_timed_out = call.pending == 0 && call.replied != call.called;
             let outcome = if awaited.any(|id| id == call.call_id) {
-                Outcome::Open
+                TallyOutcome::Open
             } else if has_timed_out || call.replied == 0 {
-                Outcome::Abandoned
+                TallyOutcome::Abandoned
             } else {
-                Outcome::Reached
+                TallyOutcome::Reached
             };
             self.out.report_tally(|| Tally {
                 subject: Subject::Replies {

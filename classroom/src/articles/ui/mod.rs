@@ -10,7 +10,7 @@ use quorate_session::{Intent, View};
 use yew::prelude::*;
 
 use super::state::OpenRun;
-use super::{Article, Row, RowKind, RunLink, Section, Verdict};
+use super::{Article, ClaimVerdict, Row, RowKind, RunLink, Section};
 use crate::doors::state::{OpenPage, Page};
 use crate::extension::ClassroomSession as _;
 
@@ -133,11 +133,11 @@ fn kind_label(kind: RowKind) -> TextKey {
 }
 
 /// Returns the words for a verdict, and the class of their color.
-fn verdict_label(verdict: Verdict) -> (TextKey, Option<&'static str>) {
+fn verdict_label(verdict: ClaimVerdict) -> (TextKey, Option<&'static str>) {
     match verdict {
-        Verdict::Holds => (key!("article.verdict.holds"), Some("success")),
-        Verdict::Partly => (key!("article.verdict.partly"), Some("pending")),
-        Verdict::Fails => (key!("article.verdict.fails"), Some("danger")),
-        Verdict::NotCheckable => (key!("article.verdict.not_checkable"), None),
+        ClaimVerdict::Holds => (key!("article.verdict.holds"), Some("success")),
+        ClaimVerdict::Partly => (key!("article.verdict.partly"), Some("pending")),
+        ClaimVerdict::Fails => (key!("article.verdict.fails"), Some("danger")),
+        ClaimVerdict::NotCheckable => (key!("article.verdict.not_checkable"), None),
     }
 }

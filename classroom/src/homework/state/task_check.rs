@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_grader::task::{self, CheckResult, Failure, FailureKind, Report, Task, Verdict};
+use quorate_grader::task::{self, CheckResult, CheckVerdict, Failure, FailureKind, Report, Task};
 use quorate_session::BrowserEffect;
 use quorate_session::jobs::{JobId, JobIds};
 
@@ -36,7 +36,7 @@ pub enum CheckOutcome {
     Running,
     /// No check is running, but some have no result.
     Incomplete,
-    Finished(Verdict),
+    Finished(CheckVerdict),
 }
 
 impl CheckStatus {
@@ -97,8 +97,8 @@ impl TaskCheck {
     pub fn outcome(&self) -> CheckOutcome {
         if let Some(failure) = &self.syntax_failure {
             return CheckOutcome::Finished(match failure.kind {
-                FailureKind::Unsupported => Verdict::Unsupported,
-                FailureKind::Wrong | FailureKind::DoesNotCompile => Verdict::DoesNotCompile,
+                FailureKind::Unsupported => CheckVerdict::Unsupported,
+                FailureKind::Wrong | FailureKind::DoesNotCompile => CheckVerdict::DoesNotCompile,
             });
         }
         let is_running = |status: &CheckStatus| matches!(status, CheckStatus::Running(_));
@@ -121,12 +121,14 @@ impl TaskCheck {
         match self.outcome() {
             CheckOutcome::Running => msg!("task_check.running", done = done, total = total),
             CheckOutcome::Incomplete => msg!("task_check.incomplete", done = done, total = total),
-            CheckOutcome::Finished(Verdict::Passed) => msg!("task_check.passed"),
-            CheckOutcome::Finished(Verdict::Wrong) => {
+            CheckOutcome::Finished(CheckVerdict::Passed) => msg!("task_check.passed"),
+            CheckOutcome::Finished(CheckVerdict::Wrong) => {
                 msg!("task_check.wrong", failed = failed, total = total)
             }
-            CheckOutcome::Finished(Verdict::Unsupported) => msg!("task_check.unsupported"),
-            CheckOutcome::Finished(Verdict::DoesNotCompile) => msg!("task_check.does_not_compile"),
+            CheckOutcome::Finished(CheckVerdict::Unsupported) => msg!("task_check.unsupported"),
+            CheckOutcome::Finished(CheckVerdict::DoesNotCompile) => {
+                msg!("task_check.does_not_compile")
+            }
         }
     }
 

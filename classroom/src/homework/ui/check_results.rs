@@ -5,7 +5,7 @@ use quorate_app::widgets::icons::{Icon, outline_icon};
 use quorate_app::widgets::inline_markup;
 use quorate_core::i18n::render;
 use quorate_core::{key, msg};
-use quorate_grader::task::{Check, CheckResult, Failure, FailureKind, Verdict};
+use quorate_grader::task::{Check, CheckResult, CheckVerdict, Failure, FailureKind};
 use quorate_session::Intent;
 use yew::prelude::*;
 
@@ -24,10 +24,10 @@ pub(crate) fn results(
     let outcome = match task_check.outcome() {
         CheckOutcome::Running => "running",
         CheckOutcome::Incomplete => "incomplete",
-        CheckOutcome::Finished(Verdict::Passed) => "passed",
-        CheckOutcome::Finished(Verdict::Wrong) => "wrong",
-        CheckOutcome::Finished(Verdict::Unsupported) => "unsupported",
-        CheckOutcome::Finished(Verdict::DoesNotCompile) => "does-not-compile",
+        CheckOutcome::Finished(CheckVerdict::Passed) => "passed",
+        CheckOutcome::Finished(CheckVerdict::Wrong) => "wrong",
+        CheckOutcome::Finished(CheckVerdict::Unsupported) => "unsupported",
+        CheckOutcome::Finished(CheckVerdict::DoesNotCompile) => "does-not-compile",
     };
     let statuses = &task_check.statuses;
     let done = statuses.iter().filter_map(CheckStatus::result).count();

@@ -18,7 +18,7 @@ use quorate_run::Run;
 use quorate_session::playback::Stop;
 use serde::{Deserialize, Serialize};
 
-use crate::practice::{Consequence, Topic, Verdict};
+use crate::practice::{AnswerVerdict, Consequence, Topic};
 use played_node::PlayedNode;
 
 pub use round::{DecisionResult, Round};
@@ -215,7 +215,8 @@ impl Practice {
             Some(index) => match turn.question().choices.get(index) {
                 None => return false,
                 Some(choice)
-                    if choice.verdict == Verdict::Wrong && turn.consequence(index).is_none() =>
+                    if choice.verdict == AnswerVerdict::Wrong
+                        && turn.consequence(index).is_none() =>
                 {
                     FeedbackStatus::Searching
                 }

@@ -5,7 +5,7 @@ use quorate_run::registry;
 use serde::{Deserialize, Serialize};
 
 use super::{PracticeIntent, Response, Turn};
-use crate::practice::{PreparedQuestion, QuestionRequest, ROUND_LENGTH, Topic, Verdict};
+use crate::practice::{AnswerVerdict, PreparedQuestion, QuestionRequest, ROUND_LENGTH, Topic};
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Round {
@@ -110,7 +110,7 @@ impl Round {
         }
         let question = turn.question();
         let choice = response.choice().map(|index| &question.choices[index]);
-        let is_correct = choice.map(|choice| choice.verdict == Verdict::Correct);
+        let is_correct = choice.map(|choice| choice.verdict == AnswerVerdict::Correct);
         let rules = choice.map_or_else(Vec::new, |choice| choice.rules.clone());
         self.results.push(DecisionResult {
             point: question.record.point,

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::practice::{Choice, Consequence, PreparedQuestion, Question, Verdict};
+use crate::practice::{AnswerVerdict, Choice, Consequence, PreparedQuestion, Question};
 
 /// A question, with the consequences of those of its wrong choices that have been searched.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -30,7 +30,7 @@ impl Turn {
     /// Returns the choices that are accepted. A refusal can have several correct reasons.
     pub fn correct_choices(&self) -> impl Iterator<Item = &Choice> {
         let choices = self.question.choices.iter();
-        choices.filter(|choice| choice.verdict == Verdict::Correct)
+        choices.filter(|choice| choice.verdict == AnswerVerdict::Correct)
     }
 
     /// Returns the index of a choice that is known to lead to harm.

@@ -12,7 +12,7 @@ use quorate_session::Intent;
 use yew::prelude::*;
 
 use crate::practice::state::{Feedback, FeedbackStatus, Practice, PracticeIntent, Response, Turn};
-use crate::practice::{Choice, Verdict};
+use crate::practice::{AnswerVerdict, Choice};
 
 pub(super) fn feedback(
     practice: &Practice,
@@ -23,7 +23,7 @@ pub(super) fn feedback(
     let (question, lang) = (turn.question(), context.lang);
     let choice = feedback.response.choice();
     let choice = choice.and_then(|index| question.choices.get(index));
-    let is_incorrect = choice.is_some_and(|choice| choice.verdict != Verdict::Correct);
+    let is_incorrect = choice.is_some_and(|choice| choice.verdict != AnswerVerdict::Correct);
     let (heading, verdict) = match (feedback.response, choice) {
         (Response::Chose(_), Some(choice)) => {
             let verdict = if is_incorrect { "wrong" } else { "correct" };
@@ -46,7 +46,7 @@ pub(super) fn feedback(
             </p>
             <div class="options">{ for turn.correct_choices().map(|choice| correct_choice(choice, lang)) }</div>
             <div role="status">
-                if choice.is_some_and(|choice| choice.verdict == Verdict::Wrong) {
+                if choice.is_some_and(|choice| choice.verdict == AnswerVerdict::Wrong) {
                     { consequence(practice, feedback.status, context) }
                 }
                 { explained.map(|choice| html! { <p class="explanation">{ text(&choice.explanation, lang) }</p> }) }
@@ -115,10 +115,10 @@ fn consequence(practice: &Practice, status: FeedbackStatus, context: &AppContext
 
 /// Renders the ways to go on. After a choice that broke a rule, going back is the suggested one.
 fn buttons(practice: &Practice, choice: Option<&Choice>, context: &AppContext) -> Html {
-    let verdict = choice.map_or(Verdict::Correct, |choice| choice.verdict);
+    let verdict = choice.map_or(AnswerVerdict::Correct, |choice| choice.verdict);
     let (again_class, next_class) = match verdict {
-        Verdict::Wrong => ("primary", ""),
-        Verdict::Correct | Verdict::WrongReason => ("", "primary"),
+        AnswerVerdict::Wrong => ("primary", ""),
+        AnswerVerdict::Correct | AnswerVerdict::WrongReason => ("", "primary"),
     };
     let next_label = match practice.round() {
         Some(round) if round.is_complete() => key!("play.finish"),
@@ -127,7 +127,7 @@ fn buttons(practice: &Practice, choice: Option<&Choice>, context: &AppContext) -
     };
     html! {
         <div class="practice-buttons">
-            if verdict != Verdict::Correct {
+            if verdict != AnswerVerdict::Correct {
                 { context.button(
                     "decide-again",
                     again_class,
@@ -135,7 +135,7 @@ fn buttons(practice: &Practice, choice: Option<&Choice>, context: &AppContext) -
                     Intent::from(PracticeIntent::DecideAgain),
                 ) }
             }
-            if verdict == Verdict::Wrong {
+            if verdict == AnswerVerdict::Wrong {
                 { context.button("practice-replay", "", key!("play.replay"), Intent::from(PracticeIntent::Replay)) }
             }
             { context.button("practice-next", next_class, next_label, Intent::from(PracticeIntent::Next)) }

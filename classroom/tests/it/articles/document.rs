@@ -1,7 +1,7 @@
 //! Generates `docs/source-articles.md`. To accept a change, run this test with `UPDATE_EXPECT=1`.
 
 use quorate_classroom::articles::{
-    ARTICLES, Article, Destination, Ending, Row, RowKind, RunLink, Section, Verdict,
+    ARTICLES, Article, ClaimVerdict, Destination, Ending, Row, RowKind, RunLink, Section,
 };
 use quorate_classroom::experiments::EXPERIMENTS;
 use quorate_classroom::lesson;
@@ -71,10 +71,10 @@ fn render_row(heading: &str, row: &Row) -> String {
         RowKind::Concept => "Concept",
     };
     let verdict = match row.verdict {
-        Verdict::Holds => "Holds",
-        Verdict::Partly => "Partly holds",
-        Verdict::Fails => "Does not hold",
-        Verdict::NotCheckable => "Not checkable",
+        ClaimVerdict::Holds => "Holds",
+        ClaimVerdict::Partly => "Partly holds",
+        ClaimVerdict::Fails => "Does not hold",
+        ClaimVerdict::NotCheckable => "Not checkable",
     };
     let links = row.runs.iter().map(render_link);
     let no_run = row.no_run.iter().map(|reason| reason.en.clone());

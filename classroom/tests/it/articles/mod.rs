@@ -5,7 +5,7 @@ mod runs;
 
 use std::collections::BTreeSet;
 
-use quorate_classroom::articles::{self, ARTICLES, RowKind, Verdict};
+use quorate_classroom::articles::{self, ARTICLES, ClaimVerdict, RowKind};
 use quorate_content::validate::{MAX_CARD_LEN, MAX_LINE_LEN, check_id};
 use quorate_core::localized::LocalizedString;
 
@@ -54,7 +54,7 @@ fn every_row_has_a_run_or_says_why_not() {
     for (_, row) in articles::rows() {
         assert_eq!(row.runs.is_empty(), row.no_run.is_some(), "{}", row.id);
         // Claims about history and citations are checked against the literature instead.
-        let needs_run = row.kind != RowKind::Claim && row.verdict != Verdict::NotCheckable;
+        let needs_run = row.kind != RowKind::Claim && row.verdict != ClaimVerdict::NotCheckable;
         assert!(!needs_run || !row.runs.is_empty(), "{}", row.id);
     }
 }

@@ -9,7 +9,7 @@ use quorate_classroom::practice::state::jobs::PracticeJob;
 use quorate_classroom::practice::state::{
     FeedbackStatus, Phase, Practice, PracticeIntent, Response, Round, Turn,
 };
-use quorate_classroom::practice::{ROUND_LENGTH, Topic, Verdict};
+use quorate_classroom::practice::{AnswerVerdict, ROUND_LENGTH, Topic};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
 use quorate_core::op::RequestId;
@@ -54,7 +54,7 @@ trait PlayNode {
     fn practice(&self) -> &Practice;
     fn turn(&self) -> Turn;
     fn dispatch_practice(&mut self, intent: PracticeIntent);
-    fn choose(&mut self, verdict: Verdict);
+    fn choose(&mut self, verdict: AnswerVerdict);
     fn go_to_next_question(&mut self);
     /// Answers correctly until a question has a harmful choice, and returns that choice.
     fn go_to_harmful_choice(&mut self) -> usize;
@@ -77,7 +77,7 @@ impl PlayNode for TestUser {
         self.dispatch(Intent::from(intent));
     }
 
-    fn choose(&mut self, verdict: Verdict) {
+    fn choose(&mut self, verdict: AnswerVerdict) {
         let turn = self.turn();
         let mut choices = turn.question().choices.iter();
         let index = choices.position(|choice| choice.verdict == verdict);
@@ -95,7 +95,7 @@ impl PlayNode for TestUser {
             if let Some(choice) = self.turn().harmful_choice() {
                 return choice;
             }
-            self.choose(Verdict::Correct);
+            self.choose(AnswerVerdict::Correct);
             self.go_to_next_question();
         }
     }
@@ -125,7 +125,7 @@ fn round_from_library_has_its_own_url_and_ends_with_summary() {
     assert!(url.contains("?practice=vote&round="), "{url}");
 
     for _ in 0..ROUND_LENGTH {
-        user.choose(Verdict::Correct);
+        user.choose(AnswerVerdict::Correct);
         user.wait_for_feedback();
         assert!(!is_violated(&user.session));
         user.press_keys(&["Enter"]);
@@ -180,7 +180,7 @@ fn question_shows_only_what_node_knows_and_blocks_playback() {
     };
     assert_eq!(hidden_nodes(&user).len(), 2);
     assert!(!hidden_nodes(&user).contains(&node));
-    user.choose(Verdict::Correct);
+    user.choose(AnswerVerdict::Correct);
     assert_eq!(hidden_nodes(&user), []);
 }
 
@@ -200,7 +200,7 @@ fn harmful_choice_plays_on_branch_and_one_click_returns_to_decision() {
         assert!(is_asking(&user.session) && !is_violated(&user.session));
         assert_eq!(user.hash(), at_decision);
     }
-    user.choose(Verdict::Correct);
+    user.choose(AnswerVerdict::Correct);
     let results = user.practice().round().expect("this is a round").results();
     assert_eq!(
         results.last().map(|last| last.is_correct),
@@ -218,7 +218,7 @@ fn missed_rule_is_stored_and_requested_in_next_round() {
     };
     let mut user = launch().open();
     user.run_jobs();
-    user.choose(Verdict::Wrong);
+    user.choose(AnswerVerdict::Wrong);
     let missed = user.practice().round().expect("this is a round").results()[0].rules[0];
     let stored = stored_results(&storage);
     assert!(stored.by_rule().values().any(|record| record.needs_review));
@@ -244,7 +244,7 @@ fn only_correct_refusal_is_credited_to_a_rule() {
     for _ in 0..ROUND_LENGTH {
         let is_yes = user.turn().question().record.answer() == Some(true);
         let before = stored_results(&storage);
-        user.choose(Verdict::Correct);
+        user.choose(AnswerVerdict::Correct);
         assert_eq!(stored_results(&storage) == before, is_yes);
         user.go_to_next_question();
     }
@@ -263,7 +263,7 @@ fn leaving_a_reloaded_review_removes_its_query() {
 #[test]
 fn round_resumes_after_reload_and_back() {
     let mut user = open_round();
-    user.choose(Verdict::Correct);
+    user.choose(AnswerVerdict::Correct);
     user.dispatch_practice(PracticeIntent::Next);
     let second = user.turn();
 
@@ -338,7 +338,7 @@ fn played_node_is_asked_about_write_in_every_sandbox_with_rules() {
         user.wait_for("a decision", is_asking);
         assert_eq!(user.turn().question().node, NodeId(1), "{topic:?}");
 
-        user.choose(Verdict::Correct);
+        user.choose(AnswerVerdict::Correct);
         user.wait_for_feedback();
         user.dispatch(Intent::Write(ClientId(0)));
         user.wait_for("the next decision", is_asking);
@@ -353,7 +353,7 @@ fn wrong_choice_of_played_node_waits_for_its_consequence() {
     user.dispatch_practice(PracticeIntent::PlayNode(NodeId(1)));
     user.dispatch(Intent::Write(ClientId(0)));
     user.wait_for("a decision", is_asking);
-    user.choose(Verdict::Wrong);
+    user.choose(AnswerVerdict::Wrong);
     assert_eq!(status(&user.session), Some(FeedbackStatus::Searching));
     user.run_jobs();
     user.wait_for_feedback();

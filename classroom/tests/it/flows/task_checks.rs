@@ -4,7 +4,7 @@ use quorate_classroom::editor::state::ProgramIntent;
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::homework::state::task::{TaskAttempt, TaskIntent};
 use quorate_classroom::homework::state::task_check::{CheckOutcome, CheckStatus, TaskCheck};
-use quorate_grader::task::{self, Task, Verdict};
+use quorate_grader::task::{self, CheckVerdict, Task};
 use quorate_session::jobs::JobError;
 use quorate_session::{BrowserEffect, Intent};
 use quorate_test_support::task_solution;
@@ -44,7 +44,7 @@ fn solution_passes_until_it_is_edited() {
     user.run_jobs();
     assert_eq!(
         check(&user).outcome(),
-        CheckOutcome::Finished(Verdict::Passed)
+        CheckOutcome::Finished(CheckVerdict::Passed)
     );
     assert!(
         attempt(&user).solved
@@ -69,7 +69,7 @@ fn failure_is_the_graders_and_its_counterexample_plays_on_request() {
     assert!(results.eq(&report.results));
     assert_eq!(
         check(&user).outcome(),
-        CheckOutcome::Finished(Verdict::Wrong)
+        CheckOutcome::Finished(CheckVerdict::Wrong)
     );
     assert_eq!(check(&user).watched_failure(), None);
     assert_eq!(user.session.classroom().solved_tasks.count(), 0);
@@ -95,9 +95,9 @@ fn unsupported_python_is_distinguished_from_a_syntax_error() {
     for (program, verdict) in [
         (
             "class Node:\n    async def start(self):\n        pass\n",
-            Verdict::Unsupported,
+            CheckVerdict::Unsupported,
         ),
-        ("class Node\n", Verdict::DoesNotCompile),
+        ("class Node\n", CheckVerdict::DoesNotCompile),
     ] {
         let mut user = start_check(program);
         assert_eq!(check(&user).outcome(), CheckOutcome::Finished(verdict));

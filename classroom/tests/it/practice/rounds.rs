@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_classroom::lesson;
 use quorate_classroom::practice::{
-    Consequence, Decision, Harm, PreparedQuestion, Question, QuestionRequest, ROUND_LENGTH, Topic,
-    Verdict, find_consequence, generate,
+    AnswerVerdict, Consequence, Decision, Harm, PreparedQuestion, Question, QuestionRequest,
+    ROUND_LENGTH, Topic, find_consequence, generate,
 };
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
@@ -61,7 +61,7 @@ fn shown_text(question: &Question) -> String {
     )
 }
 
-fn verdicts(question: &Question) -> Vec<Verdict> {
+fn verdicts(question: &Question) -> Vec<AnswerVerdict> {
     question
         .choices
         .iter()
@@ -102,12 +102,12 @@ fn assert_key_matches_real_step(question: &Question) {
     let accepted = question
         .choices
         .iter()
-        .map(|c| c.verdict == Verdict::Correct);
+        .map(|c| c.verdict == AnswerVerdict::Correct);
     assert_eq!(accepted.collect::<Vec<_>>(), expected);
     for choice in &question.choices {
         assert_eq!(
             choice.overrides.is_empty(),
-            choice.verdict != Verdict::Wrong
+            choice.verdict != AnswerVerdict::Wrong
         );
     }
 
@@ -162,7 +162,7 @@ fn assert_is_positive(question: &Question) {
 /// questions.
 fn check_round(
     request: &QuestionRequest,
-    keys: &mut BTreeMap<String, Vec<Verdict>>,
+    keys: &mut BTreeMap<String, Vec<AnswerVerdict>>,
 ) -> Vec<Question> {
     let round = round(request);
     let mut harmful = 0;
@@ -174,7 +174,7 @@ fn check_round(
         let earlier = keys.entry(shown.clone()).or_insert_with(|| key.clone());
         assert_eq!(*earlier, key, "two answer keys for:\n{shown}");
         for (choice, consequence) in &prepared.consequences {
-            assert_eq!(key[*choice], Verdict::Wrong);
+            assert_eq!(key[*choice], AnswerVerdict::Wrong);
             assert!(consequence.harm().is_some());
             assert_replays(&prepared.decision, consequence);
             assert_last_frame_explains_harm(&prepared.decision, consequence);
@@ -190,7 +190,7 @@ fn check_round(
 fn count_refusals(round: &[(PreparedQuestion, Question)]) -> usize {
     let questions = round.iter().map(|(_, question)| question);
     questions
-        .filter(|question| question.choices[0].verdict != Verdict::Correct)
+        .filter(|question| question.choices[0].verdict != AnswerVerdict::Correct)
         .count()
 }
 
@@ -260,7 +260,10 @@ fn every_wrong_choice_has_a_consequence_that_replays() {
             for (prepared, question) in round(&QuestionRequest::new(topic, seed as u32, 0)) {
                 for (index, choice) in question.choices.iter().enumerate() {
                     let consequence = find_consequence(&prepared.decision, index);
-                    assert_eq!(consequence.is_some(), choice.verdict == Verdict::Wrong);
+                    assert_eq!(
+                        consequence.is_some(),
+                        choice.verdict == AnswerVerdict::Wrong
+                    );
                     let Some(consequence) = consequence else {
                         continue;
                     };
@@ -373,7 +376,11 @@ fn every_paxos_round_asks_for_the_value_to_propose() {
         };
         for (index, choice) in question.choices.iter().enumerate() {
             let is_proposed = text(index).contains(&format!("x = {value}"));
-            assert_eq!(choice.verdict == Verdict::Correct, is_proposed, "{seed}");
+            assert_eq!(
+                choice.verdict == AnswerVerdict::Correct,
+                is_proposed,
+                "{seed}"
+            );
         }
     }
 }

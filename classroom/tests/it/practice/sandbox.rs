@@ -1,7 +1,7 @@
 //! Plays a node of a run that was not generated for practice.
 
 use quorate_classroom::practice::{
-    Harm, Outcome, Question, Verdict, find_consequence, is_playable, next_question,
+    AnswerVerdict, Harm, MistakeOutcome, Question, find_consequence, is_playable, next_question,
 };
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::params::ParamValue;
@@ -71,7 +71,7 @@ fn every_variant_has_questions_whose_wrong_choices_replay() {
         let wrong = first
             .choices
             .iter()
-            .position(|c| c.verdict == Verdict::Wrong);
+            .position(|c| c.verdict == AnswerVerdict::Wrong);
         let consequence = find_consequence(&first.decision, wrong.expect("a choice is wrong"));
         assert_replays(&first.decision, &consequence.expect("the choice is wrong"));
     }
@@ -147,7 +147,7 @@ fn vote_during_a_lease_causes_a_stale_read() {
 fn wrong_refusal_of_a_proposal_does_no_harm() {
     let question = &play(&scenario("vote", None), NodeId(1))[0];
     let consequence = find_consequence(&question.decision, FIRST_NO).expect("the choice is wrong");
-    let Outcome::NoHarmFound {
+    let MistakeOutcome::NoHarmFound {
         continuations,
         is_refusal,
     } = consequence.outcome

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use quorate_core::ids::NodeSet;
 use quorate_core::op::LogCommand;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::{Protocol as _, Slot};
 
 use super::Bracha;
@@ -45,13 +45,13 @@ impl StepContext<'_, Bracha> {
                     replies: Vec::new(),
                     requirement: Requirement::at_least(config.quorum()),
                     outcome: match winner {
-                        None => Outcome::Open,
+                        None => TallyOutcome::Open,
                         // Ready messages from f + 1 nodes make up for missing echoes.
                         Some(winner) if winner != value || yes.len() < config.quorum() => {
-                            Outcome::Superseded
+                            TallyOutcome::Superseded
                         }
-                        Some(_) if delivers => Outcome::Committed,
-                        Some(_) => Outcome::Reached,
+                        Some(_) if delivers => TallyOutcome::Committed,
+                        Some(_) => TallyOutcome::Reached,
                     },
                 }
             })

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 
 use super::log::Entry;
 
@@ -43,10 +43,10 @@ impl Replication {
                 no: NodeSet::EMPTY,
                 replies: Vec::new(),
                 requirement: self.requirement.clone(),
-                outcome: Outcome::Committed,
+                outcome: TallyOutcome::Committed,
             };
             if slot >= new_commit_index {
-                tally.outcome = Outcome::Stored.when(tally.is_quorum(tally.yes));
+                tally.outcome = TallyOutcome::Stored.when(tally.is_quorum(tally.yes));
             }
             tally
         })
@@ -89,9 +89,9 @@ mod tests {
         assert_eq!(
             states,
             [
-                (3, Outcome::Committed),
-                (2, Outcome::Stored),
-                (1, Outcome::Open)
+                (3, TallyOutcome::Committed),
+                (2, TallyOutcome::Stored),
+                (1, TallyOutcome::Open)
             ]
         );
     }

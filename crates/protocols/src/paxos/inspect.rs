@@ -10,7 +10,7 @@ use quorate_protocol_api::inspect::{Inspect, response_deadline};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::quorum::{Quorum, majority};
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::{PropertyId, Slot, choices, param, protocol_info, rule};
 
@@ -138,7 +138,7 @@ impl Config {
         ballot: Ballot,
         slot: Option<Slot>,
         (yes, no): (NodeSet, NodeSet),
-        outcome: Outcome,
+        outcome: TallyOutcome,
     ) -> Tally {
         let round = ballot.round;
         Tally {
@@ -161,7 +161,7 @@ impl Config {
         (ballot, log_command): AcceptedValue,
         slot: Slot,
         (yes, no): (NodeSet, NodeSet),
-        outcome: Outcome,
+        outcome: TallyOutcome,
     ) -> Tally {
         Tally {
             subject: Subject::Value {

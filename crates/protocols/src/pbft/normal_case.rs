@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
-use quorate_protocol_api::tally::{Outcome, VoteKind};
+use quorate_protocol_api::tally::{TallyOutcome, VoteKind};
 use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot};
 
 use super::{Certificate, Message, Pbft, Timer, Votes, WATERMARK_WINDOW};
@@ -229,9 +229,9 @@ impl StepContext<'_, Pbft> {
         }
         let has_quorum = self.has_prepare_quorum(slot, signers);
         let success = if self.config.defects.skip_commit {
-            Outcome::Committed
+            TallyOutcome::Committed
         } else {
-            Outcome::Reached
+            TallyOutcome::Reached
         };
         self.report_votes(
             VoteKind::Prepare,
@@ -276,7 +276,7 @@ impl StepContext<'_, Pbft> {
         let is_prepared = self.is_prepared(slot, view, log_command);
         let has_quorum = self.has_commit_quorum(slot, signers);
         if is_prepared && (has_quorum || view == self.durable.view) {
-            let outcome = Outcome::Committed.when(has_quorum);
+            let outcome = TallyOutcome::Committed.when(has_quorum);
             self.report_votes(VoteKind::Commit, slot, (view, log_command), outcome);
         }
         if !has_quorum {

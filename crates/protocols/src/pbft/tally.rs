@@ -2,7 +2,7 @@
 
 use quorate_core::ids::NodeSet;
 use quorate_core::op::LogCommand;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::{Protocol as _, Slot};
 
 use super::Pbft;
@@ -18,7 +18,7 @@ impl StepContext<'_, Pbft> {
         kind: VoteKind,
         slot: Slot,
         (view, log_command): (u32, LogCommand),
-        outcome: Outcome,
+        outcome: TallyOutcome,
     ) {
         self.out.report_tallies(|| {
             let slot_votes = self.durable.slot_votes.get(&slot)?;
@@ -50,7 +50,7 @@ impl StepContext<'_, Pbft> {
     }
 
     /// Reports the view-change messages for the view that this replica is waiting to enter.
-    pub(super) fn report_view_change(&mut self, outcome: Outcome) {
+    pub(super) fn report_view_change(&mut self, outcome: TallyOutcome) {
         self.out.report_tally(|| {
             let view = self.durable.view;
             let received = self.volatile.view_changes.iter();

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot, TimerDuration};
 
 use super::{
@@ -153,7 +153,7 @@ impl StepContext<'_, Pbft> {
             && latest_checkpoint(&view_changes) <= self.durable.log.applied_end();
         let starts_view = self.config.primary(view) == self.me && ready;
         let replicas_arrived = at_or_past_view.count();
-        self.report_view_change(Outcome::Elected.when(starts_view));
+        self.report_view_change(TallyOutcome::Elected.when(starts_view));
         if starts_view {
             let new_view = Message::NewView {
                 view,

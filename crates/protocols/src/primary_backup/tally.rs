@@ -3,7 +3,7 @@
 
 use quorate_core::ids::NodeSet;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome};
 
 use super::inspect::ELECT;
 use super::{PrimaryBackup, Role};
@@ -19,9 +19,9 @@ impl StepContext<'_, PrimaryBackup> {
         self.out.report_tally(|| {
             let (term, voters) = (self.durable.term, self.config.voters());
             let (subject, success) = if pre_vote {
-                (Subject::PreVote { term: term + 1 }, Outcome::Reached)
+                (Subject::PreVote { term: term + 1 }, TallyOutcome::Reached)
             } else {
-                (Subject::Election { term }, Outcome::Elected)
+                (Subject::Election { term }, TallyOutcome::Elected)
             };
             Tally {
                 subject,

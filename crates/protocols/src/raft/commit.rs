@@ -1,7 +1,7 @@
 //! Committing and applying entries, log compaction and snapshot installation.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::log::Snapshot;
@@ -38,7 +38,7 @@ impl StepContext<'_, Raft> {
         } else {
             self.report_replication(self.volatile.commit_index);
             // A new configuration entry changes the voters of the pending reads too.
-            self.report_reads(|_, _| Outcome::Open);
+            self.report_reads(|_, _| TallyOutcome::Open);
         }
     }
 

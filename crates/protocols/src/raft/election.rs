@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::ProtocolEvent;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 
 use super::log::LogPosition;
 use super::replication::AppendReason;
@@ -192,14 +192,14 @@ impl StepContext<'_, Raft> {
         match self.volatile.role {
             Role::PreCandidate(tally) => {
                 let has_quorum = self.durable.log.members().is_quorum(tally.granted);
-                self.report_election(Outcome::Reached.when(has_quorum));
+                self.report_election(TallyOutcome::Reached.when(has_quorum));
                 if has_quorum {
                     self.campaign(VoteReason::ElectionTimeout);
                 }
             }
             Role::Candidate(tally) => {
                 let has_quorum = self.has_vote_quorum(tally.granted);
-                self.report_election(Outcome::Elected.when(has_quorum));
+                self.report_election(TallyOutcome::Elected.when(has_quorum));
                 if has_quorum {
                     self.become_leader();
                 }

@@ -10,7 +10,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand, RequestId, Response};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 
 use super::replication::AppendReason;
 use super::{Leader, PendingRead, Raft, ReadMode, Role, StepContext};
@@ -49,7 +49,7 @@ impl StepContext<'_, Raft> {
         }
         // A client has one outstanding request, so this one supersedes any earlier one.
         let is_superseded = |read: &PendingRead| read.id.client == id.client && read.id != id;
-        self.report_reads(|read, _| Outcome::Abandoned.when(is_superseded(read)));
+        self.report_reads(|read, _| TallyOutcome::Abandoned.when(is_superseded(read)));
         let Role::Leader(leader) = &mut self.volatile.role else {
             unreachable!("only a leader serves linearizable reads")
         };
@@ -83,7 +83,9 @@ impl StepContext<'_, Raft> {
     pub(super) fn respond_to_ready_reads(&mut self) {
         let members = *self.durable.log.members();
         let is_caught_up = self.has_committed_in_term();
-        self.report_reads(|_, acks| Outcome::Reached.when(is_caught_up && members.is_quorum(acks)));
+        self.report_reads(|_, acks| {
+            TallyOutcome::Reached.when(is_caught_up && members.is_quorum(acks))
+        });
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };

@@ -4,7 +4,7 @@
 use quorate_core::ids::NodeSet;
 use quorate_core::op::Command;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::{JointKind, Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, TallyOutcome};
 
 use super::inspect::{ELECT, REPLICATE};
 use super::membership::Membership;
@@ -13,7 +13,7 @@ use crate::common::replication::Replication;
 
 impl StepContext<'_, Raft> {
     /// Reports the votes of a candidate or pre-candidate.
-    pub(super) fn report_election(&mut self, outcome: Outcome) {
+    pub(super) fn report_election(&mut self, outcome: TallyOutcome) {
         let term = self.durable.current_term;
         let (subject, votes) = match self.volatile.role {
             Role::PreCandidate(votes) => (Subject::PreVote { term: term + 1 }, votes),
@@ -64,7 +64,7 @@ impl StepContext<'_, Raft> {
 
     /// Reports the nodes that have acknowledged the round of each pending read. `outcome` judges a
     /// read and those nodes.
-    pub(super) fn report_reads(&mut self, outcome: impl Fn(&PendingRead, NodeSet) -> Outcome) {
+    pub(super) fn report_reads(&mut self, outcome: impl Fn(&PendingRead, NodeSet) -> TallyOutcome) {
         let Role::Leader(leader) = &self.volatile.role else {
             return;
         };

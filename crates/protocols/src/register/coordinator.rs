@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
 use super::rules::StoreId;
@@ -50,7 +50,7 @@ impl StepContext<'_, Register> {
         }
         // A new request means that the client has abandoned its previous one.
         if let Some(previous) = self.volatile.operations.remove(&id.client) {
-            self.report_replies(&previous, Outcome::Abandoned);
+            self.report_replies(&previous, TallyOutcome::Abandoned);
         }
         let op = Operation::new(id, key, value);
         match value {
@@ -199,8 +199,8 @@ impl StepContext<'_, Register> {
             OpPhase::Query | OpPhase::Answered => self.has_read_quorum(&op),
         };
         let success = match (op.phase, op.value) {
-            (OpPhase::Store(_), Some(_)) => Outcome::Committed,
-            _ => Outcome::Reached,
+            (OpPhase::Store(_), Some(_)) => TallyOutcome::Committed,
+            _ => TallyOutcome::Reached,
         };
         self.report_replies(&op, success.when(has_quorum));
         if !has_quorum {
@@ -419,7 +419,7 @@ impl StepContext<'_, Register> {
     /// A read can safely be retried. A write in its store phase may have reached some replica and
     /// become visible later, so its outcome is reported as unknown.
     fn give_up(&mut self, op: &Operation) {
-        self.report_replies(op, Outcome::Abandoned);
+        self.report_replies(op, TallyOutcome::Abandoned);
         let response = match (op.value, op.phase) {
             (None, _) => Response::Busy,
             (_, OpPhase::Store(_)) if !self.config.defects.report_partial_as_failed => {

@@ -2,14 +2,14 @@
 
 use quorate_core::ids::NodeSet;
 use quorate_core::op::Command;
-use quorate_protocol_api::tally::{JointKind, Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, TallyOutcome};
 
 use super::inspect::{QUERY_PHASE, STORE_PHASE};
 use super::{OpPhase, Operation, QuorumScope, Register, StepContext};
 
 impl StepContext<'_, Register> {
     /// Reports the replies to the current phase of an operation.
-    pub(super) fn report_replies(&mut self, op: &Operation, outcome: Outcome) {
+    pub(super) fn report_replies(&mut self, op: &Operation, outcome: TallyOutcome) {
         self.out.report_tallies(|| {
             let command = op.command();
             let (subject, phase) = match (op.phase, op.value) {

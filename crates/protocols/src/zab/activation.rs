@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{LIVENESS_TIMEOUT, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab, Zxid};
@@ -27,7 +27,7 @@ impl StepContext<'_, Zab> {
         self.out.cancel_timer(Timer::Ping);
         self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
         if self.is_voter() {
-            self.report_support(Outcome::Open);
+            self.report_support(TallyOutcome::Open);
             self.send_to_voters(MessageBody::Notification(self.last_zxid()));
         }
     }
@@ -89,12 +89,12 @@ impl StepContext<'_, Zab> {
             return;
         }
         let (has_quorum, epoch) = (self.config.is_majority(*joined), *max_epoch + 1);
-        self.report_support(Outcome::Reached.when(has_quorum));
+        self.report_support(TallyOutcome::Reached.when(has_quorum));
         if has_quorum {
             self.accept_epoch(epoch);
             let accepted = NodeSet::EMPTY.with(self.me);
             self.volatile.role = Role::Prospective { accepted };
-            self.report_support(Outcome::Open);
+            self.report_support(TallyOutcome::Open);
             self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
             self.send_to_voters(MessageBody::NewEpoch);
         }
@@ -132,7 +132,7 @@ impl StepContext<'_, Zab> {
                 accepted.insert(from);
                 let accepted = *accepted;
                 let has_quorum = self.config.is_majority(accepted);
-                self.report_support(Outcome::Elected.when(has_quorum));
+                self.report_support(TallyOutcome::Elected.when(has_quorum));
                 if has_quorum {
                     self.become_leader(accepted);
                 }

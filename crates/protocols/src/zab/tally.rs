@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeSet;
 use quorate_core::op::Command;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome};
 
 use super::inspect::{BROADCAST, DISCOVER, ELECT, SYNC};
 use super::{Role, StepContext, Zab};
@@ -11,7 +11,7 @@ use crate::common::replication::Replication;
 
 impl StepContext<'_, Zab> {
     /// Reports the servers that support this one, in an election or for its new epoch.
-    pub(super) fn report_support(&mut self, outcome: Outcome) {
+    pub(super) fn report_support(&mut self, outcome: TallyOutcome) {
         let epoch = self.durable.accepted_epoch;
         let (subject, phase, yes) = match self.volatile.role {
             Role::Looking { joined, .. } => (Subject::Election { term: epoch + 1 }, ELECT, joined),
@@ -64,7 +64,7 @@ impl StepContext<'_, Zab> {
                     (entry.term == epoch).then(|| Tally {
                         subject: Subject::History { epoch },
                         phase: SYNC,
-                        outcome: Outcome::Reached.when(tally.outcome.is_success()),
+                        outcome: TallyOutcome::Reached.when(tally.outcome.is_success()),
                         ..tally
                     })
                 })

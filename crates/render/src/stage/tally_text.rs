@@ -6,7 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Count, JointKind, Requirement, Subject, Tally};
-use quorate_view::spotlight::Verdict;
+use quorate_view::spotlight::TallyVerdict;
 use quorate_view::{ClusterView, QuorumState, ShownTally, TallyView};
 
 use super::marks::{Fill, Seat, SeatRow, TallyMark};
@@ -68,19 +68,21 @@ pub(super) fn voter_fill(shown: &ShownTally) -> Fill {
 /// Returns the fill behind a tally's verdict.
 pub(super) fn verdict_fill(shown: &ShownTally) -> Fill {
     match shown.verdict {
-        Verdict::Counting | Verdict::NotSwapped => Fill::Empty,
-        Verdict::Reached | Verdict::Elected | Verdict::Committed => voter_fill(shown),
-        Verdict::DecidedLater => Fill::Pale(ColorToken::Success),
-        Verdict::Unsupported { .. } | Verdict::Stored | Verdict::Abandoned => {
+        TallyVerdict::Counting | TallyVerdict::NotSwapped => Fill::Empty,
+        TallyVerdict::Reached | TallyVerdict::Elected | TallyVerdict::Committed => {
+            voter_fill(shown)
+        }
+        TallyVerdict::DecidedLater => Fill::Pale(ColorToken::Success),
+        TallyVerdict::Unsupported { .. } | TallyVerdict::Stored | TallyVerdict::Abandoned => {
             Fill::Pale(ColorToken::Pending)
         }
-        Verdict::NoQuorum
-        | Verdict::Rejected
-        | Verdict::Outvoted
-        | Verdict::InDoubt
-        | Verdict::Discarded
-        | Verdict::Lost
-        | Verdict::Conflict { .. } => Fill::Pale(ColorToken::Danger),
+        TallyVerdict::NoQuorum
+        | TallyVerdict::Rejected
+        | TallyVerdict::Outvoted
+        | TallyVerdict::InDoubt
+        | TallyVerdict::Discarded
+        | TallyVerdict::Lost
+        | TallyVerdict::Conflict { .. } => Fill::Pale(ColorToken::Danger),
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::ProtocolEvent;
-use quorate_protocol_api::tally::{Outcome, Tally, TallyReport};
+use quorate_protocol_api::tally::{Tally, TallyOutcome, TallyReport};
 
 use super::MAX_AUXILIARY_ENTRIES;
 use crate::RunPosition;
@@ -59,7 +59,7 @@ impl TallyHistory {
     pub(crate) fn on_report(&mut self, now: RunPosition, node: NodeId, report: TallyReport) {
         match report {
             TallyReport::Counted(tally) => self.update(now, tally),
-            TallyReport::AllAbandoned => self.close(now, node, Outcome::Abandoned, |_| true),
+            TallyReport::AllAbandoned => self.close(now, node, TallyOutcome::Abandoned, |_| true),
         }
     }
 
@@ -70,7 +70,7 @@ impl TallyHistory {
             ProtocolEvent::Compacted { below } => 0..below,
             _ => return,
         };
-        self.close(now, node, Outcome::Superseded, |tally| {
+        self.close(now, node, TallyOutcome::Superseded, |tally| {
             tally
                 .subject
                 .slot()
@@ -213,7 +213,7 @@ impl TallyHistory {
         &mut self,
         now: RunPosition,
         collector: NodeId,
-        outcome: Outcome,
+        outcome: TallyOutcome,
         applies: impl Fn(&Tally) -> bool,
     ) {
         let open = self.open_numbers(collector).iter();

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::op::{RequestId, Response};
-use quorate_protocol_api::tally::{Outcome, Subject, Tally};
+use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::prospect::{Obstacle, Prospect};
 use quorate_run::{RequestState, Run};
@@ -129,7 +129,7 @@ impl Request {
                     .trace()
                     .tallies
                     .attempts_since(state.invoke_step, first_step + 1);
-                attempts.any(|record| record.tally.outcome == Outcome::Elected)
+                attempts.any(|record| record.tally.outcome == TallyOutcome::Elected)
             }),
             is_stale_read: account
                 .is_some_and(|account| matches!(account.caveat, Some(Caveat::Stale(_)))),

@@ -14,7 +14,7 @@ use super::attempts::{Attempt, Request};
 use super::traffic::VoteTraffic;
 use super::voters::may_vote;
 use super::{Chart, ChartFocus, Collector, FlowView, Passage, RequestEdges, Tone, Wordings, text};
-use crate::spotlight::{Scene, ShownTally, Verdict};
+use crate::spotlight::{Scene, ShownTally, TallyVerdict};
 use crate::{ClusterView, NodeDetail};
 
 pub(super) struct ChartBuilder<'a> {
@@ -133,7 +133,7 @@ impl<'a> ChartBuilder<'a> {
         let waits_for_election = tally.is_some_and(|tally| tally.subject.is_election());
         // If no one else asks for a new view, the old one still has its leader.
         let needs_leader = self.tally().is_some_and(|shown| {
-            waits_for_election && !matches!(shown.verdict, Verdict::Unsupported { .. })
+            waits_for_election && !matches!(shown.verdict, TallyVerdict::Unsupported { .. })
         });
         let is_counted = tally.is_some_and(|tally| tally.request.is_some());
         let (reply, reply_label, reply_tone) = match (traffic.response, traffic.deferral) {
@@ -246,7 +246,7 @@ impl<'a> ChartBuilder<'a> {
         let has_won = match shown.tally.subject {
             Subject::ViewChange { .. } => return None,
             Subject::History { .. } => true,
-            _ => shown.verdict == Verdict::Elected,
+            _ => shown.verdict == TallyVerdict::Elected,
         };
         Some(if has_won && self.leads(shown.tally.collector) {
             self.cluster.leader_name.into()

@@ -13,24 +13,26 @@ use super::attempts::Request;
 use super::builder::ChartBuilder;
 use super::traffic::VoteTraffic;
 use super::{CountBox, ResultBox, Seats, Tone, Wordings, text};
-use crate::spotlight::{Condition, ShownTally, Verdict};
+use crate::spotlight::{Condition, ShownTally, TallyVerdict};
 
 /// Returns the color of a tally's result. A program does not say what its replies amount to.
 pub(super) fn tone(shown: &ShownTally) -> Tone {
     match shown.verdict {
-        Verdict::Counting => Tone::Open,
+        TallyVerdict::Counting => Tone::Open,
         _ if matches!(shown.tally.subject, Subject::Replies { .. }) => Tone::Neutral,
-        Verdict::Committed if shown.tally.is_decision() => Tone::Decided,
-        Verdict::Committed | Verdict::Reached | Verdict::Elected => Tone::Reached,
-        Verdict::DecidedLater | Verdict::NotSwapped => Tone::Neutral,
-        Verdict::Stored | Verdict::Abandoned | Verdict::Unsupported { .. } => Tone::Pending,
-        Verdict::NoQuorum
-        | Verdict::Rejected
-        | Verdict::Outvoted
-        | Verdict::InDoubt
-        | Verdict::Discarded
-        | Verdict::Lost
-        | Verdict::Conflict { .. } => Tone::Failed,
+        TallyVerdict::Committed if shown.tally.is_decision() => Tone::Decided,
+        TallyVerdict::Committed | TallyVerdict::Reached | TallyVerdict::Elected => Tone::Reached,
+        TallyVerdict::DecidedLater | TallyVerdict::NotSwapped => Tone::Neutral,
+        TallyVerdict::Stored | TallyVerdict::Abandoned | TallyVerdict::Unsupported { .. } => {
+            Tone::Pending
+        }
+        TallyVerdict::NoQuorum
+        | TallyVerdict::Rejected
+        | TallyVerdict::Outvoted
+        | TallyVerdict::InDoubt
+        | TallyVerdict::Discarded
+        | TallyVerdict::Lost
+        | TallyVerdict::Conflict { .. } => Tone::Failed,
     }
 }
 
@@ -159,7 +161,7 @@ impl ChartBuilder<'_> {
         let (tally, decided) = (&shown.tally, shown.decision_verb);
         if let Subject::Replies { .. } = tally.subject {
             return vec![match shown.verdict {
-                Verdict::Counting => msg!("flow.result.waiting"),
+                TallyVerdict::Counting => msg!("flow.result.waiting"),
                 _ => msg!("flow.result.program"),
             }];
         }
@@ -178,8 +180,8 @@ impl ChartBuilder<'_> {
                 .collect()
         };
         match shown.verdict {
-            Verdict::Counting => self.open_count(shown, traffic),
-            Verdict::Conflict { with } => about(
+            TallyVerdict::Counting => self.open_count(shown, traffic),
+            TallyVerdict::Conflict { with } => about(
                 &|command| {
                     msg!(
                         "flow.result.conflict",
@@ -190,10 +192,10 @@ impl ChartBuilder<'_> {
                 },
                 msg!("flow.result.conflict.short"),
             ),
-            Verdict::NotSwapped => {
+            TallyVerdict::NotSwapped => {
                 vec![msg!("flow.result.not_swapped"), msg!("message.not_swapped")]
             }
-            Verdict::Abandoned | Verdict::NoQuorum if traffic.is_chosen => about(
+            TallyVerdict::Abandoned | TallyVerdict::NoQuorum if traffic.is_chosen => about(
                 &|command| {
                     msg!(
                         "flow.result.chosen_unnoticed",
@@ -203,27 +205,27 @@ impl ChartBuilder<'_> {
                 },
                 msg!("flow.result.already_decided.short", decided = decided),
             ),
-            Verdict::Abandoned | Verdict::Discarded if shown.has_collector_crashed => {
+            TallyVerdict::Abandoned | TallyVerdict::Discarded if shown.has_collector_crashed => {
                 vec![
                     msg!("flow.result.crashed", node = node),
                     msg!("stage.verdict.abandoned"),
                 ]
             }
-            Verdict::Unsupported { .. } => vec![msg!("stage.verdict.unsupported")],
-            Verdict::Stored => about(
+            TallyVerdict::Unsupported { .. } => vec![msg!("stage.verdict.unsupported")],
+            TallyVerdict::Stored => about(
                 &|command| msg!("flow.result.stored", command = command),
                 msg!("area.stored"),
             ),
-            Verdict::NoQuorum if is_version_query => about(
+            TallyVerdict::NoQuorum if is_version_query => about(
                 &|command| msg!("flow.result.few_replies", command = command),
                 msg!("flow.result.few_replies.short"),
             ),
-            Verdict::Discarded if is_version_query && was_never_stored => about(
+            TallyVerdict::Discarded if is_version_query && was_never_stored => about(
                 &|command| msg!("flow.result.unwritten", command = command),
                 msg!("flow.result.few_replies.short"),
             ),
             // A register rolls nothing back.
-            Verdict::Discarded
+            TallyVerdict::Discarded
                 if let Subject::Store { .. } = tally.subject
                     && let Some(other) = fate.and_then(|write| write.replaced_by) =>
             {
@@ -232,23 +234,27 @@ impl ChartBuilder<'_> {
                     msg!("flow.result.outranked.short"),
                 )
             }
-            Verdict::NoQuorum => self.no_quorum(tally),
+            TallyVerdict::NoQuorum => self.no_quorum(tally),
             // Where every node counts, the others have voted for other values and refused nothing.
-            Verdict::Rejected if self.flow.counting == Counting::EveryNode => self.no_quorum(tally),
-            Verdict::Rejected => vec![
+            TallyVerdict::Rejected if self.flow.counting == Counting::EveryNode => {
+                self.no_quorum(tally)
+            }
+            TallyVerdict::Rejected => vec![
                 msg!("flow.result.rejected", node = node),
                 msg!("stage.verdict.rejected"),
             ],
-            Verdict::Outvoted => about(
+            TallyVerdict::Outvoted => about(
                 &|command| msg!("flow.result.outvoted", command = command),
                 msg!("stage.verdict.outvoted"),
             ),
-            Verdict::InDoubt => vec![msg!("flow.result.in_doubt"), msg!("stage.verdict.in_doubt")],
-            Verdict::Abandoned => vec![
+            TallyVerdict::InDoubt => {
+                vec![msg!("flow.result.in_doubt"), msg!("stage.verdict.in_doubt")]
+            }
+            TallyVerdict::Abandoned => vec![
                 msg!("flow.result.abandoned", node = node),
                 msg!("stage.verdict.abandoned"),
             ],
-            Verdict::Reached => {
+            TallyVerdict::Reached => {
                 let sentence = self.reached(shown, request);
                 let has_stale_reply = !tally.stale_nodes().is_empty();
                 let newest = sentence
@@ -261,9 +267,9 @@ impl ChartBuilder<'_> {
                     .chain([msg!("area.reached")])
                     .collect()
             }
-            Verdict::Elected => vec![self.elected(shown), msg!("area.elected")],
-            Verdict::Committed => self.committed(shown, request),
-            Verdict::DecidedLater => about(
+            TallyVerdict::Elected => vec![self.elected(shown), msg!("area.elected")],
+            TallyVerdict::Committed => self.committed(shown, request),
+            TallyVerdict::DecidedLater => about(
                 &|command| {
                     msg!(
                         "flow.result.decided_later",
@@ -273,13 +279,13 @@ impl ChartBuilder<'_> {
                 },
                 msg!("stage.verdict.decided_later", decided = decided),
             ),
-            Verdict::Discarded => {
+            TallyVerdict::Discarded => {
                 let discarded =
                     command.map(|command| msg!("flow.result.discarded", command = command));
                 let sentences = request.and_then(refusal).into_iter().chain(discarded);
                 sentences.chain([msg!("stage.verdict.discarded")]).collect()
             }
-            Verdict::Lost => {
+            TallyVerdict::Lost => {
                 let lost = command.into_iter().flat_map(|command| {
                     [
                         msg!("flow.result.lost", command = command.clone()),

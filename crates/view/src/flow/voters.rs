@@ -4,14 +4,14 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::tally::{Outcome, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::{Counting, MessageKind, RoleKind};
 
 use super::builder::ChartBuilder;
 use super::result::is_decided_alone;
 use super::traffic::Exchange;
 use super::{Passage, Tone, Vote, Voter, Wordings, text};
-use crate::spotlight::{ShownTally, Verdict};
+use crate::spotlight::{ShownTally, TallyVerdict};
 use crate::{LossReason, NodeDetail, UnappliedWrite};
 
 impl ChartBuilder<'_> {
@@ -56,7 +56,7 @@ impl ChartBuilder<'_> {
 
     fn participant(&self, node: &NodeDetail, shown: &ShownTally, exchange: Exchange) -> Voter {
         let (tally, id) = (&shown.tally, node.id);
-        let has_outcome = tally.outcome.is_success() || tally.outcome == Outcome::Rejected;
+        let has_outcome = tally.outcome.is_success() || tally.outcome == TallyOutcome::Rejected;
         let is_late = has_outcome && !is_decided_alone(tally);
         let vote = match exchange.answer {
             _ if tally.yes.contains(id) => Vote::Yes,
@@ -161,7 +161,9 @@ fn yes_tone(shown: &ShownTally, node: &NodeDetail) -> Tone {
         subject.slot().is_some() && subject.command().is_some_and(Command::is_write);
     let has_lost_value = is_logged_write && node.labels.value.is_none();
     match (shown.verdict, super::result::tone(shown)) {
-        (Verdict::Discarded | Verdict::Lost | Verdict::DecidedLater, _) => Tone::Neutral,
+        (TallyVerdict::Discarded | TallyVerdict::Lost | TallyVerdict::DecidedLater, _) => {
+            Tone::Neutral
+        }
         (_, Tone::Decided) if is_unaware => Tone::Pending,
         (_, Tone::Decided) if has_lost_value => Tone::Neutral,
         (_, tone @ (Tone::Decided | Tone::Reached)) => tone,

@@ -9,7 +9,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_protocol_api::{Protocol, ProtocolEvent};
 use quorate_run::Run;
@@ -241,7 +241,7 @@ impl StoryBuilder {
 fn timeout_text(context: EventContext<'_>) -> LocalizedMsg {
     let mut tallies = context.tallies();
     let has_dropped_votes =
-        tallies.any(|tally| tally.outcome == Outcome::Abandoned && tally.yes.len() > 1);
+        tallies.any(|tally| tally.outcome == TallyOutcome::Abandoned && tally.yes.len() > 1);
     match context.tallies().find(|tally| tally.outcome.is_open()) {
         Some(tally) if has_dropped_votes => msg!("sequence.new_count", count = tally.count_label()),
         _ => msg!("sequence.timeout"),

@@ -8,7 +8,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::record::{MarkerEvent, Operation, TraceMarker};
 use quorate_sim::observer::SimEvent;
@@ -69,7 +69,10 @@ impl StoryBuilder {
         let newest_first: Vec<&Tally> = context.tallies().collect();
         for tally in newest_first.into_iter().rev() {
             let was_watched = self.stop_watching(tally);
-            let has_failed = matches!(tally.outcome, Outcome::Rejected | Outcome::Abandoned);
+            let has_failed = matches!(
+                tally.outcome,
+                TallyOutcome::Rejected | TallyOutcome::Abandoned
+            );
             // A crash has its own note.
             let is_crash = matches!(context.event.kind, SimEvent::Action(_));
             if tally.outcome.is_open() && self.topic_of(tally).is_some() {
@@ -101,14 +104,14 @@ impl StoryBuilder {
 
     fn add_shortfall(&mut self, context: EventContext<'_>, cause: Cause, tally: &Tally) {
         let topic = self.topic_of(tally);
-        if topic.is_none() || !tally.is_short() && tally.outcome != Outcome::InDoubt {
+        if topic.is_none() || !tally.is_short() && tally.outcome != TallyOutcome::InDoubt {
             return;
         }
         let result = match tally.outcome {
             _ if !tally.refusers().is_empty() => shortfall_reason(tally),
-            Outcome::InDoubt => msg!("flow.result.in_doubt"),
-            Outcome::Rejected => msg!("stage.verdict.rejected"),
-            Outcome::Abandoned if tally.is_quorum(self.cast.connected_voters(tally)) => {
+            TallyOutcome::InDoubt => msg!("flow.result.in_doubt"),
+            TallyOutcome::Rejected => msg!("stage.verdict.rejected"),
+            TallyOutcome::Abandoned if tally.is_quorum(self.cast.connected_voters(tally)) => {
                 msg!("stage.verdict.abandoned")
             }
             _ => shortfall_reason(tally),

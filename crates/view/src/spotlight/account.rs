@@ -4,7 +4,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::probe::Diagnosis;
@@ -196,7 +196,7 @@ impl Facts<'_> {
             return (DiscardCause::Refused(reason), None);
         }
         let tally = self.tally.as_ref().map(|view| &view.tally);
-        let was_outvoted = tally.is_some_and(|tally| tally.outcome == Outcome::Rejected);
+        let was_outvoted = tally.is_some_and(|tally| tally.outcome == TallyOutcome::Rejected);
         let obstacle = self.prospect.obstacle();
         // A collector that answers "failed" has ended the write itself, because of the obstacle.
         let was_aborted = has_failed && obstacle.is_some();
@@ -217,10 +217,9 @@ impl Facts<'_> {
             return risk;
         }
         // A count would mislead if the collector needed no vote but its own.
-        let quorum = self
-            .tally
-            .as_ref()
-            .filter(|view| view.tally.outcome == Outcome::Committed && view.tally.yes.len() > 1);
+        let quorum = self.tally.as_ref().filter(|view| {
+            view.tally.outcome == TallyOutcome::Committed && view.tally.yes.len() > 1
+        });
         match quorum {
             _ if self.response() == Some(Response::Indeterminate) => Commit::AfterTimeout,
             Some(view)

@@ -14,7 +14,7 @@ use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 
 use super::tally::{arrivals, has_collector_crashed, is_same_vote};
-use super::{ShownTally, Verdict, is_under_way};
+use super::{ShownTally, TallyVerdict, is_under_way};
 use crate::cluster::{message_kind, messages_since};
 
 /// The number of a side's most recent internal votes that compete for a place.
@@ -210,20 +210,20 @@ impl<'a> SideTallies<'a> {
         }
         let fate = request.and_then(|request| request.write_fate());
         let response = request.and_then(|request| request.answered);
-        let verdict = match Verdict::of(&view, fate) {
-            Verdict::Counting if let Some(leader) = self.unchallenged_leader(tally) => {
-                Verdict::Unsupported { leader }
+        let verdict = match TallyVerdict::of(&view, fate) {
+            TallyVerdict::Counting if let Some(leader) = self.unchallenged_leader(tally) => {
+                TallyVerdict::Unsupported { leader }
             }
-            Verdict::Committed
+            TallyVerdict::Committed
                 if let Some(other) = self.conflict(tally)
                     && let Some(with) = other.tally.subject.command() =>
             {
-                Verdict::Conflict { with }
+                TallyVerdict::Conflict { with }
             }
-            Verdict::Committed
+            TallyVerdict::Committed
                 if matches!(response, Some((_, Response::Swapped { succeeded: false }))) =>
             {
-                Verdict::NotSwapped
+                TallyVerdict::NotSwapped
             }
             verdict => verdict,
         };

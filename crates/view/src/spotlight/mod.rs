@@ -35,7 +35,7 @@ pub use quorum::QuorumSize;
 use scene::SceneBuilder;
 pub use scene::{Scene, Topic};
 pub(crate) use scene::{effect_step, response_step};
-pub use tally::{ShownTally, Verdict};
+pub use tally::{ShownTally, TallyVerdict};
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Spotlight {

@@ -7,7 +7,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocol_api::tally::{Outcome, Requirement, Tally};
+use quorate_protocol_api::tally::{Requirement, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_run::prospect::Obstacle;
 use quorate_run::{Run, WriteFate};
@@ -26,7 +26,7 @@ pub struct ShownTally {
     pub has_collector_crashed: bool,
     /// The collector counted as the leader, and another node has been elected since.
     pub is_collector_deposed: bool,
-    pub verdict: Verdict,
+    pub verdict: TallyVerdict,
     /// The yes voters in the order in which they were counted.
     pub arrivals: Vec<NodeId>,
     /// In Paxos, the promises that allowed the proposer to ask for these acceptances.
@@ -39,7 +39,7 @@ pub struct ShownTally {
 
 /// What a tally amounts to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum TallyVerdict {
     Counting,
     /// The collector alone asks for a new view. The others follow `leader`, and have no reason to vote.
     Unsupported {
@@ -72,8 +72,8 @@ pub enum Verdict {
     Lost,
 }
 
-impl Verdict {
-    pub(super) fn of(view: &TallyView, fate: Option<WriteFate>) -> Verdict {
+impl TallyVerdict {
+    pub(super) fn of(view: &TallyView, fate: Option<WriteFate>) -> TallyVerdict {
         let tally = &view.tally;
         // While too few nodes can be reached, that explains a discarded write better.
         let is_discarded = fate == Some(WriteFate::Discarded)
@@ -84,33 +84,33 @@ impl Verdict {
             .union(tally.no.difference(tally.refusers()))
             .union(view.possible);
         match tally.outcome {
-            _ if fate == Some(WriteFate::Lost) => Verdict::Lost,
-            _ if is_discarded => Verdict::Discarded,
-            Outcome::Elected => Verdict::Elected,
-            Outcome::Committed => Verdict::Committed,
-            Outcome::Reached => Verdict::Reached,
-            Outcome::Stored => Verdict::Stored,
-            Outcome::InDoubt if view.possible.is_empty() => Verdict::InDoubt,
+            _ if fate == Some(WriteFate::Lost) => TallyVerdict::Lost,
+            _ if is_discarded => TallyVerdict::Discarded,
+            TallyOutcome::Elected => TallyVerdict::Elected,
+            TallyOutcome::Committed => TallyVerdict::Committed,
+            TallyOutcome::Reached => TallyVerdict::Reached,
+            TallyOutcome::Stored => TallyVerdict::Stored,
+            TallyOutcome::InDoubt if view.possible.is_empty() => TallyVerdict::InDoubt,
             _ if tally.is_outvoted()
                 && !view.is_reachable()
                 && fate != Some(WriteFate::Committed) =>
             {
-                Verdict::Outvoted
+                TallyVerdict::Outvoted
             }
-            Outcome::Rejected => Verdict::Rejected,
-            _ if view.state() == QuorumState::Collecting => Verdict::Counting,
+            TallyOutcome::Rejected => TallyVerdict::Rejected,
+            _ if view.state() == QuorumState::Collecting => TallyVerdict::Counting,
             outcome if !outcome.is_open() && fate == Some(WriteFate::Committed) => {
-                Verdict::DecidedLater
+                TallyVerdict::DecidedLater
             }
-            _ if view.is_reachable() => Verdict::Abandoned,
-            _ if tally.is_quorum(answering) => Verdict::Rejected,
-            _ => Verdict::NoQuorum,
+            _ if view.is_reachable() => TallyVerdict::Abandoned,
+            _ if tally.is_quorum(answering) => TallyVerdict::Rejected,
+            _ => TallyVerdict::NoQuorum,
         }
     }
 
     /// Returns whether the tally's write is gone.
     pub fn is_destroyed(self) -> bool {
-        matches!(self, Verdict::Discarded | Verdict::Lost)
+        matches!(self, TallyVerdict::Discarded | TallyVerdict::Lost)
     }
 }
 
@@ -130,14 +130,17 @@ impl ShownTally {
         else {
             return;
         };
-        if matches!(self.verdict, Verdict::Discarded | Verdict::NoQuorum) && account.doubt.is_some()
+        if matches!(
+            self.verdict,
+            TallyVerdict::Discarded | TallyVerdict::NoQuorum
+        ) && account.doubt.is_some()
         {
-            self.verdict = Verdict::Abandoned;
+            self.verdict = TallyVerdict::Abandoned;
         }
         // A probe can know that the missing votes will never come.
         let obstacle = account.prospect.obstacle().and_then(Obstacle::tally);
-        if self.verdict == Verdict::Counting && obstacle == Some(&self.view) {
-            self.verdict = Verdict::NoQuorum;
+        if self.verdict == TallyVerdict::Counting && obstacle == Some(&self.view) {
+            self.verdict = TallyVerdict::NoQuorum;
         }
     }
 
@@ -150,7 +153,7 @@ impl ShownTally {
             verdict: if view.tally.is_decision() && self.tally.is_decision() {
                 self.verdict
             } else {
-                Verdict::of(view, self.fate)
+                TallyVerdict::of(view, self.fate)
             },
             has_collector_crashed: false,
             arrivals: view.tally.yes.iter().collect(),
@@ -179,32 +182,34 @@ impl ShownTally {
         let (tally, count) = (&self.tally, self.tally.count_label());
         let decided = self.decision_verb;
         let result = match self.verdict {
-            Verdict::Counting => return count,
-            Verdict::Reached if tally.requirement == Requirement::Unknown => return count,
-            Verdict::Conflict { with } => return msg!("stage.verdict.conflict", other = with),
-            Verdict::NotSwapped => return msg!("message.not_swapped"),
-            Verdict::Lost => return msg!("stage.verdict.lost"),
-            Verdict::DecidedLater => return msg!("stage.verdict.decided_later", decided = decided),
-            Verdict::Unsupported { .. } => msg!("stage.verdict.unsupported"),
-            Verdict::Stored => msg!("area.stored"),
-            Verdict::NoQuorum if tally.subject.is_election() => {
+            TallyVerdict::Counting => return count,
+            TallyVerdict::Reached if tally.requirement == Requirement::Unknown => return count,
+            TallyVerdict::Conflict { with } => return msg!("stage.verdict.conflict", other = with),
+            TallyVerdict::NotSwapped => return msg!("message.not_swapped"),
+            TallyVerdict::Lost => return msg!("stage.verdict.lost"),
+            TallyVerdict::DecidedLater => {
+                return msg!("stage.verdict.decided_later", decided = decided);
+            }
+            TallyVerdict::Unsupported { .. } => msg!("stage.verdict.unsupported"),
+            TallyVerdict::Stored => msg!("area.stored"),
+            TallyVerdict::NoQuorum if tally.subject.is_election() => {
                 msg!("stage.verdict.no_leader", role = leader_name)
             }
-            Verdict::NoQuorum if tally.needs_majority() => msg!("stage.verdict.no_majority"),
-            Verdict::NoQuorum => msg!("stage.verdict.no_quorum"),
-            Verdict::Rejected => msg!("stage.verdict.rejected"),
-            Verdict::Outvoted => msg!("stage.verdict.outvoted"),
-            Verdict::InDoubt => msg!("stage.verdict.in_doubt"),
-            Verdict::Abandoned => msg!("stage.verdict.abandoned"),
-            Verdict::Reached => msg!("area.reached"),
-            Verdict::Elected => msg!("area.elected"),
-            Verdict::Committed => decided.into(),
-            Verdict::Discarded => msg!("stage.verdict.discarded"),
+            TallyVerdict::NoQuorum if tally.needs_majority() => msg!("stage.verdict.no_majority"),
+            TallyVerdict::NoQuorum => msg!("stage.verdict.no_quorum"),
+            TallyVerdict::Rejected => msg!("stage.verdict.rejected"),
+            TallyVerdict::Outvoted => msg!("stage.verdict.outvoted"),
+            TallyVerdict::InDoubt => msg!("stage.verdict.in_doubt"),
+            TallyVerdict::Abandoned => msg!("stage.verdict.abandoned"),
+            TallyVerdict::Reached => msg!("area.reached"),
+            TallyVerdict::Elected => msg!("area.elected"),
+            TallyVerdict::Committed => decided.into(),
+            TallyVerdict::Discarded => msg!("stage.verdict.discarded"),
         };
         match tally.requirement {
             // Each row of a joint configuration shows its own count.
             Requirement::Joint { .. } => result,
-            _ if self.is_finished() && self.verdict != Verdict::NoQuorum => {
+            _ if self.is_finished() && self.verdict != TallyVerdict::NoQuorum => {
                 msg!("stage.verdict.finished", count = count, result = result)
             }
             _ => msg!("stage.verdict", count = count, result = result),

@@ -12,7 +12,9 @@ use quorate_run::{PropertyState, PropertyStatus, Run, WriteFate};
 use super::{Advice, Dissent, Remark, StatusLine, Tolerance};
 use crate::ClusterView;
 use crate::shards::KeyReach;
-use crate::spotlight::{Progress, RequestAccount, Scene, Severity, ShownTally, Topic, Verdict};
+use crate::spotlight::{
+    Progress, RequestAccount, Scene, Severity, ShownTally, TallyVerdict, Topic,
+};
 
 const MAX_LINES: usize = 2;
 
@@ -120,7 +122,7 @@ fn scene_line(
         }
         Topic::Vote
             if let Some(vote) = spotlight.first_tally(side)
-                && vote.verdict == Verdict::Counting =>
+                && vote.verdict == TallyVerdict::Counting =>
         {
             Some(StatusLine::Vote(vote.view.clone()))
         }
@@ -171,7 +173,7 @@ pub(super) fn lost_keys(cluster: &ClusterView) -> Option<Vec<KeyReach>> {
 }
 
 fn dissent(vote: &ShownTally) -> Option<Dissent> {
-    let Verdict::Unsupported { leader } = vote.verdict else {
+    let TallyVerdict::Unsupported { leader } = vote.verdict else {
         return None;
     };
     Some(Dissent {

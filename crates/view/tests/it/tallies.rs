@@ -4,7 +4,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::tally::{Outcome, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::Run;
 use quorate_sim::action::Action;
@@ -58,17 +58,17 @@ fn check_tallies(views: &[TallyView], kind: RoleKind, context: &str) {
         let is_consistent = match (tally.outcome, tally.subject) {
             _ if tally.requirement == Requirement::Unknown => true,
             // A replica with enough view-change messages still waits for the new primary.
-            (Outcome::Open, Subject::ViewChange { .. }) => true,
-            (Outcome::Open | Outcome::Rejected, _) => !has_quorum,
+            (TallyOutcome::Open, Subject::ViewChange { .. }) => true,
+            (TallyOutcome::Open | TallyOutcome::Rejected, _) => !has_quorum,
             (
-                Outcome::Stored
-                | Outcome::InDoubt
-                | Outcome::Reached
-                | Outcome::Elected
-                | Outcome::Committed,
+                TallyOutcome::Stored
+                | TallyOutcome::InDoubt
+                | TallyOutcome::Reached
+                | TallyOutcome::Elected
+                | TallyOutcome::Committed,
                 _,
             ) => has_quorum,
-            (Outcome::Abandoned | Outcome::Superseded, _) => true,
+            (TallyOutcome::Abandoned | TallyOutcome::Superseded, _) => true,
         };
         assert!(is_consistent, "{context}: {tally:?}");
         let may_collect = match tally.subject {
@@ -211,7 +211,7 @@ fn joint_consensus_has_a_count_for_each_configuration() {
         describe(shown),
         "Copies of the configuration: 3 of 5 old and 1 of 3 new"
     );
-    assert_eq!(shown.tally.outcome, Outcome::Open);
+    assert_eq!(shown.tally.outcome, TallyOutcome::Open);
     assert!(!shown.is_reachable());
 }
 
@@ -267,7 +267,7 @@ fn a_request_keeps_its_count_after_the_coordinator_gives_up() {
     let shown = &cluster_view(&run).spotlight.tallies[0];
     assert_eq!(
         (shown.tally.outcome, shown.tally.count().votes),
-        (Outcome::Abandoned, 2)
+        (TallyOutcome::Abandoned, 2)
     );
     let request = shown.tally.request.expect("the tally is for the write");
     assert_eq!(run.tally_for(request).as_ref(), Some(&shown.view));

@@ -11,7 +11,7 @@ use super::delays::{DelayRange, Delays};
 use super::faults::FaultInjector;
 use super::interference::Interference;
 use super::judge::Judge;
-use super::{Omissions, Outcome, Stream, Trial, Violation};
+use super::{Omissions, Stream, Trial, TrialOutcome, Violation};
 use crate::task::check::{Faults, NetworkModel, RandomRuns};
 
 /// The time scale for pauses between requests on a timely network.
@@ -33,7 +33,7 @@ const REQUESTS_PER_LIMIT: u64 = 20;
 const MAX_WAIT_FOR_RECOVERY: Micros = Micros::from_millis(10_000);
 
 impl Trial<'_> {
-    pub fn run(&self, omissions: &Omissions) -> Outcome {
+    pub fn run(&self, omissions: &Omissions) -> TrialOutcome {
         let protocol = ScriptedProtocol {
             nodes: self.nodes,
             retry_writes: self.protocol.retry_writes,
@@ -66,7 +66,7 @@ impl Trial<'_> {
         };
         let violation = driver.run().err();
         let cluster = driver.cluster;
-        Outcome {
+        TrialOutcome {
             violation,
             ended_at: cluster.now(),
             events: cluster.world.steps(),

@@ -75,7 +75,7 @@ pub(super) struct Omissions {
     pub delays: Vec<MessageKey>,
 }
 
-pub(super) struct Outcome {
+pub(super) struct TrialOutcome {
     pub violation: Option<Violation>,
     pub schedule: Vec<TimedAction>,
     pub ended_at: Micros,

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_grader::task::Verdict;
+use quorate_grader::task::CheckVerdict;
 use quorate_run::Forecast;
 use quorate_session::jobs::JobId;
 use quorate_session::playback::Stop;
@@ -73,7 +73,7 @@ impl Controller<'_> {
             && let Some(check) = &mut attempt.check
         {
             check.on_job_ended(id, result);
-            attempt.solved = check.outcome() == CheckOutcome::Finished(Verdict::Passed);
+            attempt.solved = check.outcome() == CheckOutcome::Finished(CheckVerdict::Passed);
             if attempt.solved {
                 self.classroom
                     .solved_tasks

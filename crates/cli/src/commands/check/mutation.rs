@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use quorate_grader::mutation::{self, Mutant};
-use quorate_grader::task::{self, Task, Verdict};
+use quorate_grader::task::{self, CheckVerdict, Task};
 use rayon::ThreadPool;
 
 use crate::progress;
@@ -38,7 +38,7 @@ pub fn grade_mutants(pool: &ThreadPool, tasks: &[Option<&Task>]) -> Vec<Mutation
         let (report, verdict) = (&mut reports[index], verdicts.next());
         report.mutant_count += 1;
         report.graded_count += usize::from(verdict.is_some());
-        if verdict == Some(Verdict::Passed) {
+        if verdict == Some(CheckVerdict::Passed) {
             report.survivors.push(mutant);
         }
     }

@@ -4,7 +4,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_grader::gradebook::{
     Cell, Entry, Format, Gradebook, NoticeKind, Submission, Table, VERSION, max_score,
 };
-use quorate_grader::task::{FailureKind, Verdict};
+use quorate_grader::task::{CheckVerdict, FailureKind};
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr;
 
@@ -160,10 +160,10 @@ fn entry_json(entry: Entry, format: &Format) -> Value {
         })
     });
     let result = match entry.verdict() {
-        Some(Verdict::Passed) => "solved",
-        Some(Verdict::Wrong) => "wrong",
-        Some(Verdict::Unsupported) => "unsupported",
-        Some(Verdict::DoesNotCompile) => "does_not_compile",
+        Some(CheckVerdict::Passed) => "solved",
+        Some(CheckVerdict::Wrong) => "wrong",
+        Some(CheckVerdict::Unsupported) => "unsupported",
+        Some(CheckVerdict::DoesNotCompile) => "does_not_compile",
         None => "not_graded",
     };
     let mut object = json!({

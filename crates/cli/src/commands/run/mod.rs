@@ -81,7 +81,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
 struct Report {
     at_us: u64,
     events: u64,
-    verdict: Verdict,
+    verdict: FinalStatus,
     /// Why requests are blocked, or how many more failures the cluster tolerates.
     #[serde(rename = "advice")]
     diagnosis: Value,
@@ -104,7 +104,7 @@ struct Report {
 
 /// The status that the web app would show at the end of the run.
 #[derive(Serialize)]
-struct Verdict {
+struct FinalStatus {
     /// The kind of the first line.
     kind: String,
     /// One or two lines.
@@ -191,7 +191,7 @@ impl Report {
         Report {
             at_us: end.at.0,
             events: end.step,
-            verdict: Verdict {
+            verdict: FinalStatus {
                 kind: format!("{:?}", status.kind()).to_lowercase(),
                 text: status.to_plain_text(lang),
                 detail: status.detail(lang),

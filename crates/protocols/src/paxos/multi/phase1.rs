@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
 use super::{Message, MultiPaxos, StepContext, Timer, Volatile};
@@ -119,10 +119,10 @@ impl StepContext<'_, MultiPaxos> {
             return;
         };
         if !rules::has_promise_quorum(self.out, &self.config.0, *promised_by) {
-            return self.report_promises(Outcome::Open);
+            return self.report_promises(TallyOutcome::Open);
         }
         let (ballot, reported) = (*ballot, std::mem::take(highest_accepted));
-        self.report_promises(Outcome::Elected);
+        self.report_promises(TallyOutcome::Elected);
         let applied = self.durable.log.applied_end();
         *self.volatile = Volatile::Leader {
             ballot,
@@ -152,7 +152,7 @@ impl StepContext<'_, MultiPaxos> {
     }
 
     /// Reports the promises of a candidate.
-    fn report_promises(&mut self, outcome: Outcome) {
+    fn report_promises(&mut self, outcome: TallyOutcome) {
         if let Volatile::Candidate {
             ballot,
             promised_by,
@@ -198,7 +198,7 @@ impl StepContext<'_, MultiPaxos> {
             Volatile::Leader { ballot, .. } => *ballot == reply_ballot,
             _ => false,
         };
-        self.report_promises(Outcome::Rejected.when(is_preempted));
+        self.report_promises(TallyOutcome::Rejected.when(is_preempted));
         if !is_preempted {
             return;
         }

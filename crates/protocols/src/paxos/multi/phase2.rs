@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{Slot, TimerDuration};
 
 use super::{Message, MultiPaxos, Proposal, StepContext, Timer, Volatile};
@@ -149,7 +149,7 @@ impl StepContext<'_, MultiPaxos> {
                 (ballot, proposal.log_command),
                 (proposal.accepted_by, NodeSet::EMPTY),
             );
-            let outcome = Outcome::Committed.when(has_quorum);
+            let outcome = TallyOutcome::Committed.when(has_quorum);
             config.accept_tally(value, slot, votes, outcome)
         });
         if !has_quorum {

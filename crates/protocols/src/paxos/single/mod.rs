@@ -24,7 +24,7 @@ use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::initial_state::Acceptor;
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::tally::{Outcome, Tally};
+use quorate_protocol_api::tally::{Tally, TallyOutcome};
 use quorate_protocol_api::{
     Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State, TimerDuration,
 };
@@ -273,7 +273,7 @@ impl StepContext<'_, SinglePaxos> {
                 queue.retain(|queued| queued.id.client != id.client);
                 queue.push(request);
             }
-            return self.report_replies(key, Outcome::Open);
+            return self.report_replies(key, TallyOutcome::Open);
         }
         let proposal = Proposal {
             ballot: Ballot::NONE,
@@ -322,7 +322,7 @@ impl StepContext<'_, SinglePaxos> {
     }
 
     /// Reports the replies to the current phase of the proposal for `key`.
-    fn report_replies(&mut self, key: Key, outcome: Outcome) {
+    fn report_replies(&mut self, key: Key, outcome: TallyOutcome) {
         self.out.report_tallies(|| {
             let (config, proposal) = (&self.config.0, self.volatile.proposals.get(&key)?);
             let (ballot, slot) = (proposal.ballot, key.0.into());

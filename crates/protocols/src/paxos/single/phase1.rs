@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, Response};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 
 use super::{Message, ProposerPhase, SinglePaxos, StepContext, Timer};
 use crate::paxos::{AcceptedValue, Ballot, rules};
@@ -10,7 +10,7 @@ use crate::paxos::{AcceptedValue, Ballot, rules};
 impl StepContext<'_, SinglePaxos> {
     /// Phase 1a: starts a ballot above all ballots seen so far.
     pub(super) fn prepare(&mut self, key: Key) {
-        self.report_replies(key, Outcome::Abandoned);
+        self.report_replies(key, TallyOutcome::Abandoned);
         let ballot = Ballot {
             round: self.instance(key).max_round + 1,
             node: self.me,
@@ -104,7 +104,7 @@ impl StepContext<'_, SinglePaxos> {
         };
         let config = &self.config.0;
         if !rules::has_promise_quorum(self.out, config, proposal.acks) {
-            return self.report_replies(key, Outcome::Open);
+            return self.report_replies(key, TallyOutcome::Open);
         }
         let mut requests = proposal.pending.iter();
         let own_value = requests.find(|pending| matches!(pending.command, Command::Write { .. }));
@@ -112,7 +112,7 @@ impl StepContext<'_, SinglePaxos> {
             request: Some(pending.id),
             command: pending.command,
         });
-        self.report_replies(key, Outcome::Reached);
+        self.report_replies(key, TallyOutcome::Reached);
         match (own_value, highest_accepted) {
             (Some(own_value), _)
                 if rules::may_propose_own_value(self.out, config, highest_accepted, own_value) =>

@@ -3,7 +3,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
 use super::{Message, PendingRequest, ProposerPhase, SinglePaxos, StepContext, Timer};
@@ -77,7 +77,7 @@ impl StepContext<'_, SinglePaxos> {
         let proposal = proposal.expect("the key has an active proposal");
         proposal.acks.insert(acceptor);
         let has_quorum = rules::has_accept_quorum(self.out, &self.config.0, proposal.acks);
-        self.report_replies(key, Outcome::Committed.when(has_quorum));
+        self.report_replies(key, TallyOutcome::Committed.when(has_quorum));
         if has_quorum {
             let message = Message::Chosen { key, log_command };
             self.out.broadcast(self.me, self.config.0.nodes(), &message);
@@ -155,7 +155,7 @@ impl StepContext<'_, SinglePaxos> {
             ProposerPhase::Accept { .. } => !self.config.0.is_phase2_quorum(remaining),
             ProposerPhase::BackOff => false,
         };
-        self.report_replies(key, Outcome::Rejected.when(is_preempted));
+        self.report_replies(key, TallyOutcome::Rejected.when(is_preempted));
         if is_preempted {
             self.retry(key);
         }
@@ -164,7 +164,7 @@ impl StepContext<'_, SinglePaxos> {
     /// Retries with a higher ballot, either immediately or after a randomized exponential backoff
     /// that lets a rival finish.
     pub(super) fn retry(&mut self, key: Key) {
-        self.report_replies(key, Outcome::Abandoned);
+        self.report_replies(key, TallyOutcome::Abandoned);
         if !self.config.0.back_off {
             return self.prepare(key);
         }

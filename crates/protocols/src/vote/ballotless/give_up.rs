@@ -12,7 +12,7 @@
 //! first, it aborts when it restarts, but the client does not learn the outcome.
 
 use quorate_core::op::{RequestId, Response};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
 use super::{BallotlessVote, Proposal, Timer};
@@ -44,11 +44,11 @@ impl StepContext<'_, BallotlessVote> {
 
     pub(super) fn on_give_up_timeout(&mut self, id: RequestId) {
         self.fail_read(id);
-        self.fail_write(id, Outcome::Abandoned);
+        self.fail_write(id, TallyOutcome::Abandoned);
     }
 
     /// Answers "failed" to a write, if it is pending.
-    pub(super) fn fail_write(&mut self, id: RequestId, outcome: Outcome) {
+    pub(super) fn fail_write(&mut self, id: RequestId, outcome: TallyOutcome) {
         let mut proposals = self.volatile.proposals.iter();
         let Some(index) = proposals.position(|proposal| proposal.log_command.request == Some(id))
         else {

@@ -9,7 +9,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Key, RequestId, Response};
 use quorate_protocol_api::doubt::{KeyReport, KeyReports};
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 
 use super::{BallotlessVote, Message, PendingRead, Timer};
 use crate::StepContext;
@@ -22,7 +22,7 @@ impl StepContext<'_, BallotlessVote> {
             if reads[index].id.number >= id.number {
                 return; // a retry, or a request that the client has moved on from
             }
-            self.end_read(index, Outcome::Abandoned);
+            self.end_read(index, TallyOutcome::Abandoned);
         }
         self.start_give_up_timer(id);
         self.volatile.reads.push(PendingRead {
@@ -66,10 +66,10 @@ impl StepContext<'_, BallotlessVote> {
         let is_certain = rules::is_no_write_in_doubt(self.out, replies.write_in_doubt(self.config));
         if has_quorum && is_certain {
             let value = replies.newest().map(|newest| newest.value);
-            self.end_read(index, Outcome::Reached);
+            self.end_read(index, TallyOutcome::Reached);
             self.out.respond(id, Response::Done { value });
         } else {
-            self.report_replies(index, Outcome::InDoubt.when(has_quorum));
+            self.report_replies(index, TallyOutcome::InDoubt.when(has_quorum));
         }
     }
 
@@ -84,12 +84,12 @@ impl StepContext<'_, BallotlessVote> {
     /// Answers "failed" to a read, if it is pending.
     pub(super) fn fail_read(&mut self, id: RequestId) {
         if let Some(index) = self.find_read(id) {
-            self.end_read(index, Outcome::Abandoned);
+            self.end_read(index, TallyOutcome::Abandoned);
             self.out.respond(id, Response::Failed);
         }
     }
 
-    fn end_read(&mut self, index: usize, outcome: Outcome) {
+    fn end_read(&mut self, index: usize, outcome: TallyOutcome) {
         self.report_replies(index, outcome);
         let id = self.volatile.reads.remove(index).id;
         self.out.cancel_timer(Timer::Query(id));

@@ -6,7 +6,7 @@
 use quorate_core::ids::NodeId;
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 
 use super::{BallotlessVote, Message};
 use crate::StepContext;
@@ -65,20 +65,20 @@ impl StepContext<'_, BallotlessVote> {
         {
             proposal.refused_by.insert(from);
             let refusals = proposal.refused_by.difference(proposal.votes_for).len();
-            self.report_votes(slot, log_command, quorum_size, Outcome::Open);
+            self.report_votes(slot, log_command, quorum_size, TallyOutcome::Open);
             if let Some(id) = log_command.request
                 && self.config.gives_up()
                 && nodes - refusals < quorum_size
             {
                 self.cancel_give_up_timer(id);
-                self.fail_write(id, Outcome::Rejected);
+                self.fail_write(id, TallyOutcome::Rejected);
             }
         } else if self.config.broadcasts_votes() && !self.durable.is_decided(slot) {
             self.volatile
                 .tally_mut(slot, log_command, self.durable.max_slots())
                 .refused_by
                 .insert(from);
-            self.report_votes(slot, log_command, quorum_size, Outcome::Open);
+            self.report_votes(slot, log_command, quorum_size, TallyOutcome::Open);
         }
     }
 }

@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::doubt::OpenVote;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, Slot, SlotContent};
 
 use super::{BallotlessVote, Message, Proposal, Timer};
@@ -218,7 +218,7 @@ impl StepContext<'_, BallotlessVote> {
             slot,
             log_command,
             quorum_size,
-            Outcome::Committed.when(has_quorum),
+            TallyOutcome::Committed.when(has_quorum),
         );
         if has_quorum {
             self.decide(slot, log_command);
@@ -248,7 +248,7 @@ impl StepContext<'_, BallotlessVote> {
             slot,
             log_command,
             quorum_size,
-            Outcome::Committed.when(has_quorum),
+            TallyOutcome::Committed.when(has_quorum),
         );
         if !has_quorum {
             return;
@@ -321,7 +321,7 @@ impl StepContext<'_, BallotlessVote> {
         let has_just_lost = proposal.rejected_by.insert(from)
             && nodes - proposal.rejected_by.len() + 1 == quorum_size;
         let (log_command, is_contested) = (proposal.log_command, proposal.is_contested());
-        self.report_votes(slot, log_command, quorum_size, Outcome::Open);
+        self.report_votes(slot, log_command, quorum_size, TallyOutcome::Open);
         if has_just_lost {
             self.abandon_slot(slot, log_command);
         } else if is_contested && !was_contested {
@@ -378,7 +378,7 @@ impl StepContext<'_, BallotlessVote> {
             .partition(|proposal| self.needs_new_slot(proposal));
         for proposal in &losing {
             let (slot, log_command) = (proposal.slot, proposal.log_command);
-            self.report_votes(slot, log_command, quorum_size, Outcome::Abandoned);
+            self.report_votes(slot, log_command, quorum_size, TallyOutcome::Abandoned);
             // A lost slot has been abandoned already.
             if !self.has_lost_slot(proposal) {
                 self.out

@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeSet;
 use quorate_core::op::{Command, LogCommand};
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::{Outcome, Reply, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Reply, Requirement, Subject, Tally, TallyOutcome, VoteKind};
 
 use super::{BallotlessVote, Volatile};
 use crate::StepContext;
@@ -17,7 +17,7 @@ impl StepContext<'_, BallotlessVote> {
         slot: Slot,
         log_command: LogCommand,
         quorum_size: u8,
-        outcome: Outcome,
+        outcome: TallyOutcome,
     ) {
         self.out.report_tallies(|| {
             let Votes {
@@ -55,7 +55,7 @@ impl StepContext<'_, BallotlessVote> {
                 replies: no.iter().map(|node| (node, reply(node))).collect(),
                 requirement: Requirement::at_least(quorum_size),
                 outcome: match outcome {
-                    Outcome::Open => Outcome::Rejected.when(is_lost),
+                    TallyOutcome::Open => TallyOutcome::Rejected.when(is_lost),
                     outcome => outcome,
                 },
             })
@@ -63,7 +63,7 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     /// Reports the replies to the pending read at `index`.
-    pub(super) fn report_replies(&mut self, index: usize, outcome: Outcome) {
+    pub(super) fn report_replies(&mut self, index: usize, outcome: TallyOutcome) {
         self.out.report_tally(|| {
             let read = &self.volatile.reads[index];
             let newest = read.replies.newest().map(|newest| newest.value);

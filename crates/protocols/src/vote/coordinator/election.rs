@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{CoordinatorVote, Message, Timer, Volatile};
@@ -140,7 +140,7 @@ impl StepContext<'_, CoordinatorVote> {
             && let Volatile::Candidate { rejected_by, .. } = self.volatile
         {
             rejected_by.insert(from);
-            self.report_election(Outcome::Open);
+            self.report_election(TallyOutcome::Open);
         }
     }
 
@@ -154,10 +154,10 @@ impl StepContext<'_, CoordinatorVote> {
             return;
         };
         if !rules::has_election_quorum(self.out, &self.config.0, *votes_granted) {
-            return self.report_election(Outcome::Open);
+            return self.report_election(TallyOutcome::Open);
         }
         let mut reported = std::mem::take(reported);
-        self.report_election(Outcome::Elected);
+        self.report_election(TallyOutcome::Elected);
         reported.retain(|(slot, _)| !self.durable.log.is_decided(*slot));
         if rules::are_slots_free(self.out, &reported) {
             return self.become_coordinator(&[]);

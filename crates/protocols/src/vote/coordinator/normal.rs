@@ -5,7 +5,7 @@ use std::ops::Range;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 
 use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
 use crate::StepContext;
@@ -112,7 +112,7 @@ impl StepContext<'_, CoordinatorVote> {
         };
         let proposal = proposals[index];
         if !rules::has_commit_quorum(self.out, &self.config.0, proposal.voters, quorum_size) {
-            return self.report_proposal(proposal, quorum_size, Outcome::Open);
+            return self.report_proposal(proposal, quorum_size, TallyOutcome::Open);
         }
         proposals.remove(index);
         if proposals.is_empty() {
@@ -120,7 +120,7 @@ impl StepContext<'_, CoordinatorVote> {
         } else if index == 0 {
             self.restart_retransmit_timer();
         }
-        self.report_proposal(proposal, quorum_size, Outcome::Committed);
+        self.report_proposal(proposal, quorum_size, TallyOutcome::Committed);
         self.durable.log.commit(slot, self.out);
         let term = self.durable.current_term;
         let commit = Message::Commit { term, slot };

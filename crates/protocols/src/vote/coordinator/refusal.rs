@@ -3,7 +3,7 @@
 
 use quorate_core::ids::NodeId;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 
 use super::{CoordinatorVote, Volatile};
 use crate::StepContext;
@@ -38,7 +38,7 @@ impl StepContext<'_, CoordinatorVote> {
         {
             proposal.refused_by.insert(from);
             let proposal = *proposal;
-            self.report_proposal(proposal, self.config.0.quorum_size(), Outcome::Open);
+            self.report_proposal(proposal, self.config.0.quorum_size(), TallyOutcome::Open);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The tallies that coordinator voting reports: elections and proposals.
 
 use quorate_core::ids::NodeSet;
-use quorate_protocol_api::tally::{Outcome, Reply, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Reply, Requirement, Subject, Tally, TallyOutcome, VoteKind};
 
 use super::{CoordinatorVote, Proposal, Volatile};
 use crate::StepContext;
@@ -9,7 +9,7 @@ use crate::vote::inspect::COLLECT;
 
 impl StepContext<'_, CoordinatorVote> {
     /// Reports the votes of a candidate.
-    pub(super) fn report_election(&mut self, outcome: Outcome) {
+    pub(super) fn report_election(&mut self, outcome: TallyOutcome) {
         let Volatile::Candidate {
             votes_granted,
             rejected_by,
@@ -40,7 +40,7 @@ impl StepContext<'_, CoordinatorVote> {
         &mut self,
         proposal: Proposal,
         quorum_size: u8,
-        outcome: Outcome,
+        outcome: TallyOutcome,
     ) {
         self.out.report_tallies(|| {
             let (slot, yes) = (proposal.slot, proposal.voters);

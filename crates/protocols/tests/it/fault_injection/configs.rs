@@ -15,7 +15,7 @@ use quorate_protocols::{paxos, vote};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 
-use super::driver::{FaultRun, FaultSequence, Outcome};
+use super::driver::{FaultRun, FaultRunOutcome, FaultSequence};
 
 const TIMEOUT: Micros = Micros::from_millis(250);
 const CLUSTER_SIZES: [u8; 7] = [1, 2, 3, 4, 5, 7, 8];
@@ -71,7 +71,7 @@ pub fn any_vote(seed: u64) -> vote::Config {
     vote_config(mode, CLUSTER_SIZES[(seed / 3 % 7) as usize])
 }
 
-pub fn run_vote(config: vote::Config, seed: u64, faults: usize) -> Outcome {
+pub fn run_vote(config: vote::Config, seed: u64, faults: usize) -> FaultRunOutcome {
     if config.mode == vote::Mode::Coordinator {
         FaultRun::new(CoordinatorVote(config), config, seed).run_with_faults(faults)
     } else {
@@ -196,7 +196,7 @@ pub fn any_joining_register(seed: u64) -> Register {
 }
 
 /// Runs a register whose spare is told to join at a random moment, with requests for every key.
-pub fn run_join(register: Register, seed: u64) -> Outcome {
+pub fn run_join(register: Register, seed: u64) -> FaultRunOutcome {
     let join: FaultSequence<Register> = |harness, _| {
         let node = NodeId(harness.world.protocol.nodes - 1);
         let command = AdminCommand::AddVoter(node);
@@ -219,6 +219,6 @@ pub fn any_register_in_two_datacenters(seed: u64) -> Register {
     }
 }
 
-pub fn run_register(register: Register, seed: u64, faults: usize) -> Outcome {
+pub fn run_register(register: Register, seed: u64, faults: usize) -> FaultRunOutcome {
     FaultRun::new(register, register, seed).run_with_faults(faults)
 }

@@ -12,7 +12,7 @@ use super::configs::{
     any_register_in_two_datacenters, any_vote, multi_paxos_run, raft_run, run_join, run_register,
     run_vote, single_paxos_run,
 };
-use super::driver::{FaultRun, Outcome};
+use super::driver::{FaultRun, FaultRunOutcome};
 use super::raft_faults;
 use super::refusals::run_refusing_vote;
 
@@ -22,7 +22,7 @@ struct Target {
 
     runs: Runs,
     /// Performs the run for one seed.
-    run: Box<dyn Fn(u64) -> Outcome + Send>,
+    run: Box<dyn Fn(u64) -> FaultRunOutcome + Send>,
     liveness: Liveness,
     /// Checks that the runs did enough work for the properties to mean something.
     made_progress: fn(&Averages) -> bool,
@@ -57,7 +57,7 @@ impl Target {
     fn new(
         protocol: &'static str,
         runs: Runs,
-        run: impl Fn(u64) -> Outcome + Send + 'static,
+        run: impl Fn(u64) -> FaultRunOutcome + Send + 'static,
     ) -> Self {
         Target {
             protocol,
@@ -97,7 +97,7 @@ impl Target {
         );
     }
 
-    fn check_outcome(&self, outcome: &Outcome) {
+    fn check_outcome(&self, outcome: &FaultRunOutcome) {
         let run = format!("{}, {}", self.protocol, outcome.description);
         assert!(outcome.violated.is_empty(), "{:?}: {run}", outcome.violated);
         assert_eq!(outcome.broken_invariant, None, "{run}");

@@ -20,7 +20,7 @@ use super::configs::{
     VARIANTS, multi_paxos_run, paxos_config, raft_run, run_register, run_vote, single_paxos_run,
     vote_config,
 };
-use super::driver::{FaultRun, FaultSequence, Outcome};
+use super::driver::{FaultRun, FaultRunOutcome, FaultSequence};
 use super::raft_faults;
 
 type Properties = BTreeSet<PropertyId>;
@@ -31,7 +31,7 @@ const FAULTS: usize = 300;
 struct Defect {
     name: String,
     /// Performs the run for one seed.
-    run: Box<dyn Fn(u64) -> Outcome + Send>,
+    run: Box<dyn Fn(u64) -> FaultRunOutcome + Send>,
     /// The properties that the defect must violate, each with at least one pinned seed.
     expected: Properties,
     /// The seeds that are known to expose the defect.
@@ -206,12 +206,12 @@ fn protected_properties(scenario: &Scenario, rule: &str) -> Option<Properties> {
     Some(rule.violates.iter().copied().collect())
 }
 
-fn assert_violates_only(allowed: &Properties, outcome: Outcome) -> Outcome {
+fn assert_violates_only(allowed: &Properties, outcome: FaultRunOutcome) -> FaultRunOutcome {
     assert!(outcome.violated.is_subset(allowed), "{outcome:?}");
     outcome
 }
 
-fn assert_answered(outcome: Outcome) -> Outcome {
+fn assert_answered(outcome: FaultRunOutcome) -> FaultRunOutcome {
     assert!(outcome.answered, "{outcome:?}");
     outcome
 }

@@ -37,7 +37,7 @@ pub struct FaultRun<P: Inspect> {
 
 /// The result of a [`FaultRun`].
 #[derive(Debug)]
-pub struct Outcome {
+pub struct FaultRunOutcome {
     /// The seed, the configuration and the explanation of each violation.
     pub description: String,
     /// The violated safety properties, among those that the protocol guarantees.
@@ -94,7 +94,7 @@ impl<P: Inspect> FaultRun<P> {
     }
 
     /// Injects `faults` faults, heals the cluster and waits for it to recover.
-    pub fn run_with_faults(mut self, faults: usize) -> Outcome {
+    pub fn run_with_faults(mut self, faults: usize) -> FaultRunOutcome {
         let mut rng = KeyedRng::new(self.seed, RngPurpose::Command, 3, 0);
         while self.harness.actions.len() < faults {
             if self
@@ -116,7 +116,7 @@ impl<P: Inspect> FaultRun<P> {
     }
 
     /// Runs episodes of the old-message adversary, and waits for the cluster to recover.
-    pub fn run_with_old_messages(mut self, episodes: u32) -> Outcome {
+    pub fn run_with_old_messages(mut self, episodes: u32) -> FaultRunOutcome {
         self.assign_byzantine_nodes();
         self.harness.inject_old_messages(episodes);
         self.recover()
@@ -147,7 +147,7 @@ impl<P: Inspect> FaultRun<P> {
         }
     }
 
-    fn recover(self) -> Outcome {
+    fn recover(self) -> FaultRunOutcome {
         let mut harness = self.harness;
         let info = harness.world.protocol.info();
         let guarantees = |id: PropertyId| {
@@ -182,7 +182,7 @@ impl<P: Inspect> FaultRun<P> {
         if let Some(messages) = &harness.equivocation {
             description += &format!("\n  conflicting messages: {messages:?}");
         }
-        Outcome {
+        FaultRunOutcome {
             description,
             violated,
             guarantees_answers: guarantees(PropertyId::RequestsAnswered),

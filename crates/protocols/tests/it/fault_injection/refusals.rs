@@ -13,10 +13,10 @@ use quorate_test_support::fault_harness::FaultHarness;
 use quorate_test_support::millis;
 
 use super::configs::vote_config;
-use super::driver::{FaultRun, Outcome};
+use super::driver::{FaultRun, FaultRunOutcome};
 
 /// Consecutive seeds cycle through the modes, the cluster sizes, one or two keys and the log's limits.
-pub fn run_refusing_vote(seed: u64) -> Outcome {
+pub fn run_refusing_vote(seed: u64) -> FaultRunOutcome {
     // The deadlines are shorter and longer than a retransmission timeout.
     let (mode, give_up_ms) = [
         (Mode::Leaderless, Some(150)),

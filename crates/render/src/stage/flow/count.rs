@@ -5,7 +5,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Count;
 use quorate_view::ShownTally;
 use quorate_view::flow::{Seats, Tone};
-use quorate_view::spotlight::Verdict;
+use quorate_view::spotlight::TallyVerdict;
 
 use super::boxes::BORDER_WIDTH;
 use super::{ChartPainter, color, fill, text};
@@ -80,8 +80,8 @@ impl ChartPainter<'_> {
             Seats::Counted(shown) => {
                 // The seats of a discarded write are not struck out, which would look like no votes.
                 let mut shown = ShownTally::clone(shown);
-                if shown.verdict == Verdict::Discarded {
-                    shown.verdict = Verdict::Abandoned;
+                if shown.verdict == TallyVerdict::Discarded {
+                    shown.verdict = TallyVerdict::Abandoned;
                 }
                 let shown = &shown;
                 let row = |count: Count| {

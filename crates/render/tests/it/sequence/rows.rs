@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::tally::Outcome;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_render::export::{ExportFormat, RenderOptions, export, export_picture, mermaid};
 use quorate_render::picture::Shape;
@@ -154,7 +154,7 @@ fn vote_counts_match_the_stage() {
             };
             run.seek_to_step(row.row.position.step);
             // Once a phase has its quorum, the stage shows the next one.
-            if votes.tally.outcome == Outcome::Reached {
+            if votes.tally.outcome == TallyOutcome::Reached {
                 continue;
             }
             let on_stage = &cluster_view(&run).spotlight.tallies[0];

@@ -11,7 +11,7 @@ use quorate_session::ActiveRun;
 use quorate_view::flow::{ChartFocus, Tone};
 use quorate_view::request_row::{EntryTone, RequestRow};
 use quorate_view::sequence::{Detail, sequence};
-use quorate_view::spotlight::{Severity, Standing, Verdict};
+use quorate_view::spotlight::{Severity, Standing, TallyVerdict};
 
 /// Remembers what has happened, and what the screen has promised.
 #[derive(Default)]
@@ -155,7 +155,7 @@ fn green_writes(active: &ActiveRun, side: usize) -> Vec<Command> {
     let cards = spotlight
         .tallies
         .iter()
-        .filter(|shown| shown.side == side && shown.verdict == Verdict::Committed);
+        .filter(|shown| shown.side == side && shown.verdict == TallyVerdict::Committed);
     writes.extend(cards.filter_map(|shown| shown.tally.subject.command()));
     let request = scene.request().and_then(|id| spotlight.account(id));
     writes.extend(

@@ -16,7 +16,7 @@ use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::cluster_sizes::ClusterSizes;
-use quorate_view::spotlight::{Commit, Progress, QuorumSize, Verdict};
+use quorate_view::spotlight::{Commit, Progress, QuorumSize, TallyVerdict};
 use quorate_view::status::{Status, StatusLine, status};
 use quorate_view::{ClusterView, ShownTally, UnappliedWrite, cluster_view};
 use serde_json::json;
@@ -368,7 +368,7 @@ fn check_losses(cluster: &ClusterView, status: &Status) -> Result<(), String> {
     let cards = cluster.spotlight.tallies.iter();
     let mut lost_cards = cards
         .clone()
-        .filter(|shown| shown.verdict == Verdict::Lost)
+        .filter(|shown| shown.verdict == TallyVerdict::Lost)
         .peekable();
     if !lost.is_empty() && lost_cards.peek().is_some() && cluster.sides.len() == 1 {
         let is_named =
@@ -378,7 +378,7 @@ fn check_losses(cluster: &ClusterView, status: &Status) -> Result<(), String> {
             "the stage names another lost write"
         );
     }
-    let discarded = cards.filter(|shown| shown.verdict == Verdict::Discarded);
+    let discarded = cards.filter(|shown| shown.verdict == TallyVerdict::Discarded);
     for command in discarded.filter_map(|shown| shown.tally.subject.command()) {
         let chip = Some(UnappliedWrite::Undecided(msg!(
             "value.command",
