@@ -44,7 +44,7 @@ pub(super) struct ParentWindow {
 
 /// The contents of a `position` event.
 #[derive(Clone, Copy, PartialEq, Default)]
-struct Progress {
+struct PlaybackPosition {
     position: RunPosition,
     /// The furthest position simulated so far.
     end: RunPosition,
@@ -58,7 +58,7 @@ struct Progress {
 /// What was last posted about the current run, used to post only changes.
 #[derive(Default)]
 pub(super) struct LastPosted {
-    progress: Progress,
+    progress: PlaybackPosition,
     /// When `progress` was posted.
     at_ms: f64,
     ended: bool,
@@ -212,7 +212,7 @@ impl App {
         };
         let (active, now_ms) = (self.session.active_run(), performance_now());
         let (position, end) = (active.run().position(), active.run().end());
-        let progress = Progress {
+        let progress = PlaybackPosition {
             position,
             end,
             branch: active.panels.branch.0,

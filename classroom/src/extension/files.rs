@@ -5,7 +5,7 @@
 
 use quorate_content::{Content, FileKind, detect_kind};
 use quorate_core::localized::LocalizedMsg;
-use quorate_grader::progress::{self, Progress};
+use quorate_grader::progress::{self, StudentProgress};
 use quorate_grader::task;
 use quorate_run::Deadline;
 use quorate_session::files::{CHECK_TIME_MS, OpenedScenario};
@@ -31,7 +31,9 @@ impl Controller<'_> {
                 return self.open_task_for_grading(bytes).map(|()| true);
             }
             if progress::is_progress_file(bytes) {
-                return self.import_progress(Progress::parse(bytes)?).map(|()| true);
+                return self
+                    .import_progress(StudentProgress::parse(bytes)?)
+                    .map(|()| true);
             }
         }
         let deadline = Deadline::after(CHECK_TIME_MS, self.player.clock);

@@ -36,7 +36,7 @@ pub struct Standstill {
 /// A search for the next [`Standstill`], which can be run in slices.
 pub struct StandstillSearch {
     world: World<AnyProtocol>,
-    progress: Progress,
+    progress: EventClassifier,
     horizon: Micros,
     events: u32,
     /// A write can still take effect although its client has given up.
@@ -47,9 +47,9 @@ impl StandstillSearch {
     /// Starts at the cursor, and ignores scheduled actions. The standstill is no earlier than
     /// `not_before`.
     pub fn new(run: &Run, not_before: Micros) -> StandstillSearch {
-        let mut progress = Progress {
+        let mut progress = EventClassifier {
             last_result: not_before,
-            ..Progress::default()
+            ..EventClassifier::default()
         };
         for view in run
             .running_nodes()
@@ -92,7 +92,7 @@ impl StandstillSearch {
 
     /// Returns the result of a complete search, or `None` if every request gets its answer.
     pub fn standstill(&self) -> Option<Standstill> {
-        let Progress {
+        let EventClassifier {
             last_result,
             details,
             timeouts,
@@ -131,7 +131,7 @@ impl StandstillSearch {
 
 /// Sorts the simulated events into results, details and timeouts.
 #[derive(Default)]
-struct Progress {
+struct EventClassifier {
     now: Micros,
     /// The current event is the expiry of a timer.
     is_timer: bool,
@@ -143,7 +143,7 @@ struct Progress {
     timeouts: Vec<(RequestId, Micros)>,
 }
 
-impl Progress {
+impl EventClassifier {
     fn add_result(&mut self) {
         self.last_result = self.last_result.max(self.now);
     }
@@ -169,7 +169,7 @@ impl Progress {
     }
 }
 
-impl Observer<AnyProtocol> for Progress {
+impl Observer<AnyProtocol> for EventClassifier {
     fn on_event(&mut self, at: Micros, event: SimEvent<AnyProtocol>) {
         self.now = at;
         self.is_timer = matches!(

@@ -9,7 +9,7 @@ use quorate_core::key;
 use quorate_core::op::Response;
 use quorate_run::{RequestState, Run};
 use quorate_view::Side;
-use quorate_view::spotlight::Standing;
+use quorate_view::spotlight::SideAvailability;
 
 use crate::ActiveRun;
 
@@ -71,8 +71,8 @@ impl Hint {
     }
 
     fn during_partition(self, active: &ActiveRun) -> Hint {
-        let majority = sides_with(active, Standing::Quorum);
-        let minority = sides_with(active, Standing::NoQuorum);
+        let majority = sides_with(active, SideAvailability::Quorum);
+        let minority = sides_with(active, SideAvailability::NoQuorum);
         let has_written = |sides: &[&Side], response| {
             requests_since_change(&active.run).any(|request| {
                 request.command.is_write()
@@ -100,7 +100,7 @@ impl Hint {
 }
 
 /// Returns the sides with this standing on which a client can reach a running node.
-fn sides_with(active: &ActiveRun, standing: Standing) -> Vec<&Side> {
+fn sides_with(active: &ActiveRun, standing: SideAvailability) -> Vec<&Side> {
     let cluster = &active.panels.cluster;
     let sides = cluster.sides.iter().zip(&cluster.spotlight.scenes);
     sides

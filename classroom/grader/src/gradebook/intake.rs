@@ -7,7 +7,7 @@ use quorate_core::msg;
 
 use super::paths::{self, AuthorHints};
 use crate::program_file::{self, GbkDecoder, Header};
-use crate::progress::{self, Progress};
+use crate::progress::{self, StudentProgress};
 use crate::task;
 
 const ARCHIVE_EXTENSIONS: [&str; 6] = ["7z", "gz", "rar", "tar", "tgz", "zip"];
@@ -148,7 +148,7 @@ impl Intake<'_> {
     }
 
     fn read_progress(&mut self, path: &str, bytes: &[u8]) -> Result<(), LocalizedMsg> {
-        let mut progress = Progress::parse(bytes)?;
+        let mut progress = StudentProgress::parse(bytes)?;
         // A progress file also holds the programs for earlier assignments.
         if !self.assigned.is_empty() {
             progress.programs.retain(|id, _| self.is_graded(id));

@@ -6,7 +6,7 @@ use quorate_core::key;
 use serde_json::Value;
 
 use super::*;
-use crate::progress::Progress;
+use crate::progress::StudentProgress;
 use crate::task::{Bounds, Failure, FailureKind, Replay};
 
 const FORMAT: Format = Format {
@@ -45,11 +45,11 @@ fn notices(gradebook: &Gradebook) -> Vec<(&str, NoticeKind, &str)> {
 
 fn progress_file(student: Option<&str>, task_ids: &[&str]) -> String {
     let programs = task_ids.iter().map(|id| ((*id).to_owned(), String::new()));
-    let progress = Progress {
+    let progress = StudentProgress {
         student: student.map(str::to_owned),
         solved_tasks: BTreeSet::from(["fencing-tokens".to_owned()]),
         programs: BTreeMap::from_iter(programs),
-        ..Progress::default()
+        ..StudentProgress::default()
     };
     progress.to_json()
 }

@@ -34,7 +34,7 @@ const MAX_IDS: usize = 500;
 /// The contents of a progress file.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Progress {
+pub struct StudentProgress {
     /// The name that identifies the student in a gradebook.
     pub student: Option<String>,
     /// The ids of the completed lessons.
@@ -63,7 +63,7 @@ struct VersionedProgress<'a> {
     format: &'static str,
     version: u32,
     #[serde(flatten)]
-    progress: &'a Progress,
+    progress: &'a StudentProgress,
 }
 
 /// The part of the file that every version has.
@@ -79,9 +79,9 @@ pub fn is_progress_file(bytes: &[u8]) -> bool {
     text.starts_with('{') && text.contains(&format!("\"{FORMAT}\""))
 }
 
-impl Progress {
+impl StudentProgress {
     /// Parses and validates an untrusted progress file.
-    pub fn parse(bytes: &[u8]) -> Result<Progress, LocalizedMsg> {
+    pub fn parse(bytes: &[u8]) -> Result<StudentProgress, LocalizedMsg> {
         if bytes.len() > MAX_FILE_BYTES {
             let max_mb = (MAX_FILE_BYTES >> 20) as u32;
             return Err(msg!("file.too_large", max = max_mb));
@@ -95,7 +95,7 @@ impl Progress {
             1 => return Err(msg!("file.pre_release")),
             _ => return Err(msg!("error.unsupported_version", known = VERSION)),
         }
-        let mut progress: Progress = serde_json::from_slice(bytes).map_err(damaged)?;
+        let mut progress: StudentProgress = serde_json::from_slice(bytes).map_err(damaged)?;
         check_ids("/lessons", progress.lessons.iter())?;
         check_ids("/solved_tasks", progress.solved_tasks.iter())?;
         check_ids("/programs", progress.programs.keys())?;
@@ -121,7 +121,7 @@ impl Progress {
     /// position in the course of the step with a given name.
     pub fn merge<Position: Ord>(
         &mut self,
-        imported: Progress,
+        imported: StudentProgress,
         find_step: impl Fn(&str) -> Option<Position>,
     ) -> Vec<ProgramConflict> {
         self.student = imported.student.or(self.student.take());

@@ -16,14 +16,14 @@ const EXAMPLE: &str = r#"{
   "practice": [{"round": 7, "rule": "raft_log_up_to_date", "right": 1, "wrong": 1}]
 }"#;
 
-fn example() -> Progress {
-    Progress::parse(EXAMPLE.as_bytes()).unwrap()
+fn example() -> StudentProgress {
+    StudentProgress::parse(EXAMPLE.as_bytes()).unwrap()
 }
 
-fn with_program(task: &str, program: &str) -> Progress {
-    Progress {
+fn with_program(task: &str, program: &str) -> StudentProgress {
+    StudentProgress {
         programs: BTreeMap::from([(task.to_owned(), program.to_owned())]),
-        ..Progress::default()
+        ..StudentProgress::default()
     }
 }
 
@@ -35,7 +35,10 @@ fn find_step(name: &str) -> Option<usize> {
 }
 
 fn error_text(file: &str) -> String {
-    render(&Progress::parse(file.as_bytes()).unwrap_err(), Lang::En)
+    render(
+        &StudentProgress::parse(file.as_bytes()).unwrap_err(),
+        Lang::En,
+    )
 }
 
 #[test]
@@ -48,7 +51,7 @@ fn file_is_read_and_written_unchanged() {
 fn byte_order_mark_is_ignored() {
     let file = format!("\u{feff}{EXAMPLE}");
     assert!(is_progress_file(file.as_bytes()));
-    assert_eq!(Progress::parse(file.as_bytes()), Ok(example()));
+    assert_eq!(StudentProgress::parse(file.as_bytes()), Ok(example()));
 }
 
 #[test]
@@ -69,9 +72,9 @@ fn other_version_is_reported_before_its_fields() {
 #[test]
 fn invalid_ids_and_oversized_files_are_rejected() {
     assert!(error_text(&with_program("a b", "").to_json()).starts_with("/programs: "));
-    let many_lessons = Progress {
+    let many_lessons = StudentProgress {
         lessons: (0..=MAX_IDS).map(|id| id.to_string()).collect(),
-        ..Progress::default()
+        ..StudentProgress::default()
     };
     assert!(error_text(&many_lessons.to_json()).starts_with("/lessons: "));
     let oversized = with_program("durability", &"x".repeat(MAX_FILE_BYTES));
@@ -80,7 +83,7 @@ fn invalid_ids_and_oversized_files_are_rejected() {
 
 #[test]
 fn merging_into_a_new_device_copies_everything_once() {
-    let mut progress = Progress::default();
+    let mut progress = StudentProgress::default();
     for _ in 0..2 {
         assert_eq!(progress.merge(example(), find_step), []);
         assert_eq!(progress, example());
@@ -89,10 +92,10 @@ fn merging_into_a_new_device_copies_everything_once() {
 
 #[test]
 fn merge_keeps_lessons_of_both_sides_and_the_later_step() {
-    let other = Progress {
+    let other = StudentProgress {
         lessons: BTreeSet::from(["even-cluster-sizes".to_owned()]),
         resume_at: Some("replication/1".to_owned()),
-        ..Progress::default()
+        ..StudentProgress::default()
     };
     for (mut progress, imported) in [(example(), other.clone()), (other, example())] {
         progress.merge(imported, find_step);

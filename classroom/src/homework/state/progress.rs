@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_grader::progress::{ProgramConflict, Progress};
+use quorate_grader::progress::{ProgramConflict, StudentProgress};
 use quorate_session::Storage;
 
 use crate::editor::state::{ProgramSlot, ProgramStore};
@@ -82,14 +82,14 @@ pub(crate) fn student(storage: &dyn Storage) -> Option<String> {
 }
 
 /// Returns all stored progress, with the current version of each program.
-pub(crate) fn collect(storage: &dyn Storage, programs: &ProgramStore) -> Progress {
+pub(crate) fn collect(storage: &dyn Storage, programs: &ProgramStore) -> StudentProgress {
     let task_programs = programs.task_ids().into_iter().filter_map(|id| {
         let program = programs.current(&ProgramSlot::Task(id.clone()))?;
         Some((id, program))
     });
     let practice = storage.get(storage_keys::PRACTICE_KEY);
     let practice = practice.and_then(|json| serde_json::from_str(&json).ok());
-    Progress {
+    StudentProgress {
         student: student(storage),
         lessons: CompletedSet::load(LESSONS_KEY, storage).ids,
         resume_at: storage.get(storage_keys::COURSE_POSITION_KEY),
@@ -105,7 +105,7 @@ pub(crate) fn collect(storage: &dyn Storage, programs: &ProgramStore) -> Progres
 /// Returns the number of programs for which there already was different work, which is kept as another
 /// version.
 pub(crate) fn import(
-    imported: Progress,
+    imported: StudentProgress,
     storage: &dyn Storage,
     programs: &mut ProgramStore,
 ) -> Result<usize, LocalizedMsg> {

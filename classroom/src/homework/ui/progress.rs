@@ -6,7 +6,7 @@ use quorate_app::widgets::field_value;
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_grader::progress::Progress;
+use quorate_grader::progress::StudentProgress;
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use yew::prelude::*;
@@ -16,7 +16,7 @@ use crate::homework::state::progress::ProgressIntent;
 #[derive(Properties, PartialEq)]
 pub(crate) struct ProgressDialogProps {
     /// `None` while the dialog is closed.
-    pub progress: Option<Progress>,
+    pub progress: Option<StudentProgress>,
     /// Why the last file was rejected.
     pub error: Option<LocalizedMsg>,
 }
@@ -57,7 +57,7 @@ pub(crate) fn ProgressDialog(props: &ProgressDialogProps) -> Html {
     }
 }
 
-fn summary(progress: &Progress) -> LocalizedMsg {
+fn summary(progress: &StudentProgress) -> LocalizedMsg {
     let programs = progress.programs.len() + usize::from(progress.own_program.is_some());
     msg!(
         "progress.summary",

@@ -8,7 +8,7 @@ use quorate_protocol_api::{MessageBody, SlotContent};
 use quorate_sim::world::World;
 
 use super::placement::Placement;
-use super::versions::{Standing, VersionState};
+use super::versions::{VersionRank, VersionState};
 use super::{FateRecord, FateTracker, TrackedWrite, WriteFate, all_nodes};
 use crate::monitor::durable_content;
 use crate::predicates::preserves;
@@ -148,9 +148,9 @@ impl FateTracker {
                 && is_found_as(world, value, WriteForm::Entry)
         };
         match (state.standing, is_committed) {
-            (Standing::Readable, true) => Copies::Committed(state.holders),
-            (Standing::Readable, false) => Copies::Viable(state.holders),
-            (Standing::Overwritten, true) => Copies::Committed(NodeSet::EMPTY),
+            (VersionRank::Readable, true) => Copies::Committed(state.holders),
+            (VersionRank::Readable, false) => Copies::Viable(state.holders),
+            (VersionRank::Overwritten, true) => Copies::Committed(NodeSet::EMPTY),
             (_, true) if is_restorable() => Copies::Committed(NodeSet::EMPTY),
             _ => Copies::Gone {
                 is_restorable: is_restorable(),

@@ -19,7 +19,7 @@ use crate::monitor::MonitorEvent;
 pub(super) struct VersionState {
     pub version: WriteVersion,
     pub holders: NodeSet,
-    pub standing: Standing,
+    pub standing: VersionRank,
     /// The coordinator has received its acknowledgments.
     pub is_confirmed: bool,
 }
@@ -27,13 +27,17 @@ pub(super) struct VersionState {
 impl VersionState {
     /// Returns whether the write is confirmed, and at worst overwritten.
     pub(super) fn is_intact(self) -> bool {
-        self.is_confirmed && matches!(self.standing, Standing::Readable | Standing::Overwritten)
+        self.is_confirmed
+            && matches!(
+                self.standing,
+                VersionRank::Readable | VersionRank::Overwritten
+            )
     }
 }
 
 /// How a version compares with what the replicas store.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Standing {
+pub(super) enum VersionRank {
     /// No node has stored it or anything that beats it.
     Unstored,
     /// Some read quorum would return it.
@@ -91,7 +95,7 @@ impl FateTracker {
         write.version = Some(VersionState {
             version,
             holders: NodeSet::EMPTY,
-            standing: Standing::Unstored,
+            standing: VersionRank::Unstored,
             is_confirmed: false,
         });
         let key = write.command.key();
@@ -164,9 +168,9 @@ impl FateTracker {
         let not_newer = holders.union(older.intersection(copies.owners));
         let is_hidden = !world.protocol.is_read_quorum(not_newer);
         let standing = match state.standing {
-            _ if !holders.is_empty() && !is_hidden => Standing::Readable,
-            Standing::Unstored if highest < Some(state.version) => Standing::Unstored,
-            Standing::Unstored | Standing::Readable => self.defeat(key, index, highest),
+            _ if !holders.is_empty() && !is_hidden => VersionRank::Readable,
+            VersionRank::Unstored if highest < Some(state.version) => VersionRank::Unstored,
+            VersionRank::Unstored | VersionRank::Readable => self.defeat(key, index, highest),
             standing => standing,
         };
         let now = Moment::now(world);
@@ -187,7 +191,7 @@ impl FateTracker {
 
     /// Returns the standing of a write that no read returns, given the highest stored version, and
     /// records the winner.
-    fn defeat(&mut self, key: Key, index: usize, highest: Option<WriteVersion>) -> Standing {
+    fn defeat(&mut self, key: Key, index: usize, highest: Option<WriteVersion>) -> VersionRank {
         let version_of = |index: usize| self.writes[index].version.map(|state| state.version);
         let is_winner = |&other: &usize| {
             version_of(other) == highest && self.writes[other].command.key() == Some(key)
@@ -206,9 +210,9 @@ impl FateTracker {
             self.writes[index].replaced_by = Some(Command::Write { key, value });
         }
         if is_overwritten {
-            Standing::Overwritten
+            VersionRank::Overwritten
         } else {
-            Standing::Destroyed
+            VersionRank::Destroyed
         }
     }
 }

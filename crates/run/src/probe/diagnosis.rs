@@ -47,12 +47,12 @@ pub struct Diagnosis {
     pub only_elects: bool,
     /// What becomes of the pending requests that the status reports.
     #[serde(skip)]
-    pub outlooks: Vec<Outlook>,
+    pub outlooks: Vec<ProbedRequest>,
 }
 
 /// The simulated future of a pending request, whose client behaves as it does in the run.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Outlook {
+pub struct ProbedRequest {
     pub id: RequestId,
     pub command: Command,
     /// Its fate if nothing is repaired. A read counts as committed if it succeeds, and as discarded
@@ -111,7 +111,7 @@ pub struct CombinedRepair {
 }
 
 impl Diagnosis {
-    pub fn outlook(&self, request: RequestId) -> Option<&Outlook> {
+    pub fn outlook(&self, request: RequestId) -> Option<&ProbedRequest> {
         self.outlooks.iter().find(|outlook| outlook.id == request)
     }
 

@@ -35,7 +35,7 @@ use quorate_sim::world::World;
 use crate::any::AnyProtocol;
 use crate::{BranchId, Cursor, Run};
 use connectivity::Connectivity;
-pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, Outlook, Remedy, Repair};
+pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, ProbedRequest, Remedy, Repair};
 use outlook::FateRollouts;
 pub use outlook::PendingOutcome;
 use rollout::{Rollout, WhatIf};

@@ -16,7 +16,7 @@ use quorate_sim::world::World;
 
 use super::connectivity::Connectivity;
 use super::rollout::{MAX_EVENTS, TimeScale, nodes_likely_to_answer};
-use super::{OutOfBudget, Outlook, Probe};
+use super::{OutOfBudget, Probe, ProbedRequest};
 use crate::any::AnyProtocol;
 use crate::{Run, WriteFate};
 
@@ -65,9 +65,12 @@ pub(super) struct FateRollouts {
 }
 
 impl Probe {
-    pub(super) fn outlook(&mut self, request: PendingOutcome) -> Result<Outlook, OutOfBudget> {
+    pub(super) fn outlook(
+        &mut self,
+        request: PendingOutcome,
+    ) -> Result<ProbedRequest, OutOfBudget> {
         let PendingOutcome { id, command, .. } = request;
-        let mut outlook = Outlook {
+        let mut outlook = ProbedRequest {
             id,
             command,
             unaided: self.fate_after(id, &[])?,

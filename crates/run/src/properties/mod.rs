@@ -16,7 +16,7 @@ use quorate_protocol_api::{PropertyId, Protocol, SlotContent};
 
 use crate::cursor::Cursor;
 use crate::probe::connectivity::Connectivity;
-use crate::prospect::{Obstacle, Prospect, prospect};
+use crate::prospect::{Obstacle, RequestLiveness, prospect};
 use crate::tree::Run;
 use crate::{PropertyStatus, RunPosition};
 use violations::{describe_anomaly, describe_value, describe_violation};
@@ -378,7 +378,7 @@ impl Run {
             .oldest_pending_request()
             .and_then(|id| self.request(id));
         let prospect = oldest.map(|request| prospect(self, &request, Some(&first_stage)));
-        if let Some(Prospect::Stuck(obstacle)) = prospect {
+        if let Some(RequestLiveness::Stuck(obstacle)) = prospect {
             let reason = match first_stage.blocker {
                 Some(blocker) => msg!(
                     "property.blocked_by_one_way_link",

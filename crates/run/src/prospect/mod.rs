@@ -24,7 +24,7 @@ pub use keys::KeyReach;
 
 /// What lies ahead of a request if the user does nothing.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Prospect {
+pub enum RequestLiveness {
     /// Nothing stands in its way. A write can take effect even after its client has given up.
     Proceeding,
     /// It gets no further until something is repaired.
@@ -52,15 +52,17 @@ pub enum Obstacle {
     InDoubt(Doubt),
 }
 
-impl Prospect {
+impl RequestLiveness {
     pub fn is_stuck(&self) -> bool {
-        matches!(self, Prospect::Stuck(_))
+        matches!(self, RequestLiveness::Stuck(_))
     }
 
     pub fn obstacle(&self) -> Option<&Obstacle> {
         match self {
-            Prospect::Proceeding => None,
-            Prospect::Stuck(obstacle) | Prospect::Ended(obstacle) => obstacle.as_ref(),
+            RequestLiveness::Proceeding => None,
+            RequestLiveness::Stuck(obstacle) | RequestLiveness::Ended(obstacle) => {
+                obstacle.as_ref()
+            }
         }
     }
 }
@@ -82,7 +84,7 @@ impl Obstacle {
 
 /// Returns the prospect of a request at the cursor. `probe` is a full diagnosis of the same state,
 /// or its [first stage](Run::first_stage).
-pub fn prospect(run: &Run, request: &RequestState, probe: Option<&Diagnosis>) -> Prospect {
+pub fn prospect(run: &Run, request: &RequestState, probe: Option<&Diagnosis>) -> RequestLiveness {
     let situation = Situation::new(run, request, probe);
     let response = request.answered.map(|(_, response)| response);
     let is_acknowledged = matches!(
@@ -91,19 +93,19 @@ pub fn prospect(run: &Run, request: &RequestState, probe: Option<&Diagnosis>) ->
     );
     match (request.write_fate(), response) {
         (Some(WriteFate::Discarded), None) if situation.prediction(false) == Some(true) => {
-            Prospect::Stuck(situation.final_obstacle())
+            RequestLiveness::Stuck(situation.final_obstacle())
         }
-        (Some(WriteFate::Discarded), _) => Prospect::Ended(situation.final_obstacle()),
+        (Some(WriteFate::Discarded), _) => RequestLiveness::Ended(situation.final_obstacle()),
         // Even a committed write is stuck if its client cannot be told.
-        (_, None) if situation.is_stuck() => Prospect::Stuck(situation.present_obstacle()),
-        (_, None) => Prospect::Proceeding,
-        (Some(WriteFate::Committed | WriteFate::Lost), _) => Prospect::Ended(None),
+        (_, None) if situation.is_stuck() => RequestLiveness::Stuck(situation.present_obstacle()),
+        (_, None) => RequestLiveness::Proceeding,
+        (Some(WriteFate::Committed | WriteFate::Lost), _) => RequestLiveness::Ended(None),
         (Some(WriteFate::Pending), _) if situation.is_stuck() => {
-            Prospect::Stuck(situation.final_obstacle())
+            RequestLiveness::Stuck(situation.final_obstacle())
         }
-        (Some(WriteFate::Pending), _) => Prospect::Proceeding,
-        (None, _) if is_acknowledged => Prospect::Ended(None),
-        (None, _) => Prospect::Ended(situation.final_obstacle()),
+        (Some(WriteFate::Pending), _) => RequestLiveness::Proceeding,
+        (None, _) if is_acknowledged => RequestLiveness::Ended(None),
+        (None, _) => RequestLiveness::Ended(situation.final_obstacle()),
     }
 }
 

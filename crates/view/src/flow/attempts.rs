@@ -4,11 +4,11 @@ use quorate_core::i18n::TextKey;
 use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::Counting;
-use quorate_run::prospect::{Obstacle, Prospect};
+use quorate_run::prospect::{Obstacle, RequestLiveness};
 use quorate_run::{RequestState, Run};
 
 use super::traffic::{ClientTraffic, VoteTraffic};
-use crate::spotlight::{Caveat, DiscardCause, Progress, ShownTally, Spotlight, Topic};
+use crate::spotlight::{Caveat, DiscardCause, RequestProgress, ShownTally, Spotlight, Topic};
 
 /// A vote, a request, or both.
 #[derive(Clone, PartialEq, Debug)]
@@ -122,8 +122,9 @@ impl Request {
         Request {
             state,
             traffic: ClientTraffic::new(run, &state, counted),
-            is_stuck: prospect.is_some_and(Prospect::is_stuck) && !is_on_first_trip(run, state.id),
-            lacks_leader: prospect.and_then(Prospect::obstacle) == Some(&Obstacle::NoLeader),
+            is_stuck: prospect.is_some_and(RequestLiveness::is_stuck)
+                && !is_on_first_trip(run, state.id),
+            lacks_leader: prospect.and_then(RequestLiveness::obstacle) == Some(&Obstacle::NoLeader),
             has_outlasted_election: counted.is_some_and(|(first_step, _)| {
                 let mut attempts = run
                     .trace()
@@ -134,7 +135,7 @@ impl Request {
             is_stale_read: account
                 .is_some_and(|account| matches!(account.caveat, Some(Caveat::Stale(_)))),
             refusal: account.and_then(|account| match account.progress {
-                Progress::Discarded {
+                RequestProgress::Discarded {
                     cause: DiscardCause::Refused(reason),
                     ..
                 } => Some(reason),

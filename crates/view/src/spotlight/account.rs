@@ -8,11 +8,11 @@ use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::probe::Diagnosis;
-use quorate_run::prospect::{Doubt, Obstacle, Prospect, prospect};
+use quorate_run::prospect::{Doubt, Obstacle, RequestLiveness, prospect};
 use quorate_run::{FateRecord, RequestState, Run, WriteFate};
 
 use super::tally::is_same_vote;
-use super::{Caveat, Commit, DiscardCause, Progress, ShownTally, caveat};
+use super::{Caveat, Commit, DiscardCause, RequestProgress, ShownTally, caveat};
 
 /// Everything that the screen says about a request.
 #[derive(Clone, PartialEq, Debug)]
@@ -20,8 +20,8 @@ pub struct RequestAccount {
     pub state: RequestState,
     /// The index of the network component in which it is or was handled. The largest comes first.
     pub component: usize,
-    pub prospect: Prospect,
-    pub progress: Progress,
+    pub prospect: RequestLiveness,
+    pub progress: RequestProgress,
     pub caveat: Option<Caveat>,
     /// Present if neither its client nor the nodes on its side know the outcome of a write. The
     /// screen then does not tell it either.
@@ -74,8 +74,14 @@ fn quoted_tally(run: &Run, request: &RequestState, shown: &[ShownTally]) -> Opti
 
 /// While a hopeless retry collects its votes, the attempt in focus is still the one that failed
 /// before it. The obstacle must give the same count.
-fn quote_shown_attempt(prospect: &mut Prospect, shown: &[ShownTally], components: &[NodeSet]) {
-    let (Prospect::Stuck(Some(obstacle)) | Prospect::Ended(Some(obstacle))) = prospect else {
+fn quote_shown_attempt(
+    prospect: &mut RequestLiveness,
+    shown: &[ShownTally],
+    components: &[NodeSet],
+) {
+    let (RequestLiveness::Stuck(Some(obstacle)) | RequestLiveness::Ended(Some(obstacle))) =
+        prospect
+    else {
         return;
     };
     let Obstacle::TooFewVotes(view) = obstacle else {
@@ -95,13 +101,13 @@ fn quote_shown_attempt(prospect: &mut Prospect, shown: &[ShownTally], components
     }
 }
 
-/// What a request's [`Progress`] is derived from.
+/// What a request's [`RequestProgress`] is derived from.
 struct Facts<'a> {
     run: &'a Run,
     state: &'a RequestState,
     side: NodeSet,
     tally: Option<TallyView>,
-    prospect: &'a Prospect,
+    prospect: &'a RequestLiveness,
 }
 
 impl Facts<'_> {
@@ -119,68 +125,68 @@ impl Facts<'_> {
             .then_some(doubt)
     }
 
-    fn progress(&self) -> Progress {
+    fn progress(&self) -> RequestProgress {
         let Some(write) = self.state.fate else {
             return self.progress_at_client();
         };
         match write.fate {
             WriteFate::Pending => self.progress_at_client(),
-            WriteFate::Committed => Progress::Committed(self.commit(write)),
+            WriteFate::Committed => RequestProgress::Committed(self.commit(write)),
             WriteFate::Discarded => {
                 let (cause, obstacle) = self.explain_discard(write);
-                Progress::Discarded {
+                RequestProgress::Discarded {
                     cause,
                     obstacle: obstacle.cloned(),
                     lacks_quorum: self.run.shortage_around(self.state).is_some(),
                 }
             }
-            WriteFate::Lost => Progress::Lost,
+            WriteFate::Lost => RequestProgress::Lost,
         }
     }
 
     /// Returns the progress of a request that has no fate, or one that is pending.
-    fn progress_at_client(&self) -> Progress {
+    fn progress_at_client(&self) -> RequestProgress {
         let has_fate = self.state.fate.is_some();
         let obstacle = self.prospect.obstacle().cloned();
         match self.response() {
             Some(Response::Done { value }) if !self.state.command.is_write() => {
-                Progress::Read(value)
+                RequestProgress::Read(value)
             }
             Some(Response::Swapped { succeeded: false }) if !has_fate => {
-                Progress::Committed(Commit::NotSwapped)
+                RequestProgress::Committed(Commit::NotSwapped)
             }
             Some(Response::Done { .. } | Response::Swapped { .. }) => {
-                Progress::Acknowledged { has_fate }
+                RequestProgress::Acknowledged { has_fate }
             }
-            Some(Response::Failed) if !has_fate => Progress::Failed,
-            Some(_) => Progress::TimedOut { obstacle, has_fate },
-            None if self.prospect.is_stuck() => Progress::Blocked(obstacle),
+            Some(Response::Failed) if !has_fate => RequestProgress::Failed,
+            Some(_) => RequestProgress::TimedOut { obstacle, has_fate },
+            None if self.prospect.is_stuck() => RequestProgress::Blocked(obstacle),
             None => self.current_step(),
         }
     }
 
     /// Returns where a request is that nothing stands in the way of.
-    fn current_step(&self) -> Progress {
+    fn current_step(&self) -> RequestProgress {
         let (run, id) = (self.run, self.state.id);
         let world = &run.cursor().world;
         let open = self.tally.as_ref();
         if let Some(view) = open.filter(|view| view.tally.outcome.is_open()) {
-            return Progress::Voting(view.clone());
+            return RequestProgress::Voting(view.clone());
         }
         let mut payments = run.pending_payments().into_iter();
         let payment =
             payments.find(|(node, payment)| payment.request == id && self.side.contains(*node));
         if let Some((_, payment)) = payment {
-            return Progress::Confirming(payment.confirmation);
+            return RequestProgress::Confirming(payment.confirmation);
         }
         if run.is_request_in_flight(id) {
-            return Progress::Sent;
+            return RequestProgress::Sent;
         }
         let is_processing = |node: &NodeId| {
             let volatile = &world.nodes[node.index()].volatile;
             run.protocol().is_processing(volatile, id)
         };
-        Progress::Waiting {
+        RequestProgress::Waiting {
             node: run.running_nodes().iter().find(is_processing),
         }
     }

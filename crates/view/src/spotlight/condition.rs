@@ -18,7 +18,7 @@ use crate::{LinkFault, Side};
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Condition {
     pub cause: Change,
-    pub standing: Standing,
+    pub standing: SideAvailability,
     /// The voters that are running on this side.
     pub running: NodeSet,
     /// How many of them vote no.
@@ -39,7 +39,7 @@ pub struct Condition {
 
 /// What a side is capable of.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Standing {
+pub enum SideAvailability {
     /// The guarantee with this name has been violated, which no repair undoes.
     Violated(TextKey),
     NoQuorum,
@@ -113,38 +113,43 @@ impl Assessor<'_> {
             .collect()
     }
 
-    fn standing(&self, running: NodeSet, leader: Option<NodeId>, cut_links: u32) -> Standing {
+    fn standing(
+        &self,
+        running: NodeSet,
+        leader: Option<NodeId>,
+        cut_links: u32,
+    ) -> SideAvailability {
         let (cursor, protocol) = (self.run.cursor(), self.run.protocol());
         if let Some(property) = self.run.violated_invariant() {
-            return Standing::Violated(property.name);
+            return SideAvailability::Violated(property.name);
         }
         let can_serve = cursor.monitor.can_serve(protocol, running);
         let accepting = running.difference(cursor.world.refusing_nodes());
         let is_outvoted = can_serve && !cursor.monitor.can_serve(protocol, accepting);
         let is_whole = accepting.len() == protocol.size() && cut_links == 0;
         if running.is_empty() {
-            Standing::NoQuorum
+            SideAvailability::NoQuorum
         } else if protocol.capabilities().is_sharded && !can_serve {
-            Standing::Unknown
+            SideAvailability::Unknown
         } else if cursor.shortage_in(running).is_some() {
-            Standing::NoQuorum
+            SideAvailability::NoQuorum
         } else if is_outvoted || self.diagnosis.is_some_and(|diagnosis| diagnosis.blocked) {
-            Standing::Blocked
+            SideAvailability::Blocked
         } else if !can_serve {
-            Standing::Unknown
+            SideAvailability::Unknown
         } else if self.info.has_leader && leader.is_none() {
-            Standing::NoLeader
+            SideAvailability::NoLeader
         } else if is_whole {
-            Standing::Recovered(self.spread(running))
+            SideAvailability::Recovered(self.spread(running))
         } else if self.members().len() < protocol.size() {
             // The service decides who may write, and no quorum does.
-            Standing::Unknown
+            SideAvailability::Unknown
         } else if cut_links > 0
             && let Some(nodes) = self.poorly_connected(running)
         {
-            Standing::PartlyConnected(nodes)
+            SideAvailability::PartlyConnected(nodes)
         } else {
-            Standing::Quorum
+            SideAvailability::Quorum
         }
     }
 
@@ -212,19 +217,22 @@ impl Assessor<'_> {
 impl Condition {
     /// Returns whether the side is known to commit nothing until it is repaired.
     pub fn is_blocked(&self) -> bool {
-        matches!(self.standing, Standing::NoQuorum | Standing::Blocked)
+        matches!(
+            self.standing,
+            SideAvailability::NoQuorum | SideAvailability::Blocked
+        )
     }
 
     pub fn severity(&self) -> Severity {
         match self.standing {
-            Standing::Violated(_) => Severity::Violation,
-            Standing::NoQuorum | Standing::Blocked => Severity::Failure,
-            Standing::NoLeader | Standing::PartlyConnected(_) => Severity::Pending,
-            Standing::Recovered(Some(spread)) if spread.holders < spread.replicas => {
+            SideAvailability::Violated(_) => Severity::Violation,
+            SideAvailability::NoQuorum | SideAvailability::Blocked => Severity::Failure,
+            SideAvailability::NoLeader | SideAvailability::PartlyConnected(_) => Severity::Pending,
+            SideAvailability::Recovered(Some(spread)) if spread.holders < spread.replicas => {
                 Severity::Neutral
             }
-            Standing::Recovered(_) => Severity::Success,
-            Standing::Quorum | Standing::Unknown => Severity::Neutral,
+            SideAvailability::Recovered(_) => Severity::Success,
+            SideAvailability::Quorum | SideAvailability::Unknown => Severity::Neutral,
         }
     }
 
@@ -232,11 +240,11 @@ impl Condition {
     pub fn title(&self) -> LocalizedMsg {
         let count = self.count();
         match self.standing {
-            Standing::Violated(_) => msg!("condition.violated"),
-            Standing::Recovered(_) if self.cause.kind == ChangeKind::Heal => {
+            SideAvailability::Violated(_) => msg!("condition.violated"),
+            SideAvailability::Recovered(_) if self.cause.kind == ChangeKind::Heal => {
                 msg!("condition.healed")
             }
-            Standing::Recovered(_) => msg!("condition.recovered"),
+            SideAvailability::Recovered(_) => msg!("condition.recovered"),
             _ if self.refusing > 0 => msg!("condition.refusing", up = count, count = self.refusing),
             _ if self.cut_links > 0 && self.running.len() == self.voters => {
                 msg!("condition.cut", count = self.cut_links)
@@ -257,17 +265,17 @@ impl Condition {
             (msg!("condition.quorum"), msg!("stage.verdict.no_quorum"))
         };
         Some(match self.standing {
-            Standing::Violated(property) => property.into(),
-            Standing::NoQuorum => lack,
-            Standing::Blocked => msg!("condition.blocked"),
-            Standing::NoLeader => msg!("condition.no_leader", role = role),
-            Standing::PartlyConnected(nodes) => {
+            SideAvailability::Violated(property) => property.into(),
+            SideAvailability::NoQuorum => lack,
+            SideAvailability::Blocked => msg!("condition.blocked"),
+            SideAvailability::NoLeader => msg!("condition.no_leader", role = role),
+            SideAvailability::PartlyConnected(nodes) => {
                 msg!("condition.partly_connected", nodes = nodes, lack = lack)
             }
-            Standing::Quorum if self.cause.is_repair() => quorum,
-            Standing::Quorum => msg!("condition.still", quorum = quorum),
-            Standing::Recovered(None) => msg!("condition.up", count = self.count()),
-            Standing::Recovered(Some(Spread {
+            SideAvailability::Quorum if self.cause.is_repair() => quorum,
+            SideAvailability::Quorum => msg!("condition.still", quorum = quorum),
+            SideAvailability::Recovered(None) => msg!("condition.up", count = self.count()),
+            SideAvailability::Recovered(Some(Spread {
                 value,
                 holders,
                 replicas,
@@ -279,12 +287,12 @@ impl Condition {
                     value = value
                 )
             }
-            Standing::Recovered(Some(Spread {
+            SideAvailability::Recovered(Some(Spread {
                 value, replicas, ..
             })) => {
                 msg!("condition.all_have", count = replicas, value = value)
             }
-            Standing::Unknown => return None,
+            SideAvailability::Unknown => return None,
         })
     }
 

@@ -21,7 +21,7 @@ pub enum Severity {
 
 /// How far a request has come.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Progress {
+pub enum RequestProgress {
     /// It is on its way to a node.
     Sent,
     /// No votes are being counted for it. `node` is working on it, if that is known.
@@ -93,25 +93,27 @@ pub enum DiscardCause {
     Other,
 }
 
-impl Progress {
+impl RequestProgress {
     pub fn severity(&self) -> Severity {
         match self {
-            Progress::Read(_) | Progress::Committed(Commit::NotSwapped) => Severity::Neutral,
-            Progress::Sent
-            | Progress::Waiting { .. }
-            | Progress::Voting(_)
-            | Progress::Confirming(_)
-            | Progress::Acknowledged { has_fate: true }
-            | Progress::Committed(Commit::Exposed(_)) => Severity::Pending,
-            Progress::Blocked(_)
-            | Progress::TimedOut { .. }
-            | Progress::Failed
-            | Progress::Discarded { .. }
-            | Progress::Committed(Commit::MissingFromLeader(_)) => Severity::Failure,
-            Progress::Committed(_) | Progress::Acknowledged { has_fate: false } => {
+            RequestProgress::Read(_) | RequestProgress::Committed(Commit::NotSwapped) => {
+                Severity::Neutral
+            }
+            RequestProgress::Sent
+            | RequestProgress::Waiting { .. }
+            | RequestProgress::Voting(_)
+            | RequestProgress::Confirming(_)
+            | RequestProgress::Acknowledged { has_fate: true }
+            | RequestProgress::Committed(Commit::Exposed(_)) => Severity::Pending,
+            RequestProgress::Blocked(_)
+            | RequestProgress::TimedOut { .. }
+            | RequestProgress::Failed
+            | RequestProgress::Discarded { .. }
+            | RequestProgress::Committed(Commit::MissingFromLeader(_)) => Severity::Failure,
+            RequestProgress::Committed(_) | RequestProgress::Acknowledged { has_fate: false } => {
                 Severity::Success
             }
-            Progress::Lost => Severity::Violation,
+            RequestProgress::Lost => Severity::Violation,
         }
     }
 }

@@ -12,7 +12,7 @@ use quorate_run::record::TallyRecord;
 use quorate_run::{RequestState, Run, WriteFate};
 
 use super::choice::SideTallies;
-use super::{Caveat, Condition, ShownTally, Standing, caveat};
+use super::{Caveat, Condition, ShownTally, SideAvailability, caveat};
 use crate::request_row::MAX_LISTED_REQUESTS;
 
 /// What one side of the network shows.
@@ -192,7 +192,7 @@ impl<'a> SceneBuilder<'a> {
         };
         // The replicas of a stale read may have been repaired since, so the violation stands for it.
         let shows_violation = self.condition.is_some_and(|condition| {
-            matches!(condition.standing, Standing::Violated(_))
+            matches!(condition.standing, SideAvailability::Violated(_))
                 && condition.cause.step > request.invoke_step
         });
         request.write_fate() == Some(WriteFate::Lost)
@@ -212,7 +212,7 @@ impl<'a> SceneBuilder<'a> {
             return false;
         }
         // Once every fault is repaired, an election was only a step of the recovery.
-        let is_outcome = !matches!(condition.standing, Standing::Recovered(_))
+        let is_outcome = !matches!(condition.standing, SideAvailability::Recovered(_))
             || matches!(tally.subject.command(), Some(Command::Reconfigure { .. }));
         self.tallies.is_under_way(vote) || (vote.step > condition.cause.step && is_outcome)
     }

@@ -7,7 +7,7 @@ use quorate_run::prospect::Obstacle;
 use super::reason_text::{describe_replacement, vote_unit};
 use super::text::{describe_line, request_name};
 use super::{StatusLine, Vocabulary};
-use crate::spotlight::{Commit, DiscardCause, Progress};
+use crate::spotlight::{Commit, DiscardCause, RequestProgress};
 
 /// Returns a line's headline, and a short body if there is one.
 pub(super) fn describe_briefly(
@@ -36,9 +36,9 @@ pub(super) fn describe_briefly(
 }
 
 /// Returns `None` if the full body is short enough.
-fn shorten(progress: &Progress, request: LocalizedMsg) -> Option<LocalizedMsg> {
+fn shorten(progress: &RequestProgress, request: LocalizedMsg) -> Option<LocalizedMsg> {
     let obstacle = match progress {
-        Progress::Voting(view) => {
+        RequestProgress::Voting(view) => {
             let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
             return Some(msg!(
                 "status.brief.has",
@@ -47,7 +47,7 @@ fn shorten(progress: &Progress, request: LocalizedMsg) -> Option<LocalizedMsg> {
                 unit = unit
             ));
         }
-        Progress::Committed(Commit::Quorum(view)) => {
+        RequestProgress::Committed(Commit::Quorum(view)) => {
             let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
             return Some(msg!(
                 "status.brief.got",
@@ -56,17 +56,17 @@ fn shorten(progress: &Progress, request: LocalizedMsg) -> Option<LocalizedMsg> {
                 unit = unit
             ));
         }
-        Progress::Committed(Commit::Provisional { .. }) => {
+        RequestProgress::Committed(Commit::Provisional { .. }) => {
             return Some(msg!("status.provisional.old", request = request));
         }
         // Too few votes alone would not have ended the write.
-        Progress::Discarded {
+        RequestProgress::Discarded {
             cause: DiscardCause::Replaced(other),
             ..
         } => return Some(describe_replacement(request, *other)),
-        Progress::Blocked(obstacle)
-        | Progress::TimedOut { obstacle, .. }
-        | Progress::Discarded { obstacle, .. } => obstacle,
+        RequestProgress::Blocked(obstacle)
+        | RequestProgress::TimedOut { obstacle, .. }
+        | RequestProgress::Discarded { obstacle, .. } => obstacle,
         _ => return None,
     };
     match obstacle.as_ref()? {

@@ -4,7 +4,7 @@ use quorate_core::msg;
 
 use super::Vocabulary;
 use super::text::Wording;
-use crate::spotlight::{Condition, Standing};
+use crate::spotlight::{Condition, SideAvailability};
 
 pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary) -> Wording {
     let (role, nodes) = (vocabulary.leader, condition.running);
@@ -42,7 +42,7 @@ pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary)
         );
     }
     let (headline, body) = match (condition.standing, condition.verdict(role)) {
-        (Standing::Recovered(_) | Standing::Violated(_), Some(verdict)) => {
+        (SideAvailability::Recovered(_) | SideAvailability::Violated(_), Some(verdict)) => {
             (condition.title(), verdict)
         }
         (_, Some(verdict)) => (verdict, census),

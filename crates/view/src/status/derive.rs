@@ -13,7 +13,7 @@ use super::{Advice, Dissent, Remark, StatusLine, Tolerance};
 use crate::ClusterView;
 use crate::shards::KeyReach;
 use crate::spotlight::{
-    Progress, RequestAccount, Scene, Severity, ShownTally, TallyVerdict, Topic,
+    RequestAccount, RequestProgress, Scene, Severity, ShownTally, TallyVerdict, Topic,
 };
 
 const MAX_LINES: usize = 2;
@@ -108,7 +108,7 @@ fn scene_line(
         Topic::Request { id, .. } => {
             let request = spotlight.account(id)?;
             let says_little = match request.progress {
-                Progress::Sent | Progress::Waiting { .. } => cluster.sides.len() == 1,
+                RequestProgress::Sent | RequestProgress::Waiting { .. } => cluster.sides.len() == 1,
                 // Without a condition to replace it, a success would outlast any fault.
                 ref progress => {
                     scene.condition.is_none() && progress.severity() <= Severity::Success
@@ -211,7 +211,7 @@ fn blocking_doubt(cluster: &ClusterView) -> Option<&Doubt> {
     let spotlight = &cluster.spotlight;
     spotlight.scenes.iter().find_map(
         |scene| match &spotlight.account(scene.request()?)?.progress {
-            Progress::Blocked(Some(Obstacle::InDoubt(doubt))) => Some(doubt),
+            RequestProgress::Blocked(Some(Obstacle::InDoubt(doubt))) => Some(doubt),
             _ => None,
         },
     )

@@ -10,7 +10,7 @@ use quorate_run::Run;
 use super::derive::{lost_keys, obstruction};
 use super::{StatusKind, StatusLine};
 use crate::ClusterView;
-use crate::spotlight::{Commit, Progress, RequestAccount};
+use crate::spotlight::{Commit, RequestAccount, RequestProgress};
 
 pub(super) fn derive(run: &Run, cluster: &ClusterView, is_violated: bool) -> StatusKind {
     if run.newly_lost_write().is_some() {
@@ -40,10 +40,12 @@ pub(super) fn derive(run: &Run, cluster: &ClusterView, is_violated: bool) -> Sta
             own == StatusKind::Committed && of_cluster == Some(StatusKind::Blocked)
         }
         (
-            Progress::Committed(Commit::Exposed(_)),
+            RequestProgress::Committed(Commit::Exposed(_)),
             Some(StatusLine::Vote(_) | StatusLine::Dissent(_)),
         ) => false,
-        (Progress::Sent | Progress::Waiting { .. } | Progress::Read(_), _) => true,
+        (RequestProgress::Sent | RequestProgress::Waiting { .. } | RequestProgress::Read(_), _) => {
+            true
+        }
         _ => own == StatusKind::Committed,
     };
     of_cluster.filter(|_| is_overridden).unwrap_or(own)
@@ -59,25 +61,25 @@ fn rank(request: &RequestAccount) -> impl Ord + use<> {
     )
 }
 
-fn of_progress(progress: &Progress) -> StatusKind {
+fn of_progress(progress: &RequestProgress) -> StatusKind {
     match progress {
-        Progress::Sent
-        | Progress::Waiting { .. }
-        | Progress::Voting(_)
-        | Progress::Confirming(_)
-        | Progress::Acknowledged { has_fate: true } => StatusKind::Working,
-        Progress::Blocked(_)
-        | Progress::Discarded {
+        RequestProgress::Sent
+        | RequestProgress::Waiting { .. }
+        | RequestProgress::Voting(_)
+        | RequestProgress::Confirming(_)
+        | RequestProgress::Acknowledged { has_fate: true } => StatusKind::Working,
+        RequestProgress::Blocked(_)
+        | RequestProgress::Discarded {
             lacks_quorum: true, ..
         } => StatusKind::Blocked,
-        Progress::TimedOut { .. } => StatusKind::TimedOut,
-        Progress::Read(_)
-        | Progress::Failed
-        | Progress::Discarded { .. }
-        | Progress::Committed(Commit::MissingFromLeader(_)) => StatusKind::Idle,
-        Progress::Committed(_) | Progress::Acknowledged { has_fate: false } => {
+        RequestProgress::TimedOut { .. } => StatusKind::TimedOut,
+        RequestProgress::Read(_)
+        | RequestProgress::Failed
+        | RequestProgress::Discarded { .. }
+        | RequestProgress::Committed(Commit::MissingFromLeader(_)) => StatusKind::Idle,
+        RequestProgress::Committed(_) | RequestProgress::Acknowledged { has_fate: false } => {
             StatusKind::Committed
         }
-        Progress::Lost => StatusKind::Lost,
+        RequestProgress::Lost => StatusKind::Lost,
     }
 }

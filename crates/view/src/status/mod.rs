@@ -30,7 +30,7 @@ pub use text::{LineText, StatusText};
 use crate::load::LoadView;
 use crate::request_row::RequestRow;
 use crate::shards::KeyReach;
-use crate::spotlight::{Caveat, Condition, Progress, Severity};
+use crate::spotlight::{Caveat, Condition, RequestProgress, Severity};
 use crate::{ClusterView, diagnosed_cluster_view};
 
 /// What the cluster is doing, and what the user can do about it.
@@ -88,7 +88,7 @@ pub enum StatusLine {
     Request {
         id: RequestId,
         command: Command,
-        progress: Progress,
+        progress: RequestProgress,
         caveat: Option<Caveat>,
         /// Takes the place of the progress, which no one on this side knows.
         doubt: Option<Doubt>,

@@ -11,10 +11,10 @@ use quorate_run::properties::violations::describe_value;
 use super::Vocabulary;
 use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
 use super::text::{Wording, describe_vote, request_name};
-use crate::spotlight::{Caveat, Commit, Progress};
+use crate::spotlight::{Caveat, Commit, RequestProgress};
 
 pub(super) fn describe_progress(
-    progress: &Progress,
+    progress: &RequestProgress,
     caveat: Option<Caveat>,
     client: ClientId,
     command: Command,
@@ -22,32 +22,32 @@ pub(super) fn describe_progress(
 ) -> Wording {
     let request = request_name(command);
     match progress {
-        Progress::Sent => (
+        RequestProgress::Sent => (
             msg!("status.request_sent"),
             msg!("status.request_sent.body", request = request),
         ),
-        Progress::Waiting { node: None } => (
+        RequestProgress::Waiting { node: None } => (
             msg!("status.waiting"),
             msg!("status.no_result", request = request),
         ),
-        Progress::Waiting { node: Some(node) } => (
+        RequestProgress::Waiting { node: Some(node) } => (
             msg!("status.waiting"),
             msg!("status.waiting.on_node", node = *node, request = request),
         ),
-        Progress::Voting(view) => describe_vote(view, vocabulary),
-        Progress::Confirming(confirmation) => (
+        RequestProgress::Voting(view) => describe_vote(view, vocabulary),
+        RequestProgress::Confirming(confirmation) => (
             msg!("status.confirming"),
             describe_confirmation(*confirmation, request),
         ),
-        Progress::Blocked(Some(obstacle)) => (
+        RequestProgress::Blocked(Some(obstacle)) => (
             msg!("status.blocked"),
             describe_obstacle(obstacle, request, Tense::Present, vocabulary),
         ),
-        Progress::Blocked(None) => (
+        RequestProgress::Blocked(None) => (
             msg!("status.blocked"),
             msg!("status.no_result", request = request),
         ),
-        Progress::TimedOut { obstacle, has_fate } => {
+        RequestProgress::TimedOut { obstacle, has_fate } => {
             let headline = if command.is_write() {
                 msg!("status.outcome_unknown")
             } else {
@@ -62,11 +62,11 @@ pub(super) fn describe_progress(
             };
             (headline, body)
         }
-        Progress::Acknowledged { has_fate: true } => (
+        RequestProgress::Acknowledged { has_fate: true } => (
             msg!("status.acknowledged"),
             msg!("status.acknowledged.pending", request = request),
         ),
-        Progress::Acknowledged { has_fate: false } => (
+        RequestProgress::Acknowledged { has_fate: false } => (
             msg!("status.acknowledged"),
             msg!(
                 "status.acknowledged.body",
@@ -74,7 +74,7 @@ pub(super) fn describe_progress(
                 request = request
             ),
         ),
-        Progress::Read(value) => {
+        RequestProgress::Read(value) => {
             let value = describe_value(command.key().expect("a read has a key"), *value);
             match caveat {
                 Some(Caveat::Stale(newer)) => (
@@ -92,18 +92,18 @@ pub(super) fn describe_progress(
                 ),
             }
         }
-        Progress::Failed => (
+        RequestProgress::Failed => (
             msg!("status.failed"),
             msg!("status.failed.body", client = client, request = request),
         ),
-        Progress::Committed(commit) => describe_commit(commit, client, request, vocabulary),
-        Progress::Discarded {
+        RequestProgress::Committed(commit) => describe_commit(commit, client, request, vocabulary),
+        RequestProgress::Discarded {
             cause, obstacle, ..
         } => (
             msg!("status.discarded"),
             describe_discard(*cause, obstacle.as_ref(), request, vocabulary),
         ),
-        Progress::Lost => (
+        RequestProgress::Lost => (
             msg!("status.lost"),
             msg!("status.lost.body", request = request),
         ),

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
-use quorate_run::prospect::{Prospect, prospect};
+use quorate_run::prospect::{RequestLiveness, prospect};
 use quorate_run::{Run, WriteFate, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, open_scenario, scenario_with};
@@ -172,7 +172,7 @@ fn write_is_not_written_off_while_it_can_get_its_votes() {
     let prospect = |run: &Run| prospect(run, &run.reported_requests()[0], None);
     assert!(prospect(&run).is_stuck());
     act(&mut run, Action::HealAll);
-    assert_eq!(prospect(&run), Prospect::Proceeding);
+    assert_eq!(prospect(&run), RequestLiveness::Proceeding);
 }
 
 #[test]

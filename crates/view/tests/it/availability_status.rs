@@ -9,7 +9,7 @@ use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_view::phases::PhaseChartState;
-use quorate_view::spotlight::{Commit, Progress};
+use quorate_view::spotlight::{Commit, RequestProgress};
 use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status};
 use quorate_view::{cluster_view, in_flight_messages, message_detail};
 
@@ -56,7 +56,7 @@ fn status(run: &Run) -> Status {
 }
 
 /// Returns the progress of the request in the first line of the status, if there is one.
-fn progress(run: &Run) -> Option<Progress> {
+fn progress(run: &Run) -> Option<RequestProgress> {
     match status(run).lines.swap_remove(0) {
         StatusLine::Request { progress, .. } => Some(progress),
         _ => None,
@@ -118,7 +118,7 @@ fn stalled_request_is_reported() {
     let mut run = run_until_ms(&vote("coordinator", "majority"), 1_000);
     submit_write(&mut run);
     advance_ms(&mut run, 1);
-    assert_eq!(progress(&run), Some(Progress::Sent));
+    assert_eq!(progress(&run), Some(RequestProgress::Sent));
     advance_ms(&mut run, 1_000);
     assert_eq!(status(&run).kind(), StatusKind::Committed);
     kill(&mut run, 0);
@@ -127,7 +127,7 @@ fn stalled_request_is_reported() {
     let mut waited = false;
     for _ in 0..300 {
         advance_ms(&mut run, 5);
-        waited |= progress(&run) == Some(Progress::Waiting { node: None });
+        waited |= progress(&run) == Some(RequestProgress::Waiting { node: None });
     }
     assert!(
         waited,
@@ -144,9 +144,9 @@ fn request_in_progress_is_reported() {
     for _ in 0..100 {
         advance_ms(&mut run, 10);
         stages.push(match progress(&run) {
-            Some(Progress::Sent) => "sent",
-            Some(Progress::Waiting { node: Some(_) }) => "processing",
-            Some(Progress::Committed(_)) => "committed",
+            Some(RequestProgress::Sent) => "sent",
+            Some(RequestProgress::Waiting { node: Some(_) }) => "processing",
+            Some(RequestProgress::Committed(_)) => "committed",
             other => panic!("{other:?}"),
         });
     }
@@ -165,7 +165,7 @@ fn committed_status_names_the_nodes_of_the_highlighted_quorum() {
         let mut checked = 0;
         for _ in 0..200 {
             advance_ms(&mut run, 3);
-            let Some(Progress::Committed(Commit::Quorum(named))) = progress(&run) else {
+            let Some(RequestProgress::Committed(Commit::Quorum(named))) = progress(&run) else {
                 continue;
             };
             let cluster = cluster_view(&run);

@@ -8,7 +8,7 @@ use quorate_sim::scenario::Scenario;
 use quorate_test_support::{EXTRA_PROTOCOLS, all_scenarios, tier};
 use quorate_view::cluster_view;
 use quorate_view::phases::PhaseChartState;
-use quorate_view::spotlight::{Commit, Progress};
+use quorate_view::spotlight::{Commit, RequestProgress};
 use quorate_view::status::{StatusLine, status};
 
 /// Runs the first three seconds of a scenario. After each event, records the node that is counting
@@ -88,7 +88,8 @@ fn status_line_and_stage_show_the_same_count() {
                 let (StatusLine::Vote(described)
                 | StatusLine::Request {
                     progress:
-                        Progress::Voting(described) | Progress::Committed(Commit::Quorum(described)),
+                        RequestProgress::Voting(described)
+                        | RequestProgress::Committed(Commit::Quorum(described)),
                     ..
                 }) = line
                 else {

@@ -2,7 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_grader::progress::{FILE_NAME, Progress};
+use quorate_grader::progress::{FILE_NAME, StudentProgress};
 use quorate_session::{BrowserEffect, Modal, Player, ToastKind};
 
 use crate::extension::{Classroom, Controller, dialogs, storage_keys};
@@ -10,7 +10,7 @@ use crate::homework::state::progress::{self, ProgressIntent};
 
 impl Classroom {
     /// Returns the contents of the progress file.
-    pub fn progress(&self, player: &Player) -> Progress {
+    pub fn progress(&self, player: &Player) -> StudentProgress {
         let mut progress = progress::collect(&*player.storage, &self.programs);
         // The file is the only way to keep work that storage has rejected.
         progress.lessons.extend(self.completed_lessons.ids());
@@ -63,7 +63,10 @@ impl Controller<'_> {
         }
     }
 
-    pub(crate) fn import_progress(&mut self, imported: Progress) -> Result<(), LocalizedMsg> {
+    pub(crate) fn import_progress(
+        &mut self,
+        imported: StudentProgress,
+    ) -> Result<(), LocalizedMsg> {
         let (lessons, programs) = (imported.lessons.len(), imported.programs.len());
         let programs = programs + usize::from(imported.own_program.is_some());
         let slot = self.scene().program_slot();

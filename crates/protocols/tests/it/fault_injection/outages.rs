@@ -19,7 +19,7 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::fault_harness::{self, FaultHarness};
 use quorate_test_support::millis;
 
-use super::promises::{Progress, Promises, can_serve, claims};
+use super::promises::{Promises, QuorumLiveness, can_serve, claims};
 
 const OUTAGES: usize = 12;
 const KEYS: [Key; 2] = [Key(0), Key(1)];
@@ -65,7 +65,9 @@ impl OutageRun {
                 self.check_doubt_ends()?;
             }
             self.run_outage();
-            if self.promises.progress != Progress::NotPromised && self.rng.bernoulli_permille(600) {
+            if self.promises.progress != QuorumLiveness::NotPromised
+                && self.rng.bernoulli_permille(600)
+            {
                 self.check_progress()?;
             }
             if self.rng.bernoulli_permille(400) {
@@ -205,7 +207,7 @@ impl OutageRun {
             }
         }
         self.set_loss(quorum, 0);
-        if self.promises.progress == Progress::IfUndisturbed {
+        if self.promises.progress == QuorumLiveness::IfUndisturbed {
             self.harness.act(Action::Partition(quorum));
         }
         quorum.iter().for_each(|node| self.harness.repair(node));

@@ -21,7 +21,7 @@ use super::outages::OutageRun;
 
 pub struct Promises {
     pub final_value: FinalValue,
-    pub progress: Progress,
+    pub progress: QuorumLiveness,
     /// The time within which a bare quorum acknowledges a write.
     pub max_wait: Micros,
     /// Whether writes can be in doubt, which a full repair must end for good.
@@ -30,7 +30,7 @@ pub struct Promises {
 
 /// When a bare quorum acknowledges writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Progress {
+pub enum QuorumLiveness {
     /// Whatever faults the other nodes and links have.
     Always,
     /// If it is cut off from the other nodes in both directions.
@@ -90,7 +90,7 @@ fn final_value(protocol: &AnyProtocol) -> FinalValue {
     }
 }
 
-fn progress(protocol: &AnyProtocol) -> Progress {
+fn progress(protocol: &AnyProtocol) -> QuorumLiveness {
     use AnyProtocol::{
         CoordinatorVote, KafkaIsr, MultiPaxos, Nakamoto, PrimaryBackup, Raft, SinglePaxos, Zab,
     };
@@ -99,15 +99,15 @@ fn progress(protocol: &AnyProtocol) -> Progress {
         SinglePaxos(_) | MultiPaxos(_) | Raft(_)
             if !claims(protocol, PropertyId::RequestsAnswered) =>
         {
-            Progress::NotPromised
+            QuorumLiveness::NotPromised
         }
         Nakamoto(chain) if chain.attack != Attack::None || chain.inactivity_leak => {
-            Progress::NotPromised
+            QuorumLiveness::NotPromised
         }
-        Raft(raft) if !(raft.0.pre_vote && raft.0.check_quorum) => Progress::IfUndisturbed,
+        Raft(raft) if !(raft.0.pre_vote && raft.0.check_quorum) => QuorumLiveness::IfUndisturbed,
         CoordinatorVote(_) | MultiPaxos(_) | KafkaIsr(_) | PrimaryBackup(_) | Zab(_)
-        | Nakamoto(_) => Progress::IfUndisturbed,
-        _ => Progress::Always,
+        | Nakamoto(_) => QuorumLiveness::IfUndisturbed,
+        _ => QuorumLiveness::Always,
     }
 }
 

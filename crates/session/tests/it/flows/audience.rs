@@ -11,7 +11,7 @@ use quorate_session::ActiveRun;
 use quorate_view::flow::{ChartFocus, Tone};
 use quorate_view::request_row::{EntryTone, RequestRow};
 use quorate_view::sequence::{Detail, sequence};
-use quorate_view::spotlight::{Severity, Standing, TallyVerdict};
+use quorate_view::spotlight::{Severity, SideAvailability, TallyVerdict};
 
 /// Remembers what has happened, and what the screen has promised.
 #[derive(Default)]
@@ -163,7 +163,9 @@ fn green_writes(active: &ActiveRun, side: usize) -> Vec<Command> {
             .filter(|it| it.progress.severity() == Severity::Success)
             .map(|it| it.state.command),
     );
-    if let Some(Standing::Recovered(Some(spread))) = scene.shown_condition().map(|it| it.standing) {
+    if let Some(SideAvailability::Recovered(Some(spread))) =
+        scene.shown_condition().map(|it| it.standing)
+    {
         writes.push(spread.value);
     }
     // An entry of the row belongs to the sides of its holders.

@@ -10,7 +10,7 @@ use quorate_run::{PropertyStatus, Run};
 use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, PendingTool, Selection, Session};
 use quorate_sim::action::Action;
-use quorate_view::spotlight::Progress;
+use quorate_view::spotlight::RequestProgress;
 use quorate_view::status::StatusLine;
 use quorate_view::{ClientDetail, ClusterView};
 
@@ -232,7 +232,7 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
             !matches!(
                 line,
                 StatusLine::Request {
-                    progress: Progress::TimedOut { .. },
+                    progress: RequestProgress::TimedOut { .. },
                     ..
                 }
             )

@@ -13,7 +13,7 @@ use quorate_sim::action::Action;
 use quorate_sim::rng::KeyedRng;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{millis, open_scenario};
-use quorate_view::spotlight::Progress;
+use quorate_view::spotlight::RequestProgress;
 use quorate_view::status::{Advice, StatusLine, Tolerance, diagnosed_status};
 
 use super::disk_history::{has_value, stores};
@@ -76,7 +76,7 @@ fn check_line(run: &Run, line: &StatusLine) -> Result<(), String> {
         }
         StatusLine::Request {
             id,
-            progress: Progress::Blocked(_),
+            progress: RequestProgress::Blocked(_),
             ..
         } => {
             let is_blocked = in_some_future(run, |copy| !is_acknowledged_soon(copy, id));
@@ -84,7 +84,7 @@ fn check_line(run: &Run, line: &StatusLine) -> Result<(), String> {
         }
         StatusLine::Request {
             command,
-            progress: Progress::Discarded { .. },
+            progress: RequestProgress::Discarded { .. },
             ..
         } => {
             let mut copy = run.copy_to_cursor();

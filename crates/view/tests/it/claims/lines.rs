@@ -9,7 +9,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::{ClientOp, PropertyState, Run, WriteFate};
-use quorate_view::spotlight::{Commit, DiscardCause, Progress};
+use quorate_view::spotlight::{Commit, DiscardCause, RequestProgress};
 use quorate_view::status::StatusLine;
 use quorate_view::{ClusterView, retained_event};
 
@@ -115,33 +115,33 @@ impl Evidence<'_> {
         &self,
         id: RequestId,
         request: ClientOp,
-        progress: &Progress,
+        progress: &RequestProgress,
     ) -> Result<(), String> {
         let world = &self.run.cursor().world;
         let (write, response) = (request.command, request.answered.map(|(_, told)| told));
         let pending = world.clients[id.client.index()].client.pending;
         let is_waiting = pending.is_some_and(|pending| pending.id == id);
         match progress {
-            Progress::Sent => {
+            RequestProgress::Sent => {
                 let is_in_flight = world.in_flight().any(
                     |sent| matches!(sent.body, MessageBody::Request { id: other, .. } if other == id),
                 );
                 ensure!(is_in_flight, "the request is not in flight");
             }
-            Progress::Waiting { .. } | Progress::Confirming(_) => {
+            RequestProgress::Waiting { .. } | RequestProgress::Confirming(_) => {
                 ensure!(is_waiting, "the client is not waiting");
             }
-            Progress::Voting(view) => {
+            RequestProgress::Voting(view) => {
                 ensure!(is_waiting, "the client is not waiting");
                 check_tally(self, view)?;
                 check_stage_agrees(self, view)?;
             }
-            Progress::Blocked(obstacle) => {
+            RequestProgress::Blocked(obstacle) => {
                 ensure!(is_waiting, "the client is not waiting");
                 let mut obstacle = obstacle.iter();
                 obstacle.try_for_each(|obstacle| check_obstacle(self, id, obstacle))?;
             }
-            Progress::TimedOut { obstacle, .. } => {
+            RequestProgress::TimedOut { obstacle, .. } => {
                 ensure!(
                     !is_waiting && !is_acknowledged(request),
                     "the client has not given up"
@@ -149,23 +149,23 @@ impl Evidence<'_> {
                 let mut obstacle = obstacle.iter();
                 obstacle.try_for_each(|obstacle| check_obstacle(self, id, obstacle))?;
             }
-            Progress::Acknowledged { .. } => {
+            RequestProgress::Acknowledged { .. } => {
                 ensure!(is_acknowledged(request), "it was not acknowledged");
             }
-            Progress::Read(value) => {
+            RequestProgress::Read(value) => {
                 ensure!(
                     response == Some(Response::Done { value: *value }),
                     "the result differs"
                 );
             }
-            Progress::Failed => {
+            RequestProgress::Failed => {
                 ensure!(response == Some(Response::Failed), "it has not failed");
             }
-            Progress::Committed(commit) => {
+            RequestProgress::Committed(commit) => {
                 ensure!(self.destroyed_at(write).is_none(), "no node has it");
                 self.check_commit(write, response, commit)?;
             }
-            Progress::Discarded {
+            RequestProgress::Discarded {
                 cause, obstacle, ..
             } => {
                 ensure!(!is_acknowledged(request), "it was acknowledged");
@@ -186,7 +186,7 @@ impl Evidence<'_> {
                     DiscardCause::Other => {}
                 }
             }
-            Progress::Lost => {
+            RequestProgress::Lost => {
                 ensure!(is_acknowledged(request), "it was not acknowledged");
                 let holders = self.disks.holders(self.run, write);
                 ensure!(holders != all_nodes(self.run), "every node stores it");
@@ -314,7 +314,7 @@ impl Evidence<'_> {
             matches!(
                 line,
                 StatusLine::Request {
-                    progress: Progress::Lost,
+                    progress: RequestProgress::Lost,
                     ..
                 }
             )

@@ -11,7 +11,7 @@ use quorate_run::any::AnyProtocol;
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::flow::{Chart, ChartFocus, Tone, Vote};
-use quorate_view::spotlight::{Commit, Condition, Progress, Severity, Standing};
+use quorate_view::spotlight::{Commit, Condition, RequestProgress, Severity, SideAvailability};
 use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status, status};
 use quorate_view::{ClusterView, cluster_view};
 use serde_json::json;
@@ -25,10 +25,10 @@ const ACTION_COUNT: u32 = 16;
 #[test]
 fn charts_answer_the_last_action() {
     let seen = check_all(tier::seed_range(16, 600), check_seed).concat();
-    assert!(seen.contains(&Standing::NoQuorum) && seen.contains(&Standing::Quorum));
+    assert!(seen.contains(&SideAvailability::NoQuorum) && seen.contains(&SideAvailability::Quorum));
     assert!(
         seen.iter()
-            .any(|it| matches!(it, Standing::Recovered(Some(_))))
+            .any(|it| matches!(it, SideAvailability::Recovered(Some(_))))
     );
 }
 
@@ -37,7 +37,7 @@ fn write_that_is_lost_under_load_has_one_brief_line() {
     assert_eq!(check_seed("register", 3_270_992_592).err(), None);
 }
 
-fn check_seed(protocol: &str, seed: u64) -> Result<Vec<Standing>, String> {
+fn check_seed(protocol: &str, seed: u64) -> Result<Vec<SideAvailability>, String> {
     let mut scenario = settling_scenario(protocol, seed, &[]);
     scenario.clients.request_interval = seed.is_multiple_of(4).then_some(millis(300));
     let mut random = RandomRun::new(scenario);
@@ -168,7 +168,7 @@ fn random_request(random: &mut RandomRun, value: u32) {
 }
 
 /// Returns the standings that the charts have shown.
-fn play(random: &mut RandomRun) -> Result<Vec<Standing>, String> {
+fn play(random: &mut RandomRun) -> Result<Vec<SideAvailability>, String> {
     let state = |run: &Run| {
         (
             nodes_with_status(run, NodeStatus::Up),
@@ -282,7 +282,7 @@ fn check_chart(
     );
     for line in &status.lines {
         if let StatusLine::Request {
-            progress: Progress::Committed(Commit::Quorum(quoted)),
+            progress: RequestProgress::Committed(Commit::Quorum(quoted)),
             ..
         } = line
             && quoted.tally.subject == shown.tally.subject
@@ -319,13 +319,13 @@ pub fn check_condition(
     );
     let is_majority = 2 * condition.running.len() > voters.len();
     match condition.standing {
-        Standing::NoQuorum if condition.needs_majority => {
+        SideAvailability::NoQuorum if condition.needs_majority => {
             ensure!(!is_majority, "they are a majority");
         }
-        Standing::Quorum if condition.needs_majority => {
+        SideAvailability::Quorum if condition.needs_majority => {
             ensure!(is_majority, "they are no majority");
         }
-        Standing::Recovered(spread) => {
+        SideAvailability::Recovered(spread) => {
             ensure!(
                 up == all_nodes(run) && cluster.faults.is_empty(),
                 "a fault is left"

@@ -16,7 +16,7 @@ use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::cluster_sizes::ClusterSizes;
-use quorate_view::spotlight::{Commit, Progress, QuorumSize, TallyVerdict};
+use quorate_view::spotlight::{Commit, QuorumSize, RequestProgress, TallyVerdict};
 use quorate_view::status::{Status, StatusLine, status};
 use quorate_view::{ClusterView, ShownTally, UnappliedWrite, cluster_view};
 use serde_json::json;
@@ -209,8 +209,8 @@ impl Reader {
     fn check_finality(&mut self, status: &Status) -> Result<(), String> {
         for (id, command, progress) in request_lines(status) {
             let takes_effect = match progress {
-                Progress::Committed(_) => Some(true),
-                Progress::Discarded { .. } | Progress::Lost => Some(false),
+                RequestProgress::Committed(_) => Some(true),
+                RequestProgress::Discarded { .. } | RequestProgress::Lost => Some(false),
                 _ => None,
             };
             let said = self.final_words.get(&id).copied();
@@ -222,8 +222,8 @@ impl Reader {
             {
                 self.final_words.insert(id, takes_effect == Some(true));
             }
-            if let Progress::Blocked(Some(obstacle))
-            | Progress::TimedOut {
+            if let RequestProgress::Blocked(Some(obstacle))
+            | RequestProgress::TimedOut {
                 obstacle: Some(obstacle),
                 ..
             } = progress
@@ -245,7 +245,7 @@ impl Reader {
     }
 }
 
-fn request_lines(status: &Status) -> impl Iterator<Item = (RequestId, Command, &Progress)> {
+fn request_lines(status: &Status) -> impl Iterator<Item = (RequestId, Command, &RequestProgress)> {
     status.lines.iter().filter_map(|line| match line {
         StatusLine::Request {
             id,
@@ -257,10 +257,10 @@ fn request_lines(status: &Status) -> impl Iterator<Item = (RequestId, Command, &
     })
 }
 
-fn is_safely_committed(progress: &Progress) -> bool {
+fn is_safely_committed(progress: &RequestProgress) -> bool {
     matches!(
         progress,
-        Progress::Committed(Commit::Quorum(_) | Commit::Stored | Commit::AfterTimeout)
+        RequestProgress::Committed(Commit::Quorum(_) | Commit::Stored | Commit::AfterTimeout)
     )
 }
 
@@ -318,13 +318,15 @@ fn check_counts(cluster: &ClusterView, status: &Status) -> Result<(), String> {
     let tallies = &cluster.spotlight.tallies;
     for (id, _, progress) in request_lines(status) {
         let quoted = match progress {
-            Progress::Voting(view) | Progress::Committed(Commit::Quorum(view)) => Some(view),
-            Progress::Blocked(Some(obstacle))
-            | Progress::TimedOut {
+            RequestProgress::Voting(view) | RequestProgress::Committed(Commit::Quorum(view)) => {
+                Some(view)
+            }
+            RequestProgress::Blocked(Some(obstacle))
+            | RequestProgress::TimedOut {
                 obstacle: Some(obstacle),
                 ..
             }
-            | Progress::Discarded {
+            | RequestProgress::Discarded {
                 obstacle: Some(obstacle),
                 ..
             } => obstacle.tally(),
@@ -363,7 +365,8 @@ fn check_counts(cluster: &ClusterView, status: &Status) -> Result<(), String> {
 /// The stage and the status must name the same lost write, and no node may show a write as undecided
 /// that a card calls discarded.
 fn check_losses(cluster: &ClusterView, status: &Status) -> Result<(), String> {
-    let lost = request_lines(status).filter(|(.., progress)| matches!(progress, Progress::Lost));
+    let lost =
+        request_lines(status).filter(|(.., progress)| matches!(progress, RequestProgress::Lost));
     let lost: Vec<RequestId> = lost.map(|(id, ..)| id).collect();
     let cards = cluster.spotlight.tallies.iter();
     let mut lost_cards = cards
