@@ -17,11 +17,11 @@ pub mod practice;
 pub mod systems;
 
 #[cfg(feature = "ui")]
-pub mod doors;
-#[cfg(feature = "ui")]
 pub mod editor;
 #[cfg(feature = "ui")]
 pub mod homework;
+#[cfg(feature = "ui")]
+pub mod landing;
 #[cfg(feature = "ui")]
 pub mod library;
 #[cfg(feature = "ui")]

@@ -9,9 +9,9 @@ use quorate_core::key;
 use quorate_session::{Intent, Session, View};
 use yew::prelude::*;
 
-use crate::doors::state::{Door, Page};
 use crate::extension::{Classroom, ClassroomSession as _, dialogs, jobs, keys};
 use crate::homework::state::progress::ProgressIntent;
+use crate::landing::state::{Page, SiteSection};
 use crate::lecture::state::SlideIntent;
 use crate::lecture::state::store::LectureIntent;
 use crate::lesson::StepIndex;
@@ -19,21 +19,21 @@ use crate::lesson::state::LearnIntent;
 use crate::library::state::LibraryIntent;
 use crate::practice::state::Practice;
 use crate::{
-    articles, doors, editor, experiments, figure, homework, lecture, lesson, library, overlap,
+    articles, editor, experiments, figure, homework, landing, lecture, lesson, library, overlap,
     practice,
 };
 
 /// Returns the buttons of the first screen.
 pub fn links() -> Links {
-    let door = |door: Door| Link {
-        id: door.id(),
-        label: door.name(),
-        intent: door
+    let section = |section: SiteSection| Link {
+        id: section.id(),
+        label: section.name(),
+        intent: section
             .page()
             .map_or(Intent::View(View::Explore), Intent::from),
     };
     Links {
-        sections: Door::ALL.map(door).into(),
+        sections: SiteSection::ALL.map(section).into(),
         examples: Some(Link {
             id: "examples",
             label: key!("bar.examples"),
@@ -72,7 +72,7 @@ fn render(app: &App, slot: Slot, own: Html) -> Html {
     let lang = app.session().lang();
     match slot {
         Slot::Menu => menu(app),
-        Slot::Page => doors::ui::page(app).unwrap_or_default(),
+        Slot::Page => landing::ui::page(app).unwrap_or_default(),
         Slot::Captions => html! {
             <>
                 { articles::ui::back_link(app) }

@@ -9,11 +9,11 @@ mod intents;
 use quorate_core::ids::Micros;
 use quorate_session::{ActiveRun, View};
 
-use crate::doors::state::OpenPage;
 use crate::editor::state::ProgramEditor;
 use crate::extension::Controller;
 use crate::figure::state::Figure;
 use crate::homework::state::task::TaskAttempt;
+use crate::landing::state::OpenPage;
 use crate::lesson::state::challenge::ChallengeAttempt;
 use crate::lesson::state::position::CoursePosition;
 use crate::overlap::state::IntersectionOverlay;

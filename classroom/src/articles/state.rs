@@ -1,9 +1,9 @@
 //! Remembers the row of an article from which the user has opened a run.
 
 use super::{Article, Destination, Row};
-use crate::doors::state::{OpenPage, Page};
 use crate::experiments::state::{ExperimentIntent, ExperimentStart};
 use crate::extension::{Classroom, Controller};
+use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::LearnIntent;
 use crate::library::state::LibraryIntent;
 

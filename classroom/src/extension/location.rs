@@ -10,7 +10,7 @@ use quorate_session::{Player, View};
 
 use super::{Classroom, dialogs, query};
 use crate::activity::{Activity, RunState};
-use crate::doors::state::OpenPage;
+use crate::landing::state::OpenPage;
 use crate::lecture::Lecture;
 use crate::lesson::Lesson;
 use crate::lesson::state::position::CoursePosition;

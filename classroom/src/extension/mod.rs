@@ -25,12 +25,12 @@ use quorate_session::extension::{
 use quorate_session::{ActiveRun, Intent, Player, RunId, Session, Storage};
 
 use crate::activity::{Activity, RunState, Scene};
-use crate::doors::state::OpenPage;
 use crate::editor::state::ProgramStore;
 use crate::experiments::state::ExperimentStart;
 use crate::figure::state::Figure;
 use crate::homework::state::grading::ClassGrading;
 use crate::homework::state::progress::{self, CompletedSet};
+use crate::landing::state::OpenPage;
 use crate::lecture::state::SlideControls;
 use crate::lecture::state::store::LectureStore;
 use crate::lesson::state::position::CoursePosition;

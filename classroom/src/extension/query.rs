@@ -5,8 +5,8 @@ use quorate_grader::task::{self, Task};
 use quorate_session::startup::Query;
 
 use super::Controller;
-use crate::doors::state::Page;
 use crate::homework::state::task::TaskAttempt;
+use crate::landing::state::Page;
 use crate::lecture::Lecture;
 use crate::lecture::state::capture as lecture;
 use crate::lesson::StepIndex;

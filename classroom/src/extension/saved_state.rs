@@ -11,9 +11,9 @@ use serde_json::Value;
 
 use super::{Controller, query};
 use crate::activity::{Activity, RunState};
-use crate::doors::state::{OpenPage, Page};
 use crate::homework::state::progress;
 use crate::homework::state::task::SavedTaskAttempt;
+use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::challenge::ChallengeAttempt;
 use crate::lesson::state::position::{CoursePosition, SavedPosition};
 use crate::{articles, lecture};

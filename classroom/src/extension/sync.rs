@@ -48,7 +48,7 @@ impl Controller<'_> {
         }
         let mut constraints = self.scene().constraints(self.player);
         let chrome = &mut constraints.chrome;
-        chrome.section = Some(self.classroom.door(self.player).id());
+        chrome.section = Some(self.classroom.section(self.player).id());
         chrome.replaces_run = self.classroom.page.is_some();
         chrome.covers_stage |= chrome.replaces_run;
         self.player.active_run.constraints = constraints;

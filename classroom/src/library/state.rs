@@ -5,8 +5,8 @@ use quorate_session::{ActiveRun, View};
 use quorate_sim::scenario::file::ScenarioFile;
 
 use crate::activity::{Activity, RunState};
-use crate::doors::state::{OpenPage, Page};
 use crate::extension::{Controller, dialogs};
+use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::position::CoursePosition;
 use crate::systems::{DemoRef, RealSystem};
 

@@ -27,7 +27,7 @@ function timeEdit(cell, grid) {
 export async function measureFigures(browser, baseURL) {
   const slowestMs = await withNewPage(browser, { baseURL }, async (page) => {
     await openApp(page, "?view=explore");
-    await page.getByTestId("practice-door").click();
+    await page.getByTestId("practice-section").click();
     await page.getByTestId("figures-8").click();
     let slowestMs = 0;
     for (const grid of GRIDS) {

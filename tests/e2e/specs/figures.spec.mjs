@@ -5,7 +5,7 @@ import { expect, test } from "../support/fixtures.mjs";
 
 async function openFigure8(page) {
   await openApp(page, EXPLORE);
-  await page.getByTestId("practice-door").click();
+  await page.getByTestId("practice-section").click();
   await page.getByTestId("figures-8").click();
 }
 

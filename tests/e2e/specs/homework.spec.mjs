@@ -13,7 +13,7 @@ const TASK_URL = `?task=${TASK.id}`;
 test("on a phone, a failed check keeps the editor and offers its counterexample", async ({ page }) => {
   await page.setViewportSize(PHONE);
   await openApp(page, EXPLORE);
-  await page.getByTestId("practice-door").click();
+  await page.getByTestId("practice-section").click();
   await page.getByTestId(`task-${TASK.id}`).click();
   const [editor, stage] = [page.getByTestId("program"), page.getByTestId("stage")];
 

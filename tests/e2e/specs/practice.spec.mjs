@@ -8,7 +8,7 @@ const expectPhase = (page, phase) => expect(page.getByTestId("practice")).toHave
 
 test("a round starts from the Practice page, plays a harmful choice and survives a reload", async ({ page }) => {
   await openApp(page, "./");
-  await page.getByTestId("practice-door").click();
+  await page.getByTestId("practice-section").click();
   await page.getByTestId("practice-paxos").click();
   await expectPhase(page, "asking");
   await expect(page).toHaveURL(/\?practice=paxos&round=\d+$/);

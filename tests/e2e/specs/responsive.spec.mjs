@@ -90,16 +90,16 @@ for (const { name, details, viewports, axe } of TIERS) {
       }
     });
 
-    test("the pages behind the doors fit", async ({ page }) => {
+    test("the landing pages fit", async ({ page }) => {
       await openApp(page, "?page=article-1");
       await checkState(page, "an article", PHONE, "light");
-      for (const [door, colorScheme] of [
+      for (const [section, colorScheme] of [
         ["learn", "dark"],
-        ["practice-door", "light"],
+        ["practice-section", "light"],
         ["teach", "dark"],
       ]) {
-        await page.getByTestId(door).click();
-        await checkState(page, door, LAPTOP, colorScheme);
+        await page.getByTestId(section).click();
+        await checkState(page, section, LAPTOP, colorScheme);
       }
       await openExamples(page);
       await page.getByTestId("examples-raft").locator("summary").click();

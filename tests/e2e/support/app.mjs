@@ -84,7 +84,7 @@ export async function continueLesson(page) {
 
 /** Opens the program editor from the Practice page and returns its text area. */
 export async function openEditor(page) {
-  await page.getByTestId("practice-door").click();
+  await page.getByTestId("practice-section").click();
   await page.getByTestId("editor-open").click();
   await expect(page.getByTestId("program")).toBeVisible();
   return page.getByTestId("program");

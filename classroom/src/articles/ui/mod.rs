@@ -11,8 +11,8 @@ use yew::prelude::*;
 
 use super::state::OpenRun;
 use super::{Article, ClaimVerdict, Row, RowKind, RunLink, Section};
-use crate::doors::state::{OpenPage, Page};
 use crate::extension::ClassroomSession as _;
+use crate::landing::state::{OpenPage, Page};
 
 pub(crate) fn page(article: &'static Article, context: &AppContext) -> Html {
     let (page, lang) = (Page::Article(article.number), context.lang);
@@ -77,7 +77,7 @@ fn row_view(article: &Article, row: &'static Row, context: &AppContext) -> Html 
             if let Some(reason) = &row.no_run {
                 <p class="lead">{ render(&msg!("article.no_run", reason = reason.in_lang(lang)), lang) }</p>
             } else {
-                <p class="door-buttons">{ for row.runs.iter().enumerate().filter_map(button) }</p>
+                <p class="landing-buttons">{ for row.runs.iter().enumerate().filter_map(button) }</p>
             }
         </li>
     }

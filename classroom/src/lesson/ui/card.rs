@@ -12,8 +12,8 @@ use quorate_session::{Intent, PresentIntent, View};
 use yew::prelude::*;
 
 use super::exercise::{ClassifyExerciseView, ParameterExerciseView};
-use crate::doors::state::Page;
 use crate::experiments;
+use crate::landing::state::Page;
 use crate::lesson::state::LearnIntent;
 use crate::lesson::state::position::{Answer, CoursePosition};
 use crate::lesson::{self, Lesson, LessonStep};

@@ -7,12 +7,12 @@ use quorate_session::active_run::sandbox;
 use quorate_session::files::FilesIntent;
 use quorate_session::{Intent, Tool};
 
-use crate::doors::state::Page;
 use crate::editor::state::ProgramIntent;
 use crate::experiments::state::ExperimentIntent;
 use crate::figure::state::{FIGURE_7, FIGURE_8};
 use crate::homework::state::grading::GradingIntent;
 use crate::homework::state::progress::ProgressIntent;
+use crate::landing::state::Page;
 use crate::lecture::state::store::LectureIntent;
 use crate::overlap::state::IntersectionIntent;
 use crate::practice::Topic;
@@ -68,7 +68,7 @@ pub(super) fn features() -> Vec<Feature> {
         },
         Feature {
             id: "lectures",
-            name: key!("door.teach.lectures"),
+            name: key!("landing.teach.lectures"),
             keywords: "lecture teach projector clicker 讲课 教学 投影",
             intent: Page::Teach.into(),
         },

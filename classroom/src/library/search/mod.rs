@@ -15,8 +15,8 @@ use quorate_session::active_run::sandbox;
 
 use super::state::LibraryIntent;
 use crate::articles::{self, ARTICLES, Article, Row};
-use crate::doors::state::{OpenPage, Page};
 use crate::homework::state::task::TaskIntent;
+use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::LearnIntent;
 use crate::lesson::{self, Lesson, StepIndex};
 use crate::systems::{RealSystem, SYSTEMS, USE_CASES};

@@ -6,7 +6,7 @@ use quorate_core::{key, msg};
 use quorate_session::Intent;
 use yew::prelude::*;
 
-use crate::doors::state::Page;
+use crate::landing::state::Page;
 use crate::practice::state::{DecisionResult, Round};
 
 pub(super) fn summary(round: &Round, context: &AppContext) -> Html {

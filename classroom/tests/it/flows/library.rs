@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use expect_test::expect;
-use quorate_classroom::doors::state::Page;
 use quorate_classroom::extension::{ClassroomSession as _, dialogs};
+use quorate_classroom::landing::state::Page;
 use quorate_classroom::lecture;
 use quorate_classroom::library::search::{Entry, search};
 use quorate_classroom::library::state::LibraryIntent;

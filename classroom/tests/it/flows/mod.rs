@@ -3,13 +3,13 @@
 
 mod clicker;
 mod content_undo;
-mod doors;
 mod download;
 mod figures;
 mod files;
 mod grading;
 mod intersection;
 mod keys;
+mod landing;
 mod lectures;
 mod lessons;
 mod library;

@@ -1,8 +1,8 @@
 //! Prepared runs, played from their first caption to their conclusion.
 
 use quorate_classroom::articles::{self, state::OpenRun};
-use quorate_classroom::doors::state::Page;
 use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::landing::state::Page;
 use quorate_classroom::library::state::LibraryIntent;
 use quorate_classroom::systems::{RealSystem, SYSTEMS};
 use quorate_core::ids::{Micros, NodeId};

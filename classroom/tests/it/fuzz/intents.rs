@@ -5,7 +5,6 @@
 
 use quorate_classroom::articles;
 use quorate_classroom::articles::state::OpenRun;
-use quorate_classroom::doors::state::Page;
 use quorate_classroom::editor::state::{ProgramIntent, ProgramSlot};
 use quorate_classroom::experiments::EXPERIMENTS;
 use quorate_classroom::experiments::state::ExperimentIntent;
@@ -15,6 +14,7 @@ use quorate_classroom::figure::{Cell, Evidence, GridKind, Guess};
 use quorate_classroom::homework::state::grading::{GradeTable, GradingIntent};
 use quorate_classroom::homework::state::progress::ProgressIntent;
 use quorate_classroom::homework::state::task::TaskIntent;
+use quorate_classroom::landing::state::Page;
 use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lesson::state::LearnIntent;

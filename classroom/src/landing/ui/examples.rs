@@ -20,8 +20,8 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     let well_known = presets.filter(|preset| WELL_KNOWN.contains(&preset.id));
     html! {
         <>
-            { heading(key!("bar.examples"), key!("door.examples.lead"), context) }
-            <div class="door-buttons">
+            { heading(key!("bar.examples"), key!("landing.examples.lead"), context) }
+            <div class="landing-buttons">
                 for preset in well_known {
                     <Button key={preset.id} id={format!("well-known-{}", preset.id)}
                         intent={Intent::OpenPreset(preset.id)}>
@@ -30,7 +30,7 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
                 }
             </div>
             <section>
-                <h3>{ context.t(key!("door.examples.protocols")) }</h3>
+                <h3>{ context.t(key!("landing.examples.protocols")) }</h3>
                 <div class="protocol-list">
                     { for session.presets().groups.iter().map(|group| protocol(group, context)) }
                 </div>
@@ -49,14 +49,14 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
 
 /// Renders a protocol's runs: the plain ones first, and its known failures last.
 fn protocol(group: &PresetGroup, context: &AppContext) -> Html {
-    // The textbook figures are exam questions, and have their home behind another door.
+    // The textbook figures are exam questions, and have their home in another section.
     let scenarios = group
         .scenarios
         .iter()
         .filter(|preset| !sandbox::is_snapshot(&preset.scenario));
     let mut runs: Vec<&Preset> = group.defaults.iter().chain(scenarios).collect();
     runs.sort_by_key(|preset| preset.is_known_failure);
-    let count = msg!("door.examples.count", n = runs.len() as u32);
+    let count = msg!("landing.examples.count", n = runs.len() as u32);
     html! {
         <details key={group.protocol} data-testid={format!("examples-{}", group.protocol)}>
             <summary>{ context.t(group.name) }<small>{ render(&count, context.lang) }</small></summary>
@@ -68,7 +68,7 @@ fn protocol(group: &PresetGroup, context: &AppContext) -> Html {
                             hint={preset.description.in_lang(context.lang).to_owned()}>
                             <span>{ preset.name.in_lang(context.lang) }</span>
                             if preset.is_known_failure {
-                                <small class="pill danger">{ context.t(key!("door.examples.failure")) }</small>
+                                <small class="pill danger">{ context.t(key!("landing.examples.failure")) }</small>
                             }
                         </Button>
                     </li>

@@ -1,11 +1,11 @@
-//! The doors in the top bar, their pages, and the buttons on the pages of the articles.
+//! The sections in the top bar, their pages, and the buttons on the pages of the articles.
 
 use quorate_classroom::articles;
 use quorate_classroom::articles::state::OpenRun;
-use quorate_classroom::doors::state::{Door, Page};
 use quorate_classroom::experiments::state::{ExperimentIntent, ExperimentStart};
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::homework::state::task::TaskIntent;
+use quorate_classroom::landing::state::{Page, SiteSection};
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::practice::Topic;
 use quorate_classroom::practice::state::PracticeIntent;
@@ -18,8 +18,8 @@ fn page(user: &TestUser) -> Option<Page> {
     Some(user.session.classroom().page?.page)
 }
 
-fn door(user: &TestUser) -> Door {
-    user.session.classroom().door(&user.session)
+fn section(user: &TestUser) -> SiteSection {
+    user.session.classroom().section(&user.session)
 }
 
 #[test]
@@ -62,28 +62,31 @@ fn keys_do_not_act_on_the_run_behind_a_page() {
 }
 
 #[test]
-fn top_bar_marks_the_door_of_each_activity_and_explore_opens_a_cluster() {
+fn top_bar_marks_the_section_of_each_activity_and_explore_opens_a_cluster() {
     for (intent, expected) in [
-        (Intent::View(View::Guided), Door::Learn),
-        (Page::Article(3).into(), Door::Learn),
-        (Page::Examples.into(), Door::Explore),
-        (Page::Teach.into(), Door::Teach),
-        (TaskIntent::Start(0).into(), Door::Practice),
+        (Intent::View(View::Guided), SiteSection::Learn),
+        (Page::Article(3).into(), SiteSection::Learn),
+        (Page::Examples.into(), SiteSection::Explore),
+        (Page::Teach.into(), SiteSection::Teach),
+        (TaskIntent::Start(0).into(), SiteSection::Practice),
         (
             PracticeIntent::StartRound(Topic::Raft).into(),
-            Door::Practice,
+            SiteSection::Practice,
         ),
-        (Intent::OpenPreset("raft-logs-figure-7"), Door::Practice),
-        (Intent::OpenPreset("python-abd"), Door::Explore),
+        (
+            Intent::OpenPreset("raft-logs-figure-7"),
+            SiteSection::Practice,
+        ),
+        (Intent::OpenPreset("python-abd"), SiteSection::Explore),
     ] {
         let mut user = open_with_query(&[]);
-        assert_eq!(door(&user), Door::Explore);
+        assert_eq!(section(&user), SiteSection::Explore);
         user.dispatch(intent.clone());
-        assert_eq!(door(&user), expected, "{intent:?}");
+        assert_eq!(section(&user), expected, "{intent:?}");
         user.dispatch(Intent::View(View::Explore));
         assert_eq!(
-            (door(&user), page(&user)),
-            (Door::Explore, None),
+            (section(&user), page(&user)),
+            (SiteSection::Explore, None),
             "{intent:?}"
         );
     }

@@ -9,9 +9,9 @@ use yew::prelude::*;
 
 use super::{ListRow, heading, progress_heading};
 use crate::articles::ARTICLES;
-use crate::doors::state::{OpenPage, Page};
 use crate::experiments::state::ExperimentIntent;
 use crate::extension::ClassroomSession as _;
+use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::LearnIntent;
 use crate::lesson::{self, StepIndex};
 use crate::overlap::state::IntersectionIntent;
@@ -34,19 +34,19 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     });
     html! {
         <>
-            { heading(key!("bar.learn"), key!("door.learn.lead"), context) }
-            <p class="door-buttons">
+            { heading(key!("bar.learn"), key!("landing.learn.lead"), context) }
+            <p class="landing-buttons">
                 { continue_button(session, context) }
                 <Button id="articles" class="single-column-only"
                     intent={Intent::from(OpenPage { page: Page::Learn, target: Some(ARTICLES_ID) })}>
-                    { context.t(key!("door.articles")) }
+                    { context.t(key!("landing.articles")) }
                 </Button>
             </p>
-            <div class="door-columns">
+            <div class="landing-columns">
                 { lessons(session, context) }
-                <section class="door-card" id={ARTICLES_ID}>
-                    <h3>{ context.t(key!("door.articles")) }</h3>
-                    <p class="lead">{ context.t(key!("door.articles.lead")) }</p>
+                <section class="landing-card" id={ARTICLES_ID}>
+                    <h3>{ context.t(key!("landing.articles")) }</h3>
+                    <p class="lead">{ context.t(key!("landing.articles.lead")) }</p>
                     <ol>{ for articles }</ol>
                 </section>
             </div>
@@ -61,9 +61,9 @@ fn continue_button(session: &Session, context: &AppContext) -> Html {
         position.lesson.title.in_lang(context.lang),
     );
     let label = if position.step_index == 0 && position.answer.is_none() {
-        msg!("door.learn.start", n = n, title = title)
+        msg!("landing.learn.start", n = n, title = title)
     } else {
-        msg!("door.learn.continue", n = n, title = title)
+        msg!("landing.learn.continue", n = n, title = title)
     };
     html! {
         <Button id="learn-continue" class="primary" intent={Intent::View(View::Guided)}>
@@ -100,7 +100,7 @@ fn lessons(session: &Session, context: &AppContext) -> Html {
         .filter(|lesson| completed.contains(&lesson.id))
         .count();
     html! {
-        <section class="door-card">
+        <section class="landing-card">
             { progress_heading(key!("library.lessons"), done, lesson::all().len(), context) }
             <ol>{ for rows }</ol>
         </section>
@@ -123,7 +123,7 @@ fn companion(lesson_id: &str, context: &AppContext) -> Option<Html> {
             "intersection-open",
             Icon::Intersection,
             key!("intersection.title"),
-            key!("door.learn.overlap"),
+            key!("landing.learn.overlap"),
             IntersectionIntent::OpenTutorial.into(),
         )),
         "performance" => Some(row(

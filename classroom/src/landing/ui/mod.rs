@@ -80,7 +80,7 @@ fn PageFrame(props: &PageFrameProps) -> Html {
         SCROLL_POSITIONS.with_borrow_mut(|positions| positions.insert(page, position));
     };
     html! {
-        <main class="door-page" id="stage-area" tabindex="-1" data-testid="page" data-page={page.name()} ref={node}
+        <main class="landing-page" id="stage-area" tabindex="-1" data-testid="page" data-page={page.name()} ref={node}
             {onscroll}>
             { props.children.clone() }
         </main>

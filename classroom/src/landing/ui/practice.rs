@@ -24,18 +24,18 @@ const EXAM_LESSONS: [&str; 3] = ["figure-8", "two-phase-commit", "joint-consensu
 pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     html! {
         <>
-            { heading(key!("bar.practice"), key!("door.practice.lead"), context) }
-            <div class="door-columns">
+            { heading(key!("bar.practice"), key!("landing.practice.lead"), context) }
+            <div class="landing-columns">
                 <div>
                     { be_a_node(context) }
                     { exam_questions(context) }
-                    <section class="door-card">
+                    <section class="landing-card">
                         <h3>{ context.t(key!("editor.begin")) }</h3>
-                        <p class="lead">{ context.t(key!("door.practice.editor")) }</p>
+                        <p class="lead">{ context.t(key!("landing.practice.editor")) }</p>
                         { context.button(
                             "editor-open",
                             "",
-                            key!("door.practice.open_editor"),
+                            key!("landing.practice.open_editor"),
                             ProgramIntent::Open.into(),
                         ) }
                     </section>
@@ -48,10 +48,10 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
 
 fn be_a_node(context: &AppContext) -> Html {
     html! {
-        <section class="door-card">
+        <section class="landing-card">
             <h3>{ context.t(key!("play.title")) }</h3>
             <p class="lead">{ context.t(key!("play.description")) }</p>
-            <p class="door-buttons">
+            <p class="landing-buttons">
                 for topic in Topic::ALL {
                     <Button id={format!("practice-{}", topic.id())}
                         intent={Intent::from(PracticeIntent::StartRound(topic))}>
@@ -89,12 +89,12 @@ fn exam_questions(context: &AppContext) -> Html {
     let lessons = lesson::all().iter().enumerate();
     let lessons = lessons.filter(|(_, lesson)| EXAM_LESSONS.contains(&lesson.id.as_str()));
     html! {
-        <section class="door-card">
+        <section class="landing-card">
             <h3>{ context.t(key!("figure.library")) }</h3>
             <p class="lead">{ context.t(key!("figure.offer")) }</p>
-            <p class="door-buttons">{ for figures.map(|(id, label, intent)| context.button(id, "", label, intent)) }</p>
-            <p class="lead">{ context.t(key!("door.practice.topics")) }</p>
-            <p class="door-buttons">
+            <p class="landing-buttons">{ for figures.map(|(id, label, intent)| context.button(id, "", label, intent)) }</p>
+            <p class="lead">{ context.t(key!("landing.practice.topics")) }</p>
+            <p class="landing-buttons">
                 for (index, lesson) in lessons {
                     <Button id={format!("topic-{}", lesson.id)}
                         intent={Intent::from(LearnIntent::GoTo(StepIndex { lesson: index, step: 0 }))}>
@@ -105,7 +105,7 @@ fn exam_questions(context: &AppContext) -> Html {
                     { context.button(
                         "topic-histories",
                         "",
-                        key!("door.practice.histories"),
+                        key!("landing.practice.histories"),
                         LearnIntent::GoTo(step).into(),
                     ) }
                 }
@@ -130,10 +130,10 @@ fn tasks(session: &Session, context: &AppContext) -> Html {
         .filter(|task| solved.contains(&task.id))
         .count();
     html! {
-        <section class="door-card" data-testid="tasks">
+        <section class="landing-card" data-testid="tasks">
             { progress_heading(key!("library.feature.tasks"), done, task::all().len(), context) }
             <ol>{ for rows }</ol>
-            <p class="door-buttons">
+            <p class="landing-buttons">
                 { context.button("progress-open", "", key!("progress.title"), ProgressIntent::Open.into()) }
             </p>
         </section>

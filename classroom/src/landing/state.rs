@@ -1,4 +1,4 @@
-//! Which page is open, and which door the user is behind.
+//! Which page is open, and which section the user is in.
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::{key, msg};
@@ -10,42 +10,47 @@ use crate::extension::{Classroom, Controller, dialogs};
 use crate::overlap::state::IntersectionIntent;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Door {
+pub enum SiteSection {
     Learn,
     Explore,
     Practice,
     Teach,
 }
 
-impl Door {
-    pub const ALL: [Door; 4] = [Door::Learn, Door::Explore, Door::Practice, Door::Teach];
+impl SiteSection {
+    pub const ALL: [SiteSection; 4] = [
+        SiteSection::Learn,
+        SiteSection::Explore,
+        SiteSection::Practice,
+        SiteSection::Teach,
+    ];
 
-    /// Returns the id of the door's button.
+    /// Returns the id of the section's button.
     pub fn id(self) -> &'static str {
         match self {
-            Door::Learn => "learn",
-            Door::Explore => "explore",
-            Door::Practice => "practice-door",
-            Door::Teach => "teach",
+            SiteSection::Learn => "learn",
+            SiteSection::Explore => "explore",
+            SiteSection::Practice => "practice-section",
+            SiteSection::Teach => "teach",
         }
     }
 
     pub fn name(self) -> TextKey {
         match self {
-            Door::Learn => key!("bar.learn"),
-            Door::Explore => key!("bar.explore"),
-            Door::Practice => key!("bar.practice"),
-            Door::Teach => key!("bar.teach"),
+            SiteSection::Learn => key!("bar.learn"),
+            SiteSection::Explore => key!("bar.explore"),
+            SiteSection::Practice => key!("bar.practice"),
+            SiteSection::Teach => key!("bar.teach"),
         }
     }
 
-    /// Returns the page behind the door. Explore opens the cluster instead.
+    /// Returns the section's landing page. Explore opens the cluster instead.
     pub fn page(self) -> Option<Page> {
         match self {
-            Door::Learn => Some(Page::Learn),
-            Door::Explore => None,
-            Door::Practice => Some(Page::Practice),
-            Door::Teach => Some(Page::Teach),
+            SiteSection::Learn => Some(Page::Learn),
+            SiteSection::Explore => None,
+            SiteSection::Practice => Some(Page::Practice),
+            SiteSection::Teach => Some(Page::Teach),
         }
     }
 }
@@ -89,16 +94,16 @@ impl Page {
         match self {
             Page::Examples => t(lang, key!("bar.examples")).to_owned(),
             Page::Article(number) => render(&msg!("library.article", n = u32::from(number)), lang),
-            Page::Learn | Page::Practice | Page::Teach => t(lang, self.door().name()).to_owned(),
+            Page::Learn | Page::Practice | Page::Teach => t(lang, self.section().name()).to_owned(),
         }
     }
 
-    fn door(self) -> Door {
+    fn section(self) -> SiteSection {
         match self {
-            Page::Learn | Page::Article(_) => Door::Learn,
-            Page::Examples => Door::Explore,
-            Page::Practice => Door::Practice,
-            Page::Teach => Door::Teach,
+            Page::Learn | Page::Article(_) => SiteSection::Learn,
+            Page::Examples => SiteSection::Explore,
+            Page::Practice => SiteSection::Practice,
+            Page::Teach => SiteSection::Teach,
         }
     }
 }
@@ -131,20 +136,24 @@ impl Classroom {
         self.run.opened_from.or(examples)
     }
 
-    /// Returns the door behind which the user is.
-    pub fn door(&self, player: &Player) -> Door {
+    /// Returns the section that the user is in.
+    pub fn section(&self, player: &Player) -> SiteSection {
         if let Some(open) = self.page {
-            return open.page.door();
+            return open.page.section();
         }
         match &self.run.activity {
-            _ if player.view() == View::Guided || self.article_row().is_some() => Door::Learn,
-            Activity::Lesson | Activity::Challenge(_) => Door::Learn,
-            Activity::Practice(practice) if practice.round().is_none() => Door::Explore,
-            Activity::Practice(_) | Activity::Figure(_) | Activity::Task(_) => Door::Practice,
-            Activity::Sandbox if self.run.origin.is_some() || self.run.is_own_program => {
-                Door::Practice
+            _ if player.view() == View::Guided || self.article_row().is_some() => {
+                SiteSection::Learn
             }
-            Activity::Sandbox => Door::Explore,
+            Activity::Lesson | Activity::Challenge(_) => SiteSection::Learn,
+            Activity::Practice(practice) if practice.round().is_none() => SiteSection::Explore,
+            Activity::Practice(_) | Activity::Figure(_) | Activity::Task(_) => {
+                SiteSection::Practice
+            }
+            Activity::Sandbox if self.run.origin.is_some() || self.run.is_own_program => {
+                SiteSection::Practice
+            }
+            Activity::Sandbox => SiteSection::Explore,
         }
     }
 }
@@ -171,7 +180,7 @@ impl Controller<'_> {
         self.player.modal.close(dialogs::LIBRARY);
     }
 
-    /// Goes through the Explore door: to the run on screen if that is a sandbox or a lesson's run,
+    /// Goes to the Explore section: to the run on screen if that is a sandbox or a lesson's run,
     /// and otherwise to a new sandbox.
     pub(crate) fn explore(&mut self) {
         // A sandbox is live, so it continues when the page that paused it is closed.
@@ -184,8 +193,8 @@ impl Controller<'_> {
         }
         self.close_navigation();
         self.classroom.run.opened_from = None;
-        match self.classroom.door(self.player) {
-            Door::Learn | Door::Practice if self.player.view() == View::Explore => {
+        match self.classroom.section(self.player) {
+            SiteSection::Learn | SiteSection::Practice if self.player.view() == View::Explore => {
                 self.player.open_default_sandbox();
             }
             _ => self.switch_view(View::Explore),

@@ -21,8 +21,8 @@ const LECTURE_MINUTES: [u32; 3] = [10, 25, FULL_LECTURE_MINUTES];
 pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     html! {
         <>
-            { heading(key!("bar.teach"), key!("door.teach.lead"), context) }
-            <div class="door-columns">
+            { heading(key!("bar.teach"), key!("landing.teach.lead"), context) }
+            <div class="landing-columns">
                 <div>{ built_in_lecture(context) }{ own_lectures(session, context) }</div>
                 <div>{ assign(session, context) }{ grade(context) }</div>
             </div>
@@ -42,10 +42,10 @@ fn built_in_lecture(context: &AppContext) -> Html {
         }
     };
     html! {
-        <section class="door-card">
+        <section class="landing-card">
             <h3>{ lecture::built_in().title.in_lang(context.lang) }</h3>
             <p class="lead">{ context.t(key!("library.lecture")) }</p>
-            <p class="door-buttons">{ for LECTURE_MINUTES.map(length) }</p>
+            <p class="landing-buttons">{ for LECTURE_MINUTES.map(length) }</p>
         </section>
     }
 }
@@ -62,10 +62,10 @@ fn own_lectures(session: &Session, context: &AppContext) -> Html {
         row.render(format!("user-lecture-{}", index + 1), edit.into())
     });
     html! {
-        <section class="door-card">
-            <h3>{ context.t(key!("door.teach.own")) }</h3>
+        <section class="landing-card">
+            <h3>{ context.t(key!("landing.teach.own")) }</h3>
             <ol>{ for rows }</ol>
-            <p class="door-buttons">
+            <p class="landing-buttons">
                 { context.button("lecture-create", "", key!("lecture.create"), LectureIntent::Open(true).into()) }
             </p>
         </section>
@@ -79,11 +79,11 @@ fn assign(session: &Session, context: &AppContext) -> Html {
         html! { <li key={task.id.clone()}>{ task.title.in_lang(context.lang) }<a href={url.clone()}>{ url }</a></li> }
     };
     html! {
-        <section class="door-card">
-            <h3>{ context.t(key!("door.teach.assign")) }</h3>
-            <p class="lead">{ context.t(key!("door.teach.assign_hint")) }</p>
+        <section class="landing-card">
+            <h3>{ context.t(key!("landing.teach.assign")) }</h3>
+            <p class="lead">{ context.t(key!("landing.teach.assign_hint")) }</p>
             <details data-testid="task-links">
-                <summary>{ context.t(key!("door.teach.links")) }</summary>
+                <summary>{ context.t(key!("landing.teach.links")) }</summary>
                 <ul class="task-links">{ for task::all().iter().map(link) }</ul>
             </details>
         </section>
@@ -92,9 +92,9 @@ fn assign(session: &Session, context: &AppContext) -> Html {
 
 fn grade(context: &AppContext) -> Html {
     html! {
-        <section class="door-card">
+        <section class="landing-card">
             <h3>{ context.t(key!("grading.title")) }</h3>
-            <p class="lead">{ context.t(key!("door.teach.grade_hint")) }</p>
+            <p class="lead">{ context.t(key!("landing.teach.grade_hint")) }</p>
             { context.button("grading", "", key!("grading.title"), GradingIntent::Open.into()) }
         </section>
     }
