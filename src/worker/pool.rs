@@ -2,6 +2,8 @@
 //!
 //! A resumable job does not wait in line, and gets a new worker that ends with it. The job may stay
 //! paused for any time, and a search both measures and fills its worker's memory.
+//!
+//! A failed worker loses no work: the main thread keeps the run and reports the failure.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};

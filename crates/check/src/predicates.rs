@@ -2,6 +2,8 @@
 //!
 //! The two keep different state: the monitor follows one run incrementally, while the model checker
 //! evaluates each state from scratch. What it means for a property to hold is defined once, here.
+//!
+//! Agreement and election safety are plain equality checks against the history that each one keeps.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};

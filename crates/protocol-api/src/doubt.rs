@@ -2,6 +2,9 @@
 //!
 //! A write is *in doubt* if its proposer is not in the group and may have reached a quorum. As in
 //! two-phase commit, the voters then cannot tell a commit from a failure.
+//!
+//! This is the only such rule. The vote applies it to the replies to a read, and the status to the
+//! nodes of a side.
 
 use std::collections::BTreeMap;
 

@@ -4,6 +4,8 @@
 //! copies of an honest node that share one identity and each talk to a subset of the peers. This
 //! yields equivocation, double voting, selective silence and amnesia for any protocol. Messages
 //! that no honest node could send come from [`Protocol::byzantine_variant`].
+//!
+//! Properties apply to honest nodes only.
 
 use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
 use quorate_protocol_api::{Input, Protocol};

@@ -9,6 +9,9 @@
 //! Each protocol defines its rules in its own `rules` module, and evaluates them with the `check!`
 //! macro. In an ordinary step, that costs one branch. Only an outbox created by
 //! [`Outbox::recording`] applies overrides and collects a [`DecisionRecord`] for each point.
+//!
+//! An override is an ordinary action of a run. Handlers must therefore not assert anything that holds
+//! only if every node follows the rules.
 
 mod decision_point;
 mod record;

@@ -3,6 +3,9 @@
 //!
 //! A layout depends on the sides of a partition, but not on what the nodes are doing. Every mark
 //! has a place of its own, so marks never have to avoid each other.
+//!
+//! Messages pass beneath the nodes and cards. A message's label is left out while it would meet
+//! another mark, and so is a spoke or client link that has no free path.
 
 pub(crate) mod clients;
 pub mod flow;

@@ -2,6 +2,9 @@
 //!
 //! A sandbox is an ordinary run with an empty schedule. If its protocol has a leader, it opens just
 //! after the first election, which the user can see by rewinding.
+//!
+//! The user's requests and partitions become `RequestOnce` and `PlaceClient` actions, so links and
+//! undo need nothing special.
 
 use std::rc::Rc;
 

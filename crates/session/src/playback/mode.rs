@@ -1,4 +1,6 @@
 //! Whose run it is: the user's, or that of someone who has prepared it.
+//!
+//! The view and an extension's constraints can only restrict a run's mode.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
