@@ -61,6 +61,7 @@ impl StandstillSearch {
         let latest = run.requests().next_back();
         let first_round = latest.map(|request| request.invoked_at.saturating_add(FIRST_ROUND));
         progress.details.extend(first_round);
+        progress.details.extend(arrivals_caused_by_actions(run));
         // A queued request starts only when the one before it has ended.
         let clients = run.cursor.world.clients.iter();
         let queued = clients
@@ -127,6 +128,18 @@ impl StandstillSearch {
         let mut clients = self.world.clients.iter();
         clients.any(|sim_client| sim_client.client.pending.is_some())
     }
+}
+
+/// Returns when the messages in flight arrive that an action has sent, such as the abort of a
+/// restarted proposer.
+fn arrivals_caused_by_actions(run: &Run) -> impl Iterator<Item = Micros> {
+    let (trace, now) = (run.trace(), run.position());
+    trace
+        .messages_between(now.at, now.at)
+        .filter_map(move |(_, message)| {
+            let cause = trace.event(message.send_step)?;
+            matches!(cause.kind, SimEvent::Action(_)).then_some(message.due)
+        })
 }
 
 /// Sorts the simulated events into results, details and timeouts.

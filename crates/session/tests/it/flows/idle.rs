@@ -56,7 +56,8 @@ fn home_screen_rests_once_a_restarted_proposer_has_aborted() {
     user.dispatch(Intent::Write(ClientId(0)));
     user.wait_for("the proposal", |session| count_open_votes(session) > 0);
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
-    user.wait_for("all votes", |session| count_open_votes(session) == 5);
+    user.wait_until_settled("the hold");
+    assert_eq!(count_open_votes(&user.session), 5);
     user.dispatch(Intent::ApplyAction(Action::Restart(NodeId(0))));
     user.wait_for("the last frame", |session| !session.is_busy());
     assert_eq!(count_open_votes(&user.session), 0);
