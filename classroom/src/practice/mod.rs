@@ -18,12 +18,12 @@
 //! # Example
 //!
 //! ```
-//! use quorate_classroom::practice::{Question, QuestionRequest, Topic, Verdict, generate};
+//! use quorate_classroom::practice::{AnswerVerdict, Question, QuestionRequest, Topic, generate};
 //!
 //! let (seed, index) = (7, 0);
 //! let prepared = generate(&QuestionRequest::new(Topic::Raft, seed, index)).unwrap();
 //! let question = Question::new(&prepared.decision).unwrap();
-//! assert!(question.choices.iter().any(|choice| choice.verdict == Verdict::Correct));
+//! assert!(question.choices.iter().any(|choice| choice.verdict == AnswerVerdict::Correct));
 //! ```
 
 mod consequence;
