@@ -75,7 +75,7 @@ async fn read_in_doubt_completes_when_the_proposer_returns() {
     set_max_speed().await;
     // The read is queued until the client has given up on its write.
     click("read-A").await;
-    find_text("status-body", "x = 2 is in doubt on nodes").await;
+    find_text("status-body", "x = 2 is in doubt on node 2,").await;
     find("hold-time-out").await;
     find_text("status-line", "restart node 1").await;
 
