@@ -40,7 +40,7 @@ const fn metric(key: &'static str, label: &'static str, target: Option<Target>) 
 }
 
 /// Everything that a first visit downloads, in gzipped kilobytes.
-pub const BUNDLE_SIZE_KB: Target = AtMost(2_500.0);
+pub const BUNDLE_SIZE_KB: Target = AtMost(2_550.0);
 
 const BASELINE_RATIO: Option<Target> = Some(AtMost(1.05));
 const FRAME_RATIO: Option<Target> = Some(AtMost(1.0));

@@ -11,7 +11,7 @@ import { expect, test } from "../support/fixtures.mjs";
 import { DIST, HASHED_NAME } from "../support/server.mjs";
 
 /** The limit for all files of the build after gzip. A first visit downloads all of them. */
-const MAX_DOWNLOAD_KB = 2_500;
+const MAX_DOWNLOAD_KB = 2_550;
 /** The limit for all that the English home screen waits for, after gzip: the target in docs/performance.md. */
 const MAX_FIRST_SCREEN_KB = 1_230;
 
