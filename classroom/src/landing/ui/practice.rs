@@ -92,7 +92,9 @@ fn exam_questions(context: &AppContext) -> Html {
         <section class="landing-card">
             <h3>{ context.t(key!("figure.library")) }</h3>
             <p class="lead">{ context.t(key!("figure.offer")) }</p>
-            <p class="landing-buttons">{ for figures.map(|(id, label, intent)| context.button(id, "", label, intent)) }</p>
+            <p class="landing-buttons">
+                { for figures.map(|(id, label, intent)| context.button(id, "", label, intent)) }
+            </p>
             <p class="lead">{ context.t(key!("landing.practice.topics")) }</p>
             <p class="landing-buttons">
                 for (index, lesson) in lessons {

@@ -203,7 +203,12 @@ impl<'a> Situation<'a> {
             None => self.shortage,
         };
         // The write may have reached more nodes before the fault.
-        let understates_reach = |obstacle: &Obstacle| matches!(obstacle, Obstacle::TooFewNodes(it) if stored_on.intersection(it.voters).len() > it.reachable.len());
+        let understates_reach = |obstacle: &Obstacle| match obstacle {
+            Obstacle::TooFewNodes(shortage) => {
+                stored_on.intersection(shortage.voters).len() > shortage.reachable.len()
+            }
+            _ => false,
+        };
         short
             .cloned()
             .map(Obstacle::TooFewVotes)
