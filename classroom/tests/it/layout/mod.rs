@@ -9,7 +9,7 @@ use quorate_sim::scenario::file::LayoutName;
 
 use bounds::DrawingArea;
 use problems::{Problems, area};
-use screens::{Screen, visit_all, visit_lessons_and_slides};
+use screens::{Screen, visit_all};
 
 /// The stage beside or above a lesson card, on a laptop, a projector and a phone, and in a short window.
 const COURSE_AREAS: [DrawingArea; 4] = [
@@ -19,44 +19,26 @@ const COURSE_AREAS: [DrawingArea; 4] = [
     area(791.0, 380.0, None),
 ];
 
+/// Playing the course takes far longer than checking its screens, so the checks share one visit.
 #[test]
-fn course_marks_keep_their_places() {
-    let mut problems = Problems::default();
+fn course_screens_keep_their_marks_in_place_and_agree_with_their_cards() {
+    let mut own_layout = Problems::default();
+    let mut flowchart = Problems::default();
+    let mut mismatches = Vec::new();
     visit_all(&mut |screen: &Screen| {
         let active = screen.session.active_run();
-        problems.check(
-            &screen.name,
-            active.run(),
-            &active.panels.cluster,
-            active.layout,
-            &COURSE_AREAS,
-        );
-    });
-    problems.assert_none(2_400);
-}
-
-#[test]
-fn course_marks_keep_their_places_in_the_flowchart() {
-    let mut problems = Problems::default();
-    visit_all(&mut |screen: &Screen| {
-        let active = screen.session.active_run();
-        let (run, cluster) = (active.run(), &active.panels.cluster);
+        let (name, run, cluster) = (&screen.name, active.run(), &active.panels.cluster);
+        own_layout.check(name, run, cluster, active.layout, &COURSE_AREAS);
         if cluster.flow.is_some() && active.layout != LayoutName::Chart {
-            problems.check(&screen.name, run, cluster, LayoutName::Chart, &COURSE_AREAS);
+            flowchart.check(name, run, cluster, LayoutName::Chart, &COURSE_AREAS);
+        }
+        // A double spend involves two different payments by definition.
+        if !name.starts_with("blockchains/2") {
+            let languages = Lang::ALL.into_iter();
+            mismatches.extend(languages.filter_map(|lang| screen.value_mismatch(lang)));
         }
     });
-    problems.assert_none(1_000);
-}
-
-#[test]
-fn headline_and_card_mention_same_values() {
-    let mut problems = Vec::new();
-    visit_lessons_and_slides(&mut |screen: &Screen| {
-        let mismatches = Lang::ALL
-            .into_iter()
-            .filter_map(|lang| screen.value_mismatch(lang));
-        // A double spend involves two different payments by definition.
-        problems.extend(mismatches.filter(|_| !screen.name.starts_with("blockchains/2")));
-    });
-    assert!(problems.is_empty(), "{}", problems.join("\n"));
+    own_layout.assert_none(2_400);
+    flowchart.assert_none(1_000);
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }

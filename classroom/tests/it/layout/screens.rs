@@ -94,7 +94,7 @@ pub fn visit_all(on_screen: ScreenCallback) {
     visit_library(on_screen);
 }
 
-pub fn visit_lessons_and_slides(on_screen: ScreenCallback) {
+fn visit_lessons_and_slides(on_screen: ScreenCallback) {
     for lesson in lesson::all() {
         let mut session = open_with_query(&[("lesson", &lesson.id)]);
         for number in 1..=lesson.steps.len() {
