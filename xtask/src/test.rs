@@ -143,3 +143,28 @@ pub fn wasm_cargo<'a>(sh: &'a Shell, subcommand: &str, runner_dir: &Path) -> Res
             browsers::write_webdriver_config(sh)?,
         ))
 }
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    /// Cargo would skip such tests without a warning.
+    #[test]
+    fn crates_that_disable_unit_tests_have_none() {
+        let contains = |path: &Path, text: &str| fs::read_to_string(path).unwrap().contains(text);
+        let files = ["classroom", "crates"]
+            .into_iter()
+            .flat_map(|dir| paths::files_below(&paths::root().join(dir), &[]).unwrap());
+        let manifests: Vec<_> = files
+            .filter(|file| file.ends_with("Cargo.toml") && contains(file, "\ntest = false"))
+            .collect();
+        assert!(!manifests.is_empty());
+        for manifest in manifests {
+            for source in paths::files_below(&manifest.with_file_name("src"), &[]).unwrap() {
+                assert!(!contains(&source, "#[test]"), "{}", source.display());
+            }
+        }
+    }
+}

@@ -469,21 +469,3 @@ fn timer_duration(min_millis: i64, max_millis: i64) -> TimerDuration {
         TimerDuration::Uniform(millis(min_millis), millis(max_millis))
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn timer_codes_keep_identity_and_order() {
-        let timers = [
-            Timer::Sleep(0),
-            Timer::Sleep(u16::MAX),
-            Timer::Call(0),
-            Timer::Call(u32::MAX),
-        ];
-        let codes = timers.map(Timer::to_code);
-        assert!(timers.is_sorted() && codes.is_sorted());
-        assert_eq!(codes.map(Timer::from_code), timers);
-    }
-}
