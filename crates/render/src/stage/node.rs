@@ -263,7 +263,7 @@ impl NodePainter<'_> {
         }
         counts.sort_by_key(|((_, is_applied), count)| Reverse((*is_applied, *count)));
         let values = counts.into_iter().map(|((value, is_applied), count)| {
-            if is_applied && count == running.len() {
+            if is_applied && count == nodes.len() {
                 msg!("stage.summary.all", value = value)
             } else {
                 msg!("stage.summary.some", value = value, count = count)

@@ -161,6 +161,24 @@ fn flowchart_names_every_cut_and_marks_a_value_that_went_around_one() {
     }
 }
 
+#[test]
+fn summary_of_small_nodes_says_all_only_if_all_are_running() {
+    let summary = |demo: &Demo| {
+        let cluster = cluster_view(&demo.run);
+        let layout = PHONE.layout(&cluster, LayoutName::Ring);
+        let stage = RenderedStage::new(&demo.run, &cluster, &layout, Lang::En);
+        let group = stage.groups.iter().find(|it| it.kind == GroupKind::Summary);
+        let lines = texts(group.expect("the nodes are small"));
+        lines.map(|(text, _)| text).collect::<String>()
+    };
+    let mut demo = Demo::open("vote", 31).expect("the vote allows this size");
+    assert!(summary(&demo).starts_with("all"), "{}", summary(&demo));
+    demo.act(Action::Pause(NodeId(2)));
+    demo.write(0);
+    demo.wait(500);
+    assert!(summary(&demo).starts_with("30"), "{}", summary(&demo));
+}
+
 fn assert_legible(stage: &RenderedStage, scale: f64) {
     for group in &stage.groups {
         let is_card = matches!(group.kind, GroupKind::Quorum | GroupKind::Tally);
