@@ -7,6 +7,7 @@ import {
   expectPressed,
   expectText,
   openApp,
+  openExample,
   press,
   setMaxSpeed,
   submitField,
@@ -84,4 +85,23 @@ test("compared runs on a phone keep their text on the stage, under plain heading
 test("the Program/Cluster switch is in view on a phone at the end of a run", SOAK, async ({ page }) => {
   await finishOnPhone(page, 1, "quorum-vote-code-1");
   await expect(page.locator(".program .tabs")).toBeInViewport({ ratio: 1 });
+});
+
+test("a phone in landscape scrolls to a whole stage below captions or a replica bar", async ({ page }) => {
+  async function expectWholeStage(label) {
+    await page.setViewportSize(LANDSCAPE_PHONE);
+    await waitForStableLayout(page);
+    const stage = page.getByTestId("stage");
+    await stage.hover();
+    await page.mouse.wheel(0, 1_000);
+    await expect(stage).toBeInViewport({ ratio: 0.95 });
+    await expect(stage.getByText(label).first()).toBeInViewport({ ratio: 0.95 });
+  }
+
+  await openApp(page, EXPLORE);
+  await openExample(page, "sharded");
+  await expectWholeStage("every key has a quorum");
+  await page.setViewportSize(LAPTOP);
+  await finishOnPhone(page, 2, "node-joins-2");
+  await expectWholeStage("needs 2 of 3");
 });
