@@ -105,3 +105,11 @@ test("a phone in landscape scrolls to a whole stage below captions or a replica 
   await finishOnPhone(page, 2, "node-joins-2");
   await expectWholeStage("needs 2 of 3");
 });
+
+test("a narrow editor shows all of its controls", async ({ page }) => {
+  await page.setViewportSize(LANDSCAPE_PHONE);
+  await openApp(page, "?task=durability");
+  await expect(page.getByTestId("program-verify")).toBeInViewport({ ratio: 0.99 });
+  const picker = await page.locator(".program select").boundingBox();
+  expect(picker.width).toBeGreaterThan(80);
+});
