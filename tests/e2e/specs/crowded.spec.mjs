@@ -113,3 +113,13 @@ test("a narrow editor shows all of its controls", async ({ page }) => {
   const picker = await page.locator(".program select").boundingBox();
   expect(picker.width).toBeGreaterThan(80);
 });
+
+test("the closing slide fits on a phone in landscape", async ({ page }) => {
+  await page.setViewportSize(LANDSCAPE_PHONE);
+  await openApp(page, "?lecture=quorums&step=16");
+  const takeaways = page.locator(".closing ol");
+  while (!(await takeaways.isVisible())) await press(page, "PageDown");
+  await expect(takeaways).toBeInViewport({ ratio: 0.99 });
+  const bar = await page.getByTestId("presenter-bar").boundingBox();
+  expect((await takeaways.boundingBox()).y).toBeGreaterThanOrEqual(bar.y + bar.height);
+});
