@@ -93,7 +93,7 @@ pub const PAGE: &[Metric] = &[
     metric("slowest_rule_search", "Slowest search for a broken rule's counterexample, s", Some(AtMost(10.0))),
     metric("slowest_register_search", "Slowest search for a stale read with R + W ≤ N, s", Some(AtMost(10.0))),
     metric("edit_to_answers", "Slowest answers after an edit of a figure, ms", Some(AtMost(200.0))),
-    metric("idle_percent", "Main-thread share of the idle home screen, %", Some(AtMost(3.0))),
+    metric("idle_percent", "Main-thread share of the idle home screen, %", Some(AtMost(1.0))),
     metric("fps_31", "Frame rate, 31 nodes, frames/s", Some(AtLeast(55.0))),
     metric("fps_101", "Frame rate, 101 nodes, frames/s", Some(AtLeast(55.0))),
     metric("frame_ms_101", "Main-thread time per frame, 101 nodes, ms", None),
