@@ -81,6 +81,11 @@ impl<'a> Generator<'a> {
         })
     }
 
+    /// Returns a set of one endpoint. As in a file, an id beyond the set's capacity is dropped.
+    fn endpoint_set(&mut self, session: &Session) -> EndpointSet {
+        vec![self.endpoint(session)].into()
+    }
+
     pub fn branch(&mut self, session: &Session) -> BranchId {
         BranchId(self.index(session.active_run().panels.branches.len()) as u32)
     }
@@ -158,7 +163,7 @@ impl<'a> Generator<'a> {
             1 => LoseDisk(self.node(session)),
             1 => RequestOnce { client: self.client(session), node: None, command: self.command() },
             1 => PlaceClient { client: self.client(session), node: self.node(session) },
-            1 => Equivocate { node: self.node(session), to: EndpointSet::default().with(self.endpoint(session)) },
+            1 => Equivocate { node: self.node(session), to: self.endpoint_set(session) },
         })
     }
 
