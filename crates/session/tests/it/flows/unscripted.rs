@@ -13,6 +13,7 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::{EXTRA_PROTOCOLS, all_protocols, par_map, tier};
 use quorate_view::flow::{Chart, ChartFocus, Tone};
 use quorate_view::status::Advice;
+use serde_json::json;
 
 use super::audience::Audience;
 use super::user::{TestUser, open_with_query};
@@ -309,7 +310,7 @@ impl Lecturer {
 
     /// Describes the demo for a failure message.
     fn context(&self) -> String {
-        let (now, schedule) = (self.user.now(), self.run().schedule());
+        let (now, scenario) = (self.user.now(), json!(self.run().scenario()));
         let stops = Vec::from_iter(
             self.transcript
                 .iter()
@@ -318,7 +319,7 @@ impl Lecturer {
                 .rev()
                 .map(|(_, status)| status),
         );
-        format!("at {now:?} after {schedule:?}, with the last stops {stops:#?}")
+        format!("at {now:?}, with the last stops {stops:#?}\n  {scenario}")
     }
 }
 
