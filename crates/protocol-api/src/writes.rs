@@ -14,10 +14,9 @@ pub trait LocateWrites: Protocol {
     /// Returns how nodes store writes.
     fn write_storage(&self) -> WriteStorage;
 
-    /// Returns whether a decided request has no effect if an earlier slot holds a later request of
-    /// the same client.
-    fn skips_superseded_requests(&self) -> bool {
-        false
+    /// Returns what becomes of a request that is decided twice, or after its client's next one.
+    fn deduplication(&self) -> Deduplication {
+        Deduplication::FirstSlot
     }
 
     /// Returns whether a node that installs a snapshot keeps the effects of its own decisions.
@@ -84,6 +83,30 @@ pub enum WriteStorage {
     Versions,
     /// In the variables of a user-written program.
     Opaque,
+}
+
+/// Where a request takes effect, given the slots in which it is decided.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Deduplication {
+    /// In each of them, so a retry can overwrite a later write.
+    Off,
+    /// In the first.
+    FirstSlot,
+    /// In the first, unless an earlier slot holds a later request of the same client.
+    Sessions,
+    /// In the first, but never after a later write of the same client to the same key.
+    ClientOrder,
+}
+
+impl Deduplication {
+    /// Returns the rule of a protocol whose client sessions can be turned off.
+    pub fn with_sessions(has_sessions: bool) -> Deduplication {
+        if has_sessions {
+            Deduplication::Sessions
+        } else {
+            Deduplication::Off
+        }
+    }
 }
 
 /// The form in which a node or a message has a write.

@@ -13,7 +13,9 @@ use quorate_protocol_api::placement::KeyPlacement;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage, WriteVersion};
+use quorate_protocol_api::writes::{
+    Deduplication, LocateWrites, WriteForm, WriteStorage, WriteVersion,
+};
 use quorate_protocol_api::{
     Capabilities, Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, Slot,
     SlotContent, State,
@@ -237,8 +239,8 @@ macro_rules! any_protocol {
                 match self { $(Self::$name(protocol) => protocol.write_storage()),* }
             }
 
-            fn skips_superseded_requests(&self) -> bool {
-                match self { $(Self::$name(protocol) => protocol.skips_superseded_requests()),* }
+            fn deduplication(&self) -> Deduplication {
+                match self { $(Self::$name(protocol) => protocol.deduplication()),* }
             }
 
             fn merges_snapshots(&self) -> bool {

@@ -6,6 +6,7 @@
 //! ordinary step never searches nodes or messages for a write.
 
 mod placement;
+mod position;
 mod slots;
 mod verdict;
 mod versions;
@@ -13,14 +14,15 @@ mod write_list;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_protocol_api::writes::{LocateWrites, WriteStorage, WriteVersion};
-use quorate_protocol_api::{PropertyId, Protocol, Slot};
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_protocol_api::{PropertyId, Protocol};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::world::World;
 use serde::Serialize;
 use smallvec::SmallVec;
 
 use self::placement::Placement;
+pub use self::position::WritePosition;
 use self::slots::LatestLeader;
 use self::versions::VersionState;
 use self::write_list::WriteList;
@@ -61,14 +63,6 @@ pub struct FateRecord {
     pub commit_step: Option<u64>,
     /// Present once the write has a decided slot or a version.
     pub position: Option<WritePosition>,
-}
-
-/// A write's place among the writes of its key. The value of the last one prevails, whichever is
-/// committed first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum WritePosition {
-    Slot(Slot),
-    Version(WriteVersion),
 }
 
 /// A position in a simulation.
@@ -124,17 +118,6 @@ impl TrackedWrite {
             self.response(),
             Some(Response::Done { .. } | Response::Swapped { .. })
         )
-    }
-
-    fn position(&self) -> Option<WritePosition> {
-        let placements = self.placements.iter();
-        let effective =
-            placements.filter(|placement| placement.is_decided && !placement.is_superseded);
-        let slot = effective.map(|placement| placement.slot).min();
-        let version = self
-            .version
-            .map(|state| WritePosition::Version(state.version));
-        version.or(slot.map(WritePosition::Slot))
     }
 
     fn record_holders(&mut self, holders: NodeSet) {

@@ -5,7 +5,7 @@ use std::ops::Range;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{LogCommand, RequestId};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_protocol_api::writes::{Deduplication, LocateWrites, WriteStorage};
 use quorate_protocol_api::{ProtocolEvent, Slot, SlotContent};
 use quorate_sim::world::World;
 
@@ -218,7 +218,7 @@ impl FateTracker {
         // A client sends its next request only after it has stopped waiting for this one.
         if !placement.is_decided
             && write.answer.is_some()
-            && world.protocol.skips_superseded_requests()
+            && world.protocol.deduplication() == Deduplication::Sessions
         {
             placement.is_superseded |= monitor.decided_values().any(|(earlier, other)| {
                 earlier < slot
@@ -242,8 +242,8 @@ impl FateTracker {
     ) {
         let now = Moment::now(world);
         // Only independent slots can be decided before an earlier one.
-        let may_supersede =
-            self.storage == WriteStorage::Slots && world.protocol.skips_superseded_requests();
+        let may_supersede = self.storage == WriteStorage::Slots
+            && world.protocol.deduplication() == Deduplication::Sessions;
         self.update_where(
             self.writes.indices_from(slot),
             |write, placement| {

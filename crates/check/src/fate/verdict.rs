@@ -58,7 +58,7 @@ impl FateTracker {
             peak_holders: write.peak_holders,
             replaced_by,
             commit_step: write.committed.map(|moment| moment.step),
-            position: write.position(),
+            position: self.position(index, world.protocol.deduplication()),
         }
     }
 

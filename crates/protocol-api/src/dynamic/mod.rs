@@ -23,7 +23,7 @@ use crate::placement::KeyPlacement;
 use crate::rules::DecisionPoint;
 use crate::tally::Tally;
 use crate::view_model::ProtocolInfo;
-use crate::writes::{LocateWrites, WriteForm, WriteStorage, WriteVersion};
+use crate::writes::{Deduplication, LocateWrites, WriteForm, WriteStorage, WriteVersion};
 use crate::{
     Capabilities, Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, Slot,
     SlotContent, State,
@@ -296,7 +296,7 @@ forward! {
 forward! {
     impl LocateWrites via ErasedLocateWrites {
         fn write_storage() -> WriteStorage;
-        fn skips_superseded_requests() -> bool;
+        fn deduplication() -> Deduplication;
         fn merges_snapshots() -> bool;
         fn find_in_node(
             me: NodeId,

@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeId;
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
+use quorate_protocol_api::writes::{Deduplication, LocateWrites, WriteForm, WriteStorage};
 
 use super::{Certificate, Durable, Message, Pbft, Volatile};
 
@@ -12,8 +12,8 @@ impl LocateWrites for Pbft {
         WriteStorage::Slots
     }
 
-    fn skips_superseded_requests(&self) -> bool {
-        true
+    fn deduplication(&self) -> Deduplication {
+        Deduplication::Sessions
     }
 
     fn find_in_node(

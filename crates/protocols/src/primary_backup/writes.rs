@@ -1,7 +1,7 @@
 //! Where a write can be in primary-backup replication, apart from the logs.
 
 use quorate_core::op::LogCommand;
-use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
+use quorate_protocol_api::writes::{Deduplication, LocateWrites, WriteForm, WriteStorage};
 
 use super::{Message, MessageBody, PrimaryBackup};
 use crate::common::log::find_write;
@@ -11,8 +11,8 @@ impl LocateWrites for PrimaryBackup {
         WriteStorage::Log
     }
 
-    fn skips_superseded_requests(&self) -> bool {
-        self.sessions
+    fn deduplication(&self) -> Deduplication {
+        Deduplication::with_sessions(self.sessions)
     }
 
     fn find_in_message(&self, message: &Message, write: LogCommand) -> Option<WriteForm> {

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::LogCommand;
-use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
+use quorate_protocol_api::writes::{Deduplication, LocateWrites, WriteForm, WriteStorage};
 
 use super::{Durable, Message, MultiPaxos, Volatile};
 use crate::common::slots::find_write;
@@ -12,8 +12,8 @@ impl LocateWrites for MultiPaxos {
         WriteStorage::Slots
     }
 
-    fn skips_superseded_requests(&self) -> bool {
-        true
+    fn deduplication(&self) -> Deduplication {
+        Deduplication::Sessions
     }
 
     fn find_in_node(

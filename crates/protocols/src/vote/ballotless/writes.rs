@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
-use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
+use quorate_protocol_api::writes::{Deduplication, LocateWrites, WriteForm, WriteStorage};
 use quorate_protocol_api::{Protocol, Slot, SlotContent};
 
 use super::{BallotlessVote, Durable, Message, Volatile};
@@ -10,6 +10,14 @@ use super::{BallotlessVote, Durable, Message, Volatile};
 impl LocateWrites for BallotlessVote {
     fn write_storage(&self) -> WriteStorage {
         WriteStorage::Slots
+    }
+
+    fn deduplication(&self) -> Deduplication {
+        if self.gives_up() {
+            Deduplication::Off
+        } else {
+            Deduplication::ClientOrder
+        }
     }
 
     fn merges_snapshots(&self) -> bool {

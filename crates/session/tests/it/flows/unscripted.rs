@@ -431,6 +431,13 @@ fn repeated_response_does_not_seem_to_follow_later_messages() {
     assert_eq!(lecturer.partition_repeatedly().err(), None);
 }
 
+/// The write that timed out is decided in the higher slot.
+#[test]
+fn peers_keep_the_writes_of_a_client_in_order() {
+    let lecturer = Lecturer::open(Sandbox::Vote("peer"), 1_412_261_265, 0.0);
+    assert_eq!(lecturer.partition_repeatedly().err(), None);
+}
+
 /// Two of the three nodes to restart can elect a leader that has never heard of the write.
 #[test]
 fn no_election_comes_between_the_steps_of_a_rescue() {

@@ -7,10 +7,11 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId};
+use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
-use quorate_protocol_api::{Protocol, ProtocolEvent};
+use quorate_protocol_api::{Protocol, ProtocolEvent, Slot};
 use quorate_run::record::MarkerEvent;
 use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
@@ -45,6 +46,15 @@ fn payment_that_is_mined_again_keeps_its_place() {
     assert_eq!(check_seed("blockchain", 3_270_992_350), Ok(true));
 }
 
+/// Without sessions, a retry is applied again, after another client's write.
+#[test]
+fn write_that_is_applied_twice_is_listed_at_its_second_place() {
+    for seed in [1_412_261_342, 1_412_261_487, 1_412_261_494] {
+        assert_eq!(check_seed("kafka_isr", seed), Ok(true));
+    }
+    assert_eq!(check_seed("primary_backup", 1_412_261_347), Ok(true));
+}
+
 /// Returns whether the run had two successive writes.
 fn check_seed(protocol: &str, seed: u64) -> Result<bool, String> {
     let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
@@ -63,6 +73,10 @@ struct Reader {
     /// For each node and key, the values that it has had since it last started or changed to
     /// another fork, oldest first.
     values: BTreeMap<(NodeId, Key), Vec<u32>>,
+    /// In a cluster without sessions, the last slot in which each value has been decided.
+    last_slots: BTreeMap<u32, Slot>,
+    /// The values that have been decided in a second slot, with the nodes that have yet to reach it.
+    lagging: BTreeMap<u32, NodeSet>,
     /// Whether each write was said to have taken effect, or never to, since the last action.
     final_words: BTreeMap<RequestId, bool>,
     has_seen_succession: bool,
@@ -74,6 +88,8 @@ impl Reader {
             info: run.protocol_info(),
             next_value: 1,
             values: BTreeMap::new(),
+            last_slots: BTreeMap::new(),
+            lagging: BTreeMap::new(),
             final_words: BTreeMap::new(),
             has_seen_succession: false,
         }
@@ -163,23 +179,50 @@ impl Reader {
     /// Records what the nodes have applied, without asking the spotlight.
     fn observe(&mut self, run: &Run) {
         let has_forks = run.initial_scenario().protocol == "blockchain";
-        let markers = run.trace().markers.iter().rev();
-        for marker in markers.take_while(|marker| marker.step + 1 >= run.position().step) {
-            if let MarkerEvent::Protocol(node, ProtocolEvent::Truncated { .. }) = marker.event
-                && has_forks
-            {
-                self.values.retain(|(other, _), _| *other != node);
+        let sessions = run.initial_scenario().params.get("sessions");
+        let repeats_writes = sessions == Some(&ParamValue::switch(false));
+        let markers = &run.trace().markers;
+        let first_new = markers.partition_point(|marker| marker.step + 1 < run.position().step);
+        for marker in markers.iter().skip(first_new) {
+            match marker.event {
+                MarkerEvent::Protocol(node, ProtocolEvent::Truncated { .. }) if has_forks => {
+                    self.values.retain(|(other, _), _| *other != node);
+                }
+                MarkerEvent::Protocol(node, ProtocolEvent::Decided { slot, log_command })
+                    if repeats_writes && let Command::Write { value, .. } = log_command.command =>
+                {
+                    self.observe_decision(run, node, slot, value);
+                }
+                _ => {}
             }
         }
         for node in all_nodes(run).iter() {
             for key in [Key(0), Key(1)] {
                 let values = self.values.entry((node, key)).or_default();
+                let lags = |value| self.lagging.get(&value).is_some_and(|it| it.contains(node));
                 match run.local_value(node, key) {
                     _ if !run.running_nodes().contains(node) => values.clear(),
-                    Some(value) if values.last() != Some(&value) => values.push(value),
+                    Some(value) if values.last() != Some(&value) && !lags(value) => {
+                        values.push(value);
+                    }
                     _ => {}
                 }
             }
+        }
+    }
+
+    /// A write that is applied twice has its place where it is applied last.
+    fn observe_decision(&mut self, run: &Run, node: NodeId, slot: Slot, value: u32) {
+        let last_slot = self.last_slots.entry(value).or_insert(slot);
+        if slot > *last_slot {
+            *last_slot = slot;
+            self.lagging.insert(value, all_nodes(run));
+            for values in self.values.values_mut() {
+                values.retain(|other| *other != value);
+            }
+        }
+        if let Some(nodes) = self.lagging.get_mut(&value).filter(|_| slot == *last_slot) {
+            nodes.remove(node);
         }
     }
 
