@@ -167,7 +167,10 @@ impl FateTracker {
         let position = placements.position(|placement| placement.slot == slot);
         let position = position.unwrap_or_else(|| self.place(monitor, index, node, slot, now));
         let write = &mut self.writes[index];
-        write.placements[position].holders.insert(node);
+        let placement = &mut write.placements[position];
+        placement.holders.insert(node);
+        // A retry can give the new leader the write in the slot that it had before.
+        placement.is_stranded &= self.leader.is_none_or(|leader| leader.node != node);
         write.record_holders(write.placements[position].holders);
     }
 

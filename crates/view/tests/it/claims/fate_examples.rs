@@ -60,6 +60,29 @@ fn fates_after(run: &mut Run, ms: u64) -> Vec<WriteFate> {
 }
 
 #[test]
+fn retry_restores_a_write_that_died_with_its_primary() {
+    let mut run = cluster("primary_backup", &[("nodes", "3"), ("required_acks", "0")]);
+    let primary = leader(&run);
+    act(&mut run, Action::Isolate(primary));
+    let request = Action::Request {
+        client: ClientId(0),
+        node: Some(primary),
+        command: write_command(7),
+    };
+    act(&mut run, request);
+    while writes(&run)[0].fate != Committed {
+        assert!(run.position().at < millis(4_000), "nothing is committed");
+        run.step_forward();
+    }
+    let messages = run.cursor().world.in_flight().map(|sent| sent.key);
+    let replies: Vec<_> = messages.filter(|key| key.to.node().is_none()).collect();
+    act(&mut run, Action::Drop(replies[0]));
+    act(&mut run, Action::Kill(primary));
+    assert_eq!(fates_after(&mut run, 15_000), [Committed]);
+    assert_eq!(run.local_value(leader(&run), Key(0)), Some(7));
+}
+
+#[test]
 fn old_primary_loses_its_acknowledged_writes_when_the_partition_heals() {
     // The second count is enough for both sides to compact their logs.
     for count in [1, 140] {
