@@ -30,16 +30,16 @@ impl Run {
     /// Returns the first tally that committed a request, or else that of its most advanced attempt,
     /// even if the collector has stopped counting.
     pub fn tally_for(&self, request: RequestId) -> Option<TallyView> {
-        let (first_step, steps) = (
-            self.operation(request)?.invoke_step,
-            self.cursor.world.steps(),
-        );
+        let state = self.request(request)?;
+        let (first_step, steps) = (state.invoke_step, self.cursor.world.steps());
         let attempts = self
             .branch()
             .trace
             .tallies
             .attempts_since(first_step, steps);
-        let attempts = attempts.filter(|record| record.tally.request == Some(request));
+        let attempts = attempts.filter(|record| {
+            record.tally.request == Some(request) && !state.has_undone(&record.tally)
+        });
         let tallies = Tallies::new(self);
         let record = tallies.most_advanced(attempts)?;
         Some(tallies.view(record))

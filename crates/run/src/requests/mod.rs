@@ -7,6 +7,7 @@ pub use history::ClientOp;
 use quorate_check::fate::{FateRecord, WriteFate};
 use quorate_core::ids::Micros;
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::tally::{Tally, TallyOutcome};
 
 use crate::prospect::QuorumShortage;
 use crate::record::Operation;
@@ -32,6 +33,14 @@ impl RequestState {
     /// Returns the fate of a write, without its circumstances.
     pub fn write_fate(&self) -> Option<WriteFate> {
         self.fate.map(|write| write.fate)
+    }
+
+    /// Returns whether `tally` committed this write, which is pending again: its copies are gone, but
+    /// its client retries. Such a tally no longer says anything about the write.
+    pub fn has_undone(&self, tally: &Tally) -> bool {
+        tally.request == Some(self.id)
+            && tally.outcome == TallyOutcome::Committed
+            && self.write_fate() == Some(WriteFate::Pending)
     }
 }
 

@@ -23,14 +23,15 @@ const MAX_INTERNAL_VOTES: usize = 64;
 /// Returns the honest nodes' attempts for requests, since the oldest of `requests`, newest first.
 pub(super) fn attempts_for<'a, 'r>(
     tallies: &Tallies<'a>,
-    requests: impl Iterator<Item = &'r RequestState>,
+    requests: impl Iterator<Item = &'r RequestState> + Clone,
 ) -> Vec<&'a TallyRecord> {
-    let first_step = requests.map(|request| request.invoke_step).min();
+    let first_step = requests.clone().map(|request| request.invoke_step).min();
     let (history, steps) = (&tallies.run.trace().tallies, tallies.run.position().step);
     history
         .attempts_since(first_step.unwrap_or(steps), steps)
         .filter(|record| record.tally.request.is_some())
         .filter(|record| tallies.is_honest(record.tally.collector))
+        .filter(|record| !requests.clone().any(|it| it.has_undone(&record.tally)))
         .collect()
 }
 

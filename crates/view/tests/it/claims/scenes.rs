@@ -37,6 +37,12 @@ fn write_that_is_lost_under_load_has_one_brief_line() {
     assert_eq!(check_seed("register", 3_270_992_592).err(), None);
 }
 
+/// The primary commits alone and dies before its reply arrives, so the client tries the next one.
+#[test]
+fn commit_is_not_shown_once_its_write_is_pending_again() {
+    assert_eq!(check_seed("primary_backup", 1_412_261_789).err(), None);
+}
+
 fn check_seed(protocol: &str, seed: u64) -> Result<Vec<SideAvailability>, String> {
     let mut scenario = settling_scenario(protocol, seed, &[]);
     scenario.clients.request_interval = seed.is_multiple_of(4).then_some(millis(300));
