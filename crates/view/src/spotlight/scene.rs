@@ -195,8 +195,9 @@ impl<'a> SceneBuilder<'a> {
             matches!(condition.standing, SideAvailability::Violated(_))
                 && condition.cause.step > request.invoke_step
         });
+        let has_conflict = count.is_some_and(|count| self.tallies.conflict(&count.tally).is_some());
         request.write_fate() == Some(WriteFate::Lost)
-            || count.is_some_and(|count| self.tallies.conflict(&count.tally).is_some())
+            || has_conflict && !self.is_overwritten(request)
             || !shows_violation && is_stale()
     }
 

@@ -431,6 +431,15 @@ fn repeated_response_does_not_seem_to_follow_later_messages() {
     assert_eq!(lecturer.partition_repeatedly().err(), None);
 }
 
+/// A partition leaves a side with the write that once took the slot of a lost one.
+#[test]
+fn overwritten_conflict_does_not_return() {
+    for seed in [1_412_261_251, 1_412_261_257] {
+        let lecturer = Lecturer::open(Sandbox::Protocol("primary_backup"), seed, 0.0);
+        assert_eq!(lecturer.partition_repeatedly().err(), None);
+    }
+}
+
 /// The write that timed out is decided in the higher slot.
 #[test]
 fn peers_keep_the_writes_of_a_client_in_order() {
