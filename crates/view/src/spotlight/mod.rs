@@ -21,7 +21,7 @@ use quorate_protocol_api::view_model::{Counting, TallyView};
 use quorate_run::probe::Diagnosis;
 use quorate_run::record::TallyRecord;
 use quorate_run::tallies::Tallies;
-use quorate_run::{RequestState, Run};
+use quorate_run::{RequestState, Run, WriteFate};
 
 use crate::Side;
 pub use account::RequestAccount;
@@ -135,8 +135,9 @@ fn build_scenes(
     let is_count_shared = assessor.info.counting == Some(Counting::EveryNode);
     let (mut scenes, mut all_shown) = (Vec::new(), Vec::new());
     for (index, side) in sides.iter().enumerate() {
-        let is_here =
-            |request: &RequestState| sides.len() == 1 || is_on_side(run, request, &attempts, side);
+        let is_here = |request: &RequestState| {
+            sides.len() == 1 || is_on_side(run, request, &attempts, sides, side)
+        };
         let builder = SceneBuilder {
             run,
             tallies: SideTallies::new(tallies, &attempts, side.nodes, is_count_shared),
@@ -155,16 +156,37 @@ fn build_scenes(
 }
 
 /// A request belongs to the sides that have counted for it, or else to the one that handles it.
-fn is_on_side(run: &Run, request: &RequestState, attempts: &[&TallyRecord], side: &Side) -> bool {
+fn is_on_side(
+    run: &Run,
+    request: &RequestState,
+    attempts: &[&TallyRecord],
+    sides: &[Side],
+    side: &Side,
+) -> bool {
     let own = attempts
         .iter()
         .filter(|record| record.tally.request == Some(request.id));
     let collectors: NodeSet = own.map(|record| record.tally.collector).collect();
     if collectors.is_empty() {
-        let node = run.handling_node(request);
-        side.contains(node.map_or(request.id.client.into(), Endpoint::from))
+        side.contains(home(run, request, sides))
     } else {
         !collectors.intersection(side.nodes).is_empty()
+    }
+}
+
+/// Returns where a request without a tally is handled. If its client has left a committed write
+/// behind on another side, it stays with the nodes that store it.
+fn home(run: &Run, request: &RequestState, sides: &[Side]) -> Endpoint {
+    let node = run.handling_node(request);
+    let handler = node.map_or(request.id.client.into(), Endpoint::from);
+    let committed = request.fate.filter(|it| it.fate == WriteFate::Committed);
+    let holders = committed.map_or(NodeSet::EMPTY, |write| write.holders);
+    let is_stored_there = sides
+        .iter()
+        .any(|side| side.contains(handler) && !side.nodes.intersection(holders).is_empty());
+    match holders.iter().next() {
+        Some(holder) if !is_stored_there => holder.into(),
+        _ => handler,
     }
 }
 

@@ -440,6 +440,12 @@ fn overwritten_conflict_does_not_return() {
     }
 }
 
+#[test]
+fn payment_does_not_follow_its_client_to_another_fork() {
+    let lecturer = Lecturer::open(Sandbox::Protocol("blockchain"), 1_412_261_257, 0.0);
+    assert_eq!(lecturer.partition_repeatedly().err(), None);
+}
+
 /// The write that timed out is decided in the higher slot.
 #[test]
 fn peers_keep_the_writes_of_a_client_in_order() {
