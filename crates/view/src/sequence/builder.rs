@@ -198,7 +198,7 @@ impl StoryBuilder {
     pub fn are_futile_elections(&self, story: &Story) -> bool {
         let failure = story.best_failure.as_ref();
         matches!(story.topic, Topic::Elections(_))
-            && failure.is_some_and(|tally| !tally.is_quorum(self.cast.connected_voters(tally)))
+            && failure.is_some_and(|tally| !self.cast.could_win(tally.collector, tally))
     }
 
     /// Starts a story at the bottom and returns its index. The caller must leave a row in it.

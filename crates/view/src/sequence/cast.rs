@@ -123,6 +123,13 @@ impl Cast {
             .collect()
     }
 
+    /// Returns whether `candidate` is connected to enough running voters for a vote like `tally`.
+    pub fn could_win(&self, candidate: NodeId, tally: &Tally) -> bool {
+        let voters = tally.voters.iter();
+        let connected = voters.filter(|node| self.is_connected(*node, candidate));
+        tally.is_quorum(connected.collect())
+    }
+
     pub fn reaches_any(&self, sender: NodeId, recipients: NodeSet) -> bool {
         recipients
             .iter()

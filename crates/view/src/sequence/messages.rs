@@ -1,6 +1,7 @@
 //! Handles the messages that an event sends: groups broadcasts, finds their topics, and decides when
 //! they get their arrows.
 
+use quorate_core::ids::EndpointSet;
 use quorate_protocol_api::MessageBody;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::MessageKind;
@@ -152,7 +153,9 @@ impl StoryBuilder {
         if !is_background {
             self.cast.on_send(&group);
             let latest = self.latest_story(topic);
-            if latest.is_some_and(|(_, story)| story.has_succeeded()) && context.starts_attempt() {
+            let is_closed =
+                |story: &Story| story.has_succeeded() || self.has_better_chance(senders, story);
+            if context.starts_attempt() && latest.is_some_and(|(_, story)| is_closed(story)) {
                 self.start_story(topic, participants);
             }
             self.add_timeout_note(context, topic, &group, participants);
@@ -160,6 +163,16 @@ impl StoryBuilder {
         let place = self.add_messages(context, topic, place, group, !is_background);
         self.add_actors(place.story, senders);
         place
+    }
+
+    /// Returns whether a story is about futile elections, but `senders` could win one. That takes cut
+    /// links, which leave some nodes of a side with fewer neighbors than others.
+    fn has_better_chance(&self, senders: EndpointSet, story: &Story) -> bool {
+        let Some(failure) = &story.best_failure else {
+            return false;
+        };
+        let mut candidates = senders.nodes.iter();
+        self.are_futile_elections(story) && candidates.any(|it| self.cast.could_win(it, failure))
     }
 
     /// Returns the topic of messages that are being sent, and the first row that they may join.

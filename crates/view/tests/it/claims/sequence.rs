@@ -26,6 +26,12 @@ fn reply_is_below_the_catch_up_that_caused_it() {
     assert_eq!(check_random_run("pbft", 1_586_231_136), Ok(()));
 }
 
+/// Nodes 1 and 3 each reach only node 4, which reaches a quorum.
+#[test]
+fn view_change_keeps_its_place_if_its_sender_reaches_a_quorum() {
+    assert_eq!(check_random_run("pbft", 1_412_261_241), Ok(()));
+}
+
 fn check_random_run(protocol: &str, seed: u64) -> Result<(), String> {
     let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
     let mut logs = [Detail::Summary, Detail::EveryMessage].map(new_log);
