@@ -225,7 +225,7 @@ impl Protocol for Pbft {
             } else {
                 self.f + 1
             },
-            max_response_time: view_change::slow_recovery_time(self.size()),
+            max_response_time: self.slow_recovery_time(),
             ..Capabilities::default()
         }
     }

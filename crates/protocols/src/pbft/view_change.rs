@@ -16,11 +16,15 @@ const MAX_BACKOFF_EXPONENT: u32 = 3;
 /// The maximum number of slots that a new view proposes again.
 const MAX_REPROPOSALS: Slot = 4 * WATERMARK_WINDOW;
 
-/// Returns the time for one view per replica at the longest timeout, but for 5 to 10 views. With a
-/// faulty link, only one replica may be able to lead.
-pub(super) fn slow_recovery_time(replicas: u8) -> Micros {
-    let views = u64::from(replicas).clamp(5, 10);
-    Micros(views * (VIEW_CHANGE_TIMEOUT.0 << MAX_BACKOFF_EXPONENT))
+impl Pbft {
+    /// Returns how long a request can take if every view lasts for the longest timeout.
+    ///
+    /// With a faulty link, a request may commit only under one primary, and only if it was prepared
+    /// under another. That takes up to f + 1 views, and then one view per replica.
+    pub(super) fn slow_recovery_time(&self) -> Micros {
+        let views = self.f + 1 + self.size();
+        Micros(u64::from(views) * (VIEW_CHANGE_TIMEOUT.0 << MAX_BACKOFF_EXPONENT))
+    }
 }
 
 impl StepContext<'_, Pbft> {

@@ -39,6 +39,14 @@ fn node_is_not_critical_if_pbft_recovers_after_many_views() {
     assert_eq!(check_seed("pbft", 3_270_992_945), Ok(()));
 }
 
+/// With a one-way cut, one primary must prepare the write, and a later one commit it.
+#[test]
+fn pbft_is_not_blocked_if_a_write_needs_two_primaries() {
+    for seed in [1_412_261_305, 1_412_261_499] {
+        assert_eq!(check_seed("pbft", seed), Ok(()));
+    }
+}
+
 fn check_seed(protocol: &str, seed: u64) -> Result<(), String> {
     let mut random = RandomRun::new(scenario(protocol, seed));
     random.loses_disks = seed.is_multiple_of(4);
