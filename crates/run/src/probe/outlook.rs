@@ -18,7 +18,7 @@ use super::connectivity::Connectivity;
 use super::rollout::{MAX_EVENTS, TimeScale, nodes_likely_to_answer};
 use super::{OutOfBudget, Probe, ProbedRequest};
 use crate::any::AnyProtocol;
-use crate::{Run, WriteFate};
+use crate::{RequestState, Run, WriteFate};
 
 /// Judging a fate searches the nodes and the network, so a rollout does it once in this many events.
 const EVENTS_PER_JUDGMENT: u64 = 32;
@@ -36,8 +36,12 @@ pub struct PendingOutcome {
 
 impl Run {
     pub(crate) fn pending_outcomes(&self) -> [Option<PendingOutcome>; 2] {
-        let requests = self.reported_requests().into_iter();
+        let mut requests = self.reported_requests();
+        // The screen returns to a waiting read once the later requests are settled.
+        let read = self.latest_waiting_read();
+        requests.extend(read.filter(|read| !requests.contains(read)));
         let mut pending = requests
+            .into_iter()
             .filter(|request| match request.fate {
                 Some(write) => write.fate == WriteFate::Pending,
                 None => !request.command.is_write() && request.answered.is_none(),
@@ -52,6 +56,15 @@ impl Run {
                         .is_some_and(|view| !view.tally.outcome.is_open()),
             });
         [pending.next(), pending.next()]
+    }
+
+    fn latest_waiting_read(&self) -> Option<RequestState> {
+        let clients = self.cursor.world.clients.iter();
+        let waiting = clients.filter_map(|sim_client| sim_client.client.pending);
+        let reads = waiting.filter(|pending| !pending.command.is_write());
+        reads
+            .filter_map(|read| self.request(read.id))
+            .max_by_key(|read| read.invoke_step)
     }
 }
 

@@ -47,6 +47,12 @@ fn pbft_is_not_blocked_if_a_write_needs_two_primaries() {
     }
 }
 
+/// The primary refuses writes for lack of replicas, but answers the read.
+#[test]
+fn read_that_outlasts_later_writes_is_not_blocked_with_them() {
+    assert_eq!(check_seed("primary_backup", 1_412_262_182), Ok(()));
+}
+
 fn check_seed(protocol: &str, seed: u64) -> Result<(), String> {
     let mut random = RandomRun::new(scenario(protocol, seed));
     random.loses_disks = seed.is_multiple_of(4);
