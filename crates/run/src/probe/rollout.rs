@@ -237,7 +237,7 @@ impl Rollout {
             // Read the key to find out.
             Response::Failed if !self.is_reading_back => {
                 self.is_reading_back = true;
-                self.request(Command::Read { key }, None);
+                self.request(Command::Read { key });
             }
             // The key is empty, so the refusal was temporary, or came from a deposed leader: retry at
             // the next node.
@@ -251,7 +251,7 @@ impl Rollout {
                 (self.is_reading_back, self.outcome_unknown) = (false, false);
                 self.deadline = self.world.now().saturating_add(self.timeout);
                 match self.keys.last() {
-                    Some(next) => self.request(write(*next), None),
+                    Some(next) => self.request(write(*next)),
                     None => return Some(true),
                 }
             }
@@ -282,19 +282,20 @@ impl Rollout {
             .restrict_client(self.client, nodes, &mut NoopObserver);
         self.contacts = nodes.iter().collect();
         if let Some(first) = self.keys.last() {
-            self.request(write(*first), nodes.iter().next());
+            self.request(write(*first));
         }
     }
 
     fn write_at_next_contact(&mut self, key: Key) {
         self.contacts.rotate_left(1);
-        self.request(write(key), self.contacts.first().copied());
+        self.request(write(key));
     }
 
-    fn request(&mut self, command: Command, node: Option<NodeId>) {
+    /// Sends a request to the current contact.
+    fn request(&mut self, command: Command) {
         let request = Action::Request {
             client: self.client,
-            node,
+            node: self.contacts.first().copied(),
             command,
         };
         let result = self.world.apply_action(request, &mut NoopObserver);

@@ -47,6 +47,12 @@ fn pbft_is_not_blocked_if_a_write_needs_two_primaries() {
     }
 }
 
+/// Node 1 can write only half of the keys, and the other nodes could write the rest.
+#[test]
+fn node_serves_only_if_it_can_write_every_key_itself() {
+    assert_eq!(check_seed("register with a spare", 1_412_261_370), Ok(()));
+}
+
 /// The primary refuses writes for lack of replicas, but answers the read.
 #[test]
 fn read_that_outlasts_later_writes_is_not_blocked_with_them() {
