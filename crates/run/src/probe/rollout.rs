@@ -245,6 +245,11 @@ impl Rollout {
                 self.is_reading_back = false;
                 self.write_at_next_contact(key);
             }
+            // With a quorum in reach, the read has only run out of time.
+            Response::Failed if self.has_contact_with_quorum(monitor) => {
+                self.is_reading_back = false;
+                self.write_at_next_contact(key);
+            }
             _ if !is_done => return Some(false),
             _ => {
                 self.keys.pop();
@@ -291,6 +296,11 @@ impl Rollout {
         self.request(write(key));
     }
 
+    fn has_contact_with_quorum(&self, monitor: &Monitor) -> bool {
+        let with_quorum = nodes_with_quorum(&self.world, monitor, &Connectivity::of(&self.world));
+        self.contacts.iter().any(|node| with_quorum.contains(*node))
+    }
+
     /// Sends a request to the current contact.
     fn request(&mut self, command: Command) {
         let request = Action::Request {
@@ -323,15 +333,23 @@ pub(super) fn nodes_likely_to_answer(
     };
     let linked: NodeSet = nodes.iter().filter(is_linked).collect();
     let connectivity = Connectivity::of(world);
-    let with_quorum = connectivity.nodes_with_quorum(connectivity.running, |group| {
-        monitor.can_serve(protocol, group)
-    });
+    let with_quorum = nodes_with_quorum(world, monitor, &connectivity);
     let mut choices = [with_quorum, connectivity.running]
         .map(|candidates| candidates.intersection(linked))
         .into_iter();
     choices
         .find(|candidates| !candidates.is_empty())
         .unwrap_or(nodes)
+}
+
+fn nodes_with_quorum(
+    world: &World<AnyProtocol>,
+    monitor: &Monitor,
+    connectivity: &Connectivity,
+) -> NodeSet {
+    connectivity.nodes_with_quorum(connectivity.running, |group| {
+        monitor.can_serve(&*world.protocol, group)
+    })
 }
 
 fn write(key: Key) -> Command {

@@ -53,6 +53,12 @@ fn node_serves_only_if_it_can_write_every_key_itself() {
     assert_eq!(check_seed("register with a spare", 1_412_261_370), Ok(()));
 }
 
+/// Proposers give up after 97 ms, which is less than many round trips take.
+#[test]
+fn node_is_not_critical_because_a_read_timed_out() {
+    assert_eq!(check_seed("vote", 1_412_262_209), Ok(()));
+}
+
 /// The primary refuses writes for lack of replicas, but answers the read.
 #[test]
 fn read_that_outlasts_later_writes_is_not_blocked_with_them() {
