@@ -7,6 +7,7 @@ use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_run::any::AnyDurable;
 use quorate_run::probe::{Remedy, Repair, diagnose};
 use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
@@ -262,7 +263,7 @@ fn is_acknowledged_soon(run: &mut Run, id: RequestId) -> bool {
 
 /// Returns whether a write gets committed, and a node then has its value or that of another write.
 /// A queue commits a write when its broker stores it, which can be long before it is applied,
-/// and a sloppy quorum commits one that only substitutes store.
+/// and a sloppy quorum commits one that only substitutes store. PBFT commits its slots in any order.
 fn is_committed_soon(run: &mut Run, id: RequestId, write: Command) -> bool {
     let key = write.key().expect("a write has a key");
     run_until(run, |run| {
@@ -277,11 +278,21 @@ fn is_committed_soon(run: &mut Run, id: RequestId, write: Command) -> bool {
         let is_held = |node| {
             has_value(run, node, write)
                 || world.protocol.is_external_service(node) && stores(run, node, write)
+                || is_committed_locally(run, node, write)
         };
         run.fate(id)
             .is_some_and(|write| write.fate == WriteFate::Committed)
             && (has_a_value || all_nodes(run).iter().any(is_held))
     })
+}
+
+/// Returns whether a PBFT replica has a commit certificate for `write`.
+fn is_committed_locally(run: &Run, node: NodeId, write: Command) -> bool {
+    let AnyDurable::Pbft(durable) = &run.cursor().world.nodes[node.index()].durable else {
+        return false;
+    };
+    let mut entries = (0..durable.log.end()).filter_map(|slot| durable.log.get(slot));
+    entries.any(|entry| entry.decided && entry.log_command.command == write)
 }
 
 /// Returns whether a node that has not applied a write comes to do so.

@@ -47,6 +47,12 @@ fn pbft_is_not_blocked_if_a_write_needs_two_primaries() {
     }
 }
 
+/// Messages from crashed replicas commit the write, but not the one in the slot before it.
+#[test]
+fn pbft_write_is_rescued_although_it_cannot_be_executed() {
+    assert_eq!(check_seed("pbft", 1_412_261_991), Ok(()));
+}
+
 /// Node 1 can write only half of the keys, and the other nodes could write the rest.
 #[test]
 fn node_serves_only_if_it_can_write_every_key_itself() {
