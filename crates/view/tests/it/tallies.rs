@@ -52,7 +52,7 @@ fn describe(view: &TallyView) -> String {
 }
 
 /// Checks the tallies of a node against their own requirements and against the node's role.
-fn check_tallies(views: &[TallyView], kind: RoleKind, context: &str) {
+fn check_tallies(views: &[TallyView], kind: RoleKind, is_spare: bool, context: &str) {
     for TallyView { tally, .. } in views {
         let has_quorum = tally.is_quorum(tally.yes);
         let is_consistent = match (tally.outcome, tally.subject) {
@@ -88,6 +88,10 @@ fn check_tallies(views: &[TallyView], kind: RoleKind, context: &str) {
                     | VoteKind::Ready,
                 ..
             } => kind != RoleKind::Down,
+            // Any node of a register coordinates requests, but a spare's role is about its join. Until
+            // then, it has no copy to count.
+            _ if is_spare && kind == RoleKind::NonVoter => !tally.yes.contains(tally.collector),
+            _ if is_spare && kind == RoleKind::Waiting => true,
             _ => kind.drives_requests(),
         };
         assert!(
@@ -105,6 +109,7 @@ fn outcomes_match_counts_and_roles_under_faults_and_after_rewinding() {
             let mut run = open_scenario(&random_scenario(protocol, seed, &["nodes", "f"]));
             let mut rng = KeyedRng::new(seed, RngPurpose::Command, 6, 0);
             let size = cluster_view(&run).nodes.len() as u64;
+            let spare = run.protocol_info().handovers.first().map(|it| it.to);
             let mut seen = Vec::new();
             for round in 0..60 {
                 let node = NodeId(rng.between(0, size - 1) as u8);
@@ -121,7 +126,8 @@ fn outcomes_match_counts_and_roles_under_faults_and_after_rewinding() {
                 let cluster = cluster_view(&run);
                 for node in &cluster.nodes {
                     let context = format!("{protocol}, seed {seed}, round {round}");
-                    check_tallies(&run.tallies_of(node.id), node.view.kind, &context);
+                    let (views, is_spare) = (run.tallies_of(node.id), spare == Some(node.id));
+                    check_tallies(&views, node.view.kind, is_spare, &context);
                     open_tallies += usize::from(node.tally.is_some());
                 }
                 let is_up = |view: &TallyView| {
