@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
+use quorate_protocol_api::Protocol as _;
 use quorate_run::{Run, WriteFate};
 use quorate_session::ActiveRun;
 use quorate_view::flow::{ChartFocus, Tone};
@@ -64,12 +65,17 @@ impl Audience {
         for (index, side) in active.panels.cluster.sides.iter().enumerate() {
             let running = side.nodes.intersection(run.running_nodes());
             let held = Vec::from_iter(running.iter().filter_map(|node| value_of(run, node)));
-            for write in green_writes(active, index) {
-                if !held.contains(&write)
-                    && held.iter().any(|value| self.has_replaced(*value, write))
-                {
-                    return Err(format!("{write:?} is green, but its side has {held:?}"));
-                }
+            let is_replaced = |write: &Command, values: &[Command]| {
+                !held.contains(write) && values.iter().any(|it| self.has_replaced(*it, *write))
+            };
+            // A register's replicas take a value before it is committed, but the row waits for that.
+            let mut settled = held.clone();
+            settled.retain(|value| !is_pending(run, *value));
+            let mut results = green_results(active, index).into_iter();
+            let mut entries = green_entries(active, side.nodes);
+            let stale = results.find(|write| is_replaced(write, &held));
+            if let Some(write) = stale.or_else(|| entries.find(|it| is_replaced(it, &settled))) {
+                return Err(format!("{write:?} is green, but its side has {held:?}"));
             }
         }
         Ok(())
@@ -144,8 +150,21 @@ fn value_of(run: &Run, node: NodeId) -> Option<Command> {
     })
 }
 
+/// Returns whether a write is neither acknowledged nor on a majority of the nodes.
+fn is_pending(run: &Run, write: Command) -> bool {
+    let nodes = NodeSet::all(run.protocol().size());
+    let holders = nodes
+        .iter()
+        .filter(|node| value_of(run, *node) == Some(write));
+    let mut history = run.history(usize::MAX).into_iter();
+    let is_acknowledged = history.any(|operation| {
+        operation.command == write && matches!(operation.answered, Some((_, Response::Done { .. })))
+    });
+    !is_acknowledged && 2 * holders.count() <= usize::from(nodes.len())
+}
+
 /// Returns the writes that a side's chart, card, sentence and condition show in green.
-fn green_writes(active: &ActiveRun, side: usize) -> Vec<Command> {
+fn green_results(active: &ActiveRun, side: usize) -> Vec<Command> {
     let (cluster, mut writes) = (&active.panels.cluster, Vec::new());
     let (spotlight, scene) = (&cluster.spotlight, cluster.spotlight.scenes[side]);
     let chart = cluster
@@ -168,17 +187,16 @@ fn green_writes(active: &ActiveRun, side: usize) -> Vec<Command> {
     {
         writes.push(spread.value);
     }
-    // An entry of the row belongs to the sides of its holders.
-    let entries = active.panels.status.requests.entries.iter();
-    let current = entries.filter(|entry| {
-        entry.tone == EntryTone::Current
-            && !entry
-                .holders
-                .intersection(cluster.sides[side].nodes)
-                .is_empty()
-    });
-    writes.extend(current.map(|entry| entry.command));
     writes
+}
+
+/// Returns the writes that the row shows in green, and that one of `nodes` holds.
+fn green_entries(active: &ActiveRun, nodes: NodeSet) -> impl Iterator<Item = Command> {
+    let entries = active.panels.status.requests.entries.iter();
+    let current = entries.filter(move |entry| {
+        entry.tone == EntryTone::Current && !entry.holders.intersection(nodes).is_empty()
+    });
+    current.map(|entry| entry.command)
 }
 
 /// A response must be drawn below those of its node's messages that had arrived by then. It must be

@@ -453,6 +453,12 @@ fn peers_keep_the_writes_of_a_client_in_order() {
     assert_eq!(lecturer.partition_repeatedly().err(), None);
 }
 
+#[test]
+fn committed_write_stays_current_while_a_later_one_is_blocked() {
+    let lecturer = Lecturer::open(Sandbox::Protocol("register"), 1_412_261_247, 0.0);
+    assert_eq!(lecturer.partition_repeatedly().err(), None);
+}
+
 /// Two of the three nodes to restart can elect a leader that has never heard of the write.
 #[test]
 fn no_election_comes_between_the_steps_of_a_rescue() {
