@@ -1,8 +1,9 @@
 //! Converts a model checker trace into a timed scenario that the simulator can replay.
 //!
 //! The scenario's network is so slow that messages only arrive when an action forces them, and the
-//! steps are so close together that timers only fire when forced. A simulation runs alongside the
-//! conversion to verify this and to supply the per-link sequence numbers that identify messages.
+//! steps are so close together that timers normally fire only when forced. A simulation runs
+//! alongside the conversion to verify this and to supply the per-link sequence numbers that identify
+//! messages.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_protocol_api::Protocol;
@@ -31,6 +32,10 @@ const STEP_INTERVALS: [Micros; 9] = [
     Micros(100),
     Micros(10),
 ];
+
+/// A trace that continues a run may begin just before a timer is due, and then no interval is short
+/// enough. At this interval and below, timers may therefore fire between its steps.
+const MAX_INTERVAL_WITH_TIMERS: Micros = Micros(1_000);
 
 /// How long a skewed clock drifts before the first step.
 const DRIFT_TIME: Micros = Micros::from_millis(5_000);
@@ -65,7 +70,8 @@ pub struct ScheduledTrace {
 /// Returns the first schedule of the trace for which `accept` returns a value.
 ///
 /// Tries several step intervals and clock skews, since some violations only reproduce with a skewed
-/// clock. If `from` is set, the trace follows the scenario's actions up to that time.
+/// clock. If `from` is set, the trace follows the scenario's actions up to that time. Timers that
+/// are not in the trace may then fire too, so the caller must confirm the violation by a replay.
 pub fn schedule_trace_with<P: Protocol, T>(
     protocol: &P,
     clients: &ScriptedClients,
@@ -114,6 +120,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
             ),
             interval,
             tick: protocol.capabilities().time_unit,
+            timers_may_fire: from.is_some() && interval <= MAX_INTERVAL_WITH_TIMERS,
             has_skew: clock_skew.is_some(),
             schedule: base.schedule.clone(),
             setup_actions: Vec::new(),
@@ -152,6 +159,8 @@ struct ScheduleBuilder<P: Protocol> {
     interval: Micros,
     /// The duration of a tick, for protocols that rely on clocks.
     tick: Option<Micros>,
+    /// Timers may fire between steps, even in an untimed model.
+    timers_may_fire: bool,
     /// One node's clock is skewed.
     has_skew: bool,
     schedule: Vec<TimedAction>,
@@ -247,11 +256,11 @@ impl<P: Protocol> ScheduleBuilder<P> {
         Some(())
     }
 
-    /// Schedules an action one interval from now and processes its immediate effects. In an untimed
-    /// model, fails if another event is due first.
+    /// Schedules an action one interval from now and processes its immediate effects. Fails if
+    /// another event is due first, unless the model is timed or timers may fire.
     fn add_action(&mut self, action: Action) -> Option<()> {
         let at = self.world.now().saturating_add(self.interval);
-        if self.tick.is_some() {
+        if self.tick.is_some() || self.timers_may_fire {
             self.world.run_until(at, &mut NoopObserver);
         } else if self.world.next_event_time().is_some_and(|next| next <= at) {
             return None;

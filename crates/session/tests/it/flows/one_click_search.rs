@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use quorate_core::ids::Micros;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::view_model::SafetyRule;
 use quorate_run::search::{Counterexample, CounterexampleSearch, LibraryStart, STATES_PER_BATCH};
@@ -136,6 +137,32 @@ fn register_whose_quorums_need_not_intersect_has_a_stale_read() {
         assert_eq!(active.panels.cluster.nodes.len(), n as usize, "{name}");
         assert_eq!(active.run().branch_summaries().len(), 2, "{name}");
     });
+}
+
+/// Playback slows down before each event, so a search often starts just before a timer fires.
+#[test]
+fn counterexample_can_be_played_if_a_timer_is_about_to_fire() {
+    let bugs = [
+        ("register", Intent::SetParam("read", 2)),
+        ("blockchain", Intent::DisableRule("skip_validation", true)),
+    ];
+    for (protocol, add_bug) in bugs {
+        for lead in [1, 100, 1_000, 10_000].map(Micros) {
+            let name = format!("{protocol}, {lead:?} before its first timer");
+            let mut user = open_sandbox(protocol);
+            user.dispatch(add_bug.clone());
+            let world = &user.session.active_run().run().cursor().world;
+            let timer = world.next_event_time().expect("a timer is armed");
+            user.wait_for("the first timer", |session| {
+                session.active_run().run().position().at >= timer
+            });
+            let start = timer.saturating_sub(lead);
+            user.dispatch(Intent::GoToTime(start));
+            assert_eq!(user.now(), start, "{name}");
+            let found = find_and_play(&mut user, &name);
+            assert_eq!(found.library_start, None, "{name}");
+        }
+    }
 }
 
 /// The sandbox has no plan, and x never moves, so the search must issue the join and pick a key.
