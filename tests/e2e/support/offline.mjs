@@ -7,13 +7,18 @@ import { DIST } from "./server.mjs";
 /** Waits until the service worker has cached all files and controls the page. */
 export const waitForServiceWorker = (page) => page.waitForFunction(() => navigator.serviceWorker.controller !== null);
 
+export async function clearHttpCache(page) {
+  const session = await page.context().newCDPSession(page);
+  await session.send("Network.clearBrowserCache");
+}
+
 /**
  * Leaves the service worker's caches as the only source of the app: the HTTP cache is empty, the workers are
  * stopped and `server` never answers. Being offline would not do, because requests then fail at once.
  */
 export async function stallNetwork(page, server) {
+  await clearHttpCache(page);
   const session = await page.context().newCDPSession(page);
-  await session.send("Network.clearBrowserCache");
   await session.send("ServiceWorker.enable");
   await session.send("ServiceWorker.stopAllWorkers");
   server.stall();
@@ -29,7 +34,7 @@ export async function prepareSecondVisit(page, server) {
 
 /**
  * Publishes a version whose boot script has a new name and sets `data-version` on the root element, and
- * makes `page` install it. `version` stands for a content hash.
+ * makes `page` install it. `version` stands for a content hash. The first boot script is no longer served.
  */
 export async function publishVersion(page, server, version) {
   const read = (name) => readFile(join(DIST, name), "utf8");
@@ -40,6 +45,7 @@ export async function publishVersion(page, server, version) {
   const workerUrl = `sw.js?${version}`;
   const boot = (await read(oldBootName)).replace("sw.js", workerUrl);
 
+  server.overrides.set(oldBootName, null);
   server.overrides.set(bootName, `document.documentElement.dataset.version = "${version}";\n${boot}`);
   server.overrides.set("index.html", index.replaceAll(oldBootName, bootName).replaceAll(/ integrity=[^ >]+/g, ""));
   server.overrides.set(

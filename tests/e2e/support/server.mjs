@@ -35,12 +35,12 @@ const CONTENT_TYPES = {
 
 /**
  * Serves the directory `root` on a free local port. Pass `plain: true` to send no policy or caching headers,
- * and `gzip: true` to compress the responses.
+ * `gzip: true` to compress the responses, and `redirectsIndex: true` to redirect `index.html` to its directory.
  *
  * Returns `url`, `stop()`, the list `requestedPaths`, and the map `overrides` from a path to the
  * body served in place of the file (`null` for a 404). After `stall()`, requests are never answered.
  */
-export async function startServer({ root = DIST, plain = false, gzip = false } = {}) {
+export async function startServer({ root = DIST, plain = false, gzip = false, redirectsIndex = false } = {}) {
   const overrides = new Map();
   const requestedPaths = [];
   const compressedFiles = new Map();
@@ -59,6 +59,10 @@ export async function startServer({ root = DIST, plain = false, gzip = false } =
 
   const server = createServer(async (request, response) => {
     if (isStalled) return;
+    if (redirectsIndex && request.url === `${BASE_PATH}index.html`) {
+      response.writeHead(308, { location: BASE_PATH }).end();
+      return;
+    }
     const path = relativePath(request.url);
     const body = path === null ? null : await load(path);
     const isCompressed = gzip && body !== null;
