@@ -1,13 +1,16 @@
-//! Focus restoration. When a render removes the focused element, the focus moves to its replacement
-//! instead of falling back to `<body>`.
+//! The keyboard focus.
+//!
+//! A control that is used with the pointer gives up the focus, so that the next key is a shortcut. Only
+//! a text field keeps it. A control that is used with the keyboard keeps the focus, and if a render
+//! removes it, the focus moves to its replacement instead of falling back to `<body>`.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, HtmlElement, MouseEvent};
+use web_sys::{Element, Event, HtmlElement, KeyboardEvent};
 
 use crate::browser::dom;
 
@@ -18,13 +21,21 @@ struct LastFocus {
 }
 
 #[derive(Clone, Default)]
-pub(super) struct FocusTracker(Rc<RefCell<Option<LastFocus>>>);
+pub(super) struct FocusTracker {
+    last: Rc<RefCell<Option<LastFocus>>>,
+    /// The pointer has been pressed more recently than a key.
+    is_pointer_in_use: Rc<Cell<bool>>,
+}
 
 const TEST_ID_ATTRIBUTE: &str = "data-testid";
 
+/// Selects the elements that take the focus on a click, other than text fields and drop-down lists.
+const CLICKABLE_CONTROLS: &str =
+    "a, button, summary, [type=checkbox], [type=radio], [type=range], [tabindex='0']:not(textarea)";
+
 impl FocusTracker {
-    pub(super) fn listen(&self) -> [EventListener; 3] {
-        let last = self.0.clone();
+    pub(super) fn listen(&self) -> [EventListener; 4] {
+        let last = self.last.clone();
         let focus = EventListener::new(&document(), "focusin", move |event| {
             *last.borrow_mut() = element(event).map(|element| LastFocus {
                 test_ids: test_ids(&element),
@@ -33,42 +44,49 @@ impl FocusTracker {
         });
         // Forget the element when the user presses elsewhere, even if nothing else takes the focus.
         let capture = EventListenerOptions::run_in_capture_phase();
-        let last = self.0.clone();
+        let tracker = self.clone();
         let press =
             EventListener::new_with_options(&document(), "pointerdown", capture, move |event| {
+                tracker.is_pointer_in_use.set(true);
                 let target = element(event);
-                last.borrow_mut()
-                    .take_if(|last| !last.element.contains(target.as_deref()));
+                let mut last = tracker.last.borrow_mut();
+                last.take_if(|last| !last.element.contains(target.as_deref()));
             });
-        // Blur a button after a mouse click, or Space would press it again instead of toggling
-        // playback. Keyboard clicks have `detail == 0` and keep the focus. This runs in the capture
-        // phase because the click handler may remove the button.
-        let last = self.0.clone();
+        // The capture phase precedes the control's handler, which may remove it or move the focus.
+        let tracker = self.clone();
         let click = EventListener::new_with_options(&document(), "click", capture, move |event| {
-            let by_mouse = event
-                .dyn_ref::<MouseEvent>()
-                .is_some_and(|event| event.detail() > 0);
-            if !by_mouse {
-                return;
-            }
-            let target = element(event);
-            // Also blur a clicked node. Otherwise it would capture the arrow keys, which should
-            // step through the run.
-            let stage = target
-                .as_ref()
-                .filter(|element| element.tag_name() != "TEXTAREA")
-                .and_then(|element| element.closest(".stage").ok().flatten());
-            if let Some(stage) = stage.and_then(|stage| stage.dyn_into::<HtmlElement>().ok()) {
-                stage.focus().unwrap_or_default();
-            }
-            let button =
-                target.and_then(|element| element.closest("button, summary").ok().flatten());
-            if let Some(button) = button.and_then(|button| button.dyn_into::<HtmlElement>().ok()) {
-                last.take();
-                button.blur().unwrap_or_default();
+            if let Some(target) = element(event).filter(|_| tracker.is_pointer_in_use.get()) {
+                focus_enclosing_stage(&target);
+                tracker.release(&target, CLICKABLE_CONTROLS);
             }
         });
-        [focus, press, click]
+        // Blurring a drop-down list on a click would close it, and no event says that it has closed.
+        // The page gets no keys while the list is open, so the next key does.
+        let tracker = self.clone();
+        let key = EventListener::new_with_options(&document(), "keydown", capture, move |event| {
+            let key = event.dyn_ref::<KeyboardEvent>().map(KeyboardEvent::key);
+            let key = key.unwrap_or_default();
+            if key != "Shift"
+                && tracker.is_pointer_in_use.replace(false)
+                && !matches!(key.as_str(), "Tab" | "ArrowUp" | "ArrowDown")
+                && let Some(target) = element(event)
+            {
+                tracker.release(&target, "select");
+            }
+        });
+        [focus, press, click, key]
+    }
+
+    /// Takes the focus from the control around `target`, if there is one that matches `selector`.
+    fn release(&self, target: &Element, selector: &str) {
+        if let Ok(Some(control)) = target.closest(selector) {
+            self.last
+                .borrow_mut()
+                .take_if(|last| last.element == control);
+            // Also for an SVG element, which has the same method.
+            let control: HtmlElement = control.unchecked_into();
+            control.blur().unwrap_or_default();
+        }
     }
 
     /// Restores the focus if the last render removed or hid the focused element.
@@ -78,11 +96,11 @@ impl FocusTracker {
             active.tag_name() == "BODY" || matches!(active.closest("[hidden]"), Ok(Some(_)))
         });
         let is_gone = |last: &LastFocus| !is_visible(&last.element);
-        if !is_unfocused || !self.0.borrow().as_ref().is_some_and(is_gone) {
+        if !is_unfocused || !self.last.borrow().as_ref().is_some_and(is_gone) {
             return;
         }
         // Release the borrow first: `focus()` fires `focusin` synchronously.
-        let last = self.0.take();
+        let last = self.last.take();
         let next = last.and_then(|last| {
             last.test_ids
                 .iter()
@@ -103,6 +121,16 @@ pub(super) fn blur_outside_stage() {
         && matches!(active.closest(".stage"), Ok(None))
     {
         active.blur().unwrap_or_default();
+    }
+}
+
+/// Focuses the stage if `target` is part of its drawing. A press there does not move the focus by itself.
+fn focus_enclosing_stage(target: &Element) {
+    if target.tag_name() != "TEXTAREA"
+        && let Ok(Some(stage)) = target.closest(".stage")
+        && let Ok(stage) = stage.dyn_into::<HtmlElement>()
+    {
+        stage.focus().unwrap_or_default();
     }
 }
 

@@ -138,7 +138,8 @@ fn has_open_dialog(app: &App) -> bool {
 
 fn consumes_key(target: &Element, key: &str) -> bool {
     let within = |selector: &str| target.closest(selector).ok().flatten().is_some();
-    let text_inputs = "input:not([type=checkbox]), textarea, select, [contenteditable]";
+    // A drop-down list may have given up the focus during this event.
+    let text_inputs = "input:not([type=checkbox]), textarea, select:focus, [contenteditable]";
     if within(text_inputs) {
         return key != "Escape";
     }

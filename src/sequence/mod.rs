@@ -61,10 +61,11 @@ pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
     };
     let follow = use_callback(
         (handle.clone(), list.clone()),
-        |_: MouseEvent, (handle, list)| {
+        |event: MouseEvent, (handle, list)| {
             handle.update_viewport(SequenceViewport::follow);
-            // Move the focus to the list, because the button is about to disappear.
-            if let Some(list) = list.cast::<web_sys::HtmlElement>() {
+            // Move a keyboard user's focus to the list, because the button is about to disappear.
+            let is_by_keyboard = event.detail() == 0;
+            if is_by_keyboard && let Some(list) = list.cast::<web_sys::HtmlElement>() {
                 list.focus().ok();
             }
         },

@@ -1,6 +1,19 @@
 // Focus handling. A digit selects a node, `s` starts a partition and `h` heals.
 
-import { expectPartitions, openPaused, press, tabTo } from "../support/app.mjs";
+import {
+  expectPartitions,
+  expectPaused,
+  expectPlaying,
+  expectText,
+  openApp,
+  openPaused,
+  openSettings,
+  pause,
+  press,
+  readRun,
+  tabTo,
+  waitForRun,
+} from "../support/app.mjs";
 import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test("focus moves on when the focused button is replaced", SOAK, async ({ page }) => {
@@ -31,4 +44,51 @@ test("closing the menu returns the focus to its button, even if nothing else cha
   await press(page, "Escape");
   await expect(menu).toHaveAttribute("aria-expanded", "false");
   await expect(menu).toBeFocused();
+});
+
+test("a switch leaves Space to playback after a click, and takes it from the keyboard", async ({ page }) => {
+  await openPaused(page);
+  await openSettings(page);
+  const rule = page.locator("input[data-testid^=rule-]").first();
+  for (const target of [rule, rule.locator("xpath=ancestor::label")]) {
+    await target.click();
+    await pause(page);
+    const isChecked = await rule.isChecked();
+    await press(page, "Space");
+    await expectPlaying(page);
+    await expect(rule).toBeChecked({ checked: isChecked });
+  }
+
+  await pause(page);
+  const isChecked = await rule.isChecked();
+  await rule.press("Space");
+  await expect(rule).toBeChecked({ checked: !isChecked });
+  await expect(rule).toBeFocused();
+});
+
+test("a drop-down list leaves letters to the shortcuts after a click, and takes them from the keyboard", async ({
+  page,
+}) => {
+  await openApp(page, "./");
+  const protocol = page.getByTestId("cluster-protocol");
+  await protocol.click();
+  // The open list takes these keys itself.
+  await page.keyboard.type("Paxos\n");
+  await expect(protocol).toHaveValue("paxos");
+  await press(page, "r");
+  await expectText(page.getByTestId("client-A"), "x = 1");
+  await expect(protocol).toHaveValue("paxos");
+
+  await protocol.press("r");
+  await expect(protocol).toHaveValue("raft");
+  await expect(protocol).toBeFocused();
+});
+
+test("a clicker steps forward after a click on the timeline", async ({ page }) => {
+  await openPaused(page);
+  await page.getByTestId("timeline").click();
+  await expectPaused(page);
+  const before = await readRun(page);
+  await press(page, "PageDown");
+  await waitForRun(page, ({ at }) => at > before.at);
 });
