@@ -87,6 +87,7 @@ impl Inspect for Pbft {
                 key!("pbft.simplified.backoff"),
                 key!("pbft.simplified.primary_timer"),
                 key!("pbft.simplified.late_commits"),
+                key!("pbft.simplified.stale_primary"),
                 key!("pbft.simplified.numbering"),
                 key!("pbft.simplified.reply"),
                 key!("pbft.simplified.recovery"),

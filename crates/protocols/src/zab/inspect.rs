@@ -83,6 +83,7 @@ impl Inspect for Zab {
                 key!("zab.simplified.no_op"),
                 key!("zab.simplified.counter"),
                 key!("zab.simplified.history"),
+                key!("zab.simplified.early_apply"),
                 key!("zab.simplified.sessions"),
                 key!("zab.simplified.observers"),
                 key!("settings.crash_faults_only"),
