@@ -1,10 +1,12 @@
 //! Reads the screen of a laptop as text, from the shapes and messages that the app draws.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::ids::Endpoint;
+use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::key;
+use quorate_render::geometry::Rect;
+use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup};
 use quorate_session::{Session, View};
@@ -19,6 +21,8 @@ use crate::layout::LAPTOP;
 const SEQUENCE_CAPACITY: usize = 13;
 /// Further items of a part go on a new line once a line would have more characters than this.
 const MAX_LINE_LENGTH: usize = 140;
+/// The label of a vote starts within this distance of the edge that leaves its node.
+const MAX_LABEL_OFFSET: f64 = 12.0;
 
 /// The name of a part of the screen, and its items.
 type Part = (&'static str, Vec<String>);
@@ -37,8 +41,11 @@ impl ScreenReader {
         parts.extend(stage(session));
         parts.push(("steps", lit_steps(session)));
         parts.extend(status_bar(session));
-        parts.push(("sequence", self.new_rows(session)));
-        let text: String = parts.into_iter().map(format_part).collect();
+        let mut text: String = parts.into_iter().map(format_part).collect();
+        for (index, row) in self.new_rows(session).into_iter().enumerate() {
+            let name = if index == 0 { "sequence" } else { "" };
+            text += &format_part((name, vec![row]));
+        }
         text.replace('\u{a0}', " ")
     }
 
@@ -62,11 +69,16 @@ fn stage(session: &Session) -> Vec<Part> {
     let cluster = &active.panels.cluster;
     let layout = LAPTOP.layout(cluster, active.layout);
     let groups = RenderedStage::new(active.run(), cluster, &layout, session.lang()).groups;
-    let mut parts =
-        ["clients", "collector", "labels", "nodes", "count"].map(|name| (name, Vec::new()));
-    let [clients, collectors, labels, nodes, counts] = parts.each_mut().map(|(_, items)| items);
+    let [mut clients, mut collectors, mut labels, mut counts] = [const { Vec::new() }; 4];
+    let (mut nodes, mut votes) = (BTreeMap::new(), Vec::new());
     for group in &groups {
-        let words: Vec<&str> = texts(group).map(|(text, _)| text).collect();
+        let mut words = Vec::new();
+        for (text, bounds) in texts(group) {
+            match voter_above(&layout, bounds).filter(|_| group.kind == GroupKind::EdgeLabels) {
+                Some(node) => votes.push((node, text)),
+                None => words.push(text),
+            }
+        }
         let (Some(first), Some(last)) = (words.first(), words.last()) else {
             continue;
         };
@@ -78,11 +90,16 @@ fn stage(session: &Session) -> Vec<Part> {
             (GroupKind::EmptyCount | GroupKind::Tally | GroupKind::Quorum, _) => {
                 counts.push(format!("{first} ⇒ {last}"));
             }
-            (_, GroupOwner::Endpoint(Endpoint::Client(_))) => clients.push(text),
-            (GroupKind::Body, _) => nodes.push(text + color(group)),
-            (kind, GroupOwner::Endpoint(_)) => {
-                let node = nodes.last_mut().expect("a node's body is drawn first");
-                *node += &match kind {
+            (_, GroupOwner::Endpoint(Endpoint::Client(client))) => {
+                clients.push(match layout.client_buttons_px(client) {
+                    Some(_) => text,
+                    None => text + " (no buttons)",
+                });
+            }
+            (kind, GroupOwner::Endpoint(Endpoint::Node(node))) => {
+                let description: &mut String = nodes.entry(node).or_default();
+                *description += &match kind {
+                    GroupKind::Body => text + color(group),
                     GroupKind::Note if is_struck_out(group) => format!(", ~{text}~"),
                     _ => format!(", {text}"),
                 };
@@ -90,7 +107,27 @@ fn stage(session: &Session) -> Vec<Part> {
             _ => labels.push(text),
         }
     }
-    parts.into()
+    for (node, label) in votes {
+        *nodes.entry(node).or_default() += &format!(" → {label}");
+    }
+    vec![
+        ("clients", clients),
+        ("collector", collectors),
+        ("labels", labels),
+        ("nodes", nodes.into_values().collect()),
+        ("count", counts),
+    ]
+}
+
+/// Returns the node whose edge to the count of a flowchart has a label at `bounds`.
+fn voter_above(layout: &StageLayout, bounds: Rect) -> Option<NodeId> {
+    layout.flow.as_ref()?.charts.iter().find_map(|chart| {
+        chart.nodes.iter().find(|node| {
+            let center = layout.nodes[node.index()].center;
+            (center.y..chart.count.y).contains(&bounds.y)
+                && (bounds.x - center.x).abs() < MAX_LABEL_OFFSET
+        })
+    })
 }
 
 /// Returns the steps that stand out in the chain beside a flowchart.
