@@ -3,12 +3,14 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{ClientId, NodeSet};
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::RequestId;
 use quorate_run::registry;
 use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, PendingTool, Selection, Session, View};
 use quorate_session_harness::user::{TestUser, open_with_query};
+use quorate_sim::action::Action;
+use quorate_sim::byzantine::default_twin_peers;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::protocol_choices::protocol_choices;
 
@@ -49,6 +51,21 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
             Intent::Select(Selection::Nodes(nodes(session, names)?)),
             Intent::PartitionSelection,
         ],
+        ["cut", first, second] => vec![
+            Intent::ArmTool(PendingTool::Cut),
+            Intent::Select(endpoint(session, first)?),
+            Intent::Select(endpoint(session, second)?),
+            Intent::DisarmTool,
+        ],
+        ["select", name] => vec![Intent::Select(endpoint(session, name)?)],
+        ["pause", name] => vec![Intent::ApplyAction(Action::Pause(node(session, name)?))],
+        ["resume", name] => vec![Intent::ApplyAction(Action::Resume(node(session, name)?))],
+        ["byzantine", name] => {
+            let (node, cluster) = (node(session, name)?, &active.panels.cluster);
+            let (nodes, clients) = (cluster.nodes.len() as u8, cluster.clients.len() as u8);
+            let to = default_twin_peers(node, nodes, clients);
+            vec![Intent::ApplyAction(Action::Equivocate { node, to })]
+        }
         ["heal"] => vec![Intent::ApplyActions(heal_all(&active.panels.cluster))],
         ["step", count] => vec![Intent::StepForward; number(count)? as usize],
         ["pause"] => vec![Intent::Play(false)],
@@ -86,15 +103,21 @@ fn number(word: &str) -> Result<u32, String> {
     word.parse().map_err(|_| format!("{word} is not a number"))
 }
 
+fn node(session: &Session, name: &str) -> Result<NodeId, String> {
+    let nodes = session.active_run().panels.cluster.nodes.iter();
+    nodes
+        .map(|node| node.id)
+        .find(|id| id.display_number().to_string() == name)
+        .ok_or_else(|| format!("there is no node {name}"))
+}
+
 fn nodes(session: &Session, names: &[&str]) -> Result<NodeSet, String> {
-    let find = |name: &&str| {
-        let nodes = session.active_run().panels.cluster.nodes.iter();
-        nodes
-            .map(|node| node.id)
-            .find(|id| id.display_number().to_string() == *name)
-            .ok_or_else(|| format!("there is no node {name}"))
-    };
-    names.iter().map(find).collect()
+    names.iter().map(|name| node(session, name)).collect()
+}
+
+fn endpoint(session: &Session, name: &str) -> Result<Selection, String> {
+    let client = client(session, name).map(Selection::Client);
+    client.or_else(|_| node(session, name).map(Selection::Node))
 }
 
 fn client(session: &Session, name: &str) -> Result<ClientId, String> {

@@ -27,8 +27,11 @@ fn replay(transcript: &str) -> Result<String, String> {
             continue;
         }
         for action in line.split(", ") {
-            actions::perform(&mut user, action)
-                .map_err(|error| format!("line {number}: {error}"))?;
+            match action {
+                "phone" => reader.is_phone = true,
+                _ => actions::perform(&mut user, action)
+                    .map_err(|error| format!("line {number}: {error}"))?,
+            }
         }
         user.wait_until_settled(line);
         output += &reader.read(&user.session);

@@ -1,4 +1,4 @@
-//! Reads the screen of a laptop as text, from the shapes and messages that the app draws.
+//! Reads the screen as text, from the shapes and messages that the app draws.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,12 +10,12 @@ use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup};
 use quorate_session::{Session, View};
-use quorate_session_harness::bounds::{RenderedStage, texts};
+use quorate_session_harness::bounds::{DrawingArea, RenderedStage, texts};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::flow::{ChartFocus, StepState};
 use quorate_view::sequence::{ArrowState, SequenceLog, ShownRow};
 
-use crate::layout::LAPTOP;
+use crate::layout::{LAPTOP, PHONE};
 
 /// The number of rows of the sequence diagram that are in view.
 const SEQUENCE_CAPACITY: usize = 13;
@@ -29,6 +29,8 @@ type Part = (&'static str, Vec<String>);
 
 #[derive(Default)]
 pub struct ScreenReader {
+    /// The screen is that of a phone, and not of a laptop.
+    pub is_phone: bool,
     sequence: SequenceLog,
     /// The position of the cursor on the previous screen.
     last_step: u64,
@@ -38,7 +40,7 @@ impl ScreenReader {
     pub fn read(&mut self, session: &Session) -> String {
         let hint = session.hint().map(|hint| t(session.lang(), hint.text()));
         let mut parts = vec![("hint", Vec::from_iter(hint.map(str::to_owned)))];
-        parts.extend(stage(session));
+        parts.extend(stage(session, if self.is_phone { PHONE } else { LAPTOP }));
         parts.push(("steps", lit_steps(session)));
         parts.extend(status_bar(session));
         let mut text: String = parts.into_iter().map(format_part).collect();
@@ -64,10 +66,10 @@ impl ScreenReader {
     }
 }
 
-fn stage(session: &Session) -> Vec<Part> {
+fn stage(session: &Session, area: DrawingArea) -> Vec<Part> {
     let active = session.active_run();
     let cluster = &active.panels.cluster;
-    let layout = LAPTOP.layout(cluster, active.layout);
+    let layout = area.layout(cluster, active.layout);
     let groups = RenderedStage::new(active.run(), cluster, &layout, session.lang()).groups;
     let [mut clients, mut collectors, mut labels, mut counts] = [const { Vec::new() }; 4];
     let (mut nodes, mut votes) = (BTreeMap::new(), Vec::new());
