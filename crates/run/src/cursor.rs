@@ -16,7 +16,7 @@ use quorate_sim::world::World;
 use crate::RunPosition;
 use crate::any::AnyProtocol;
 use crate::fault_history::FaultHistory;
-use crate::prospect::Reach;
+use crate::liveness::Reach;
 use crate::record::{Recorder, Trace};
 
 /// The simulator and its observers at one position in a run.

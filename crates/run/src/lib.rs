@@ -8,7 +8,7 @@
 //! `registry` lists the protocols that a scenario can name, and `catalog` has the built-in
 //! scenarios. The other modules build on runs:
 //!
-//! - `prospect` says whether a request can still succeed.
+//! - `liveness` says whether a request can still succeed.
 //! - `probe` diagnoses availability by simulating what-if continuations.
 //! - `search` drives the model checker to find replayable counterexamples.
 //! - `standstill` finds the moment from which requests only wait for their timeouts.
@@ -28,11 +28,11 @@ mod describe;
 pub mod fault_history;
 mod forecast;
 mod lint_no_ops;
+pub mod liveness;
 pub mod lookahead;
 pub mod open;
 pub mod probe;
 pub mod properties;
-pub mod prospect;
 pub mod record;
 pub mod registry;
 mod replay;

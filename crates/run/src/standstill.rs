@@ -36,7 +36,7 @@ pub struct Standstill {
 /// A search for the next [`Standstill`], which can be run in slices.
 pub struct StandstillSearch {
     world: World<AnyProtocol>,
-    progress: EventClassifier,
+    classifier: EventClassifier,
     horizon: Micros,
     events: u32,
     /// A write can still take effect although its client has given up.
@@ -47,7 +47,7 @@ impl StandstillSearch {
     /// Starts at the cursor, and ignores scheduled actions. The standstill is no earlier than
     /// `not_before`.
     pub fn new(run: &Run, not_before: Micros) -> StandstillSearch {
-        let mut progress = EventClassifier {
+        let mut classifier = EventClassifier {
             last_result: not_before,
             ..EventClassifier::default()
         };
@@ -56,12 +56,12 @@ impl StandstillSearch {
             .iter()
             .flat_map(|node| run.tallies_of(node))
         {
-            progress.add_voters(&view.tally);
+            classifier.add_voters(&view.tally);
         }
         let latest = run.requests().next_back();
         let first_round = latest.map(|request| request.invoked_at.saturating_add(FIRST_ROUND));
-        progress.details.extend(first_round);
-        progress.details.extend(arrivals_caused_by_actions(run));
+        classifier.details.extend(first_round);
+        classifier.details.extend(arrivals_caused_by_actions(run));
         // A queued request starts only when the one before it has ended.
         let clients = run.cursor.world.clients.iter();
         let queued = clients
@@ -70,7 +70,7 @@ impl StandstillSearch {
         let horizon = Micros(HORIZON.0 * (1 + queued.unwrap_or(0) as u64));
         StandstillSearch {
             world: run.cursor.world.clone(),
-            progress,
+            classifier,
             horizon: not_before.saturating_add(horizon),
             events: 0,
             has_abandoned_write: run.reported_requests().iter().any(|request| {
@@ -82,7 +82,7 @@ impl StandstillSearch {
     /// Simulates until the search is complete, or returns `false` if `deadline` passes first.
     pub fn run_until(&mut self, deadline: Deadline) -> bool {
         while self.needs_next_event() {
-            self.world.step(&mut self.progress);
+            self.world.step(&mut self.classifier);
             self.events += 1;
             if deadline.has_passed() {
                 return false;
@@ -98,7 +98,7 @@ impl StandstillSearch {
             details,
             timeouts,
             ..
-        } = &self.progress;
+        } = &self.classifier;
         let next_timeout = timeouts.iter().find(|(_, at)| at > last_result);
         let share = next_timeout.map(|(_, at)| Micros((at.0 - last_result.0) / DETAIL_SHARE));
         let limit = last_result.saturating_add(share.unwrap_or(MAX_AFTERMATH));
@@ -113,7 +113,7 @@ impl StandstillSearch {
         let end = if self.is_client_waiting() {
             self.horizon
         } else {
-            self.progress.last_result.saturating_add(MAX_AFTERMATH)
+            self.classifier.last_result.saturating_add(MAX_AFTERMATH)
         };
         self.has_unanswered_request()
             && self.events < MAX_EVENTS
@@ -121,7 +121,7 @@ impl StandstillSearch {
     }
 
     fn has_unanswered_request(&self) -> bool {
-        self.has_abandoned_write || !self.progress.timeouts.is_empty() || self.is_client_waiting()
+        self.has_abandoned_write || !self.classifier.timeouts.is_empty() || self.is_client_waiting()
     }
 
     fn is_client_waiting(&self) -> bool {

@@ -99,15 +99,15 @@ impl Hint {
     }
 }
 
-/// Returns the sides with this standing on which a client can reach a running node.
-fn sides_with(active: &ActiveRun, standing: SideAvailability) -> Vec<&Side> {
+/// Returns the sides with this availability on which a client can reach a running node.
+fn sides_with(active: &ActiveRun, availability: SideAvailability) -> Vec<&Side> {
     let cluster = &active.panels.cluster;
     let sides = cluster.sides.iter().zip(&cluster.spotlight.scenes);
     sides
         .filter_map(|(side, scene)| {
             let condition = scene.condition?;
             let is_usable = !condition.running.is_empty() && !side.clients.is_empty();
-            (is_usable && condition.standing == standing).then_some(side)
+            (is_usable && condition.availability == availability).then_some(side)
         })
         .collect()
 }

@@ -34,12 +34,12 @@ pub(crate) const RECENT_REQUESTS: usize = 8;
 /// Limits a search of the messages, so that the cost of an attempt does not grow with its age.
 pub(crate) const MAX_MESSAGES_SEARCHED: usize = 2_048;
 
-/// Returns the cluster at the cursor, with prospects that rest on counting alone.
+/// Returns the cluster at the cursor, in which counting alone says whether a request is stuck.
 pub fn cluster_view(run: &Run) -> ClusterView {
     diagnosed_cluster_view(run, None)
 }
 
-/// Returns the cluster at the cursor, with prospects that take a probe's result into account.
+/// Returns the cluster at the cursor, in which a probe can override that count.
 pub fn diagnosed_cluster_view(run: &Run, diagnosis: Option<&Diagnosis>) -> ClusterView {
     cluster_view_showing(run, diagnosis, None)
 }

@@ -7,7 +7,7 @@ use quorate_core::op::Key;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::placement::keys_label;
 use quorate_protocol_api::{MessageBody, Protocol as _};
-pub use quorate_run::prospect::KeyReach;
+pub use quorate_run::liveness::KeyReach;
 use quorate_run::{MessageId, Run};
 
 use crate::Side;

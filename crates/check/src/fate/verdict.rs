@@ -147,7 +147,7 @@ impl FateTracker {
                 && self.contenders.contains(&index)
                 && is_found_as(world, value, WriteForm::Entry)
         };
-        match (state.standing, is_committed) {
+        match (state.rank, is_committed) {
             (VersionRank::Readable, true) => Copies::Committed(state.holders),
             (VersionRank::Readable, false) => Copies::Viable(state.holders),
             (VersionRank::Overwritten, true) => Copies::Committed(NodeSet::EMPTY),

@@ -19,7 +19,7 @@ use crate::monitor::MonitorEvent;
 pub(super) struct VersionState {
     pub version: WriteVersion,
     pub holders: NodeSet,
-    pub standing: VersionRank,
+    pub rank: VersionRank,
     /// The coordinator has received its acknowledgments.
     pub is_confirmed: bool,
 }
@@ -27,11 +27,7 @@ pub(super) struct VersionState {
 impl VersionState {
     /// Returns whether the write is confirmed, and at worst overwritten.
     pub(super) fn is_intact(self) -> bool {
-        self.is_confirmed
-            && matches!(
-                self.standing,
-                VersionRank::Readable | VersionRank::Overwritten
-            )
+        self.is_confirmed && matches!(self.rank, VersionRank::Readable | VersionRank::Overwritten)
     }
 }
 
@@ -95,7 +91,7 @@ impl FateTracker {
         write.version = Some(VersionState {
             version,
             holders: NodeSet::EMPTY,
-            standing: VersionRank::Unstored,
+            rank: VersionRank::Unstored,
             is_confirmed: false,
         });
         let key = write.command.key();
@@ -144,7 +140,7 @@ impl FateTracker {
         }
     }
 
-    /// Updates a write's holders and standing. Returns whether a read may yet return it.
+    /// Updates a write's holders and rank. Returns whether a read may yet return it.
     fn review<P: LocateWrites>(
         &mut self,
         world: &World<P>,
@@ -167,29 +163,29 @@ impl FateTracker {
         }
         let not_newer = holders.union(older.intersection(copies.owners));
         let is_hidden = !world.protocol.is_read_quorum(not_newer);
-        let standing = match state.standing {
+        let rank = match state.rank {
             _ if !holders.is_empty() && !is_hidden => VersionRank::Readable,
             VersionRank::Unstored if highest < Some(state.version) => VersionRank::Unstored,
             VersionRank::Unstored | VersionRank::Readable => self.defeat(key, index, highest),
-            standing => standing,
+            rank => rank,
         };
         let now = Moment::now(world);
-        if (holders, standing) != (state.holders, state.standing) {
+        if (holders, rank) != (state.holders, state.rank) {
             let write = &mut self.writes[index];
-            if standing != state.standing {
+            if rank != state.rank {
                 write.changed = now;
             }
             if world.protocol.is_write_quorum(state.version.node, holders) {
                 write.committed.get_or_insert(now);
             }
             write.record_holders(holders);
-            (state.holders, state.standing) = (holders, standing);
+            (state.holders, state.rank) = (holders, rank);
             write.version = Some(state);
         }
         !holders.is_empty() || !is_hidden && is_underway(world, self.writes[index].log_command())
     }
 
-    /// Returns the standing of a write that no read returns, given the highest stored version, and
+    /// Returns the rank of a write that no read returns, given the highest stored version, and
     /// records the winner.
     fn defeat(&mut self, key: Key, index: usize, highest: Option<WriteVersion>) -> VersionRank {
         let version_of = |index: usize| self.writes[index].version.map(|state| state.version);

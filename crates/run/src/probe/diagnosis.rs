@@ -22,7 +22,7 @@ pub struct Diagnosis {
     /// The oldest pending request, or `None` if none was pending and the probe sent its own.
     pub request: Option<Command>,
     /// Repairs that each suffice to get requests answered. They may discard a pending write; see
-    /// `outlooks` for what rescues it.
+    /// `probed_requests` for what rescues it.
     pub repairs: Vec<Repair>,
     /// The node that blocks the others, if there is exactly one.
     pub blocker: Option<Blocker>,
@@ -47,7 +47,7 @@ pub struct Diagnosis {
     pub only_elects: bool,
     /// What becomes of the pending requests that the status reports.
     #[serde(skip)]
-    pub outlooks: Vec<ProbedRequest>,
+    pub probed_requests: Vec<ProbedRequest>,
 }
 
 /// The simulated future of a pending request, whose client behaves as it does in the run.
@@ -111,8 +111,10 @@ pub struct CombinedRepair {
 }
 
 impl Diagnosis {
-    pub fn outlook(&self, request: RequestId) -> Option<&ProbedRequest> {
-        self.outlooks.iter().find(|outlook| outlook.id == request)
+    pub fn probed_request(&self, request: RequestId) -> Option<&ProbedRequest> {
+        self.probed_requests
+            .iter()
+            .find(|probed| probed.id == request)
     }
 
     /// Returns what gets requests answered again, if they are not.

@@ -8,7 +8,7 @@
 //! for model checking.
 //!
 //! The [first stage](Run::first_stage) is bounded and only asks whether the oldest request is
-//! answered. For the pending requests that the status reports, `outlook` simulates their fates instead.
+//! answered. For the pending requests that the status reports, `probed_request` simulates their fates instead.
 //!
 //! A *what-if* asks whether a request is answered after a list of actions, and a *rollout* is the
 //! simulation that answers it. A node is *critical* if its failure alone makes the cluster
@@ -18,7 +18,7 @@ mod candidates;
 pub(crate) mod connectivity;
 mod diagnosis;
 mod first_stage;
-mod outlook;
+mod probed_request;
 mod remedy;
 mod rollout;
 mod tolerance;
@@ -36,8 +36,8 @@ use crate::any::AnyProtocol;
 use crate::{BranchId, Cursor, Run};
 use connectivity::Connectivity;
 pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, ProbedRequest, Remedy, Repair};
-use outlook::FateRollouts;
-pub use outlook::PendingOutcome;
+use probed_request::FateRollouts;
+pub use probed_request::PendingOutcome;
 use rollout::{Rollout, WhatIf};
 
 /// Runs a probe of the state at the cursor to completion.
@@ -191,7 +191,7 @@ impl Probe {
             diagnosis.blocker = self.find_blocker()?;
         }
         for request in self.pending_outcomes.clone() {
-            diagnosis.outlooks.push(self.outlook(request)?);
+            diagnosis.probed_requests.push(self.probe_request(request)?);
         }
         if !diagnosis.blocked {
             self.find_fault_tolerance(&mut diagnosis)?;

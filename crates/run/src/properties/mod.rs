@@ -15,8 +15,8 @@ use quorate_protocol_api::view_model::{PropertyInfo, UnsafeSetting};
 use quorate_protocol_api::{PropertyId, Protocol, SlotContent};
 
 use crate::cursor::Cursor;
+use crate::liveness::{Obstacle, RequestLiveness, request_liveness};
 use crate::probe::connectivity::Connectivity;
-use crate::prospect::{Obstacle, RequestLiveness, prospect};
 use crate::tree::Run;
 use crate::{PropertyStatus, RunPosition};
 use violations::{describe_anomaly, describe_value, describe_violation};
@@ -377,8 +377,8 @@ impl Run {
         let oldest = self
             .oldest_pending_request()
             .and_then(|id| self.request(id));
-        let prospect = oldest.map(|request| prospect(self, &request, Some(&first_stage)));
-        if let Some(RequestLiveness::Stuck(obstacle)) = prospect {
+        let liveness = oldest.map(|request| request_liveness(self, &request, Some(&first_stage)));
+        if let Some(RequestLiveness::Stuck(obstacle)) = liveness {
             let reason = match first_stage.blocker {
                 Some(blocker) => msg!(
                     "property.blocked_by_one_way_link",

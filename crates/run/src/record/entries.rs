@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Trace;
 use crate::any::AnyProtocol;
-use crate::prospect::QuorumShortage;
+use crate::liveness::QuorumShortage;
 
 /// A recorded simulator event.
 #[derive(Clone, Debug)]

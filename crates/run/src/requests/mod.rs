@@ -9,7 +9,7 @@ use quorate_core::ids::Micros;
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::tally::{Tally, TallyOutcome};
 
-use crate::prospect::QuorumShortage;
+use crate::liveness::QuorumShortage;
 use crate::record::Operation;
 use crate::tree::Run;
 

@@ -9,8 +9,8 @@ use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_core::op::AdminCommand;
 use quorate_run::Deadline;
+use quorate_run::liveness::request_liveness;
 use quorate_run::probe::{CombinedRepair, Remedy};
-use quorate_run::prospect::prospect;
 use quorate_run::standstill::{Standstill, StandstillSearch};
 use quorate_sim::action::Action;
 use quorate_view::status::Advice;
@@ -168,15 +168,16 @@ impl ActiveRun {
         let (run, diagnosis) = (&self.run, self.panels.diagnosis.as_deref()?);
         let is_blocked = |id| {
             let waiting = run.request(id).filter(|request| request.answered.is_none());
-            waiting.is_some_and(|request| prospect(run, &request, Some(diagnosis)).is_stuck())
+            waiting
+                .is_some_and(|request| request_liveness(run, &request, Some(diagnosis)).is_stuck())
         };
         let mut timeouts = standstill.timeouts.iter();
         let timeout = timeouts.find(|(id, at)| *at > self.now() && is_blocked(*id));
         let time_left = timeout.map(|(_, at)| at.saturating_sub(self.now()));
         let has_rescue = diagnosis
-            .outlooks
+            .probed_requests
             .iter()
-            .any(|outlook| outlook.rescue.is_some());
+            .any(|probed| probed.rescue.is_some());
         (time_left.is_some() || has_rescue).then_some(Hold { time_left })
     }
 }

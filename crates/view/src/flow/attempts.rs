@@ -4,7 +4,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::Counting;
-use quorate_run::prospect::{Obstacle, RequestLiveness};
+use quorate_run::liveness::{Obstacle, RequestLiveness};
 use quorate_run::{RequestState, Run};
 
 use super::traffic::{ClientTraffic, VoteTraffic};
@@ -118,13 +118,13 @@ impl Request {
         counted: Option<(u64, u64)>,
     ) -> Request {
         let account = spotlight.account(state.id);
-        let prospect = account.map(|account| &account.prospect);
+        let liveness = account.map(|account| &account.liveness);
         Request {
             state,
             traffic: ClientTraffic::new(run, &state, counted),
-            is_stuck: prospect.is_some_and(RequestLiveness::is_stuck)
+            is_stuck: liveness.is_some_and(RequestLiveness::is_stuck)
                 && !is_on_first_trip(run, state.id),
-            lacks_leader: prospect.and_then(RequestLiveness::obstacle) == Some(&Obstacle::NoLeader),
+            lacks_leader: liveness.and_then(RequestLiveness::obstacle) == Some(&Obstacle::NoLeader),
             has_outlasted_election: counted.is_some_and(|(first_step, _)| {
                 let mut attempts = run
                     .trace()

@@ -11,7 +11,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_run::prospect::prospect;
+use quorate_run::liveness::request_liveness;
 use quorate_run::record::{MarkerEvent, TraceMarker};
 use quorate_run::{PropertyStatus, Run, describe_action, endpoint_label};
 use quorate_sim::action::Action;
@@ -100,7 +100,7 @@ fn stuck_requests(run: &mut Run) -> Vec<TimedHighlight> {
         run.seek_to_time(at);
         let clients = run.cursor().world.clients.iter();
         let waiting = clients.filter_map(|state| run.request(state.client.pending?.id));
-        for request in waiting.filter(|request| prospect(run, request, None).is_stuck()) {
+        for request in waiting.filter(|request| request_liveness(run, request, None).is_stuck()) {
             let (client, command) = (request.id.client, request.command);
             let caption = msg!("narration.stalled", client = client, command = command);
             let highlight = Highlight::Other(caption);

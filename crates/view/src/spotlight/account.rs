@@ -7,8 +7,8 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_run::liveness::{Doubt, Obstacle, RequestLiveness, request_liveness};
 use quorate_run::probe::Diagnosis;
-use quorate_run::prospect::{Doubt, Obstacle, RequestLiveness, prospect};
 use quorate_run::{FateRecord, RequestState, Run, WriteFate};
 
 use super::tally::is_same_vote;
@@ -20,7 +20,7 @@ pub struct RequestAccount {
     pub state: RequestState,
     /// The index of the network component in which it is or was handled. The largest comes first.
     pub component: usize,
-    pub prospect: RequestLiveness,
+    pub liveness: RequestLiveness,
     pub progress: RequestProgress,
     pub caveat: Option<Caveat>,
     /// Present if neither its client nor the nodes on its side know the outcome of a write. The
@@ -37,21 +37,21 @@ impl RequestAccount {
     ) -> RequestAccount {
         let components = run.components();
         let component = run.side_of(&state, &components);
-        let mut prospect = prospect(run, &state, diagnosis);
-        quote_shown_attempt(&mut prospect, shown, &components);
+        let mut liveness = request_liveness(run, &state, diagnosis);
+        quote_shown_attempt(&mut liveness, shown, &components);
         let facts = Facts {
             run,
             state: &state,
             side: components[component],
             tally: quoted_tally(run, &state, shown),
-            prospect: &prospect,
+            liveness: &liveness,
         };
         RequestAccount {
             state,
             component,
             progress: facts.progress(),
             doubt: facts.doubt(),
-            prospect,
+            liveness,
             caveat: caveat::of_request(run, &state),
         }
     }
@@ -75,12 +75,12 @@ fn quoted_tally(run: &Run, request: &RequestState, shown: &[ShownTally]) -> Opti
 /// While a hopeless retry collects its votes, the attempt in focus is still the one that failed
 /// before it. The obstacle must give the same count.
 fn quote_shown_attempt(
-    prospect: &mut RequestLiveness,
+    liveness: &mut RequestLiveness,
     shown: &[ShownTally],
     components: &[NodeSet],
 ) {
     let (RequestLiveness::Stuck(Some(obstacle)) | RequestLiveness::Ended(Some(obstacle))) =
-        prospect
+        liveness
     else {
         return;
     };
@@ -107,7 +107,7 @@ struct Facts<'a> {
     state: &'a RequestState,
     side: NodeSet,
     tally: Option<TallyView>,
-    prospect: &'a RequestLiveness,
+    liveness: &'a RequestLiveness,
 }
 
 impl Facts<'_> {
@@ -147,7 +147,7 @@ impl Facts<'_> {
     /// Returns the progress of a request that has no fate, or one that is pending.
     fn progress_at_client(&self) -> RequestProgress {
         let has_fate = self.state.fate.is_some();
-        let obstacle = self.prospect.obstacle().cloned();
+        let obstacle = self.liveness.obstacle().cloned();
         match self.response() {
             Some(Response::Done { value }) if !self.state.command.is_write() => {
                 RequestProgress::Read(value)
@@ -160,7 +160,7 @@ impl Facts<'_> {
             }
             Some(Response::Failed) if !has_fate => RequestProgress::Failed,
             Some(_) => RequestProgress::TimedOut { obstacle, has_fate },
-            None if self.prospect.is_stuck() => RequestProgress::Blocked(obstacle),
+            None if self.liveness.is_stuck() => RequestProgress::Blocked(obstacle),
             None => self.current_step(),
         }
     }
@@ -203,7 +203,7 @@ impl Facts<'_> {
         }
         let tally = self.tally.as_ref().map(|view| &view.tally);
         let was_outvoted = tally.is_some_and(|tally| tally.outcome == TallyOutcome::Rejected);
-        let obstacle = self.prospect.obstacle();
+        let obstacle = self.liveness.obstacle();
         // A collector that answers "failed" has ended the write itself, because of the obstacle.
         let was_aborted = has_failed && obstacle.is_some();
         match write.replaced_by {

@@ -100,9 +100,9 @@ impl<'a> SideTallies<'a> {
     pub(super) fn rival(&self, record: &TallyRecord) -> Option<&'a TallyRecord> {
         let own = &record.tally;
         if matches!(own.subject, Subject::Election { .. }) && own.yes.len() > 1 {
-            let standing = |tally: &Tally| (tally.subject, tally.outcome, tally.yes.len());
+            let score = |tally: &Tally| (tally.subject, tally.outcome, tally.yes.len());
             return self.internal.iter().copied().find(|other| {
-                other.tally.collector != own.collector && standing(&other.tally) == standing(own)
+                other.tally.collector != own.collector && score(&other.tally) == score(own)
             });
         }
         self.conflict(own)

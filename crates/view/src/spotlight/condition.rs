@@ -18,7 +18,7 @@ use crate::{LinkFault, Side};
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Condition {
     pub cause: Change,
-    pub standing: SideAvailability,
+    pub availability: SideAvailability,
     /// The voters that are running on this side.
     pub running: NodeSet,
     /// How many of them vote no.
@@ -92,7 +92,7 @@ impl Assessor<'_> {
         let cut_links = self.cut_links(side);
         Some(Condition {
             cause,
-            standing: self.standing(running, leader, cut_links),
+            availability: self.availability(running, leader, cut_links),
             running: running.intersection(voters),
             refusing: running.intersection(cursor.world.refusing_nodes()).len(),
             voters: voters.len(),
@@ -113,7 +113,7 @@ impl Assessor<'_> {
             .collect()
     }
 
-    fn standing(
+    fn availability(
         &self,
         running: NodeSet,
         leader: Option<NodeId>,
@@ -218,13 +218,13 @@ impl Condition {
     /// Returns whether the side is known to commit nothing until it is repaired.
     pub fn is_blocked(&self) -> bool {
         matches!(
-            self.standing,
+            self.availability,
             SideAvailability::NoQuorum | SideAvailability::Blocked
         )
     }
 
     pub fn severity(&self) -> Severity {
-        match self.standing {
+        match self.availability {
             SideAvailability::Violated(_) => Severity::Violation,
             SideAvailability::NoQuorum | SideAvailability::Blocked => Severity::Failure,
             SideAvailability::NoLeader | SideAvailability::PartlyConnected(_) => Severity::Pending,
@@ -239,7 +239,7 @@ impl Condition {
     /// Says what has happened to the side, such as "2 of 5 up" or "healed".
     pub fn title(&self) -> LocalizedMsg {
         let count = self.count();
-        match self.standing {
+        match self.availability {
             SideAvailability::Violated(_) => msg!("condition.violated"),
             SideAvailability::Recovered(_) if self.cause.kind == ChangeKind::Heal => {
                 msg!("condition.healed")
@@ -264,7 +264,7 @@ impl Condition {
         } else {
             (msg!("condition.quorum"), msg!("stage.verdict.no_quorum"))
         };
-        Some(match self.standing {
+        Some(match self.availability {
             SideAvailability::Violated(property) => property.into(),
             SideAvailability::NoQuorum => lack,
             SideAvailability::Blocked => msg!("condition.blocked"),

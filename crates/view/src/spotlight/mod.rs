@@ -50,7 +50,7 @@ pub struct Spotlight {
     /// The votes that a decision takes now. There are several sizes if nodes disagree about the
     /// membership, and none if the protocol has no quorums.
     pub quorum_sizes: Vec<QuorumSize>,
-    /// The probe's result, if the prospects rest on one.
+    /// The probe's result, if the liveness of the requests rests on one.
     pub diagnosis: Option<Diagnosis>,
 }
 

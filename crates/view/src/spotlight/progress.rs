@@ -5,7 +5,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Command;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::view_model::blocktree::Confirmation;
-use quorate_run::prospect::Obstacle;
+use quorate_run::liveness::Obstacle;
 
 /// How good or bad a piece of news is, which decides its color and how much attention it gets.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -192,7 +192,7 @@ impl<'a> SceneBuilder<'a> {
         };
         // The replicas of a stale read may have been repaired since, so the violation stands for it.
         let shows_violation = self.condition.is_some_and(|condition| {
-            matches!(condition.standing, SideAvailability::Violated(_))
+            matches!(condition.availability, SideAvailability::Violated(_))
                 && condition.cause.step > request.invoke_step
         });
         let has_conflict = count.is_some_and(|count| self.tallies.conflict(&count.tally).is_some());
@@ -213,7 +213,7 @@ impl<'a> SceneBuilder<'a> {
             return false;
         }
         // Once every fault is repaired, an election was only a step of the recovery.
-        let is_outcome = !matches!(condition.standing, SideAvailability::Recovered(_))
+        let is_outcome = !matches!(condition.availability, SideAvailability::Recovered(_))
             || matches!(tally.subject.command(), Some(Command::Reconfigure { .. }));
         self.tallies.is_under_way(vote) || (vote.step > condition.cause.step && is_outcome)
     }

@@ -9,7 +9,7 @@ use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::tally::{Requirement, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
-use quorate_run::prospect::Obstacle;
+use quorate_run::liveness::Obstacle;
 use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
@@ -138,7 +138,7 @@ impl ShownTally {
             self.verdict = TallyVerdict::Abandoned;
         }
         // A probe can know that the missing votes will never come.
-        let obstacle = account.prospect.obstacle().and_then(Obstacle::tally);
+        let obstacle = account.liveness.obstacle().and_then(Obstacle::tally);
         if self.verdict == TallyVerdict::Counting && obstacle == Some(&self.view) {
             self.verdict = TallyVerdict::NoQuorum;
         }

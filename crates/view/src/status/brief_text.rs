@@ -2,7 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::prospect::Obstacle;
+use quorate_run::liveness::Obstacle;
 
 use super::reason_text::{describe_replacement, vote_unit};
 use super::text::{describe_line, request_name};

@@ -41,7 +41,7 @@ pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary)
             count = condition.cut_links
         );
     }
-    let (headline, body) = match (condition.standing, condition.verdict(role)) {
+    let (headline, body) = match (condition.availability, condition.verdict(role)) {
         (SideAvailability::Recovered(_) | SideAvailability::Violated(_), Some(verdict)) => {
             (condition.title(), verdict)
         }

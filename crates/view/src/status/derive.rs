@@ -5,8 +5,8 @@ use std::cmp::Reverse;
 use quorate_core::op::Key;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
+use quorate_run::liveness::{Doubt, Obstacle};
 use quorate_run::probe::Diagnosis;
-use quorate_run::prospect::{Doubt, Obstacle};
 use quorate_run::{PropertyState, PropertyStatus, Run, WriteFate};
 
 use super::{Advice, Dissent, Remark, StatusLine, Tolerance};
@@ -239,13 +239,13 @@ pub(super) fn advice(
     let pending = requests
         .iter()
         .filter(|request| request.write_fate() == Some(WriteFate::Pending));
-    let mut outlooks = pending.filter_map(|request| diagnosis.outlook(request.id));
+    let mut probed_requests = pending.filter_map(|request| diagnosis.probed_request(request.id));
     let blocker = diagnosis.blocker;
-    let rescue = outlooks.clone().find_map(|outlook| {
+    let rescue = probed_requests.clone().find_map(|probed| {
         Some(Advice::Rescue {
-            id: outlook.id,
-            command: outlook.command,
-            remedy: outlook.rescue.clone()?,
+            id: probed.id,
+            command: probed.command,
+            remedy: probed.rescue.clone()?,
             blocker,
         })
     });
@@ -265,7 +265,7 @@ pub(super) fn advice(
         return diagnosis.remedy().map(|remedy| Advice::Restore {
             remedy,
             blocker,
-            write_again: is_discarded || outlooks.any(|outlook| outlook.is_doomed),
+            write_again: is_discarded || probed_requests.any(|probed| probed.is_doomed),
         });
     }
     availability(cluster, diagnosis)

@@ -5,7 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, VoteKind};
-use quorate_run::prospect::{Doubt, Electorate, Obstacle, QuorumShortage};
+use quorate_run::liveness::{Doubt, Electorate, Obstacle, QuorumShortage};
 
 use super::Vocabulary;
 use super::text::request_name;

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
-use quorate_run::prospect::{RequestLiveness, prospect};
+use quorate_run::liveness::{RequestLiveness, request_liveness};
 use quorate_run::{Run, WriteFate, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, open_scenario, scenario_with};
@@ -169,10 +169,10 @@ fn write_is_not_written_off_while_it_can_get_its_votes() {
     cut_off_leader(&mut run, 2);
     write(&mut run, B, 2);
     wait(&mut run, 7_000);
-    let prospect = |run: &Run| prospect(run, &run.reported_requests()[0], None);
-    assert!(prospect(&run).is_stuck());
+    let liveness = |run: &Run| request_liveness(run, &run.reported_requests()[0], None);
+    assert!(liveness(&run).is_stuck());
     act(&mut run, Action::HealAll);
-    assert_eq!(prospect(&run), RequestLiveness::Proceeding);
+    assert_eq!(liveness(&run), RequestLiveness::Proceeding);
 }
 
 #[test]

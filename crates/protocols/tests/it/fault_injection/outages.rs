@@ -65,7 +65,7 @@ impl OutageRun {
                 self.check_doubt_ends()?;
             }
             self.run_outage();
-            if self.promises.progress != QuorumLiveness::NotPromised
+            if self.promises.liveness != QuorumLiveness::NotPromised
                 && self.rng.bernoulli_permille(600)
             {
                 self.check_progress()?;
@@ -207,7 +207,7 @@ impl OutageRun {
             }
         }
         self.set_loss(quorum, 0);
-        if self.promises.progress == QuorumLiveness::IfUndisturbed {
+        if self.promises.liveness == QuorumLiveness::IfUndisturbed {
             self.harness.act(Action::Partition(quorum));
         }
         quorum.iter().for_each(|node| self.harness.repair(node));

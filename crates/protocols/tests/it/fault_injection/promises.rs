@@ -21,7 +21,7 @@ use super::outages::OutageRun;
 
 pub struct Promises {
     pub final_value: FinalValue,
-    pub progress: QuorumLiveness,
+    pub liveness: QuorumLiveness,
     /// The time within which a bare quorum acknowledges a write.
     pub max_wait: Micros,
     /// Whether writes can be in doubt, which a full repair must end for good.
@@ -42,7 +42,7 @@ impl Promises {
     pub fn of(protocol: &AnyProtocol) -> Promises {
         Promises {
             final_value: final_value(protocol),
-            progress: progress(protocol),
+            liveness: liveness(protocol),
             max_wait: match protocol {
                 AnyProtocol::BallotlessVote(vote) if vote.0.give_up_timeout.is_some() => {
                     millis(10_000)
@@ -90,7 +90,7 @@ fn final_value(protocol: &AnyProtocol) -> FinalValue {
     }
 }
 
-fn progress(protocol: &AnyProtocol) -> QuorumLiveness {
+fn liveness(protocol: &AnyProtocol) -> QuorumLiveness {
     use AnyProtocol::{
         CoordinatorVote, KafkaIsr, MultiPaxos, Nakamoto, PrimaryBackup, Raft, SinglePaxos, Zab,
     };

@@ -183,7 +183,7 @@ fn green_results(active: &ActiveRun, side: usize) -> Vec<Command> {
             .map(|it| it.state.command),
     );
     if let Some(SideAvailability::Recovered(Some(spread))) =
-        scene.shown_condition().map(|it| it.standing)
+        scene.shown_condition().map(|it| it.availability)
     {
         writes.push(spread.value);
     }

@@ -173,7 +173,7 @@ fn random_request(random: &mut RandomRun, value: u32) {
     random.request(command);
 }
 
-/// Returns the standings that the charts have shown.
+/// Returns the availabilities that the charts have shown.
 fn play(random: &mut RandomRun) -> Result<Vec<SideAvailability>, String> {
     let state = |run: &Run| {
         (
@@ -205,7 +205,7 @@ fn play(random: &mut RandomRun) -> Result<Vec<SideAvailability>, String> {
             let cluster = cluster_view(&random.run);
             check_screen(&random.run, &cluster, changed_at)?;
             let scenes = cluster.spotlight.scenes.iter();
-            seen.extend(scenes.filter_map(|scene| Some(scene.shown_condition()?.standing)));
+            seen.extend(scenes.filter_map(|scene| Some(scene.shown_condition()?.availability)));
         }
     }
     Ok(seen)
@@ -324,7 +324,7 @@ pub fn check_condition(
         condition.running
     );
     let is_majority = 2 * condition.running.len() > voters.len();
-    match condition.standing {
+    match condition.availability {
         SideAvailability::NoQuorum if condition.needs_majority => {
             ensure!(!is_majority, "they are a majority");
         }

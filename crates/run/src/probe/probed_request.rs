@@ -23,7 +23,7 @@ use crate::{RequestState, Run, WriteFate};
 /// Judging a fate searches the nodes and the network, so a rollout does it once in this many events.
 const EVENTS_PER_JUDGMENT: u64 = 32;
 
-/// A write whose fate is pending, or a read that is waiting. Its outlook must be simulated again
+/// A write whose fate is pending, or a read that is waiting. It must be simulated again
 /// when any field changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PendingOutcome {
@@ -78,12 +78,12 @@ pub(super) struct FateRollouts {
 }
 
 impl Probe {
-    pub(super) fn outlook(
+    pub(super) fn probe_request(
         &mut self,
         request: PendingOutcome,
     ) -> Result<ProbedRequest, OutOfBudget> {
         let PendingOutcome { id, command, .. } = request;
-        let mut outlook = ProbedRequest {
+        let mut probed = ProbedRequest {
             id,
             command,
             unaided: self.fate_after(id, &[])?,
@@ -95,19 +95,19 @@ impl Probe {
         let has_faults = !stopped.is_empty()
             || !self.world.network.is_healthy()
             || !self.world.refusing_nodes().is_empty();
-        let needs_help = matches!(outlook.unaided, WriteFate::Pending | WriteFate::Discarded);
+        let needs_help = matches!(probed.unaided, WriteFate::Pending | WriteFate::Discarded);
         if !(has_faults && needs_help && command.is_write()) {
-            return Ok(outlook);
+            return Ok(probed);
         }
         let commits = |probe: &mut Probe, actions: &[Action]| {
             Ok(probe.fate_after(id, actions)? == WriteFate::Committed)
         };
-        outlook.rescue = self.find_remedy(commits)?;
-        if outlook.rescue.is_none() {
+        probed.rescue = self.find_remedy(commits)?;
+        if probed.rescue.is_none() {
             let (_, repair_all) = self.combined_repair(true, stopped, stopped);
-            outlook.is_doomed = self.fate_after(id, &repair_all)? == WriteFate::Discarded;
+            probed.is_doomed = self.fate_after(id, &repair_all)? == WriteFate::Discarded;
         }
-        Ok(outlook)
+        Ok(probed)
     }
 
     /// Returns a write's fate after `actions`, running or resuming its rollout unless the result is

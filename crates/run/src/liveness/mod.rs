@@ -1,6 +1,6 @@
 //! Whether a request can still succeed, and if not, why.
 //!
-//! [`prospect`] is the only place that decides this. It counts the voters that can be reached, which
+//! [`request_liveness`] is the only place that decides this. It counts the voters that can be reached, which
 //! is immediate, and lets the result of a [probe](crate::probe) override the count. The status, the
 //! tallies, the captions and the liveness property all use it.
 
@@ -82,9 +82,13 @@ impl Obstacle {
     }
 }
 
-/// Returns the prospect of a request at the cursor. `probe` is a full diagnosis of the same state,
+/// Returns the liveness of a request at the cursor. `probe` is a full diagnosis of the same state,
 /// or its [first stage](Run::first_stage).
-pub fn prospect(run: &Run, request: &RequestState, probe: Option<&Diagnosis>) -> RequestLiveness {
+pub fn request_liveness(
+    run: &Run,
+    request: &RequestState,
+    probe: Option<&Diagnosis>,
+) -> RequestLiveness {
     let situation = Situation::new(run, request, probe);
     let response = request.answered.map(|(_, response)| response);
     let is_acknowledged = matches!(
@@ -159,7 +163,10 @@ impl<'a> Situation<'a> {
         // A probe needs every shard, whereas a request needs only its own.
         let is_spared = self.run.protocol.capabilities().is_sharded && self.shortage.is_none();
         let is_blocked = diagnosis.blocked && !is_spared;
-        match diagnosis.outlook(request.id).map(|outlook| outlook.unaided) {
+        match diagnosis
+            .probed_request(request.id)
+            .map(|probed| probed.unaided)
+        {
             Some(WriteFate::Pending) => Some(true),
             // The write may be about to lose to a competing one, which is no fault of the cluster.
             Some(WriteFate::Discarded) => Some(is_stuck_by_count || is_blocked),
