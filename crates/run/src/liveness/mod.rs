@@ -12,6 +12,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::TallyView;
 
@@ -163,16 +164,30 @@ impl<'a> Situation<'a> {
         // A probe needs every shard, whereas a request needs only its own.
         let is_spared = self.run.protocol.capabilities().is_sharded && self.shortage.is_none();
         let is_blocked = diagnosis.blocked && !is_spared;
-        match diagnosis
-            .probed_request(request.id)
-            .map(|probed| probed.unaided)
-        {
-            Some(WriteFate::Pending) => Some(true),
+        let world = &self.run.cursor.world;
+        let probed = diagnosis.probed_request(request.id);
+        match probed.map(|probed| probed.unaided) {
+            // The nodes may have dropped the request, for example with a deposed leader. It is not
+            // stuck then, unless a fault is still in its way.
+            Some(WriteFate::Pending) => Some(
+                is_stuck_by_count
+                    || is_blocked
+                    || self.shortage.is_some()
+                    || world
+                        .nodes
+                        .iter()
+                        .any(|node| node.status == NodeStatus::Paused)
+                    || self.run.doubt_about(request).is_some()
+                    || probed.is_some_and(|probed| probed.rescue.is_some()),
+            ),
             // The write may be about to lose to a competing one, which is no fault of the cluster.
             Some(WriteFate::Discarded) => Some(is_stuck_by_count || is_blocked),
             Some(WriteFate::Committed | WriteFate::Lost) => Some(false),
             None if is_blocked || self.doubt().is_some() => Some(true),
-            None if diagnosis.request == Some(request.command) => Some(diagnosis.stranded),
+            None if diagnosis.request == Some(request.command) => {
+                let can_be_helped = !world.network.is_healthy() || diagnosis.remedy().is_some();
+                Some(diagnosis.stranded && (is_stuck_by_count || can_be_helped))
+            }
             None => None,
         }
     }

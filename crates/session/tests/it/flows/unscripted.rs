@@ -66,6 +66,16 @@ impl Lecturer {
         if let Some(Advice::Rescue { .. }) = self.active().status().advice {
             assert!(is_held, "the advice can expire: {}", self.context());
         }
+        // If only nodes have failed, a hold must come with a repair that is worth waiting for.
+        let suggests_repair = matches!(
+            self.active().status().advice,
+            Some(Advice::Rescue { .. } | Advice::Restore { .. } | Advice::Resolve(_))
+        );
+        assert!(
+            !is_held || suggests_repair || !self.run().cursor().world.network.is_healthy(),
+            "the hold has survived a heal: {}",
+            self.context()
+        );
         let mut actions = self.run().schedule().iter().map(|entry| entry.action);
         let last = actions.rfind(|action| !matches!(action, Action::PlaceClient { .. }));
         if last.is_some_and(|action| action.as_request().is_none()) {
@@ -77,9 +87,7 @@ impl Lecturer {
     fn check_main_boxes(&self) {
         let (run, cluster) = (self.run(), &self.active().panels.cluster);
         let (running, monitor) = (run.running_nodes(), &run.cursor().monitor);
-        let is_recovered = usize::from(running.len()) == cluster.nodes.len()
-            && cluster.faults.is_empty()
-            && run.cursor().world.refusing_nodes().is_empty()
+        let is_recovered = !self.has_faults()
             && run.last_lost_write().is_none()
             && run.violated_invariant().is_none();
         for (index, side) in cluster.sides.iter().enumerate() {
@@ -95,6 +103,13 @@ impl Lecturer {
             };
             assert!(is_true, "{result:?}: {}", self.context());
         }
+    }
+
+    fn has_faults(&self) -> bool {
+        let world = &self.run().cursor().world;
+        usize::from(self.run().running_nodes().len()) < world.nodes.len()
+            || !world.network.is_healthy()
+            || !world.refusing_nodes().is_empty()
     }
 
     fn improvise(mut self) -> Lecturer {
@@ -279,6 +294,11 @@ impl Lecturer {
     fn watch(&mut self) {
         self.user.wait_until_settled(&self.context());
         if self.active().hold().is_some() {
+            assert!(
+                self.has_faults(),
+                "held without a fault: {}",
+                self.context()
+            );
             self.user.wait_ms(self.talk_ms);
         }
         let status = self.active().status().to_plain_text(Lang::En);
