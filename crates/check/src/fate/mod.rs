@@ -196,9 +196,20 @@ impl FateTracker {
     }
 
     /// Returns the fate of a write in `world`, the state that was observed last. Returns `None` for
-    /// a read, for a write that is too old, and if the protocol's storage is opaque.
+    /// a read, for a write that is too old or that a Byzantine node may have given a version, and if
+    /// the protocol's storage is opaque.
     pub fn fate<P: LocateWrites>(&self, world: &World<P>, id: RequestId) -> Option<FateRecord> {
-        Some(self.judge(world, self.writes.find(id)?))
+        self.known_fate(world, self.writes.find(id)?)
+    }
+
+    /// A Byzantine coordinator does not report the versions that it assigns, so the copies of its
+    /// writes cannot be found.
+    fn known_fate<P: LocateWrites>(&self, world: &World<P>, index: usize) -> Option<FateRecord> {
+        let record = self.judge(world, index);
+        let may_be_hidden = self.storage == WriteStorage::Versions
+            && self.writes[index].version.is_none()
+            && !world.byzantine_nodes().is_empty();
+        (record.fate == WriteFate::Pending || !may_be_hidden).then_some(record)
     }
 
     /// Returns the write that was lost most recently, among those that are lost in `world`.
@@ -210,7 +221,10 @@ impl FateTracker {
                 && !write.placements.iter().any(Placement::is_intact)
                 && !write.version.is_some_and(VersionState::is_intact)
         });
-        let lost = suspects.filter(|&index| self.judge(world, index).fate == WriteFate::Lost);
+        let lost = suspects.filter(|&index| {
+            let record = self.known_fate(world, index);
+            record.is_some_and(|record| record.fate == WriteFate::Lost)
+        });
         let last = lost.max_by_key(|&index| self.writes[index].changed.step)?;
         Some(self.writes[last].id)
     }
