@@ -41,10 +41,6 @@ pub struct Diagnosis {
     /// The nodes in `serving` that accept client requests. Empty if every node that accepts
     /// requests can also serve them.
     pub accepting: NodeSet,
-    /// The nodes in `accepting` must elect a new leader, while the old one may keep acknowledging
-    /// writes alone.
-    #[serde(skip)]
-    pub only_elects: bool,
     /// What becomes of the pending requests that the status reports.
     #[serde(skip)]
     pub probed_requests: Vec<ProbedRequest>,

@@ -201,7 +201,6 @@ impl Probe {
         let running = Connectivity::of(&self.world).running;
         if self.client_facing(diagnosis.serving) != self.client_facing(running) {
             diagnosis.accepting = self.client_facing(diagnosis.serving);
-            diagnosis.only_elects = self.world.protocol.info().leader_can_commit_alone();
         }
         diagnosis.all_up = running.len() == self.world.protocol.size();
         if diagnosis.serving == running {

@@ -126,12 +126,18 @@ impl Assessor<'_> {
         let can_serve = cursor.monitor.can_serve(protocol, running);
         let accepting = running.difference(cursor.world.refusing_nodes());
         let is_outvoted = can_serve && !cursor.monitor.can_serve(protocol, accepting);
-        let is_whole = accepting.len() == protocol.size() && cut_links == 0;
+        let is_honest = cursor.world.byzantine_nodes().is_empty();
+        let is_whole = accepting.len() == protocol.size() && cut_links == 0 && is_honest;
+        // A leader may need fewer nodes to commit than it needed to be elected.
+        let commits_alone = self.info.leader_can_commit_alone();
+        let mut rules = self.info.intersections.iter();
+        let may_need_fewer = leader.is_some()
+            && (commits_alone || rules.any(|rule| rule.first.quorum != rule.second.quorum));
         if running.is_empty() {
             SideAvailability::NoQuorum
         } else if protocol.capabilities().is_sharded && !can_serve {
             SideAvailability::Unknown
-        } else if cursor.shortage_in(running).is_some() {
+        } else if cursor.shortage_in(running).is_some() && !may_need_fewer {
             SideAvailability::NoQuorum
         } else if is_outvoted || self.diagnosis.is_some_and(|diagnosis| diagnosis.blocked) {
             SideAvailability::Blocked
@@ -141,8 +147,8 @@ impl Assessor<'_> {
             SideAvailability::NoLeader
         } else if is_whole {
             SideAvailability::Recovered(self.spread(running))
-        } else if self.members().len() < protocol.size() {
-            // The service decides who may write, and no quorum does.
+        } else if self.members().len() < protocol.size() || commits_alone || !is_honest {
+            // A service, the leader or a Byzantine node has more say than any quorum.
             SideAvailability::Unknown
         } else if cut_links > 0
             && let Some(nodes) = self.poorly_connected(running)

@@ -6,7 +6,7 @@ use quorate_core::msg;
 use quorate_run::probe::{Blocker, CombinedRepair, Remedy, Repair};
 
 use super::text::{request_name, sentences};
-use super::{Advice, Tolerance, Vocabulary};
+use super::{Advice, Tolerance};
 
 /// If healing the links of more nodes than this would help, the advice is to heal all links
 /// instead.
@@ -14,8 +14,7 @@ const MAX_NAMED_NODES: u8 = 3;
 
 impl Advice {
     /// Returns the advice in one or two sentences.
-    pub(super) fn to_message(&self, vocabulary: &Vocabulary) -> LocalizedMsg {
-        let (role, is_sharded) = (vocabulary.leader, vocabulary.is_sharded);
+    pub(super) fn to_message(&self, is_sharded: bool) -> LocalizedMsg {
         match *self {
             Advice::Rescue {
                 command,
@@ -50,12 +49,12 @@ impl Advice {
             Advice::Settled(key) => msg!("diagnosis.settled", key = key.letter().to_string()),
             Advice::Available {
                 serving,
-                only_elects,
+                must_select,
                 tolerance,
             } => {
                 let serving = (!serving.is_empty()).then(|| {
-                    if only_elects {
-                        msg!("diagnosis.electing_nodes", nodes = serving, role = role)
+                    if must_select {
+                        msg!("diagnosis.accepting_nodes.select", nodes = serving)
                     } else {
                         msg!("diagnosis.accepting_nodes", nodes = serving)
                     }

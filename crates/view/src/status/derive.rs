@@ -268,7 +268,7 @@ pub(super) fn advice(
             write_again: is_discarded || probed_requests.any(|probed| probed.is_doomed),
         });
     }
-    availability(cluster, diagnosis)
+    availability(run, cluster, diagnosis)
 }
 
 /// Returns the key of the latest request, if that key can never be written again.
@@ -282,14 +282,23 @@ fn settled_key(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) -
     (is_decided && is_safe && run.protocol().info().has_write_once_keys).then_some(key)
 }
 
-fn availability(cluster: &ClusterView, diagnosis: &Diagnosis) -> Option<Advice> {
-    let mut conditions = cluster
-        .spotlight
-        .scenes
-        .iter()
-        .filter_map(|scene| scene.condition);
-    let has_cut_links = conditions.any(|condition| condition.cut_links > 0);
+fn has_cut_links(cluster: &ClusterView) -> bool {
+    let mut scenes = cluster.spotlight.scenes.iter();
+    scenes.any(|scene| scene.condition.is_some_and(|it| it.cut_links > 0))
+}
+
+fn availability(run: &Run, cluster: &ClusterView, diagnosis: &Diagnosis) -> Option<Advice> {
+    // An answer to the probe proves little if it may come from a liar or from a second primary.
+    if !run.cursor().world.byzantine_nodes().is_empty()
+        || !cluster.faults.is_empty() && run.protocol().info().leader_can_commit_alone()
+    {
+        return None;
+    }
+    let has_cut_links = has_cut_links(cluster);
+    let is_blocked =
+        |request: &RequestAccount| matches!(request.progress, RequestProgress::Blocked(_));
     let tolerance = match diagnosis.tolerated_failures {
+        _ if cluster.spotlight.requests.iter().any(is_blocked) => None,
         _ if !diagnosis.critical.is_empty() => Some(Tolerance::Critical(diagnosis.critical)),
         0 => None,
         // The node that can still reach a quorum may not be the one that gets the next write.
@@ -302,9 +311,12 @@ fn availability(cluster: &ClusterView, diagnosis: &Diagnosis) -> Option<Advice> 
         }),
     };
     let serving = diagnosis.accepting;
+    let mut contacts = cluster.clients.iter().map(|client| client.next_contact);
     (tolerance.is_some() || !serving.is_empty()).then_some(Advice::Available {
         serving,
-        only_elects: diagnosis.only_elects,
+        must_select: has_cut_links
+            && !cluster.has_leader
+            && contacts.all(|node| !serving.contains(node)),
         tolerance,
     })
 }

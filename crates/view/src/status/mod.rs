@@ -43,6 +43,8 @@ pub struct Status {
     pub remarks: Vec<Remark>,
     pub advice: Option<Advice>,
     kind: StatusKind,
+    /// Availability is a matter of each key.
+    is_sharded: bool,
     vocabulary: Vocabulary,
 }
 
@@ -55,8 +57,6 @@ struct Vocabulary {
     phases: Vec<TextKey>,
     /// Every node keeps its own count, so a count must say whose it is.
     names_collector: bool,
-    /// Availability is a matter of each key.
-    is_sharded: bool,
 }
 
 /// A statement about the cluster or about one request.
@@ -146,8 +146,8 @@ pub enum Advice {
     Available {
         /// The only nodes that can serve. Empty if all running nodes can.
         serving: NodeSet,
-        /// `serving` is needed only to elect a leader, which then acknowledges writes alone.
-        only_elects: bool,
+        /// The clients send their requests to other nodes, unless the user selects one of these.
+        must_select: bool,
         tolerance: Option<Tolerance>,
     },
 }
@@ -184,12 +184,12 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
         advice,
         requests: RequestRow::new(run, &info),
         kind: kind::derive(run, cluster, is_violated),
+        is_sharded: cluster.shards.is_some(),
         vocabulary: Vocabulary {
             leader: info.leader_name,
             names_collector: info.counting == Some(Counting::EveryNode),
             decided: run.protocol().labels().decision_headline(),
             phases: info.phases.iter().map(|phase| phase.name).collect(),
-            is_sharded: cluster.shards.is_some(),
         },
     }
 }

@@ -47,7 +47,7 @@ impl Status {
         StatusText {
             lines: lines.collect(),
             remarks: self.remarks_message().map(|remarks| render(&remarks, lang)),
-            advice: advice.map(|advice| render(&advice.to_message(&self.vocabulary), lang)),
+            advice: advice.map(|advice| render(&advice.to_message(self.is_sharded), lang)),
         }
     }
 
@@ -79,7 +79,7 @@ impl Status {
     /// Returns the line below the others as plain text: the remarks and the advice.
     pub fn detail(&self, lang: Lang) -> Option<String> {
         let advice = self.advice.as_ref();
-        let advice = advice.map(|advice| advice.to_message(&self.vocabulary));
+        let advice = advice.map(|advice| advice.to_message(self.is_sharded));
         let parts = self.remarks_message().into_iter().chain(advice);
         Some(render(&parts.reduce(sentences)?, lang))
     }
