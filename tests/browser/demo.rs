@@ -135,7 +135,7 @@ async fn play_partition_demo(tallies: &[&str]) {
     expect_none("second-headline").await;
     click("request[class='is-failure']").await;
     find_text("status-headline", "Committed").await;
-    find_text("second-headline", "Will never commit").await;
+    find_text("second-headline", "Failed").await;
     find("stage[data-components='1 2 3 4|5 6 7']").await;
     find("run[data-playing=false]").await;
     expect_tallies(tallies).await;
@@ -206,7 +206,11 @@ async fn partition_and_both_verdicts_stay_in_view() {
         find("stage[data-components='1 2 3 4|5 6 7']").await;
         expect_tallies(&[&format!("{decided} at 4 of 7"), "3 of 7: no "]).await;
         find_text("status-body", "x = 2 got 4 of 7").await;
-        find_text("second-body", "only 3 ").await;
+        let reason = match protocol {
+            "vote" => "only 3 of 7",
+            _ => "No node has stored x = 3",
+        };
+        find_text("second-body", reason).await;
         let rows = diagram_rows_in_view().await;
         // Without a leader on its side, the write gets no votes to count.
         let failure = match protocol {

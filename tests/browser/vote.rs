@@ -39,7 +39,7 @@ async fn three_no_votes_fail_a_write_at_once_and_a_read_returns_the_old_value() 
         run_state().time_us - start_us < 5_000_000,
         "the node gives up after 10 s"
     );
-    find_text("status-body", "3 nodes voted no").await;
+    find_text("status-body", "3, 4 and 5 voted no").await;
     find("tally[aria-label*='x = 3 is outvoted']").await;
 
     click("read-A").await;

@@ -226,7 +226,7 @@ test("a presentation shows the longest lines of the status in full", async ({ pa
   await page.getByTestId("write-B").click();
   await page.getByTestId("hold-time-out").click();
   await page.getByTestId("status-why").click();
-  await expectText(page.getByTestId("status-reasons"), /(only 2 (of 5|nodes).*){2}/);
+  await expectText(page.getByTestId("status-reasons"), /only 2 of 5.*no majority/);
   await expectAccessible(page);
   await page.getByTestId("status-why").click();
   await expect(page.getByTestId("status-reasons")).toBeHidden();

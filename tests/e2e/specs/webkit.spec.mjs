@@ -45,7 +45,7 @@ async function playDemo(page, url, screenshotPath) {
   // Healing before the minority gives up would let its write commit too.
   await expectText("hold", "Let it time out");
   await click("hold-time-out");
-  await expectText("status-line", "Will never commit");
+  await expectText("status-line", "Failed");
   await click("heal");
   for (const node of [5, 6, 7]) await expectText(`node-${node}`, "x = 2");
   expect(await page.evaluate(() => globalThis.errors)).toEqual([]);

@@ -132,14 +132,10 @@ impl Facts<'_> {
         match write.fate {
             WriteFate::Pending => self.progress_at_client(),
             WriteFate::Committed => RequestProgress::Committed(self.commit(write)),
-            WriteFate::Discarded => {
-                let (cause, obstacle) = self.explain_discard(write);
-                RequestProgress::Discarded {
-                    cause,
-                    obstacle: obstacle.cloned(),
-                    lacks_quorum: self.run.shortage_around(self.state).is_some(),
-                }
-            }
+            WriteFate::Discarded => RequestProgress::Discarded {
+                cause: self.discard_cause(write),
+                lacks_quorum: self.run.shortage_around(self.state).is_some(),
+            },
             WriteFate::Lost => RequestProgress::Lost,
         }
     }
@@ -191,27 +187,22 @@ impl Facts<'_> {
         }
     }
 
-    /// Returns why a write is discarded, and the obstacle if that is part of the explanation.
-    fn explain_discard(&self, write: FateRecord) -> (DiscardCause, Option<&Obstacle>) {
+    fn discard_cause(&self, write: FateRecord) -> DiscardCause {
         let has_failed = self.response() == Some(Response::Failed);
-        if let (Command::Write { .. }, true, Some(reason)) = (
-            self.state.command,
-            has_failed,
-            self.run.protocol().info().refusal_reason,
-        ) {
-            return (DiscardCause::Refused(reason), None);
-        }
+        let is_plain = matches!(self.state.command, Command::Write { .. });
+        let refusal = self.run.protocol().info().refusal_reason;
         let tally = self.tally.as_ref().map(|view| &view.tally);
         let was_outvoted = tally.is_some_and(|tally| tally.outcome == TallyOutcome::Rejected);
-        let obstacle = self.liveness.obstacle();
-        // A collector that answers "failed" has ended the write itself, because of the obstacle.
-        let was_aborted = has_failed && obstacle.is_some();
-        match write.replaced_by {
-            Some(other) if other.is_write() && was_outvoted => {
-                (DiscardCause::Replaced(other), None)
+        match (refusal, write.replaced_by, self.liveness.obstacle()) {
+            (Some(reason), ..) if has_failed && is_plain => DiscardCause::Refused(reason),
+            (_, Some(other), _) if other.is_write() && was_outvoted => {
+                DiscardCause::Replaced(other)
             }
-            Some(other) if !was_aborted => (DiscardCause::Replaced(other), obstacle),
-            _ => (DiscardCause::Other, obstacle),
+            (.., Some(obstacle)) if has_failed => DiscardCause::Aborted(Box::new(obstacle.clone())),
+            (_, Some(other), _) => DiscardCause::Replaced(other),
+            (.., Some(Obstacle::Undelivered(node))) => DiscardCause::Undelivered(*node),
+            _ if write.peak_holders.is_empty() => DiscardCause::NeverStored,
+            _ => DiscardCause::Other,
         }
     }
 

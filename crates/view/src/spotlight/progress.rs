@@ -49,8 +49,6 @@ pub enum RequestProgress {
     Committed(Commit),
     Discarded {
         cause: DiscardCause,
-        /// What kept it from committing while it still could have.
-        obstacle: Option<Obstacle>,
         /// The nodes on its side still lack a quorum.
         lacks_quorum: bool,
     },
@@ -83,12 +81,17 @@ pub enum Commit {
 
 /// Why a write can no longer take effect. Too few votes alone do not say that, because an entry that
 /// a minority stores can be committed later.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub enum DiscardCause {
     /// Its client was told that it failed, for the reason that the protocol gives.
     Refused(TextKey),
+    /// Its collector has told the client that it failed, because of this obstacle.
+    Aborted(Box<Obstacle>),
     /// This command, which may be a new leader's no-op, has won its slot or key.
     Replaced(Command),
+    /// It was sent only to this node, and never arrived.
+    Undelivered(NodeId),
+    NeverStored,
     /// Nothing more is known.
     Other,
 }

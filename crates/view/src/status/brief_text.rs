@@ -4,7 +4,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::liveness::Obstacle;
 
-use super::reason_text::{describe_replacement, vote_unit};
+use super::reason_text::vote_unit;
 use super::text::{describe_line, request_name};
 use super::{StatusLine, Vocabulary};
 use crate::spotlight::{Commit, DiscardCause, RequestProgress};
@@ -59,18 +59,17 @@ fn shorten(progress: &RequestProgress, request: LocalizedMsg) -> Option<Localize
         RequestProgress::Committed(Commit::Provisional { .. }) => {
             return Some(msg!("status.provisional.old", request = request));
         }
-        // Too few votes alone would not have ended the write.
         RequestProgress::Discarded {
-            cause: DiscardCause::Replaced(other),
+            cause: DiscardCause::Aborted(obstacle),
             ..
-        } => return Some(describe_replacement(request, *other)),
-        RequestProgress::Blocked(obstacle)
-        | RequestProgress::TimedOut { obstacle, .. }
-        | RequestProgress::Discarded { obstacle, .. } => obstacle,
+        } => &**obstacle,
+        RequestProgress::Blocked(obstacle) | RequestProgress::TimedOut { obstacle, .. } => {
+            obstacle.as_ref()?
+        }
         _ => return None,
     };
-    match obstacle.as_ref()? {
-        Obstacle::TooFewVotes(view) => {
+    match obstacle {
+        Obstacle::TooFewVotes(view) if !view.tally.is_outvoted() => {
             let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
             Some(msg!(
                 "status.brief.got_only",

@@ -2,13 +2,12 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, VoteKind};
 use quorate_run::liveness::{Doubt, Electorate, Obstacle, QuorumShortage};
 
 use super::Vocabulary;
-use super::text::request_name;
+use super::text::{Wording, request_name};
 use crate::spotlight::DiscardCause;
 
 /// Whether an obstacle is that of a waiting request, or may have been removed since.
@@ -19,42 +18,34 @@ pub(super) enum Tense {
 }
 
 pub(super) fn describe_discard(
-    cause: DiscardCause,
-    obstacle: Option<&Obstacle>,
+    cause: &DiscardCause,
     request: LocalizedMsg,
     vocabulary: &Vocabulary,
-) -> LocalizedMsg {
-    match (cause, obstacle) {
-        (DiscardCause::Refused(reason), _) => msg!(
+) -> Wording {
+    let body = match *cause {
+        DiscardCause::Aborted(ref obstacle) => {
+            let body = describe_obstacle(obstacle, request, Tense::Past, vocabulary);
+            return (msg!("status.failed"), body);
+        }
+        DiscardCause::Refused(reason) => msg!(
             "status.discarded.refused",
             request = request,
             reason = reason
         ),
-        (DiscardCause::Replaced(_), Some(Obstacle::TooFewVotes(view))) => {
-            let reason = msg!(
-                "status.reason.and_replaced",
-                reason = shortfall_reason(&view.tally)
-            );
-            describe_short_tally(&view.tally, request, reason)
+        DiscardCause::Replaced(winner) if winner.is_write() => {
+            let other = request_name(winner);
+            msg!(
+                "status.discarded.replaced",
+                request = request,
+                other = other
+            )
         }
-        (DiscardCause::Replaced(winner), _) => describe_replacement(request, winner),
-        (DiscardCause::Other, Some(obstacle)) => {
-            describe_obstacle(obstacle, request, Tense::Past, vocabulary)
-        }
-        (DiscardCause::Other, None) => msg!("status.discarded.body", request = request),
-    }
-}
-
-pub(super) fn describe_replacement(request: LocalizedMsg, winner: Command) -> LocalizedMsg {
-    if winner.is_write() {
-        msg!(
-            "status.discarded.replaced",
-            request = request,
-            other = request_name(winner)
-        )
-    } else {
-        msg!("status.discarded.displaced", request = request)
-    }
+        DiscardCause::Replaced(_) => msg!("status.discarded.displaced", request = request),
+        DiscardCause::Undelivered(to) => msg!("status.undelivered", request = request, node = to),
+        DiscardCause::NeverStored => msg!("status.discarded.unstored", request = request),
+        DiscardCause::Other => msg!("status.discarded.body", request = request),
+    };
+    (msg!("status.discarded"), body)
 }
 
 pub(super) fn describe_obstacle(
@@ -64,9 +55,18 @@ pub(super) fn describe_obstacle(
     vocabulary: &Vocabulary,
 ) -> LocalizedMsg {
     match obstacle {
-        Obstacle::TooFewVotes(view) => {
-            describe_short_tally(&view.tally, request, shortfall_reason(&view.tally))
+        // The count stops at the deciding no, so it may lack yes votes that arrive later.
+        Obstacle::TooFewVotes(view) if view.tally.is_outvoted() => {
+            let nodes = view.tally.refusers();
+            msg!("status.outvoted", request = request, nodes = nodes)
         }
+        Obstacle::TooFewVotes(view) => msg!(
+            "status.too_few_votes",
+            request = request,
+            count = view.tally.count_label(),
+            unit = vote_unit(&view.tally),
+            reason = shortfall_reason(&view.tally)
+        ),
         Obstacle::TooFewNodes(shortage) => describe_shortage(*shortage, request, tense),
         Obstacle::Unconfirmed(_) => msg!("status.unconfirmed", request = request),
         Obstacle::Undelivered(node) => msg!("status.undelivered", request = request, node = *node),
@@ -131,20 +131,6 @@ fn joint_kind(tally: &Tally) -> Option<JointKind> {
         Requirement::Joint { kind, .. } => Some(kind),
         Requirement::Quorum(_) | Requirement::Unknown => None,
     }
-}
-
-fn describe_short_tally(
-    tally: &Tally,
-    request: LocalizedMsg,
-    reason: LocalizedMsg,
-) -> LocalizedMsg {
-    msg!(
-        "status.too_few_votes",
-        request = request,
-        count = tally.count_label(),
-        unit = vote_unit(tally),
-        reason = reason
-    )
 }
 
 fn describe_shortage(

@@ -97,12 +97,7 @@ pub(super) fn describe_progress(
             msg!("status.failed.body", client = client, request = request),
         ),
         RequestProgress::Committed(commit) => describe_commit(commit, client, request, vocabulary),
-        RequestProgress::Discarded {
-            cause, obstacle, ..
-        } => (
-            msg!("status.discarded"),
-            describe_discard(*cause, obstacle.as_ref(), request, vocabulary),
-        ),
+        RequestProgress::Discarded { cause, .. } => describe_discard(cause, request, vocabulary),
         RequestProgress::Lost => (
             msg!("status.lost"),
             msg!("status.lost.body", request = request),

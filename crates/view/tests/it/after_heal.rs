@@ -110,7 +110,7 @@ fn both_failed_writes_are_reported_until_the_heal() {
             let lines = lines(&run);
             let case = format!("{setup:?}, {pause_ms} ms: {lines:?}");
             assert_eq!(lines.len(), 2, "{case}");
-            for start in ["Will never commit. x = 2 ", "Will never commit. x = 3 "] {
+            for start in ["Failed. x = 2 ", "Failed. x = 3 "] {
                 assert!(lines.iter().any(|line| line.starts_with(start)), "{case}");
             }
             assert_eq!(cards(&run).len(), 2, "{case}");

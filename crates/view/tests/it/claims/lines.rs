@@ -165,13 +165,8 @@ impl Evidence<'_> {
                 ensure!(self.destroyed_at(write).is_none(), "no node has it");
                 self.check_commit(write, response, commit)?;
             }
-            RequestProgress::Discarded {
-                cause, obstacle, ..
-            } => {
+            RequestProgress::Discarded { cause, .. } => {
                 ensure!(!is_acknowledged(request), "it was acknowledged");
-                if let Some(obstacle) = obstacle {
-                    check_obstacle(self, id, obstacle)?;
-                }
                 match cause {
                     DiscardCause::Refused(_) => {
                         ensure!(response == Some(Response::Failed), "it has not failed");
@@ -182,6 +177,14 @@ impl Evidence<'_> {
                     DiscardCause::Replaced(_) => {
                         let holders = self.disks.holders(self.run, write);
                         ensure!(holders != all_nodes(self.run), "every node stores it");
+                    }
+                    DiscardCause::Aborted(obstacle) => {
+                        ensure!(response == Some(Response::Failed), "it has not failed");
+                        check_obstacle(self, id, obstacle)?;
+                    }
+                    DiscardCause::Undelivered(_) | DiscardCause::NeverStored => {
+                        let holders = self.disks.past_holders(self.run, write);
+                        ensure!(holders.is_empty(), "{holders:?} have stored it");
                     }
                     DiscardCause::Other => {}
                 }
