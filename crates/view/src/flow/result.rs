@@ -280,9 +280,8 @@ impl ChartBuilder<'_> {
                 msg!("stage.verdict.decided_later", decided = decided),
             ),
             TallyVerdict::Discarded => {
-                let discarded =
-                    command.map(|command| msg!("flow.result.discarded", command = command));
-                let sentences = request.and_then(refusal).into_iter().chain(discarded);
+                let never = command.map(|command| msg!("flow.result.never", command = command));
+                let sentences = request.and_then(refusal).into_iter().chain(never);
                 sentences.chain([msg!("stage.verdict.discarded")]).collect()
             }
             TallyVerdict::Lost => {

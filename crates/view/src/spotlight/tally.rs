@@ -186,6 +186,7 @@ impl ShownTally {
             TallyVerdict::Reached if tally.requirement == Requirement::Unknown => return count,
             TallyVerdict::Conflict { with } => return msg!("stage.verdict.conflict", other = with),
             TallyVerdict::NotSwapped => return msg!("message.not_swapped"),
+            TallyVerdict::Discarded => return msg!("stage.verdict.discarded"),
             TallyVerdict::Lost => return msg!("stage.verdict.lost"),
             TallyVerdict::DecidedLater => {
                 return msg!("stage.verdict.decided_later", decided = decided);
@@ -204,7 +205,6 @@ impl ShownTally {
             TallyVerdict::Reached => msg!("area.reached"),
             TallyVerdict::Elected => msg!("area.elected"),
             TallyVerdict::Committed => decided.into(),
-            TallyVerdict::Discarded => msg!("stage.verdict.discarded"),
         };
         match tally.requirement {
             // Each row of a joint configuration shows its own count.

@@ -248,7 +248,7 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
         let ending = if protocol == "vote" {
             "failed"
         } else {
-            "discarded"
+            "will never commit"
         };
         presenter.watch_convergence(committed, ending);
     }
