@@ -1,10 +1,12 @@
 //! Display types that only some protocols use.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{Command, LogCommand};
+use quorate_core::{key, msg};
 
 use crate::Slot;
+use crate::tally::Tally;
 use crate::view_model::blocktree::{BlockId, BlockView, ChainTip, PendingPayment};
 
 /// The wording that the UI uses for a protocol's slots, decided values and client messages. See
@@ -15,9 +17,13 @@ pub trait DecisionLabels {
         msg!("position.slot", slot = slot + 1)
     }
 
-    /// Returns the status line's headline for a decision.
-    fn decision_headline(&self) -> LocalizedMsg {
-        msg!("status.committed")
+    /// Returns the text key of what a tally lacks if too few voters can be reached.
+    fn shortfall_name(&self, tally: &Tally) -> TextKey {
+        if tally.needs_majority() {
+            key!("stage.verdict.no_majority")
+        } else {
+            key!("stage.verdict.no_quorum")
+        }
     }
 
     /// Returns the caption of a node whose log ends with `command`, which is not yet committed.

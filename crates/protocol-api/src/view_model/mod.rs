@@ -184,7 +184,7 @@ pub struct ProtocolInfo {
     pub leader_name: TextKey,
     /// Text key of the protocol's word for a period of leadership, such as "term" or "view".
     pub term_name: TextKey,
-    /// Text key of the protocol's word for a decided value: "committed" or "chosen".
+    /// Text key of the protocol's word for a decided value, such as "committed" or "chosen".
     pub decision_verb: TextKey,
     /// Text key of the step that follows a quorum, such as "Commit". It must not read like a fact.
     pub goal: TextKey,

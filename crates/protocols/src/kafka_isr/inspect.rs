@@ -1,5 +1,6 @@
 //! Parameters, metadata and view model of Kafka's ISR replication.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
@@ -8,8 +9,9 @@ use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
 use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
-use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
+use quorate_protocol_api::{PropertyId, Slot, message_report, param, phase, protocol_info, rule};
 
 use super::{Defects, Durable, KafkaIsr, Message, Role, Timer, Volatile};
 use crate::common::log::command_label;
@@ -88,7 +90,7 @@ impl Inspect for KafkaIsr {
     }
 
     fn labels(&self) -> &dyn DecisionLabels {
-        &LogIndexLabels
+        self
     }
 
     fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
@@ -187,5 +189,15 @@ impl Inspect for KafkaIsr {
             Timer::ReplicaLag(node) => msg!("kafka_isr.timer.replica_lag", node = node),
             Timer::SessionExpiry(node) => msg!("kafka_isr.timer.session_timeout", node = node),
         }
+    }
+}
+
+impl DecisionLabels for KafkaIsr {
+    fn slot_label(&self, slot: Slot) -> LocalizedMsg {
+        LogIndexLabels.slot_label(slot)
+    }
+
+    fn shortfall_name(&self, _: &Tally) -> TextKey {
+        key!("kafka_isr.missing_acks")
     }
 }

@@ -105,6 +105,11 @@ impl Inspect for Nakamoto {
             has_leader: false,
             intersections: self.finality.then(votes).into_iter().collect(),
             counting: None,
+            decision_verb: if self.finality {
+                key!("decided_name.finalized")
+            } else {
+                key!("decided_name.confirmed")
+            },
             ..protocol_info!(self, blockchain)
         }
     }

@@ -60,6 +60,7 @@ impl Inspect for WorkQueue {
             supports_read: false,
             has_leader: false,
             counting: None,
+            decision_verb: key!("decided_name.queued"),
             ..protocol_info!(self, queue)
         }
     }

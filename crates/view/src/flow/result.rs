@@ -234,10 +234,10 @@ impl ChartBuilder<'_> {
                     msg!("flow.result.outranked.short"),
                 )
             }
-            TallyVerdict::NoQuorum => self.no_quorum(tally),
+            TallyVerdict::NoQuorum => self.no_quorum(shown),
             // Where every node counts, the others have voted for other values and refused nothing.
             TallyVerdict::Rejected if self.flow.counting == Counting::EveryNode => {
-                self.no_quorum(tally)
+                self.no_quorum(shown)
             }
             TallyVerdict::Rejected => vec![
                 msg!("flow.result.rejected", node = node),
@@ -335,25 +335,21 @@ impl ChartBuilder<'_> {
         vec![sentence, msg!("flow.result.open")]
     }
 
-    fn no_quorum(&self, tally: &Tally) -> Wordings {
-        let lack = if tally.needs_majority() {
-            msg!("stage.verdict.no_majority")
-        } else {
-            msg!("stage.verdict.no_quorum")
-        };
+    fn no_quorum(&self, shown: &ShownTally) -> Wordings {
+        let (tally, lack) = (&shown.tally, shown.shortfall_name);
         let sentence = match (tally.subject, command_name(tally)) {
-            (_, Some(command)) => msg!("flow.result.lacks", lack = lack.clone(), subject = command),
+            (_, Some(command)) => msg!("flow.result.lacks", lack = lack, subject = command),
             (Subject::ViewChange { view }, _) => {
                 let view = msg!("flow.term", name = self.flow.term_name, term = view);
-                msg!("flow.result.lacks", lack = lack.clone(), subject = view)
+                msg!("flow.result.lacks", lack = lack, subject = view)
             }
             _ => msg!(
                 "flow.result.lacks.node",
-                lack = lack.clone(),
+                lack = lack,
                 node = tally.collector
             ),
         };
-        vec![sentence, lack]
+        vec![sentence, lack.into()]
     }
 
     fn committed(&self, shown: &ShownTally, request: Option<&Request>) -> Wordings {

@@ -234,6 +234,7 @@ impl<'a> SideTallies<'a> {
             view,
             side: 0,
             verdict,
+            shortfall_name: self.run.protocol().labels().shortfall_name(tally),
             arrivals: arrivals(self.run, tally, record.step),
             promises: self
                 .promises(tally)

@@ -27,6 +27,8 @@ pub struct ShownTally {
     /// The collector counted as the leader, and another node has been elected since.
     pub is_collector_deposed: bool,
     pub verdict: TallyVerdict,
+    /// The protocol's words for [`TallyVerdict::NoQuorum`], such as "no majority".
+    pub shortfall_name: TextKey,
     /// The yes voters in the order in which they were counted.
     pub arrivals: Vec<NodeId>,
     /// In Paxos, the promises that allowed the proposer to ask for these acceptances.
@@ -196,8 +198,7 @@ impl ShownTally {
             TallyVerdict::NoQuorum if tally.subject.is_election() => {
                 msg!("stage.verdict.no_leader", role = leader_name)
             }
-            TallyVerdict::NoQuorum if tally.needs_majority() => msg!("stage.verdict.no_majority"),
-            TallyVerdict::NoQuorum => msg!("stage.verdict.no_quorum"),
+            TallyVerdict::NoQuorum => self.shortfall_name.into(),
             TallyVerdict::Rejected => msg!("stage.verdict.rejected"),
             TallyVerdict::Outvoted => msg!("stage.verdict.outvoted"),
             TallyVerdict::InDoubt => msg!("stage.verdict.in_doubt"),

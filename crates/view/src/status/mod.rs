@@ -17,6 +17,7 @@ mod text;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{Counting, TallyView};
@@ -188,7 +189,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
         vocabulary: Vocabulary {
             leader: info.leader_name,
             names_collector: info.counting == Some(Counting::EveryNode),
-            decided: run.protocol().labels().decision_headline(),
+            decided: msg!("status.phase", name = info.decision_verb),
             phases: info.phases.iter().map(|phase| phase.name).collect(),
         },
     }

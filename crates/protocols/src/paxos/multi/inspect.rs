@@ -136,10 +136,6 @@ impl Inspect for MultiPaxos {
 }
 
 impl DecisionLabels for MultiPaxos {
-    fn decision_headline(&self) -> LocalizedMsg {
-        msg!("paxos.status.chosen")
-    }
-
     fn uncommitted_caption(&self, command: Command) -> LocalizedMsg {
         msg!("paxos.caption.accepted", command = command)
     }

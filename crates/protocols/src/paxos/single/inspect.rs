@@ -159,10 +159,6 @@ impl Inspect for SinglePaxos {
 }
 
 impl DecisionLabels for SinglePaxos {
-    fn decision_headline(&self) -> LocalizedMsg {
-        msg!("paxos.status.chosen")
-    }
-
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         let key = Key(u8::try_from(slot).unwrap_or(u8::MAX) % Key::COUNT);
         msg!(
