@@ -39,7 +39,7 @@ impl ListFields for FencedLock {
 
     fn message_fields(&self, _: NodeId, message: &Message) -> Vec<InspectorField> {
         match *message {
-            Message::Acquire | Message::WriteResult(..) => Vec::new(),
+            Message::Acquire | Message::WriteResult(..) | Message::Fenced(_) => Vec::new(),
             Message::Granted(token) | Message::Release(token) => {
                 fields! { "token": "lock.field.token" => token }
             }

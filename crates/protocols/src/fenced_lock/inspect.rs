@@ -114,8 +114,11 @@ impl Inspect for FencedLock {
                 command = command,
                 token = token
             ),
-            Message::WriteResult(_, Response::Failed) => {
+            Message::WriteResult(_, Response::Failed) | Message::Fenced(_) => {
                 message_report!(Rejection, WRITE, "lock.message.stale_token")
+            }
+            Message::WriteResult(_, Response::Indeterminate) => {
+                message_report!(Rejection, WRITE, "lock.message.old_request")
             }
             Message::WriteResult(..) => message_report!(Ack, WRITE, "lock.message.written"),
         }

@@ -81,6 +81,8 @@ pub enum Message {
     },
     /// The store's response to a write. It is `Response::Failed` if the token was stale.
     WriteResult(RequestId, Response),
+    /// Rejects a stale token. The request is too old for the store to know its outcome.
+    Fenced(RequestId),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -206,6 +208,7 @@ impl StepContext<'_, FencedLock> {
             Message::Granted(token) => self.on_granted(token),
             Message::Write { token, id, command } => self.on_write(from, token, id, command),
             Message::WriteResult(id, response) => self.on_write_result(id, response),
+            Message::Fenced(id) => self.on_write_result(id, Response::Indeterminate),
         }
     }
 
@@ -303,17 +306,21 @@ impl StepContext<'_, FencedLock> {
     }
 
     fn on_write(&mut self, from: NodeId, token: u32, id: RequestId, command: Command) {
+        let is_stale = token < self.durable.highest_token;
         let store = &mut self.durable.store;
         if store.is_superseded(id) {
             // The client has already issued a later request.
-            return self
-                .out
-                .send(from, Message::WriteResult(id, Response::Indeterminate));
+            let reply = if is_stale && !self.config.no_fencing {
+                Message::Fenced(id)
+            } else {
+                Message::WriteResult(id, Response::Indeterminate)
+            };
+            return self.out.send(from, reply);
         }
         if let Some(response) = store.cached_response(id) {
             return self.out.send(from, Message::WriteResult(id, response));
         }
-        if token < self.durable.highest_token {
+        if is_stale {
             if !self.config.no_fencing {
                 // Record the failure, since the client may have sent the same request to another
                 // worker.
