@@ -26,6 +26,8 @@ pub struct RequestAccount {
     /// Present if neither its client nor the nodes on its side know the outcome of a write. The
     /// screen then does not tell it either.
     pub doubt: Option<Doubt>,
+    /// Its most advanced attempt.
+    pub(super) tally: Option<TallyView>,
 }
 
 impl RequestAccount {
@@ -51,6 +53,7 @@ impl RequestAccount {
             component,
             progress: facts.progress(),
             doubt: facts.doubt(),
+            tally: facts.tally,
             liveness,
             caveat: caveat::of_request(run, &state),
         }

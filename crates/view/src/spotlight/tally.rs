@@ -9,7 +9,7 @@ use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::tally::{Requirement, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
-use quorate_run::liveness::Obstacle;
+use quorate_run::liveness::{Obstacle, RequestLiveness};
 use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
@@ -132,18 +132,19 @@ impl ShownTally {
         else {
             return;
         };
-        if matches!(
-            self.verdict,
-            TallyVerdict::Discarded | TallyVerdict::NoQuorum
-        ) && account.doubt.is_some()
-        {
-            self.verdict = TallyVerdict::Abandoned;
-        }
-        // A probe can know that the missing votes will never come.
         let obstacle = account.liveness.obstacle().and_then(Obstacle::tally);
-        if self.verdict == TallyVerdict::Counting && obstacle == Some(&self.view) {
-            self.verdict = TallyVerdict::NoQuorum;
-        }
+        let goes_on = account.liveness == RequestLiveness::Proceeding
+            && account.tally.as_ref() == Some(&self.view)
+            && self.tally.outcome.is_open();
+        self.verdict = match self.verdict {
+            TallyVerdict::Discarded | TallyVerdict::NoQuorum if account.doubt.is_some() => {
+                TallyVerdict::Abandoned
+            }
+            // A probe can know that the missing votes will never come, or will not be needed.
+            TallyVerdict::Counting if obstacle == Some(&self.view) => TallyVerdict::NoQuorum,
+            TallyVerdict::NoQuorum if goes_on => TallyVerdict::Counting,
+            verdict => verdict,
+        };
     }
 
     /// Returns the same vote as `node` counts it, if that is one of the peers.
