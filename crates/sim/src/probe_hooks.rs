@@ -9,7 +9,7 @@ use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol;
 
 use crate::client::RetryPolicy;
-use crate::observer::Observer;
+use crate::observer::{LossReason, NoopObserver, Observer};
 use crate::world::World;
 
 /// The longest client timeout in a probe, if writes can be retried.
@@ -57,6 +57,18 @@ impl<P: Protocol> World<P> {
                 sim_client.client.queued.clear();
             }
         }
+    }
+
+    /// Drops the messages that are on their way to `nodes`.
+    pub fn drop_messages_to(&mut self, nodes: NodeSet) {
+        for index in 0..self.in_flight.len() {
+            let message = self.in_flight[index].as_ref();
+            let recipient = message.and_then(|message| message.key.to.node());
+            if recipient.is_some_and(|node| nodes.contains(node)) {
+                self.drop_message(index as u32, LossReason::Dropped, &mut NoopObserver);
+            }
+        }
+        self.discard_or_requeue_stale_events();
     }
 
     /// Restricts a client's retries to `nodes`. A pending request is retried at once if that is

@@ -7,9 +7,10 @@
 
 use quorate_check::fate::FateTracker;
 use quorate_check::monitor::{Monitor, MonitorEvent, MonitorEvents};
-use quorate_core::ids::{Micros, NodeSet};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::action::Action;
 use quorate_sim::client::RetryPolicy;
 use quorate_sim::world::World;
@@ -68,11 +69,13 @@ impl Run {
     }
 }
 
+/// A write, a list of actions, and the nodes that miss the messages now in flight to them.
+type FateQuestion = (RequestId, Vec<Action>, NodeSet);
+
 /// The memoized rollouts of a probe's writes.
 #[derive(Debug, Default)]
 pub(super) struct FateRollouts {
-    /// The fate of a write after a list of actions.
-    results: Vec<(RequestId, Vec<Action>, WriteFate)>,
+    results: Vec<(FateQuestion, WriteFate)>,
     /// The rollout that the last slice could not finish.
     suspended: Option<FateRollout>,
 }
@@ -86,7 +89,7 @@ impl Probe {
         let mut probed = ProbedRequest {
             id,
             command,
-            unaided: self.fate_after(id, &[])?,
+            unaided: self.fate_after((id, Vec::new(), NodeSet::EMPTY))?,
             rescue: None,
             is_doomed: false,
         };
@@ -99,33 +102,34 @@ impl Probe {
         if !(has_faults && needs_help && command.is_write()) {
             return Ok(probed);
         }
+        // A repair must not rely on a message that happens to be on its way to a crashed node.
+        let recipients = self.world.in_flight().filter_map(|sent| sent.key.to.node());
+        let is_down = |node: &NodeId| self.world.nodes[node.index()].status == NodeStatus::Down;
+        let crashed: NodeSet = recipients.filter(is_down).collect();
         let commits = |probe: &mut Probe, actions: &[Action]| {
-            Ok(probe.fate_after(id, actions)? == WriteFate::Committed)
+            let mut fate = |missing| probe.fate_after((id, actions.to_vec(), missing));
+            let is_committed = fate(NodeSet::EMPTY)? == WriteFate::Committed;
+            Ok(is_committed && fate(crashed)? == WriteFate::Committed)
         };
         probed.rescue = self.find_remedy(commits)?;
         if probed.rescue.is_none() {
             let (_, repair_all) = self.combined_repair(true, stopped, stopped);
-            probed.is_doomed = self.fate_after(id, &repair_all)? == WriteFate::Discarded;
+            probed.is_doomed = self.fate_after((id, repair_all, crashed))? == WriteFate::Discarded;
         }
         Ok(probed)
     }
 
-    /// Returns a write's fate after `actions`, running or resuming its rollout unless the result is
-    /// cached.
-    fn fate_after(&mut self, id: RequestId, actions: &[Action]) -> Result<WriteFate, OutOfBudget> {
+    /// Answers a [`FateQuestion`], running or resuming its rollout unless the result is cached.
+    fn fate_after(&mut self, question: FateQuestion) -> Result<WriteFate, OutOfBudget> {
         let mut cached = self.fate_rollouts.results.iter();
-        if let Some((.., fate)) = cached.find(|(write, after, _)| *write == id && after == actions)
-        {
+        if let Some((_, fate)) = cached.find(|(known, _)| *known == question) {
             return Ok(*fate);
         }
         let suspended = self.fate_rollouts.suspended.take();
-        let mut rollout = suspended.unwrap_or_else(|| FateRollout::new(self, id, actions));
+        let mut rollout = suspended.unwrap_or_else(|| FateRollout::new(self, &question));
         let fate = rollout.run(&mut self.budget);
         match fate {
-            Some(fate) => self
-                .fate_rollouts
-                .results
-                .push((id, actions.to_vec(), fate)),
+            Some(fate) => self.fate_rollouts.results.push((question, fate)),
             None => self.fate_rollouts.suspended = Some(rollout),
         }
         fate.ok_or(OutOfBudget)
@@ -153,7 +157,7 @@ struct FateRollout {
 }
 
 impl FateRollout {
-    fn new(probe: &Probe, id: RequestId, actions: &[Action]) -> FateRollout {
+    fn new(probe: &Probe, &(id, ref actions, missing): &FateQuestion) -> FateRollout {
         let mut rollout = FateRollout {
             id,
             world: probe.world.clone(),
@@ -172,6 +176,7 @@ impl FateRollout {
                 && probe.world.protocol.is_retryable(pending.command)
         });
         rollout.world.stop_workload();
+        rollout.world.drop_messages_to(missing);
         for action in actions {
             // Inapplicable actions are skipped, as in a schedule.
             let _ = rollout.observed(|world, events| world.apply_action(*action, events));

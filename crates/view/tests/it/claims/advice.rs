@@ -112,6 +112,12 @@ fn check_advice(run: &Run, advice: &Advice, rng: &mut KeyedRng) -> Result<(), St
                 is_committed_soon(copy, id, command)
             });
             ensure!(helps, "{remedy:?} does not rescue the write");
+            let helps_anyway = in_some_future(run, |copy| {
+                drop_messages_to_crashed_nodes(copy);
+                perform(copy, &remedy);
+                is_committed_soon(copy, id, command)
+            });
+            ensure!(helps_anyway, "{remedy:?} relies on a message in flight");
         }
         Advice::Restore { ref remedy, .. } => {
             let remedy = choose(remedy, rng);
@@ -226,6 +232,15 @@ fn perform(run: &mut Run, repairs: &[Repair]) {
             Repair::HealAll => heal(run),
             Repair::Heal(endpoint) => heal_links_of(run, endpoint),
         }
+    }
+}
+
+fn drop_messages_to_crashed_nodes(run: &mut Run) {
+    let crashed = nodes_with_status(run, NodeStatus::Down);
+    let keys = run.cursor().world.in_flight().map(|message| message.key);
+    let doomed = keys.filter(|key| key.to.node().is_some_and(|node| crashed.contains(node)));
+    for key in Vec::from_iter(doomed) {
+        run.act(Action::Drop(key)).expect("it is in flight");
     }
 }
 
