@@ -5,8 +5,9 @@ use std::cmp::Reverse;
 use quorate_core::op::Key;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::liveness::{Doubt, Obstacle};
-use quorate_run::probe::Diagnosis;
+use quorate_run::probe::{Diagnosis, Remedy, Repair};
 use quorate_run::{PropertyState, PropertyStatus, Run, WriteFate};
 
 use super::{Advice, Dissent, Remark, StatusLine, Tolerance};
@@ -262,13 +263,27 @@ pub(super) fn advice(
         let is_discarded = requests
             .iter()
             .any(|request| request.write_fate() == Some(WriteFate::Discarded));
-        return diagnosis.remedy().map(|remedy| Advice::Restore {
+        return reliable_remedy(cluster, diagnosis.remedy()?).map(|remedy| Advice::Restore {
             remedy,
             blocker,
             write_again: is_discarded || probed_requests.any(|probed| probed.is_doomed),
         });
     }
     availability(run, cluster, diagnosis)
+}
+
+/// Across a link that stays cut, a candidate can depose the leader that a repair relies on.
+fn reliable_remedy(cluster: &ClusterView, remedy: Remedy) -> Option<Remedy> {
+    let mut roles = cluster.nodes.iter().map(|node| node.view.kind);
+    match remedy {
+        _ if !has_cut_links(cluster) || !roles.any(|kind| kind == RoleKind::Candidate) => {
+            Some(remedy)
+        }
+        Remedy::AnyOf(repairs) => repairs
+            .contains(&Repair::HealAll)
+            .then(|| Remedy::AnyOf(vec![Repair::HealAll])),
+        Remedy::Combined(repair) => repair.heal.then_some(remedy),
+    }
 }
 
 /// Returns the key of the latest request, if that key can never be written again.

@@ -3,7 +3,6 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
-use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::probe::{Remedy, Repair};
 use quorate_run::{Run, WriteFate};
 use quorate_session::input::commands::heal_all;
@@ -238,14 +237,7 @@ impl Lecturer {
     }
 
     fn restore(&mut self, remedy: &Remedy) {
-        let mut nodes = self.active().panels.cluster.nodes.iter();
-        let is_electing = nodes.any(|node| node.view.kind == RoleKind::Candidate);
         self.follow(remedy);
-        // Across a link that stays cut, a candidate can depose the leader that the advice relied on.
-        let mut scenes = self.active().panels.cluster.spotlight.scenes.iter();
-        if is_electing && scenes.any(|scene| scene.condition.is_some_and(|it| it.cut_links > 0)) {
-            return;
-        }
         let diagnosis = self.active().panels.diagnosis.as_ref();
         let is_available = diagnosis.is_some_and(|diagnosis| !diagnosis.blocked);
         assert!(is_available, "{remedy:?}: {}", self.context());
