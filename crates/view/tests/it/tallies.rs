@@ -4,15 +4,17 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::placement::Handover;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::Run;
+use quorate_run::any::AnyDurable;
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{all_protocols, tier};
 use quorate_test_support::{open_scenario, scenario_with};
-use quorate_view::{TallyView, cluster_view};
+use quorate_view::{NodeDetail, TallyView, cluster_view};
 
 fn advance_ms(run: &mut Run, millis: u64) {
     let now = run.position().at;
@@ -52,8 +54,9 @@ fn describe(view: &TallyView) -> String {
 }
 
 /// Checks the tallies of a node against their own requirements and against the node's role.
-fn check_tallies(views: &[TallyView], kind: RoleKind, is_spare: bool, context: &str) {
-    for TallyView { tally, .. } in views {
+fn check_tallies(run: &Run, node: &NodeDetail, context: &str) {
+    let (kind, awaited) = (node.view.kind, awaited_keys(run, node.id));
+    for TallyView { tally, .. } in run.tallies_of(node.id) {
         let has_quorum = tally.is_quorum(tally.yes);
         let is_consistent = match (tally.outcome, tally.subject) {
             _ if tally.requirement == Requirement::Unknown => true,
@@ -88,10 +91,14 @@ fn check_tallies(views: &[TallyView], kind: RoleKind, is_spare: bool, context: &
                     | VoteKind::Ready,
                 ..
             } => kind != RoleKind::Down,
-            // Any node of a register coordinates requests, but a spare's role is about its join. Until
-            // then, it has no copy to count.
-            _ if is_spare && kind == RoleKind::NonVoter => !tally.yes.contains(tally.collector),
-            _ if is_spare && kind == RoleKind::Waiting => true,
+            // Any node of a register coordinates requests, but a spare's role is about its join. It
+            // has no copy to count before it has joined, or of a key that it still waits for.
+            subject if !awaited.is_empty() => {
+                let key = subject.command().and_then(Command::key);
+                let lacks_copy =
+                    kind == RoleKind::NonVoter || key.is_some_and(|key| awaited.contains(&key));
+                tally.request.is_some() && !(lacks_copy && tally.yes.contains(node.id))
+            }
             _ => kind.drives_requests(),
         };
         assert!(
@@ -99,6 +106,49 @@ fn check_tallies(views: &[TallyView], kind: RoleKind, is_spare: bool, context: &
             "{context}: {kind:?} has {tally:?}"
         );
     }
+}
+
+/// Returns the keys whose previous owners have yet to hand them over to `node`.
+fn awaited_keys(run: &Run, node: NodeId) -> Vec<Key> {
+    let AnyDurable::Register(durable) = &run.cursor().world.nodes[node.index()].durable else {
+        return Vec::new();
+    };
+    let handovers = run.protocol_info().handovers.into_iter();
+    let awaited = handovers.filter(|it| it.to == node && !durable.join_acks.contains(it.from));
+    awaited.map(|handover| handover.key).collect()
+}
+
+/// Random runs seldom give a request to a spare during its join.
+#[test]
+fn joining_spare_does_not_count_a_copy_that_it_waits_for() {
+    let params = [
+        ("nodes", "5"),
+        ("replicas", "3"),
+        ("placement", "ring"),
+        ("spare", "true"),
+    ];
+    let mut run = settled_run("register", &params);
+    let Handover { key, from, to } = run.protocol_info().handovers[0];
+    let join = Action::Admin {
+        node: to,
+        command: AdminCommand::AddVoter(to),
+    };
+    let request = Action::RequestOnce {
+        client: ClientId(0),
+        node: Some(to),
+        command: Command::Write { key, value: 7 },
+    };
+    run.act_as_group(&[Action::Kill(from), join, request])
+        .expect("the actions are valid");
+    let mut open_tallies = 0;
+    for step in 0..40 {
+        run.step_forward();
+        let spare = &cluster_view(&run).nodes[to.index()];
+        assert_eq!(spare.view.kind, RoleKind::Waiting);
+        check_tallies(&run, spare, &format!("step {step}"));
+        open_tallies += usize::from(spare.tally.is_some());
+    }
+    assert!(open_tallies > 0);
 }
 
 #[test]
@@ -109,7 +159,6 @@ fn outcomes_match_counts_and_roles_under_faults_and_after_rewinding() {
             let mut run = open_scenario(&random_scenario(protocol, seed, &["nodes", "f"]));
             let mut rng = KeyedRng::new(seed, RngPurpose::Command, 6, 0);
             let size = cluster_view(&run).nodes.len() as u64;
-            let spare = run.protocol_info().handovers.first().map(|it| it.to);
             let mut seen = Vec::new();
             for round in 0..60 {
                 let node = NodeId(rng.between(0, size - 1) as u8);
@@ -126,8 +175,7 @@ fn outcomes_match_counts_and_roles_under_faults_and_after_rewinding() {
                 let cluster = cluster_view(&run);
                 for node in &cluster.nodes {
                     let context = format!("{protocol}, seed {seed}, round {round}");
-                    let (views, is_spare) = (run.tallies_of(node.id), spare == Some(node.id));
-                    check_tallies(&views, node.view.kind, is_spare, &context);
+                    check_tallies(&run, node, &context);
                     open_tallies += usize::from(node.tally.is_some());
                 }
                 let is_up = |view: &TallyView| {

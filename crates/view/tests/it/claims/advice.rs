@@ -5,10 +5,10 @@
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
-use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_run::any::AnyDurable;
+use quorate_protocol_api::{Protocol, ProtocolEvent};
 use quorate_run::probe::{Remedy, Repair, diagnose};
+use quorate_run::record::MarkerEvent;
 use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_sim::rng::KeyedRng;
@@ -17,7 +17,7 @@ use quorate_test_support::{millis, open_scenario};
 use quorate_view::spotlight::RequestProgress;
 use quorate_view::status::{Advice, StatusLine, Tolerance, diagnosed_status};
 
-use super::disk_history::{has_value, stores};
+use super::disk_history::has_value;
 use super::random_run::{all_nodes, heal, nodes_with_status, repair_everything, revive, wait};
 
 const DELAYS: [Micros; 4] = [millis(0), millis(70), millis(430), millis(1_900)];
@@ -276,48 +276,35 @@ fn is_acknowledged_soon(run: &mut Run, id: RequestId) -> bool {
     matches!(response(run, id), Some(Response::Done { .. }))
 }
 
-/// Returns whether a write gets committed, and a node then has its value or that of another write.
-/// A queue commits a write when its broker stores it, which can be long before it is applied,
-/// and a sloppy quorum commits one that only substitutes store. PBFT commits its slots in any order.
+/// Returns whether a write gets committed, and the nodes bear that out: one of them reports the
+/// decision, or one that lacked the value comes to have it.
 fn is_committed_soon(run: &mut Run, id: RequestId, write: Command) -> bool {
-    let key = write.key().expect("a write has a key");
+    let before = nodes_with_value(run, write);
     run_until(run, |run| {
-        let world = &run.cursor().world;
-        let mut nodes = world.nodes.iter();
-        let has_a_value = nodes.any(|node| {
-            let value = world
-                .protocol
-                .local_value(&node.durable, &node.volatile, key);
-            value.is_some()
+        let is_reported = run.trace().markers.iter().any(|marker| match marker.event {
+            MarkerEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) => {
+                log_command.request == Some(id)
+            }
+            MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => command == write,
+            _ => false,
         });
-        let is_held = |node| {
-            has_value(run, node, write)
-                || world.protocol.is_external_service(node) && stores(run, node, write)
-                || is_committed_locally(run, node, write)
-        };
         run.fate(id)
             .is_some_and(|write| write.fate == WriteFate::Committed)
-            && (has_a_value || all_nodes(run).iter().any(is_held))
+            && (is_reported || !nodes_with_value(run, write).difference(before).is_empty())
     })
 }
 
-/// Returns whether a PBFT replica has a commit certificate for `write`.
-fn is_committed_locally(run: &Run, node: NodeId, write: Command) -> bool {
-    let AnyDurable::Pbft(durable) = &run.cursor().world.nodes[node.index()].durable else {
-        return false;
-    };
-    let mut entries = (0..durable.log.end()).filter_map(|slot| durable.log.get(slot));
-    entries.any(|entry| entry.decided && entry.log_command.command == write)
+fn nodes_with_value(run: &Run, write: Command) -> NodeSet {
+    let nodes = all_nodes(run).iter();
+    nodes.filter(|node| has_value(run, *node, write)).collect()
 }
 
 /// Returns whether a node that has not applied a write comes to do so.
 fn takes_effect(run: &mut Run, write: Command) -> bool {
-    let appliers = |run: &Run| -> NodeSet {
-        let nodes = all_nodes(run).iter();
-        nodes.filter(|node| has_value(run, *node, write)).collect()
-    };
-    let before = appliers(run);
-    run_until(run, |run| !appliers(run).difference(before).is_empty())
+    let before = nodes_with_value(run, write);
+    run_until(run, |run| {
+        !nodes_with_value(run, write).difference(before).is_empty()
+    })
 }
 
 /// Returns whether a new client next to one of `nodes` can write.

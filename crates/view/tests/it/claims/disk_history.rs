@@ -112,11 +112,6 @@ pub fn greatest_depth(run: &Run, write: Command) -> Option<u32> {
     depths.max()
 }
 
-/// Returns whether a slot on the node's disk holds `write`.
-pub fn stores(run: &Run, node: NodeId, write: Command) -> bool {
-    Disk::read(run, node).commands.contains(&write)
-}
-
 /// Returns whether the value of `write` is the node's current one for its key.
 pub fn has_value(run: &Run, node: NodeId, write: Command) -> bool {
     let Command::Write { key, value } = write else {
