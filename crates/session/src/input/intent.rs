@@ -49,6 +49,15 @@ impl From<Option<HitTarget>> for Selection {
 }
 
 impl Selection {
+    /// Returns the selected node or client.
+    pub(crate) fn endpoint(self) -> Option<Endpoint> {
+        match self {
+            Selection::Node(node) => Some(node.into()),
+            Selection::Client(client) => Some(client.into()),
+            _ => None,
+        }
+    }
+
     /// Returns the nodes selected so far for a partition.
     pub fn nodes(self) -> NodeSet {
         match self {

@@ -24,10 +24,12 @@ impl Player {
         let active = &mut self.active_run;
         let (tool, cluster) = (active.pointer.armed(), &active.panels.cluster);
         // A link that is not drawn can be chosen by its ends.
-        let selection = match (tool, active.selection, selection) {
-            (Some(PendingTool::Cut), Selection::Node(a), Selection::Node(b)) if a != b => {
+        let selection = match (tool, active.selection.endpoint(), selection.endpoint()) {
+            (Some(PendingTool::Cut), Some(a), Some(b))
+                if a != b && a.node().or(b.node()).is_some() =>
+            {
                 active.selection = Selection::Nothing;
-                Selection::Link(a.min(b).into(), a.max(b).into())
+                Selection::Link(a.min(b), a.max(b))
             }
             _ => selection,
         };
