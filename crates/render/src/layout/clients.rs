@@ -1,4 +1,4 @@
-//! Places clients: cards for the first two of a group, and chips for the rest.
+//! Places clients: cards for the first two or three of a group, and chips for the rest.
 //!
 //! A card has room for its Write and Read buttons, which are HTML elements laid over the stage.
 
@@ -52,15 +52,13 @@ impl Viewport {
 /// otherwise above one another as far as its height allows.
 pub(super) fn place_clients(viewport: Viewport, area: Rect, count: usize) -> Vec<Rect> {
     let columns = ((area.w + GAP) / (MIN_CARD_WIDTH + GAP)) as usize;
-    let columns = columns.min(count).clamp(1, MAX_CARDS);
     let has_buttons = viewport.client_button_height > 0.0;
+    // A chip has no buttons, and a row for a single one would save little room.
+    let max_cards = MAX_CARDS + usize::from(has_buttons && count == MAX_CARDS + 1);
+    let columns = columns.min(count).clamp(1, max_cards);
     let max_width = TEXT_WIDTH + if has_buttons { BUTTONS_WIDTH } else { 0.0 };
     let (w, h) = viewport.card_size(((area.w + GAP) / columns as f64 - GAP).min(max_width));
-    let rows = if area.h >= 2.0 * h + GAP {
-        MAX_CARDS / columns
-    } else {
-        1
-    };
+    let rows = (((area.h + GAP) / (h + GAP)) as usize).clamp(1, max_cards / columns);
     let cards = count.min(columns * rows);
     let row = |y: f64, h: f64| Rect { y, h, ..area };
     let card = |index: usize| {

@@ -231,13 +231,13 @@ impl StageLayout {
         area.w >= MIN_WIDTH_FOR_STEPS && fits(area.w - STEPS_WIDTH) == fits(area.w)
     }
 
-    /// Places a side's clients at the top of `area`. Clients in several rows share a frame, since
-    /// their edges would cross the lower rows.
+    /// Places a side's clients at the top of `area`. More than two share a frame, and so do those
+    /// in several rows, since their edges would cross other cards.
     fn place_ports(&mut self, side: usize, area: Rect) -> Vec<Port> {
         let clients = self.sides[side].clients.clone();
         let places = place_clients(self.viewport, Rect { h: 0.0, ..area }, clients.len());
         self.set_clients(&clients, places.clone());
-        if places.iter().any(|place| place.y > places[0].y) {
+        if places.len() > 2 || places.iter().any(|place| place.y > places[0].y) {
             return Vec::from_iter(self.port_around(clients));
         }
         let ports = clients.into_iter().map(|id| self.port_around(vec![id]));
