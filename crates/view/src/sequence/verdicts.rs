@@ -11,6 +11,7 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::record::{MarkerEvent, Operation, TraceMarker};
+use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
 use super::builder::{Cause, Place, StoryBuilder};
@@ -34,6 +35,9 @@ impl StoryBuilder {
         let mut is_quorum_noted = false;
         for (index, marker) in context.markers() {
             match marker.event {
+                // A node that restarts in its old role has won no election.
+                MarkerEvent::Protocol(_, ProtocolEvent::BecameLeader { .. })
+                    if matches!(context.event.kind, SimEvent::Action(Action::Restart(_))) => {}
                 MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
                     self.add_election(context, cause, node, term);
                     is_quorum_noted = true;
