@@ -4,7 +4,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::liveness::Obstacle;
 
-use super::reason_text::vote_unit;
+use super::reason_text::describe_votes;
 use super::text::{describe_line, request_name};
 use super::{StatusLine, Vocabulary};
 use crate::spotlight::{Commit, DiscardCause, RequestProgress};
@@ -39,22 +39,12 @@ pub(super) fn describe_briefly(
 fn shorten(progress: &RequestProgress, request: LocalizedMsg) -> Option<LocalizedMsg> {
     let obstacle = match progress {
         RequestProgress::Voting(view) => {
-            let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
-            return Some(msg!(
-                "status.brief.has",
-                request = request,
-                count = count,
-                unit = unit
-            ));
+            let votes = describe_votes(&view.tally);
+            return Some(msg!("status.brief.has", request = request, votes = votes));
         }
         RequestProgress::Committed(Commit::Quorum(view)) => {
-            let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
-            return Some(msg!(
-                "status.brief.got",
-                request = request,
-                count = count,
-                unit = unit
-            ));
+            let votes = describe_votes(&view.tally);
+            return Some(msg!("status.brief.got", request = request, votes = votes));
         }
         RequestProgress::Committed(Commit::Provisional { .. }) => {
             return Some(msg!("status.provisional.old", request = request));
@@ -70,12 +60,11 @@ fn shorten(progress: &RequestProgress, request: LocalizedMsg) -> Option<Localize
     };
     match obstacle {
         Obstacle::TooFewVotes(view) if !view.tally.is_outvoted() => {
-            let (count, unit) = (view.tally.count_label(), vote_unit(&view.tally));
+            let votes = describe_votes(&view.tally);
             Some(msg!(
                 "status.brief.got_only",
                 request = request,
-                count = count,
-                unit = unit
+                votes = votes
             ))
         }
         Obstacle::Rejected(_) => Some(msg!("status.no_result", request = request)),

@@ -1,6 +1,5 @@
 //! Words the reasons why a request has not succeeded.
 
-use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, VoteKind};
@@ -63,8 +62,7 @@ pub(super) fn describe_obstacle(
         Obstacle::TooFewVotes(view) => msg!(
             "status.too_few_votes",
             request = request,
-            count = view.tally.count_label(),
-            unit = vote_unit(&view.tally),
+            votes = describe_votes(&view.tally),
             reason = shortfall_reason(&view.tally)
         ),
         Obstacle::TooFewNodes(shortage) => describe_shortage(*shortage, request, tense),
@@ -91,9 +89,9 @@ pub(super) fn describe_doubt(doubt: &Doubt) -> LocalizedMsg {
     )
 }
 
-/// Returns the plural noun for what a tally counts.
-pub(super) fn vote_unit(tally: &Tally) -> TextKey {
-    match tally.subject {
+/// Returns a count with the noun for what it counts, such as "3 of 5 votes".
+pub(super) fn describe_votes(tally: &Tally) -> LocalizedMsg {
+    let unit = match tally.subject {
         _ if joint_kind(tally) == Some(JointKind::Configurations) => key!("status.unit.joint"),
         Subject::Value {
             kind: VoteKind::Copy,
@@ -106,7 +104,8 @@ pub(super) fn vote_unit(tally: &Tally) -> TextKey {
         Subject::Query { command } if command.is_write() => key!("status.unit.version_replies"),
         Subject::Query { .. } | Subject::Replies { .. } => key!("status.unit.replies"),
         _ => key!("status.unit.votes"),
-    }
+    };
+    msg!("status.votes", count = tally.count_label(), unit = unit)
 }
 
 /// Says why a tally has too few votes, such as "no majority".

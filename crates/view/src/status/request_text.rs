@@ -9,7 +9,7 @@ use quorate_protocol_api::view_model::blocktree::Confirmation;
 use quorate_run::properties::violations::describe_value;
 
 use super::Vocabulary;
-use super::reason_text::{Tense, describe_discard, describe_obstacle, vote_unit};
+use super::reason_text::{Tense, describe_discard, describe_obstacle, describe_votes};
 use super::text::{Wording, describe_vote, request_name};
 use crate::spotlight::{Caveat, Commit, RequestProgress};
 
@@ -174,26 +174,20 @@ fn describe_commit(
 }
 
 fn describe_quorum(tally: &Tally, request: LocalizedMsg, vocabulary: &Vocabulary) -> LocalizedMsg {
-    let (count, unit, nodes) = (
-        tally.count_label(),
-        vote_unit(tally),
-        tally.counted_voters(),
-    );
+    let (votes, nodes) = (describe_votes(tally), tally.counted_voters());
     if vocabulary.names_collector {
         msg!(
             "status.quorum.at_node",
             node = tally.collector,
             request = request,
-            count = count,
-            unit = unit,
+            votes = votes,
             nodes = nodes
         )
     } else {
         msg!(
             "status.quorum",
             request = request,
-            count = count,
-            unit = unit,
+            votes = votes,
             nodes = nodes
         )
     }
