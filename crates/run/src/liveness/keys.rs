@@ -32,15 +32,10 @@ impl KeyReach {
 
     /// Returns whether enough nodes can be reached for `command`.
     pub fn can_serve(&self, command: Command) -> bool {
-        self.reachable.len() >= self.quorum_for(command)
-    }
-
-    /// Returns the number of nodes that `command` needs.
-    pub(super) fn quorum_for(&self, command: Command) -> u8 {
         if command.is_write() {
-            self.placement.write_quorum
+            self.can_write()
         } else {
-            self.placement.read_quorum
+            self.can_read()
         }
     }
 }

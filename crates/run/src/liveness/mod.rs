@@ -15,6 +15,7 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::TallyView;
+use quorate_sim::world::SimNode;
 
 use crate::probe::Diagnosis;
 use crate::{RequestState, Run, WriteFate};
@@ -68,21 +69,6 @@ impl RequestLiveness {
     }
 }
 
-impl Obstacle {
-    /// Returns the tally that has too few votes, if that is the obstacle.
-    pub fn tally(&self) -> Option<&TallyView> {
-        match self {
-            Obstacle::TooFewVotes(view) => Some(view),
-            Obstacle::TooFewNodes(_)
-            | Obstacle::Unconfirmed(_)
-            | Obstacle::Undelivered(_)
-            | Obstacle::NoLeader
-            | Obstacle::Rejected(_)
-            | Obstacle::InDoubt(_) => None,
-        }
-    }
-}
-
 /// Returns the liveness of a request at the cursor. `probe` is a full diagnosis of the same state,
 /// or its [first stage](Run::first_stage).
 pub fn request_liveness(
@@ -92,10 +78,6 @@ pub fn request_liveness(
 ) -> RequestLiveness {
     let situation = Situation::new(run, request, probe);
     let response = request.answered.map(|(_, response)| response);
-    let is_acknowledged = matches!(
-        response,
-        Some(Response::Done { .. } | Response::Swapped { .. })
-    );
     match (request.write_fate(), response) {
         (Some(WriteFate::Discarded), None) if situation.prediction(false) == Some(true) => {
             RequestLiveness::Stuck(situation.final_obstacle())
@@ -109,7 +91,9 @@ pub fn request_liveness(
             RequestLiveness::Stuck(situation.final_obstacle())
         }
         (Some(WriteFate::Pending), _) => RequestLiveness::Proceeding,
-        (None, _) if is_acknowledged => RequestLiveness::Ended(None),
+        (None, Some(Response::Done { .. } | Response::Swapped { .. })) => {
+            RequestLiveness::Ended(None)
+        }
         (None, _) => RequestLiveness::Ended(situation.final_obstacle()),
     }
 }
@@ -165,18 +149,15 @@ impl<'a> Situation<'a> {
         let is_spared = self.run.protocol.capabilities().is_sharded && self.shortage.is_none();
         let is_blocked = diagnosis.blocked && !is_spared;
         let world = &self.run.cursor.world;
+        let is_paused = |node: &SimNode<_>| node.status == NodeStatus::Paused;
         let probed = diagnosis.probed_request(request.id);
         match probed.map(|probed| probed.unaided) {
-            // The nodes may have dropped the request, for example with a deposed leader. It is not
-            // stuck then, unless a fault is still in its way.
+            // A request that the nodes have dropped is stuck only while a fault is in its way.
             Some(WriteFate::Pending) => Some(
                 is_stuck_by_count
                     || is_blocked
                     || self.shortage.is_some()
-                    || world
-                        .nodes
-                        .iter()
-                        .any(|node| node.status == NodeStatus::Paused)
+                    || world.nodes.iter().any(is_paused)
                     || self.run.doubt_about(request).is_some()
                     || probed.is_some_and(|probed| probed.rescue.is_some()),
             ),

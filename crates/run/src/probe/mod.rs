@@ -285,10 +285,8 @@ impl Probe {
     /// Returns whether a new request is answered after these nodes crash.
     fn survives(&mut self, failed: NodeSet) -> Result<bool, OutOfBudget> {
         let all_nodes = NodeSet::all(self.world.protocol.size());
-        self.is_answered_in(WhatIf::new(
-            failed.iter().map(Action::Kill).collect(),
-            all_nodes,
-        ))
+        let crashes = failed.iter().map(Action::Kill).collect();
+        self.is_answered_in(WhatIf::new(crashes, all_nodes))
     }
 
     /// Returns whether a what-if's request is answered, running or resuming its rollout unless the

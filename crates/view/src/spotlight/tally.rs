@@ -132,7 +132,9 @@ impl ShownTally {
         else {
             return;
         };
-        let obstacle = account.liveness.obstacle().and_then(Obstacle::tally);
+        let obstacle = account.liveness.obstacle();
+        let is_obstacle =
+            matches!(obstacle, Some(Obstacle::TooFewVotes(view)) if *view == self.view);
         let goes_on = account.liveness == RequestLiveness::Proceeding
             && account.tally.as_ref() == Some(&self.view)
             && self.tally.outcome.is_open();
@@ -141,7 +143,7 @@ impl ShownTally {
                 TallyVerdict::Abandoned
             }
             // A probe can know that the missing votes will never come, or will not be needed.
-            TallyVerdict::Counting if obstacle == Some(&self.view) => TallyVerdict::NoQuorum,
+            TallyVerdict::Counting if is_obstacle => TallyVerdict::NoQuorum,
             TallyVerdict::NoQuorum if goes_on => TallyVerdict::Counting,
             verdict => verdict,
         };

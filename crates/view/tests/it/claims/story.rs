@@ -12,12 +12,13 @@ use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
 use quorate_protocol_api::{Protocol, ProtocolEvent, Slot};
+use quorate_run::liveness::Obstacle;
 use quorate_run::record::MarkerEvent;
 use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::cluster_sizes::ClusterSizes;
-use quorate_view::spotlight::{Commit, QuorumSize, RequestProgress, TallyVerdict};
+use quorate_view::spotlight::{Commit, DiscardCause, QuorumSize, RequestProgress, TallyVerdict};
 use quorate_view::status::{Status, StatusLine, status};
 use quorate_view::{ClusterView, ShownTally, UnappliedWrite, cluster_view};
 use serde_json::json;
@@ -274,7 +275,7 @@ impl Reader {
                 let is_counting =
                     |view: &TallyView| view.tally.outcome.is_open() && view.is_reachable();
                 ensure!(
-                    !obstacle.tally().is_some_and(is_counting),
+                    !short_tally(obstacle).is_some_and(is_counting),
                     "{command:?} can still get its votes"
                 );
             }
@@ -355,6 +356,13 @@ fn threshold(tally: &Tally) -> Option<QuorumSize> {
     }
 }
 
+fn short_tally(obstacle: &Obstacle) -> Option<&TallyView> {
+    match obstacle {
+        Obstacle::TooFewVotes(view) => Some(view),
+        _ => None,
+    }
+}
+
 /// A count in a line of the status must be on the card of the same request, and a finished count
 /// must not read like one that is under way.
 fn check_counts(cluster: &ClusterView, status: &Status) -> Result<(), String> {
@@ -368,11 +376,11 @@ fn check_counts(cluster: &ClusterView, status: &Status) -> Result<(), String> {
             | RequestProgress::TimedOut {
                 obstacle: Some(obstacle),
                 ..
-            }
-            | RequestProgress::Discarded {
-                obstacle: Some(obstacle),
+            } => short_tally(obstacle),
+            RequestProgress::Discarded {
+                cause: DiscardCause::Aborted(obstacle),
                 ..
-            } => obstacle.tally(),
+            } => short_tally(obstacle),
             _ => None,
         };
         let Some(quoted) = quoted else {
