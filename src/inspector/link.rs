@@ -1,6 +1,6 @@
 //! The link panel: the state of both directions, with controls to cut, heal and degrade them.
 
-use quorate_core::i18n::{Lang, render, t};
+use quorate_core::i18n::{Lang, format_decimal, render, t};
 use quorate_core::ids::Endpoint;
 use quorate_core::{key, msg};
 use quorate_session::Intent;
@@ -49,31 +49,31 @@ pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
     } else {
         (Action::Cut { from, to, both }, "danger", key!("link.cut"))
     };
-    let slow = forward.degradation.slow_percent.is_some();
-    let lossy = forward.degradation.loss_permille.is_some();
-    let degrade = |slow: bool, lossy: bool| {
-        let degrade = LinkOverride {
-            slow_percent: slow.then_some(SLOW_PERCENT),
-            loss_permille: lossy.then_some(LOSSY_PERMILLE),
-        };
-        Intent::ApplyAction(Action::Degrade {
-            a,
-            b,
-            settings: degrade,
-        })
-    };
-    let slow_hint = msg!("link.slow_hint", times = SLOW_PERCENT / 100);
-    let lossy_hint = msg!("link.lossy_hint", percent = u32::from(LOSSY_PERMILLE / 10));
+    let current = forward.degradation;
+    let (slow, lossy) = (current.slow_percent, current.loss_permille);
+    let degrade = |settings| Intent::ApplyAction(Action::Degrade { a, b, settings });
+    let toggle_slow = degrade(LinkOverride {
+        slow_percent: slow.xor(Some(SLOW_PERCENT)),
+        ..current
+    });
+    let toggle_lossy = degrade(LinkOverride {
+        loss_permille: lossy.xor(Some(LOSSY_PERMILLE)),
+        ..current
+    });
+    let times = format_decimal(slow.unwrap_or(SLOW_PERCENT).into(), 2);
+    let percent = format_decimal(lossy.unwrap_or(LOSSY_PERMILLE).into(), 1);
+    let slow_hint = msg!("link.slow_hint", times = times);
+    let lossy_hint = msg!("link.lossy_hint", percent = percent);
     html! {
         <>
             <div class="panel-head"><h2>{ endpoint_name(a, lang) }{ " – " }{ endpoint_name(b, lang) }</h2></div>
             <div class="actions">
                 <Button id="cut" intent={Intent::ApplyAction(cut)} {class}>{ t(lang, label) }</Button>
-                <Button id="slow" intent={degrade(!slow, lossy)} pressed={slow}
+                <Button id="slow" intent={toggle_slow} pressed={slow.is_some()}
                     hint={render(&slow_hint, lang)}>
                     { t(lang, key!("link.slow")) }
                 </Button>
-                <Button id="lossy" intent={degrade(slow, !lossy)} pressed={lossy}
+                <Button id="lossy" intent={toggle_lossy} pressed={lossy.is_some()}
                     hint={render(&lossy_hint, lang)}>
                     { t(lang, key!("link.lossy")) }
                 </Button>

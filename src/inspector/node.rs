@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, render, render_capitalized, t};
+use quorate_core::i18n::{Lang, format_decimal, render, render_capitalized, t};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
@@ -27,7 +27,7 @@ const FIRE_TIMER_IDS: [&str; 4] = [
     "fire-timer-other",
 ];
 
-/// Clock skew options in thousandths. Positive values make timers slower.
+/// Clock skew options in thousandths, in ascending order. Positive values make timers slower.
 const SKEW_OPTIONS_PERMILLE: [i16; 5] = [-500, -200, 0, 500, 1_000];
 
 #[derive(Properties, PartialEq)]
@@ -158,12 +158,15 @@ fn admin_commands(detail: &NodeDetail, lang: Lang) -> Html {
 
 fn skew_picker(node: NodeId, current: i16, context: &AppContext) -> Html {
     let lang = context.lang;
-    let index = SKEW_OPTIONS_PERMILLE
-        .iter()
-        .position(|skew_permille| *skew_permille == current);
-    let index = index.unwrap_or(SKEW_OPTIONS_PERMILLE.len() / 2);
+    let mut options = SKEW_OPTIONS_PERMILLE.to_vec();
+    // A file can set any skew.
+    let index = options.partition_point(|option| *option < current);
+    if !options.contains(&current) {
+        options.insert(index, current);
+    }
+    let offered = options.clone();
     let onchange = context.on_intent.reform(move |event: Event| {
-        let skew_permille = SKEW_OPTIONS_PERMILLE
+        let skew_permille = offered
             .get(selected_index(&event))
             .copied()
             .unwrap_or_default();
@@ -177,7 +180,7 @@ fn skew_picker(node: NodeId, current: i16, context: &AppContext) -> Html {
             <label class="param">
                 <span>{ t(lang, key!("node.skew")) }</span>
                 <select data-testid="skew" data-selected-index={index.to_string()} {onchange}>
-                    for skew_permille in SKEW_OPTIONS_PERMILLE {
+                    for skew_permille in options {
                         <option key={skew_permille} selected={skew_permille == current}>
                             { skew_name(skew_permille, lang) }
                         </option>
@@ -190,7 +193,7 @@ fn skew_picker(node: NodeId, current: i16, context: &AppContext) -> Html {
 }
 
 fn skew_name(skew_permille: i16, lang: Lang) -> String {
-    let percent = i64::from(skew_permille.unsigned_abs() / 10);
+    let percent = format_decimal(skew_permille.unsigned_abs().into(), 1);
     match skew_permille {
         0 => t(lang, key!("node.skew_none")).to_owned(),
         1.. => render(&msg!("node.skew_slow", percent = percent), lang),

@@ -24,6 +24,9 @@ pub struct NumberFieldProps {
     #[prop_or(1)]
     pub step: u32,
     pub value: u32,
+    /// The value to show, where a file can set one that `value` only approximates, such as 0.5.
+    #[prop_or_default]
+    pub exact: Option<AttrValue>,
     /// A validation error from the enclosing form.
     #[prop_or_default]
     pub error: Option<AttrValue>,
@@ -40,6 +43,9 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     // The text while it is being edited.
     let draft = use_state_eq(|| None::<String>);
     let (min, max) = (props.min, props.max);
+    let exact = props.exact.as_deref();
+    let shown = exact.map_or_else(|| props.value.to_string(), str::to_owned);
+    let is_rounded = shown != props.value.to_string();
     let parse = move |text: &str| {
         let number = text.trim().parse::<u32>().ok();
         number.filter(|number| (min..=max).contains(number))
@@ -65,7 +71,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
         Callback::from(move |event: Event| {
             if let Some(number) = parse(&field_value(&event)) {
                 draft.set(None);
-                if number != value {
+                if number != value || is_rounded {
                     change.emit(number);
                 }
             }
@@ -98,7 +104,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
                 Direction::Up => value.saturating_add(amount).min(max),
                 Direction::Down => value.saturating_sub(amount).max(min),
             };
-            if (min..=max).contains(&target) && target != value {
+            if (min..=max).contains(&target) && (target != value || is_rounded) {
                 *latest.borrow_mut() = target;
                 change.emit(target);
                 // If the owner rejects the value, the props do not change.
@@ -112,20 +118,20 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     } else {
         props.error.as_ref().map(ToString::to_string)
     };
-    let text = (*draft).clone().unwrap_or_else(|| props.value.to_string());
+    let text = (*draft).clone().unwrap_or_else(|| shown.clone());
     let error_id = format!("{}-error", props.id);
     html! {
         <div class={classes!("param", error_text.is_some().then_some("invalid"))} title={&props.hint}>
             <label for={&props.id}>{ &props.label }</label>
             <span class="stepper">
                 <button type="button" tabindex="-1" aria-label={t(lang, key!("field.less"))}
-                    aria-disabled={(props.value <= min).then_some("true")}
+                    aria-disabled={(props.value <= min && !is_rounded).then_some("true")}
                     onclick={step.reform(|_: MouseEvent| Direction::Down)}>
                     { "−" }
                 </button>
                 <input id={&props.id} data-testid={&props.id} type="text" inputmode="numeric"
                     autocomplete="off" size="4" role="spinbutton" aria-valuemin={min.to_string()}
-                    aria-valuemax={max.to_string()} aria-valuenow={props.value.to_string()}
+                    aria-valuemax={max.to_string()} aria-valuenow={shown}
                     aria-invalid={error_text.is_some().then_some("true")} aria-describedby={error_id.clone()}
                     value={text} {oninput} {onchange} {onblur} onkeydown={arrow_keys(step.clone())} />
                 <span class="unit" hidden={props.unit.is_none()}>

@@ -228,6 +228,21 @@ pub fn format_assignment(key: Key, value: u32) -> String {
     format!("{} = {value}", key.letter())
 }
 
+/// Formats a number whose last digits are decimals, without trailing zeros.
+///
+/// ```
+/// use quorate_core::i18n::format_decimal;
+///
+/// assert_eq!(format_decimal(50, 3), "0.05");
+/// assert_eq!(format_decimal(300, 1), "30");
+/// assert_eq!(format_decimal(0, 1), "0");
+/// ```
+pub fn format_decimal(value: u64, decimals: usize) -> String {
+    let unit = 10_u64.pow(decimals as u32);
+    let text = format!("{}.{:0decimals$}", value / unit, value % unit);
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
+}
+
 /// Formats a duration as whole milliseconds, with one decimal below 10 ms if needed, and as seconds
 /// from 10 s on.
 pub fn format_duration(duration: Micros, lang: Lang) -> String {

@@ -4,7 +4,7 @@
 //! A *twin* is one of the honest copies that together simulate a Byzantine node; each talks to
 //! different endpoints.
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::{Lang, format_decimal, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_sim::action::LinkOverride;
@@ -310,7 +310,7 @@ fn degradation_label(degradation: LinkOverride, lang: Lang) -> String {
         render(&message, lang)
     });
     let lossy = degradation.loss_permille.map(|loss_permille| {
-        let percent = u32::from(loss_permille).div_ceil(10);
+        let percent = format_decimal(loss_permille.into(), 1);
         render(&msg!("stage.lossy", percent = percent), lang)
     });
     let parts: Vec<String> = slow.into_iter().chain(lossy).collect();
