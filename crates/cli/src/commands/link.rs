@@ -3,16 +3,18 @@
 use std::io::Write;
 
 use anyhow::Result;
+use quorate_run::catalog;
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::quiz::Narration;
 
 use crate::Status;
 use crate::args::LangOption;
 use crate::input::Input;
+use crate::output::note;
 
 /// Print a link that opens a scenario in the web app
 ///
-/// The link contains the scenario with its title, captions and question.
+/// The link contains the scenario with its title, captions, question, layout and comparison.
 #[derive(clap::Args)]
 pub struct Args {
     /// Scenario file, or `-` for standard input
@@ -27,10 +29,24 @@ pub struct Args {
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let file = args.scenario.read_scenario(args.lang.lang)?;
     let page = args.page.as_deref().unwrap_or_default();
-    write!(out, "{page}#s={}", permalink::encode(&file.scenario()))?;
-    if let Some(narration) = permalink::encode_narration(&Narration::from_file(&file)) {
-        write!(out, "&narration={narration}")?;
+    let mut link = format!("{page}#s={}", permalink::encode(&file.scenario()));
+    if let Some(id) = &file.compare_with {
+        match catalog::by_id(id) {
+            Some(mut setup) => {
+                setup.schedule.clear();
+                link += &format!("&compare={}", permalink::encode(&setup));
+            }
+            None => note(format_args!(
+                "warning: the link has no comparison, because there is no example `{id}`"
+            )),
+        }
     }
-    writeln!(out)?;
+    if let Some(narration) = permalink::encode_narration(&Narration::from_file(&file)) {
+        link += &format!("&narration={narration}");
+    }
+    if let Some(layout) = file.layout {
+        link += &format!("&layout={}", layout.name());
+    }
+    writeln!(out, "{link}")?;
     Ok(Status::Success)
 }

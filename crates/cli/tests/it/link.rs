@@ -1,5 +1,6 @@
 //! `quorate link`.
 
+use quorate_run::catalog;
 use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{parse, permalink};
 
@@ -13,9 +14,25 @@ fn link_contains_the_scenario_and_its_narration() {
     let link = quorate(&command).assert().success().text();
     let fragment = link.strip_prefix("https://quorate.example/#s=").unwrap();
     let (run, narration) = fragment.trim_end().split_once("&narration=").unwrap();
+    let narration = narration.split('&').next().unwrap();
     assert_eq!(permalink::decode(run), Ok(file.scenario()));
     assert_eq!(
         permalink::decode_narration(narration),
         Ok(Narration::from_file(&file))
     );
+}
+
+#[test]
+fn link_contains_the_comparison_and_the_layout() {
+    let path = scenario("vote-in-doubt");
+    let link = quorate(&["link", &path]).assert().success().text();
+    let part = |name| {
+        link.trim_end()
+            .split('&')
+            .find_map(|part| part.strip_prefix(name))
+    };
+    let second = permalink::decode(part("compare=").unwrap()).unwrap();
+    let expected = catalog::by_id("vote-in-doubt-recovered").unwrap();
+    assert_eq!(second.params, expected.params);
+    assert_eq!(part("layout="), Some("chart"));
 }
