@@ -259,14 +259,16 @@ impl Run {
         self.act_as_group(&[action])
     }
 
-    fn perform_action(&mut self, action: Action) -> Result<(), LocalizedMsg> {
+    fn perform_action(&mut self, action: Action, may_skip: bool) -> Result<(), LocalizedMsg> {
         // The action runs after the simulator events that are due at this instant. Validate it on a
         // clone that has executed those events, so that a rejected action leaves the run unchanged.
         let mut scratch = self.cursor.clone();
         scratch.run_due_events(&mut self.monitor_events);
         scratch.world.check_message_storm()?;
-        scratch.world.validate_action(&action)?;
-        scratch.world.check_changes_links(&action)?;
+        if !may_skip {
+            scratch.world.validate_action(&action)?;
+            scratch.world.check_changes_links(&action)?;
+        }
         let in_the_past = scratch.world.steps() < self.branch().trace.steps();
         // A deserialized branch may have actions beyond the point simulated so far.
         let must_fork = in_the_past || self.has_later_changes();
@@ -297,10 +299,20 @@ impl Run {
 
     /// Performs several actions as one undo step, stopping at the first that is rejected.
     pub fn act_as_group(&mut self, actions: &[Action]) -> Result<(), LocalizedMsg> {
+        self.perform_group(actions, false)
+    }
+
+    /// Like [`Run::act_as_group`], but an inapplicable action enters the schedule and is skipped. It
+    /// takes effect in another cluster that replays the schedule.
+    pub fn act_or_skip(&mut self, actions: &[Action]) -> Result<(), LocalizedMsg> {
+        self.perform_group(actions, true)
+    }
+
+    fn perform_group(&mut self, actions: &[Action], may_skip: bool) -> Result<(), LocalizedMsg> {
         let start = self.cursor.next_action_index;
         let result = actions
             .iter()
-            .try_for_each(|action| self.perform_action(*action));
+            .try_for_each(|action| self.perform_action(*action, may_skip));
         let group = start..self.cursor.next_action_index;
         if group.len() > 1 {
             self.branches[self.current].undo_groups.push(group);

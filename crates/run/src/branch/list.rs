@@ -2,6 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::{ForkCause, validate_branch_name};
 
 use super::Branch;
@@ -32,6 +33,14 @@ impl Run {
     /// Makes `branch` the current branch, keeping the simulated time where possible.
     pub fn switch_branch(&mut self, branch: BranchId) {
         self.switch_to(branch.0 as usize);
+    }
+
+    /// Returns the scenario that reproduces a branch, if the branch exists.
+    pub fn branch_scenario(&self, branch: BranchId) -> Option<Scenario> {
+        Some(Scenario {
+            schedule: self.branches.get(branch.0 as usize)?.schedule.clone(),
+            ..self.scenario.clone()
+        })
     }
 
     /// Renames a branch. A blank name restores the default.

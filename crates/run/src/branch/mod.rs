@@ -6,6 +6,7 @@
 mod delete;
 mod evict;
 mod graft;
+mod inherit;
 pub(crate) mod list;
 pub(crate) mod retention;
 pub(crate) mod serialize;
