@@ -16,7 +16,7 @@ impl App {
         match announcement {
             Announcement::Selection => self.describe_selection(),
             Announcement::LastEvent => {
-                let event = last_event(self.session.active_run().run());
+                let event = last_event(self.session.active_run().focused().run());
                 event.map_or(String::new(), |event| {
                     render_capitalized(&event.description, lang)
                 })

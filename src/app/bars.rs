@@ -4,8 +4,7 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_render::export::flowchart::flowchart;
 use quorate_session::badge::Badge;
-use quorate_session::input::commands::heal_all;
-use quorate_session::{Intent, MenuId, Panel, Selection, View};
+use quorate_session::{Intent, MenuId, Panel, Selection, Side, View};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::cluster_sizes::ClusterSizes;
 use quorate_view::flow::ChartFocus;
@@ -16,7 +15,6 @@ use crate::browser::clipboard;
 use crate::context::Button;
 use crate::plugin::Slot;
 use crate::shell::{ClusterControls, Menu, Priority, RowItem, Toolbar, TopBar, layout_switcher};
-use crate::stage::compare::SideScope;
 use crate::widgets::CopyMermaid;
 use crate::widgets::icons::{Icon, outline_icon};
 
@@ -33,8 +31,8 @@ impl App {
         let has_controls = has_run && view == View::Explore;
         let examples = self.links.examples.clone().filter(|_| has_controls);
         html! {
-            <TopBar links={self.links.clone()} {section} {examples} {has_run} badge={Badge::new(&active.panels)}
-                menu={self.menu()}>
+            <TopBar links={self.links.clone()} {section} {examples} {has_run}
+                badge={Badge::new(&active.focused().panels)} menu={self.menu()}>
                 if has_controls { { self.cluster_controls() } }
             </TopBar>
         }
@@ -42,16 +40,13 @@ impl App {
 
     /// Renders the controls for the protocol and the sizes of the selected run.
     pub(super) fn cluster_controls(&self) -> Html {
-        let active = self.session.active_run();
-        let focused = &active.focused().panels;
+        let focused = &self.session.active_run().focused().panels;
         let protocols: Vec<_> = quorate_run::registry::protocols()
             .map(|protocol| (protocol.id, protocol.name))
             .collect();
         html! {
-            <SideScope side={active.comparison.second().map(|_| active.comparison.side)}>
-                <ClusterControls {protocols} protocol_id={focused.protocol.id} protocol_name={focused.protocol.name}
-                    sizes={ClusterSizes::new(&focused.protocol, &focused.cluster)} />
-            </SideScope>
+            <ClusterControls {protocols} protocol_id={focused.protocol.id} protocol_name={focused.protocol.name}
+                sizes={ClusterSizes::new(&focused.protocol, &focused.cluster)} />
         }
     }
 
@@ -85,7 +80,7 @@ impl App {
     /// Returns a callback that copies the flowchart as the stage shows it.
     fn copy_flowchart(&self) -> Callback<Callback<bool>> {
         let (active, lang) = (self.session.active_run(), self.session.lang());
-        let cluster = active.panels.cluster.clone();
+        let cluster = active.focused().panels.cluster.clone();
         let focus = ChartFocus {
             selected: match active.selection {
                 Selection::Node(node) => Some(node),
@@ -102,7 +97,7 @@ impl App {
     pub(super) fn toolbar(&self) -> Html {
         let session = &self.session;
         let (active, lang) = (session.active_run(), session.lang());
-        let cluster = &active.panels.cluster;
+        let cluster = &active.focused().panels.cluster;
         let is_exploring = session.view() == View::Explore;
         let name = session.run_name();
         let is_open = self.panel_view().is_some_and(|panel| panel.is_docked);
@@ -119,7 +114,7 @@ impl App {
         let layouts = layout_switcher(
             active.layout,
             self.is_layout_fallback,
-            cluster.layouts(),
+            active.on_side(Side::First).panels.cluster.layouts(),
             lang,
         );
         let panel = html! {
@@ -137,7 +132,7 @@ impl App {
             RowItem::new("panel", Priority::High, panel),
         ];
         html! {
-            <Toolbar pointer={active.pointer} repairs={heal_all(cluster)} selected_nodes={active.selection.nodes()}
+            <Toolbar pointer={active.pointer} repairs={active.repairs()} selected_nodes={active.selection.nodes()}
                 node_count={cluster.nodes.len()} can_vote_no={cluster.can_vote_no} {trailing}
                 is_menu_open={session.open_menu() == Some(MenuId::Toolbar)} />
         }

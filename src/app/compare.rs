@@ -4,6 +4,7 @@ use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_run::last_common_position;
 use quorate_session::Side;
 use quorate_view::protocol_choices::MODE_PARAM;
 
@@ -28,40 +29,31 @@ impl App {
 
     fn branch_name(&self, side: Side) -> Option<String> {
         let session = &self.session;
-        let compared = session
-            .active_run()
-            .comparison
-            .second()?
-            .compared_branch
-            .as_ref()?;
-        let branch = match side {
-            Side::First => session.active_run().panels.branch,
-            Side::Second => compared.branch,
+        let active = session.active_run();
+        let compared = active.comparison.branch()?;
+        let branch = if side == active.comparison.own_side() {
+            active.panels.branch
+        } else {
+            compared
         };
-        let found = session
-            .active_run()
-            .panels
-            .branches
-            .iter()
-            .find(|candidate| candidate.id == branch);
+        let mut branches = active.panels.branches.iter();
+        let found = branches.find(|candidate| candidate.id == branch);
         found.map(|branch| branch_name(branch, session.lang()))
     }
 
     /// Describes where the compared branches fork and which nodes and clients differ now.
     pub(super) fn fork_summary(&self) -> Option<String> {
         let session = &self.session;
-        let second = session.active_run().comparison.second()?;
-        let compared = second.compared_branch.as_ref()?;
+        let compared = session.active_run().comparison.branch()?;
+        let panels = &session.active_run().panels;
+        let fork_point = last_common_position(&panels.branches, compared, panels.branch);
         let lang = session.lang();
         let mut summary = render(
-            &msg!("branches.fork_description", time = compared.fork_point.at),
+            &msg!("branches.fork_description", time = fork_point.at),
             lang,
         );
         summary.push(' ');
-        let (nodes, clients) = session
-            .active_run()
-            .comparison
-            .differences(&session.active_run().panels.cluster);
+        let (nodes, clients) = session.active_run().comparison.differences(&panels.cluster);
         let mut differing = Vec::new();
         if !nodes.is_empty() {
             differing.push(render(&msg!("branches.nodes", nodes = nodes), lang));

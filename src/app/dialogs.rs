@@ -46,7 +46,10 @@ impl App {
         let session = &self.session;
         let state = session.search().state();
         let open = *session.modal() == Modal::Search;
-        let is_current_run = !open || session.search().targets(session.active_run().run());
+        let is_current_run = !open
+            || session
+                .search()
+                .targets(session.active_run().focused().run());
         html! { <SearchDialog state={state.clone()} {open} {is_current_run} /> }
     }
 
@@ -81,7 +84,11 @@ impl App {
             SearchStatus::Paused => msg!("search.running.paused", states = &*states),
             // Show the notice only for the run that was searched. Otherwise the counterexample
             // would appear to belong to the wrong run.
-            SearchStatus::Found if session.search().targets(session.active_run().run()) => {
+            SearchStatus::Found
+                if session
+                    .search()
+                    .targets(session.active_run().focused().run()) =>
+            {
                 msg!("search.running.found")
             }
             _ => return html! { <p hidden={true} /> },

@@ -5,6 +5,7 @@
 //! dialog offers after a panic.
 
 use gloo::render::request_animation_frame;
+use quorate_session::Side;
 
 use super::{App, Msg, late};
 use crate::browser::crash;
@@ -92,13 +93,12 @@ impl App {
         if let Some(tools) = late::tools() {
             (tools.paint)(self);
         }
-        let session = &self.session;
-        let run = session.active_run().run();
-        self.stage.paint(run);
-        if let Some(second) = session.active_run().comparison.second() {
-            self.second_stage.paint(second.active_run.run());
+        let (session, active) = (&self.session, self.session.active_run());
+        self.stage.paint(active.on_side(Side::First).run());
+        if active.comparison.second().is_some() {
+            self.second_stage.paint(active.on_side(Side::Second).run());
         }
-        self.timeline.paint(session.active_run().focused().run());
+        self.timeline.paint(active.focused().run());
         // Changing text forces a layout, so the clock updates less often than the canvases.
         let now_ms = performance_now();
         if session.is_advancing() && now_ms - self.clock_updated_ms < CLOCK_INTERVAL_MS {
@@ -106,7 +106,7 @@ impl App {
         }
         self.clock_updated_ms = now_ms;
         if let Some(clock) = self.clock.cast::<web_sys::Element>() {
-            clock.set_text_content(Some(&clock_text(run.position().at, session.lang())));
+            clock.set_text_content(Some(&clock_text(active.now(), session.lang())));
         }
     }
 

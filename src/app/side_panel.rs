@@ -17,7 +17,6 @@ use crate::rules::step_rules;
 use crate::sequence::SequenceView;
 use crate::settings::Settings;
 use crate::shell::{TabList, tab_id};
-use crate::stage::compare::SideScope;
 use crate::widgets::Switch;
 use crate::widgets::icons::{Icon, outline_icon};
 
@@ -136,7 +135,10 @@ impl App {
             partitioning: session.active_run().pointer.is_partitioning(),
             next_value: session.active_run().next_value(),
             node_actions: match session.active_run().selection {
-                Selection::Node(node) => self.slot(Slot::NodeActions(node), Html::default()),
+                // The extension works with the user's own run.
+                Selection::Node(node) if session.active_run().is_focused() => {
+                    self.slot(Slot::NodeActions(node), Html::default())
+                }
                 _ => Html::default(),
             },
         };
@@ -158,23 +160,19 @@ impl App {
     /// settings of the selected one.
     fn settings_tab(&self) -> Html {
         let (active, context) = (self.session.active_run(), self.context());
-        let side = active.comparison.second().map(|_| active.comparison.side);
         let focused = active.focused();
         html! {
             <>
                 { self.about() }
                 <div class="card">
-                    <Switch id="compare" on={side.is_some()}
+                    <Switch id="compare" on={active.comparison.second().is_some()}
                         onchange={context.callback(Intent::OpenTool(Tool::Compare))}>
                         { context.t(key!("settings.compare")) }
                     </Switch>
                     <p class="muted small-text">{ context.t(key!("settings.compare_hint")) }</p>
                 </div>
-                <SideScope {side}>
-                    <Settings scenario={focused.initial_scenario.clone()} protocol={focused.panels.protocol.clone()}
-                        error={active.param_error.clone()}
-                        cluster_note={self.slot(Slot::ClusterNote, Html::default())} />
-                </SideScope>
+                <Settings scenario={focused.initial_scenario.clone()} protocol={focused.panels.protocol.clone()}
+                    error={active.param_error.clone()} cluster_note={self.slot(Slot::ClusterNote, Html::default())} />
             </>
         }
     }

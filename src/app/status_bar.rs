@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_session::{Intent, Tool, View};
+use quorate_session::{Intent, Side, Tool, View};
 use yew::prelude::*;
 
 use super::App;
@@ -44,7 +44,6 @@ impl App {
     pub fn status_lines(&self) -> Html {
         let session = &self.session;
         let active = session.active_run();
-        let hidden = active.hidden();
         let audience_prompt = (session.view() == View::Present).then(|| {
             if active.constraints.chrome.offers_choices {
                 key!("presentation.show_of_hands")
@@ -52,15 +51,20 @@ impl App {
                 key!("presentation.quiz_prompt")
             }
         });
-        let second = active
-            .comparison
-            .second()
-            .map(|second| hidden.conceal(&second.active_run.panels.status, active.now()));
+        let line = |side| {
+            let toast = session.toasts().latest().cloned();
+            let is_own = side == active.comparison.own_side();
+            html! {
+                <StatusLineView status={active.on_side(side).status()} {audience_prompt}
+                    toast={toast.filter(|_| side == Side::First)}
+                    chosen_request={active.on_side(side).panels.chosen_request}
+                    is_interactive={is_own && self.parent.is_none()} />
+            }
+        };
         html! {
             <>
-                <StatusLineView status={active.status()} {audience_prompt} toast={session.toasts().latest().cloned()}
-                    chosen_request={active.panels.chosen_request} is_interactive={self.parent.is_none()} />
-                if let Some(status) = second { <StatusLineView {status} {audience_prompt} /> }
+                { line(Side::First) }
+                if active.comparison.second().is_some() { { line(Side::Second) } }
             </>
         }
     }

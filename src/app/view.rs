@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_session::{Intent, PanelData, Selection, Side, View};
+use quorate_session::{Intent, Selection, Side, View};
 use yew::prelude::*;
 
 use super::App;
@@ -11,7 +11,7 @@ use crate::context::{AppContext, Button};
 use crate::plugin::Slot;
 use crate::shell::{hint_bar, replica_bar};
 use crate::stage::compare::SideScope;
-use crate::stage::{ClientRequests, StageHandle, StageView};
+use crate::stage::{ClientRequests, StageView};
 
 /// Values of the root element's `data-*` attributes, for tests and benchmarks.
 pub(super) struct RunAttributes {
@@ -121,25 +121,20 @@ impl App {
 
     /// Renders the stage, or two stages side by side.
     pub(super) fn stages(&self) -> Html {
-        let session = &self.session;
-        let Some(second) = session.active_run().comparison.second() else {
-            return self.render_stage(&session.active_run().panels, &self.stage);
-        };
-        let column = |side, panels: &PanelData, other: &PanelData, handle| {
-            let (first, second) = (
-                &session.active_run().initial_scenario.disabled_rules[..],
-                &second.active_run.initial_scenario.disabled_rules[..],
-            );
-            let (disabled, other_disabled) = match side {
-                Side::First => (first, second),
-                Side::Second => (second, first),
-            };
+        let (session, active) = (&self.session, self.session.active_run());
+        if active.comparison.second().is_none() {
+            return self.render_stage(Side::First);
+        }
+        let column = |side: Side| {
             let setup = || {
-                describe_differences(
-                    (&panels.protocol, disabled),
-                    (&other.protocol, other_disabled),
-                    session.lang(),
-                )
+                let [own, other] = [side, side.other()].map(|side| {
+                    let shown = active.on_side(side);
+                    (
+                        &*shown.panels.protocol,
+                        &shown.initial_scenario.disabled_rules[..],
+                    )
+                });
+                describe_differences(own, other, session.lang())
             };
             let name = self.side_name(side).unwrap_or_else(setup);
             let id = match side {
@@ -147,31 +142,41 @@ impl App {
                 Side::Second => "side-second",
             };
             html! {
-                <SideScope side={Some(side)} key={id}>
+                <SideScope {side} key={id}>
                     <section class="side" data-testid={id}>
                         <Button id="side" class="side-name" intent={Intent::Select(Selection::Nothing)}
                             hint={t(session.lang(), key!("compare.side_hint"))}
-                            pressed={side == session.active_run().comparison.side}>
+                            pressed={side == active.comparison.side}>
                             { name }
                         </Button>
-                        { self.render_stage(panels, handle) }
+                        { self.render_stage(side) }
                     </section>
                 </SideScope>
             }
         };
         html! {
             <div class="compared-runs">
-                <p class="fork-note" data-testid="fork-summary" hidden={second.compared_branch.is_none()}>
+                <p class="fork-note" data-testid="fork-summary" hidden={active.comparison.branch().is_none()}>
                     { self.fork_summary() }
                 </p>
-                { column(Side::First, &session.active_run().panels, &second.active_run.panels, &self.stage) }
-                { column(Side::Second, &second.active_run.panels, &session.active_run().panels, &self.second_stage) }
+                { column(Side::First) }
+                { column(Side::Second) }
             </div>
         }
     }
 
-    fn render_stage(&self, panels: &PanelData, handle: &StageHandle) -> Html {
+    fn render_stage(&self, side: Side) -> Html {
         let (session, active) = (&self.session, self.session.active_run());
+        let panels = &active.on_side(side).panels;
+        let handle = match side {
+            Side::First => &self.stage,
+            Side::Second => &self.second_stage,
+        };
+        let selection = if side == active.comparison.side {
+            active.selection
+        } else {
+            Selection::Nothing
+        };
         let chrome = active.constraints.chrome;
         let has_buttons =
             session.view() != View::Guided && self.parent.is_none() && !chrome.hides_client_buttons;
@@ -181,10 +186,10 @@ impl App {
             supports_read: panels.protocol.supports_read,
         });
         // The layout switcher describes the first of two stages.
-        let on_fallback = (*handle == self.stage).then(|| self.on_layout_fallback.clone());
+        let on_fallback = (side == Side::First).then(|| self.on_layout_fallback.clone());
         html! {
             <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout} {on_fallback}
-                selection={active.selection} partitioning={active.pointer.is_partitioning()} {requests}
+                {selection} partitioning={active.pointer.is_partitioning()} {requests}
                 has_action_bar={self.parent.is_some()} selected_key={active.selected_key}
                 has_tool={active.pointer.armed().is_some()} played_node={chrome.played_node}
                 incoming_message={chrome.incoming_message} slide={session.node_motion()} paused={!active.playing}

@@ -29,6 +29,9 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
             close_intent={Intent::Share(ShareIntent::Close)}>
             if let Some(state) = state {
                 { tabs(state.tab, context) }
+                if let Some(notice) = state.one_side_notice() {
+                    <p class="share-one-side" data-testid="share-one-side">{ render(notice, context.lang) }</p>
+                }
                 { match state.tab {
                     ShareTab::Link => link_tab(context, state),
                     ShareTab::Slides => slides_tab(context, state),

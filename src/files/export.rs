@@ -39,7 +39,7 @@ impl Export {
         let content = match picture {
             Some(picture) => ExportContent::Picture(Rc::new(picture)),
             None => {
-                let opened = session.active_run().file().map(Rc::as_ref);
+                let opened = session.active_run().focused().file().map(Rc::as_ref);
                 ExportContent::Text(options.text(run, opened, export_context).into())
             }
         };
@@ -49,7 +49,7 @@ impl Export {
             span: options.span(run, export_context.window),
             content,
             scenario: run.scenario(),
-            captions: session.narration().animation_captions(),
+            captions: session.focused_narration().animation_captions(),
             name_prefix: options.file_name(run, ""),
         }
     }
@@ -90,7 +90,7 @@ impl Exporter {
         if self.request != request {
             self.request = request;
             let end = session
-                .narration()
+                .focused_narration()
                 .animation_captions()
                 .last()
                 .map(|last| last.at);

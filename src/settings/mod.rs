@@ -1,5 +1,5 @@
-//! The settings panel. Every change dispatches a complete new scenario, which the session
-//! validates. A validation error comes back as a prop and is shown at its field.
+//! The settings panel. The session validates every change. An error comes back as a prop and is
+//! shown at its field.
 
 mod network;
 mod params;
@@ -7,13 +7,14 @@ mod rules;
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, t};
+use quorate_core::i18n::{Lang, format_decimal, t};
 use quorate_core::ids::{MAX_CLIENTS, Micros};
 use quorate_core::key;
 use quorate_core::op::Key;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_session::Intent;
+use quorate_session::active_run::setup::Environment;
 use quorate_sim::scenario::{ClientSettings, Scenario};
 use yew::prelude::*;
 
@@ -41,13 +42,13 @@ struct SettingsForm {
 }
 
 impl SettingsForm {
-    /// Returns a callback that restarts the run from a copy of the scenario modified by `set`.
-    fn change<T: 'static>(&self, set: impl Fn(&mut Scenario, T) + 'static) -> Callback<T> {
-        let scenario = self.scenario.clone();
+    /// Returns a callback that restarts the run in a copy of the environment modified by `set`.
+    fn change<T: 'static>(&self, set: impl Fn(&mut Environment, T) + 'static) -> Callback<T> {
+        let environment = Environment::of(&self.scenario);
         self.context.on_intent.reform(move |value| {
-            let mut changed = (*scenario).clone();
+            let mut changed = environment;
             set(&mut changed, value);
-            Intent::OpenScenario(Rc::new(changed))
+            Intent::SetEnvironment(changed)
         })
     }
 }
@@ -85,9 +86,9 @@ pub(crate) fn Settings(props: &SettingsProps) -> Html {
 fn clients(form: &SettingsForm) -> Html {
     let lang = form.context.lang;
     let clients = form.scenario.clients;
-    let millis = |duration: Micros| (duration.0 / 1_000).min(u64::from(u32::MAX)) as u32;
+    let interval = clients.request_interval.unwrap_or_default();
     let change = |set: fn(&mut ClientSettings, u32)| {
-        form.change(move |scenario, value| set(&mut scenario.clients, value))
+        form.change(move |environment, value| set(&mut environment.clients, value))
     };
     html! {
         <>
@@ -96,11 +97,11 @@ fn clients(form: &SettingsForm) -> Html {
                 on_change={change(|clients, count| clients.count = count as u8)} />
             <NumberField id="client-timeout" label={t(lang, key!("clients.timeout"))}
                 hint={t(lang, key!("clients.timeout_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
-                step={100} value={millis(clients.timeout)}
+                step={100} value={to_ms(clients.timeout)} exact={exact_ms(clients.timeout)}
                 on_change={change(|clients, duration| clients.timeout = Micros::from_millis(duration.into()))} />
             <NumberField id="request-interval" label={t(lang, key!("clients.think_time"))}
                 hint={t(lang, key!("clients.think_time_hint"))} unit={t(lang, key!("unit.ms"))} min={0} max={60_000}
-                step={100} value={clients.request_interval.map_or(0, millis)} on_change={change(|clients, interval_ms| {
+                step={100} value={to_ms(interval)} exact={exact_ms(interval)} on_change={change(|clients, interval_ms| {
                     clients.request_interval = (interval_ms > 0).then(|| Micros::from_millis(interval_ms.into()));
                 })} />
             if form.protocol.supports_read {
@@ -131,6 +132,15 @@ fn clients(form: &SettingsForm) -> Html {
     }
 }
 
+/// Returns the whole milliseconds of a duration.
+fn to_ms(duration: Micros) -> u32 {
+    u32::try_from(duration.0 / 1_000).unwrap_or(u32::MAX)
+}
+
+fn exact_ms(duration: Micros) -> String {
+    format_decimal(duration.0, 3)
+}
+
 /// Returns the percentage left over by two other shares.
 fn remaining_percent(first: u8, second: u8) -> u32 {
     100 - u32::from(first) - u32::from(second)
@@ -140,13 +150,13 @@ fn remaining_percent(first: u8, second: u8) -> u32 {
 fn seed(form: &SettingsForm) -> Html {
     let lang = form.context.lang;
     let seed = u32::try_from(form.scenario.seed).unwrap_or(u32::MAX);
-    let set = form.change(|scenario, seed: u32| scenario.seed = u64::from(seed));
+    let set = form.change(|environment, seed: u32| environment.seed = u64::from(seed));
     let on_random_seed = set.reform(|_: MouseEvent| random_seed());
     let label = t(lang, key!("settings.random_seed"));
     html! {
         <div class="seed">
             <NumberField id="seed" label={t(lang, key!("settings.seed"))} hint={t(lang, key!("settings.seed_hint"))}
-                min={0} max={u32::MAX} value={seed} on_change={set} />
+                min={0} max={u32::MAX} value={seed} exact={form.scenario.seed.to_string()} on_change={set} />
             <button type="button" class="square" data-testid="random-seed" title={label} aria-label={label}
                 onclick={on_random_seed}>
                 { outline_icon(Icon::Dice) }

@@ -2,14 +2,14 @@
 
 use std::ops::RangeInclusive;
 
-use quorate_core::i18n::{TextKey, t};
+use quorate_core::i18n::{TextKey, format_decimal, t};
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::NetworkSettings;
 use yew::prelude::*;
 
-use super::SettingsForm;
+use super::{SettingsForm, exact_ms, to_ms};
 use crate::widgets::number_field::NumberField;
 use crate::widgets::{Switch, selected_index};
 
@@ -51,11 +51,11 @@ const DISTRIBUTION_NAMES: [TextKey; 4] = [
 pub(crate) fn network(form: &SettingsForm) -> Html {
     let lang = form.context.lang;
     let network = form.scenario.network;
-    let on_distribution = form.change(|scenario, event: Event| {
-        scenario.network.delay = default_distribution(selected_index(&event));
+    let on_distribution = form.change(|environment, event: Event| {
+        environment.network.delay = default_distribution(selected_index(&event));
     });
-    let on_reorder = form.change(|scenario, _: Event| {
-        scenario.network.reorder = !scenario.network.reorder;
+    let on_reorder = form.change(|environment, _: Event| {
+        environment.network.reorder = !environment.network.reorder;
     });
     let selected = distribution_index(network.delay);
     html! {
@@ -134,8 +134,8 @@ fn distribution_fields(form: &SettingsForm, delay: Delay) -> Html {
                 median,
                 spread_permille,
             };
-            let on_spread = form.change(move |scenario, spread_permille| {
-                scenario.network.delay = Delay::LogNormal {
+            let on_spread = form.change(move |environment, spread_permille| {
+                environment.network.delay = Delay::LogNormal {
                     median,
                     spread_permille,
                 };
@@ -151,10 +151,6 @@ fn distribution_fields(form: &SettingsForm, delay: Delay) -> Html {
     }
 }
 
-fn to_ms(duration: Micros) -> u32 {
-    (duration.0 / 1_000).min(u64::from(MAX_DELAY_MS)) as u32
-}
-
 fn millis_field(
     form: &SettingsForm,
     id: &'static str,
@@ -164,12 +160,12 @@ fn millis_field(
     to_delay: impl Fn(Micros) -> Delay + 'static,
 ) -> Html {
     let lang = form.context.lang;
-    let on_change = form.change(move |scenario, ms: u32| {
-        scenario.network.delay = to_delay(Micros::from_millis(ms.into()));
+    let on_change = form.change(move |environment, ms: u32| {
+        environment.network.delay = to_delay(Micros::from_millis(ms.into()));
     });
     html! {
         <NumberField {id} label={t(lang, name)} unit={t(lang, key!("unit.ms"))} min={*range.start()}
-            max={*range.end()} step={10} value={to_ms(duration)} {on_change} />
+            max={*range.end()} step={10} value={to_ms(duration)} exact={exact_ms(duration)} {on_change} />
     }
 }
 
@@ -182,11 +178,11 @@ fn percent_field(
 ) -> Html {
     let mut network = form.scenario.network;
     let permille = *field(&mut network);
-    let on_change = form.change(move |scenario, percent: u32| {
-        *field(&mut scenario.network) = percent.min(100) as u16 * 10;
+    let on_change = form.change(move |environment, percent: u32| {
+        *field(&mut environment.network) = percent.min(100) as u16 * 10;
     });
     html! {
         <NumberField {id} label={t(form.context.lang, name)} unit="%" min={0} max={100} step={5}
-            value={u32::from(permille / 10)} {on_change} />
+            value={u32::from(permille / 10)} exact={format_decimal(permille.into(), 1)} {on_change} />
     }
 }

@@ -3,8 +3,9 @@
 
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
-use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue};
+use quorate_protocol_api::params::{NO, ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocol_api::view_model::UnsafeSetting;
+use quorate_session::Intent;
 use quorate_view::cluster_sizes::NODES_PARAM;
 use yew::prelude::*;
 
@@ -33,27 +34,27 @@ fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
     let error = field_error(form, param.id);
     let (label, hint) = (t(lang, param.name), t(lang, param.hint));
     let id = format!("param-{}", param.id);
-    let set = {
-        let (id, protocol) = (param.id, form.protocol.clone());
-        form.change(move |scenario, value: ParamValue| {
-            protocol.remove_hidden_params(&mut scenario.params);
-            scenario.params.insert(id.to_owned(), value);
-        })
+    let (param_id, on_intent) = (param.id, &form.context.on_intent);
+    let error_line = html! {
+        <p class="field-error" role="alert" hidden={error.is_none()}>{ error.clone().unwrap_or_default() }</p>
     };
     match &param.kind {
         ParamKind::Number { min, max } => html! {
             <NumberField {id} {label} {hint} min={*min} max={*max} value={number(&param.value)} {error}
-                on_change={set.reform(ParamValue::Number)} />
+                on_change={on_intent.reform(move |number| Intent::SetParam(param_id, number))} />
         },
         ParamKind::Switch => {
             let on = param.value == ParamValue::switch(true);
-            let onchange = set.reform(move |_: Event| ParamValue::switch(!on));
+            let toggle = Intent::SetChoice(param_id, if on { NO } else { YES });
             html! {
-                <label class="switch" title={hint}>
-                    <input type="checkbox" role="switch" id={id.clone()} data-testid={id} checked={on}
-                        {onchange} />
-                    <span>{ label }</span>
-                </label>
+                <>
+                    <label class="switch" title={hint}>
+                        <input type="checkbox" role="switch" id={id.clone()} data-testid={id}
+                            data-checked={on.to_string()} checked={on} onchange={form.context.callback(toggle)} />
+                        <span>{ label }</span>
+                    </label>
+                    { error_line }
+                </>
             }
         }
         // Programs are edited in their own panel.
@@ -63,9 +64,9 @@ fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
             let is_chosen = |choice: &str| param.value == ParamValue::Text(choice.to_owned());
             let index = ids.iter().position(|choice| is_chosen(choice));
             let index = index.unwrap_or_default().to_string();
-            let onchange = set.reform(move |event: Event| {
+            let onchange = on_intent.reform(move |event: Event| {
                 let choice = ids.get(selected_index(&event)).copied().unwrap_or_default();
-                ParamValue::Text(choice.to_owned())
+                Intent::SetChoice(param_id, choice)
             });
             html! {
                 <div class={classes!("param", error.is_some().then_some("invalid"))} title={hint}>
@@ -77,9 +78,7 @@ fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
                             </option>
                         }
                     </select>
-                    <p class="field-error" role="alert" hidden={error.is_none()}>
-                        { error.unwrap_or_default() }
-                    </p>
+                    { error_line }
                 </div>
             }
         }

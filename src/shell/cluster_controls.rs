@@ -1,7 +1,5 @@
 //! The top bar's controls for the protocol, the cluster size and the quorum sizes.
 
-use std::rc::Rc;
-
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, msg};
 use quorate_session::Intent;
@@ -28,11 +26,11 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
     let context = use_app_context();
     let sizes = &props.sizes;
     let choices = protocol_choices(props.protocols.iter().map(|&(id, _)| id));
-    let (offered, nodes) = (choices.clone(), sizes.chosen_nodes());
+    let offered = choices.clone();
     let on_protocol = context.on_intent.reform(move |event: Event| {
         let choice = offered[selected_index(&event)];
-        match choice.scenario(nodes) {
-            Some(scenario) => Intent::OpenScenario(Rc::new(scenario)),
+        match choice.other_mode() {
+            Some(preset) => Intent::OpenMode(choice.protocol.id, preset.id),
             None => Intent::OpenSandbox(choice.protocol.id),
         }
     });

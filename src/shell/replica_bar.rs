@@ -1,8 +1,6 @@
 //! The row below the toolbar of a cluster that has shards, queues or data centers. It chooses the
 //! key and the replicas that requests use, and adds the spare node.
 
-use std::rc::Rc;
-
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::op::{AdminCommand, Key};
 use quorate_core::{key, msg};
@@ -19,7 +17,8 @@ use crate::widgets::selected_index;
 
 /// Returns the row, or nothing for any other cluster.
 pub(crate) fn replica_bar(active: &ActiveRun, context: &AppContext) -> Html {
-    let (cluster, lang) = (&active.panels.cluster, context.lang);
+    let focused = active.focused();
+    let (cluster, lang) = (&focused.panels.cluster, context.lang);
     let policy = if !cluster.datacenters.is_empty() {
         "quorum_scope"
     } else if cluster.shards.is_some() || cluster.load.is_some() {
@@ -32,8 +31,8 @@ pub(crate) fn replica_bar(active: &ActiveRun, context: &AppContext) -> Html {
             if let Some(shards) = &cluster.shards {
                 { key_picker(shards, active.request_key(), lang) }
             }
-            <>{ policy_picker(active, policy, context) }</>
-            <>{ add_spare_button(active, lang) }</>
+            <>{ policy_picker(focused, policy, context) }</>
+            <>{ add_spare_button(focused, lang) }</>
         </div>
     }
 }
@@ -64,15 +63,12 @@ fn policy_picker(active: &ActiveRun, id: &'static str, context: &AppContext) -> 
     let ParamKind::Choice(choices) = &param.kind else {
         return None;
     };
-    let value_of = |choice: &str| ParamValue::Text(choice.to_owned());
-    let values: Vec<ParamValue> = choices.iter().map(|(choice, _)| value_of(choice)).collect();
-    let index = values.iter().position(|value| *value == param.value)?;
-    let scenario = Rc::clone(&active.initial_scenario);
-    let onchange = context.on_intent.reform(move |event: Event| {
-        let mut changed = (*scenario).clone();
-        changed.set_param(id, values[selected_index(&event)].clone());
-        Intent::OpenScenario(Rc::new(changed))
-    });
+    let ids: Vec<&'static str> = choices.iter().map(|(choice, _)| *choice).collect();
+    let is_chosen = |choice: &&str| param.value == ParamValue::Text((*choice).to_owned());
+    let index = ids.iter().position(is_chosen)?;
+    let onchange = context
+        .on_intent
+        .reform(move |event: Event| Intent::SetChoice(id, ids[selected_index(&event)]));
     Some(html! {
         <label class="replica-control" title={context.t(param.hint)}>
             <span>{ context.t(param.name) }</span>

@@ -55,8 +55,8 @@ pub(crate) struct SwitchProps {
 pub(crate) fn Switch(props: &SwitchProps) -> Html {
     html! {
         <label class="switch">
-            <input type="checkbox" role="switch" data-testid={&props.id} checked={props.on}
-                onchange={props.onchange.clone()} />
+            <input type="checkbox" role="switch" data-testid={&props.id} data-checked={props.on.to_string()}
+                checked={props.on} onchange={props.onchange.clone()} />
             <span>{ props.children.clone() }</span>
         </label>
     }

@@ -70,7 +70,7 @@ fn leaves_decision(intent: &Intent) -> bool {
         || matches!(
             intent,
             Intent::Select(_)
-                | Intent::SelectOn(..)
+                | Intent::OnSide(..)
                 | Intent::NextLink { .. }
                 | Intent::NextMessage { .. }
                 | Intent::ApplyAction(_)

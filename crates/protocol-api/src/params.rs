@@ -22,7 +22,7 @@ pub enum ParamKind {
     },
     /// One of several options, each given as its name and the text key of its label.
     Choice(Vec<(&'static str, TextKey)>),
-    /// A boolean, stored as [`YES`] or `NO`.
+    /// A boolean, stored as [`YES`] or [`NO`].
     Switch,
     /// Multi-line source code.
     Program,
@@ -31,7 +31,7 @@ pub enum ParamKind {
 /// The value of a switch that is on.
 pub const YES: &str = "yes";
 /// The value of a switch that is off.
-pub(crate) const NO: &str = "no";
+pub const NO: &str = "no";
 
 /// The description and current value of a parameter, as the settings form shows it.
 #[derive(Clone, PartialEq, Debug)]
@@ -184,17 +184,6 @@ impl ParamError {
             reason,
             changed: None,
         }
-    }
-
-    /// Records which other parameter was just changed, so that the UI can show the error there too.
-    pub fn after_change(mut self, before: &Params, after: &Params) -> ParamError {
-        let changed = after
-            .iter()
-            .find(|(id, value)| before.get(*id) != Some(*value));
-        self.changed = changed
-            .map(|(id, _)| id.clone())
-            .filter(|id| *id != self.id);
-        self
     }
 
     /// Creates the error for a value that is not among the `known` options.

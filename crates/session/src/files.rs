@@ -28,7 +28,7 @@ pub enum FilesIntent {
     Failed(LocalizedMsg),
     /// Reports that a file drag has entered (`true`) or left the page.
     Dragging(bool),
-    /// Saves the scenario without opening the dialog.
+    /// Saves the scenario without opening the dialog, unless two runs are compared.
     Save,
     /// Reports whether the file with this name was saved.
     Saved(String, bool),

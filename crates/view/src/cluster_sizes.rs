@@ -113,12 +113,6 @@ impl ClusterSizes {
         }
     }
 
-    /// Returns the number of nodes, unless it follows from another parameter.
-    pub fn chosen_nodes(&self) -> Option<u32> {
-        let mut steppers = self.steppers.iter();
-        Some(steppers.find(|stepper| stepper.param == NODES_PARAM)?.value)
-    }
-
     /// Returns a text such as "quorum: 3", if there are derived quorums.
     pub fn quorum_label(&self) -> Option<LocalizedMsg> {
         let number = |votes: u8| msg!("value.text", text = votes.to_string());

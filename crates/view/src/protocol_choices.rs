@@ -2,10 +2,7 @@
 
 use quorate_protocol_api::definition::{ParamList, ProtocolDefinition, ProtocolPreset};
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::{catalog, registry};
-use quorate_sim::scenario::Scenario;
-
-use crate::cluster_sizes::NODES_PARAM;
+use quorate_run::registry;
 
 /// The id of the parameter that selects among a protocol's modes.
 pub const MODE_PARAM: &str = "mode";
@@ -43,7 +40,7 @@ fn mode_in(params: ParamList) -> Option<&'static str> {
 
 impl ProtocolChoice {
     /// Returns the preset, unless it has the mode of the protocol's own sandbox.
-    fn other_mode(self) -> Option<&'static ProtocolPreset> {
+    pub fn other_mode(self) -> Option<&'static ProtocolPreset> {
         let sandbox_mode = mode_in(self.protocol.sandbox_params);
         self.preset
             .filter(|preset| mode_in(preset.params) != sandbox_mode)
@@ -62,20 +59,6 @@ impl ProtocolChoice {
         let own_mode = self.preset.and_then(|preset| mode_in(preset.params));
         let is_running = |own: &str| matches!(mode, Some(ParamValue::Text(mode)) if mode == own);
         self.protocol.id == protocol && own_mode.is_none_or(is_running)
-    }
-
-    /// Returns an idle cluster in this mode, with this many `nodes` if the mode allows that.
-    /// Returns `None` if the choice is the protocol's own sandbox.
-    pub fn scenario(self, nodes: Option<u32>) -> Option<Scenario> {
-        let id = self.other_mode()?.id;
-        let mut presets = catalog::default_presets(self.protocol).into_iter();
-        let (_, mut scenario) = presets.find(|(preset, _)| preset.id == id)?;
-        scenario.schedule.clear();
-        let mut resized = scenario.clone();
-        let nodes = nodes.map(|nodes| (NODES_PARAM.to_owned(), ParamValue::Number(nodes)));
-        resized.params.extend(nodes);
-        let is_valid = quorate_run::protocol_info(&resized).is_ok();
-        Some(if is_valid { resized } else { scenario })
     }
 }
 
@@ -100,16 +83,14 @@ mod tests {
     }
 
     #[test]
-    fn other_mode_keeps_the_cluster_size_and_matches_only_its_own_choice() {
+    fn other_mode_matches_only_its_own_choice() {
         let choices = protocol_choices(built_in_ids());
         for choice in &choices[..2] {
-            let scenario = choice
-                .scenario(Some(7))
-                .expect("the mode is not the sandbox's");
-            assert_eq!(scenario.params[NODES_PARAM], ParamValue::Number(7));
-            assert!(scenario.schedule.is_empty());
-            let mode = scenario.params.get(MODE_PARAM);
-            let matching = choices.iter().filter(|other| other.matches("vote", mode));
+            let preset = choice.other_mode().expect("the mode is not the sandbox's");
+            let mode = mode_in(preset.params).map(ParamValue::from_input);
+            let matching = choices
+                .iter()
+                .filter(|other| other.matches("vote", mode.as_ref()));
             assert!(matching.map(|other| other.id()).eq([choice.id()]));
         }
     }

@@ -64,6 +64,13 @@ test("two branches can be compared side by side", SOAK, async ({ page }) => {
   await expectNodeState(first, 2, "down");
   await expectNodeState(second, 2, "up");
 
+  // An action changes only the branch on whose side it is made.
+  await second.getByTestId("node-3").click();
+  await press(page, "k");
+  await expectNodeState(second, 3, "down");
+  await expectNodeState(first, 3, "up");
+  await expectNodeState(first, 2, "down");
+
   // The two compared runs share one clock, and are equal before the branches diverge.
   await press(page, "Home");
   await expectText(page.getByTestId("fork-summary"), "No difference");

@@ -173,8 +173,9 @@ impl Controller<'_> {
             None if active.counterexample().is_some() => (*active.initial_scenario).clone(),
             None => active.run.scenario(),
         };
-        if let Some((scenario, run)) = state.editor.commit(scenario) {
-            self.replace_program_run(scenario, run);
+        if let Some((_, mut run)) = state.editor.commit(scenario) {
+            run.inherit_user_actions(&active.run);
+            self.replace_program_run(run.initial_scenario().clone(), run);
         }
     }
 

@@ -32,7 +32,7 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
     let Scene {
         active, position, ..
     } = scene;
-    if let Some(step) = scene.shown_step() {
+    if let Some(step) = scene.shown_step().filter(|_| active.is_focused()) {
         return position.lecture_slide().cloned().unwrap_or_else(|| {
             Slide::new(match position.built_in_step() {
                 Some(step_index) => SlideContent::BuiltIn(step_index),
@@ -40,6 +40,7 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
             })
         });
     }
+    let (layout, active) = (active.layout, active.focused());
     let title = active.file().and_then(|file| file.title.as_ref());
     let title = title.or_else(|| Some(&presets.find_by_scenario(&active.initial_scenario)?.name));
     let title = title.or_else(|| {
@@ -49,7 +50,7 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
     let title = title.cloned().unwrap_or_default();
     let captions = Narration::new(active, presets).captions();
     Slide {
-        layout: Some(active.layout),
-        ..Slide::from_run(active.focused().run(), title, &captions)
+        layout: Some(layout),
+        ..Slide::from_run(active.run(), title, &captions)
     }
 }

@@ -78,16 +78,20 @@ impl Controller<'_> {
     fn add_slide(&mut self) -> Result<(), LocalizedMsg> {
         let slide = capture::capture_slide(self.scene(), self.player.presets());
         self.classroom.lectures.add_slide(slide)?;
+        let omission = self.player.active_run.one_side_notice();
         if self.classroom.lectures.is_unsaved() {
             let save = Some((key!("lecture.save"), Intent::from(LectureIntent::Save)));
             self.player
                 .toasts
                 .add(ToastKind::Error, msg!("lecture.not_saved"), save);
-        } else if self.player.modal != dialogs::LECTURE_EDITOR {
-            let text = msg!(
+        } else if self.player.modal != dialogs::LECTURE_EDITOR || omission.is_some() {
+            let mut text = msg!(
                 "lecture.added",
                 n = (self.classroom.lectures.selected_slide() + 1) as u32
             );
+            if let Some(omission) = omission {
+                text = msg!("status.sentences", first = text, second = omission);
+            }
             let open = Some((
                 key!("lecture.open_editor"),
                 Intent::from(LectureIntent::Open(true)),

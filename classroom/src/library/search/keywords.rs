@@ -34,7 +34,7 @@ pub(super) fn features() -> Vec<Feature> {
             id: "sandbox",
             name: key!("library.feature.sandbox"),
             keywords: "playground explore 沙箱 探索",
-            intent: Intent::OpenSandbox(sandbox::DEFAULT_PROTOCOL),
+            intent: Intent::OpenScenario(sandbox::scenario(sandbox::DEFAULT_PROTOCOL).into()),
         },
         Feature {
             id: "flow",

@@ -1,9 +1,11 @@
 //! Switching between runs, and comparing two of them.
 
-use std::rc::Rc;
-
+use quorate_classroom::editor::state::ProgramIntent;
+use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::lecture::state::store::LectureIntent;
 use quorate_classroom::lesson::StepIndex;
 use quorate_classroom::lesson::state::LearnIntent;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::BranchId;
@@ -86,14 +88,8 @@ fn compared_runs_share_faults() {
     let mut user = open_example_run();
     user.dispatch(Intent::OpenTool(Tool::Compare));
     assert_eq!(user.session.active_run().comparison.side, Side::Second);
-    let mut second_setup = (*user.session.active_run().focused().initial_scenario.clone()).clone();
-    second_setup.disabled_rules = vec![
-        user.session.active_run().panels.protocol.rules[0]
-            .id
-            .to_owned(),
-    ];
-    let change = Intent::OpenScenario(Rc::new(second_setup));
-    user.dispatch(Intent::Configure(Side::Second, Box::new(change)));
+    let rule = user.session.active_run().panels.protocol.rules[0].id;
+    user.dispatch(Intent::DisableRule(rule, true));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(3))));
     user.wait_for("the run to pass step 60", |session| {
         session.active_run().panels.position.step > 60
@@ -109,10 +105,8 @@ fn compared_runs_share_faults() {
     assert_eq!(second.active_run.run().position().at, user.now());
     // The link includes the second run, which also stays open when the first run's settings change.
     let link = user.link();
-    user.dispatch(Intent::DisableRule(
-        user.session.active_run().panels.protocol.rules[0].id,
-        true,
-    ));
+    let change = Box::new(Intent::DisableRule(rule, true));
+    user.dispatch(Intent::OnSide(Side::First, change));
     assert!(user.session.active_run().comparison.second().is_some());
     let reopened = Launch {
         link: Some(&link),
@@ -121,4 +115,38 @@ fn compared_runs_share_faults() {
     let reopened = reopened.open();
     assert_eq!(reopened.link(), link);
     assert!(reopened.session.active_run().comparison.second().is_some());
+}
+
+#[test]
+fn slide_of_a_comparison_has_the_selected_side_and_says_so() {
+    let mut user = open_example_run();
+    user.dispatch(Intent::OpenTool(Tool::Compare));
+    for (side, name) in [(Side::Second, "second side"), (Side::First, "first side")] {
+        let add = Box::new(LectureIntent::AddSlide.into());
+        user.dispatch(Intent::OnSide(side, add));
+        let lecture = user.session.classroom().lectures.selected().unwrap();
+        let step = lecture.slides.last().unwrap().content.step().unwrap();
+        let shown = user.session.active_run().on_side(side);
+        assert_eq!(step.scenario, shown.run().scenario());
+        let notice = render(&user.session.toasts().latest().unwrap().text, Lang::En);
+        assert!(notice.contains(name), "{notice}");
+    }
+}
+
+#[test]
+fn reset_removes_the_actions_that_an_edited_program_has_replayed() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::OpenSandbox("python"));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
+    let edited = format!(
+        "{}\n# Edited.\n",
+        user.session.active_run().program().unwrap()
+    );
+    user.dispatch(ProgramIntent::Edit(edited.as_str().into()).into());
+    user.wait_for("the edit to run", |session| {
+        session.active_run().program() == Some(&edited)
+    });
+    assert_eq!(user.session.active_run().run().schedule().len(), 1);
+    user.dispatch(Intent::ResetRun);
+    assert_eq!(user.session.active_run().run().schedule(), []);
 }

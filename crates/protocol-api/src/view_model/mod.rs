@@ -15,7 +15,7 @@ use quorate_core::op::Command;
 
 use crate::budget::BudgetKind;
 use crate::intersection::QuorumIntersection;
-use crate::params::{ParamSpec, Params};
+use crate::params::ParamSpec;
 use crate::placement::Handover;
 use crate::{PropertyId, Slot};
 pub use counting::Counting;
@@ -212,13 +212,5 @@ impl ProtocolInfo {
     /// Returns the protocol's word for its leader.
     pub fn leader_name(&self) -> LocalizedMsg {
         self.leader_name.into()
-    }
-
-    /// Removes hidden parameters from `params`. Otherwise, their values could make a change invalid
-    /// for a reason that the user cannot see.
-    pub fn remove_hidden_params(&self, params: &mut Params) {
-        for hidden in self.params.iter().filter(|param| param.hidden) {
-            params.remove(hidden.id);
-        }
     }
 }

@@ -1,20 +1,20 @@
 //! Side-by-side comparison: a second run, shown next to the user's own (the first run).
 //!
-//! The second run is either another branch of the first run, or a run with the same seed, network,
-//! clients and faults but a different *setup* (protocol, parameters and disabled rules). The user's
-//! actions are applied to the first run and then copied to the second.
+//! The second run is derived from the first, and is rebuilt when that changes. It has either the
+//! actions of another branch, or the same environment and actions but a different
+//! [setup](super::setup).
 
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::{BranchId, Deadline, Replay, Run, RunPosition, last_common_position};
+use quorate_run::{BranchId, Deadline, Replay, Run};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, permalink};
 use quorate_view::ClusterView;
 
-use crate::{ActiveRun, Clock, Side};
+use crate::{ActiveRun, Clock, Side, playback};
 
 /// The real time that the second run may spend simulating in each call, to catch up with the first
 /// run.
@@ -23,25 +23,21 @@ const SYNC_SLICE_MS: f64 = 25.0;
 #[derive(Default)]
 pub struct Comparison {
     second: Option<Box<SecondRun>>,
-    /// Which of the two runs the side panel describes.
+    /// The selected side, which the panels describe and commands apply to.
     pub side: Side,
 }
 
 pub struct SecondRun {
     pub active_run: ActiveRun,
     /// Set if the second run is another branch of the first run.
-    pub compared_branch: Option<ComparedBranch>,
+    pub compared_branch: Option<BranchId>,
     /// The first run's change counter when its actions were last copied.
     synced_revision: u64,
     /// Whether the second run has yet to reach the simulated time of the first run.
     is_behind: bool,
-}
-
-/// The branch being compared, and where it diverges from the current one.
-#[derive(Clone, PartialEq)]
-pub struct ComparedBranch {
-    pub branch: BranchId,
-    pub fork_point: RunPosition,
+    /// Whether the second run has yet to show that time since it was built. What it passes on the
+    /// way there is not news.
+    is_new: bool,
 }
 
 /// Returns a scenario with the protocol, parameters, disabled rules and initial state of `setup`, and
@@ -75,17 +71,86 @@ pub(crate) fn with_extra_node_if_valid(setup: Scenario, nodes: usize) -> Scenari
     }
 }
 
+impl SecondRun {
+    fn open(
+        scenario: Scenario,
+        compared_branch: Option<BranchId>,
+    ) -> Result<SecondRun, LocalizedMsg> {
+        let run = quorate_run::open(&scenario)?;
+        Ok(SecondRun {
+            active_run: ActiveRun::new(Rc::new(scenario), run),
+            compared_branch,
+            synced_revision: 0,
+            is_behind: true,
+            is_new: true,
+        })
+    }
+}
+
+impl ActiveRun {
+    /// Synchronizes the second run and updates its panels. Returns `true` if they changed.
+    ///
+    /// With `pauses_at_violation`, both runs pause at a new violation in the second.
+    pub(crate) fn refresh_comparison(&mut self, pauses_at_violation: bool, clock: Clock) -> bool {
+        self.comparison.sync(&self.run, self.playing, clock);
+        let hidden = self.hidden();
+        let Some(second) = &mut self.comparison.second else {
+            return false;
+        };
+        let may_pause = pauses_at_violation && !second.is_new;
+        second.is_new &= second.is_behind;
+        let second = &mut second.active_run;
+        second.constraints.hidden = hidden;
+        let Some(before) = second.refresh(clock) else {
+            return false;
+        };
+        if may_pause && playback::pause_at_violation(second, &before) {
+            self.playing = false;
+            self.run.seek_to_time(second.now());
+        }
+        true
+    }
+}
+
 impl Comparison {
     pub fn second(&self) -> Option<&SecondRun> {
         self.second.as_deref()
     }
 
+    /// Returns the branch that the second run shows, if two branches are compared.
+    pub fn branch(&self) -> Option<BranchId> {
+        self.second()?.compared_branch
+    }
+
     /// Returns the scenario of the second run, unless that run is a branch of the first.
     pub fn setup(&self) -> Option<Rc<Scenario>> {
-        let second = self
-            .second()
-            .filter(|second| second.compared_branch.is_none())?;
+        let second = self.second().filter(|_| self.branch().is_none())?;
         Some(second.active_run.initial_scenario.clone())
+    }
+
+    /// Returns the side on which the first run is shown. Of two branches, the selected one is the
+    /// first run's current branch.
+    pub fn own_side(&self) -> Side {
+        self.branch().map_or(Side::First, |_| self.side)
+    }
+
+    /// Returns the second run if its side is selected.
+    pub(crate) fn focused_second(&mut self) -> Option<&mut ActiveRun> {
+        let is_focused = self.side != self.own_side();
+        let second = self.second.as_mut().filter(|_| is_focused)?;
+        Some(&mut second.active_run)
+    }
+
+    /// Selects the other side. Two compared branches trade places between `first` and the second run.
+    pub(super) fn switch_side(&mut self, first: &mut Run) {
+        self.side = self.side.other();
+        if let Some(second) = &mut self.second
+            && let Some(branch) = &mut second.compared_branch
+        {
+            let now = first.position().at;
+            first.switch_branch(std::mem::replace(branch, first.current_branch_id()));
+            first.advance_bounded(now);
+        }
     }
 
     /// Encodes the second run's setup for a link. Links cannot express a comparison of branches.
@@ -101,10 +166,7 @@ impl Comparison {
     }
 
     pub(crate) fn close_if_branch(&mut self) {
-        if self
-            .second()
-            .is_some_and(|second| second.compared_branch.is_some())
-        {
+        if self.branch().is_some() {
             self.close();
         }
     }
@@ -128,14 +190,11 @@ impl Comparison {
         first: &Run,
         clock: Clock,
     ) -> Result<bool, LocalizedMsg> {
-        let (tree, index) = (first.to_tree(), branch.0 as usize);
-        if branch == first.current_branch_id() || index >= tree.branches.len() {
+        let scenario = first.branch_scenario(branch);
+        let Some(scenario) = scenario.filter(|_| branch != first.current_branch_id()) else {
             return Ok(false);
-        }
-        let fork_point =
-            last_common_position(&first.branch_summaries(), branch, first.current_branch_id());
-        let compared_branch = Some(ComparedBranch { branch, fork_point });
-        self.open(tree.scenario(index), compared_branch, first, clock)?;
+        };
+        self.open(scenario, Some(branch), first, clock)?;
         self.side = Side::First;
         Ok(true)
     }
@@ -143,41 +202,44 @@ impl Comparison {
     fn open(
         &mut self,
         scenario: Scenario,
-        compared_branch: Option<ComparedBranch>,
+        compared_branch: Option<BranchId>,
         first: &Run,
         clock: Clock,
     ) -> Result<(), LocalizedMsg> {
-        let run = quorate_run::open(&scenario)?;
-        self.second = Some(Box::new(SecondRun {
-            active_run: ActiveRun::new(Rc::new(scenario), run),
-            compared_branch,
-            synced_revision: 0,
-            is_behind: false,
-        }));
-        self.refresh(first, clock);
+        self.second = Some(Box::new(SecondRun::open(scenario, compared_branch)?));
+        self.sync(first, false, clock);
+        if let Some(second) = &mut self.second {
+            second.active_run.refresh(clock);
+        }
         Ok(())
     }
 
-    /// Synchronizes the second run and updates its panels. Returns `true` if they changed.
-    pub(crate) fn refresh(&mut self, first: &Run, clock: Clock) -> bool {
-        self.sync(first, clock);
-        let second = self.second.as_mut();
-        second.is_some_and(|second| second.active_run.refresh(clock).is_some())
-    }
-
-    /// Copies the actions of `first` to the second run, and moves the second run to the same time.
-    pub(crate) fn sync(&mut self, first: &Run, clock: Clock) {
+    /// Gives the second run its actions from `first`, and moves it to the same time. A comparison of
+    /// branches closes unless they are still two.
+    pub(crate) fn sync(&mut self, first: &Run, is_playing: bool, clock: Clock) {
         let Some(second) = &mut self.second else {
             return;
         };
-        if second.compared_branch.is_none() && second.synced_revision != first.revision() {
-            second.synced_revision = first.revision();
-            let scenario = with_setup(&second.active_run.initial_scenario, &first.scenario());
-            if scenario != *second.active_run.initial_scenario
-                && let Ok(run) = quorate_run::open(&scenario)
+        if second.synced_revision != first.revision() {
+            let old = &second.active_run.initial_scenario;
+            let scenario = match second.compared_branch {
+                None => Some(with_setup(old, &first.scenario())),
+                Some(branch) if branch == first.current_branch_id() => None,
+                Some(branch) => first.branch_scenario(branch),
+            };
+            let Some(scenario) = scenario else {
+                return self.close();
+            };
+            if scenario != **old
+                && let Ok(rebuilt) = SecondRun::open(scenario, second.compared_branch)
             {
-                second.active_run = ActiveRun::new(Rc::new(scenario), run);
+                **second = rebuilt;
             }
+            second.synced_revision = first.revision();
+        }
+        // The user may have stepped to one of several events at this time.
+        if !is_playing && !second.is_behind && second.active_run.now() == first.position().at {
+            return;
         }
         let mut replay = Replay::to_time(first.position().at);
         let deadline = Deadline::after(SYNC_SLICE_MS, clock);
@@ -193,10 +255,7 @@ impl Comparison {
 
     /// Returns the nodes and clients whose state differs between two compared branches.
     pub fn differences(&self, first: &ClusterView) -> (NodeSet, Vec<ClientId>) {
-        let Some(second) = self
-            .second()
-            .filter(|second| second.compared_branch.is_some())
-        else {
+        let Some(second) = self.second().filter(|_| self.branch().is_some()) else {
             return (NodeSet::EMPTY, Vec::new());
         };
         let second = &second.active_run.panels.cluster;

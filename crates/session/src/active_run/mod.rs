@@ -11,6 +11,8 @@ pub mod presets;
 pub(crate) mod replay;
 mod request_choice;
 pub mod sandbox;
+pub mod setup;
+mod sides;
 mod step_rules;
 
 use std::rc::Rc;
@@ -20,7 +22,7 @@ use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{Endpoint, Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
-use quorate_protocol_api::params::{ParamError, ParamKind, ParamValue};
+use quorate_protocol_api::params::{ParamError, ParamKind, ParamValue, Params};
 use quorate_run::Run;
 use quorate_run::probe::{CombinedRepair, Diagnosis};
 use quorate_sim::action::Action;
@@ -38,7 +40,7 @@ use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
 use crate::playback::tour::Tour;
 use crate::search::CounterexampleReplay;
-use crate::{Clock, Selection, Side};
+use crate::{Clock, Selection};
 use compare::Comparison;
 use pointer::PointerMode;
 use presets::Presets;
@@ -105,6 +107,10 @@ pub struct ActiveRun {
     pub pointer: PointerMode,
     /// Why the last change of settings was rejected.
     pub param_error: Option<ParamError>,
+    /// The parameters that did not fit this number of nodes. Until the user acts or changes something
+    /// else, they return at the next number that they fit, so that stepping to a number has the same
+    /// result as typing it.
+    pub(crate) displaced_params: Params,
 
     pub comparison: Comparison,
     /// The counterexample most recently added as a branch.
@@ -148,6 +154,7 @@ impl ActiveRun {
             selection: Selection::Nothing,
             pointer: PointerMode::Select,
             param_error: None,
+            displaced_params: Params::new(),
             comparison: Comparison::default(),
             counterexample: None,
         }
@@ -219,9 +226,10 @@ impl ActiveRun {
         }
     }
 
-    /// Returns `true` if `selection` names a node, client, link or message of this run.
+    /// Returns `true` if `selection` names a node, client, link or message of the focused run.
     pub fn contains(&self, selection: Selection) -> bool {
-        let cluster = &self.panels.cluster;
+        let focused = self.focused();
+        let cluster = &focused.panels.cluster;
         let has_endpoint = |endpoint| match endpoint {
             Endpoint::Node(node) => node.index() < cluster.nodes.len(),
             Endpoint::Client(client) => client.index() < cluster.clients.len(),
@@ -230,7 +238,7 @@ impl ActiveRun {
             Selection::Node(node) => has_endpoint(Endpoint::Node(node)),
             Selection::Client(client) => has_endpoint(Endpoint::Client(client)),
             Selection::Link(from, to) => has_endpoint(from) && has_endpoint(to),
-            Selection::Message(id) => message_detail(&self.run, id).is_some(),
+            Selection::Message(id) => message_detail(&focused.run, id).is_some(),
             Selection::Nothing => true,
             Selection::Nodes(_) => false,
         }
@@ -242,15 +250,6 @@ impl ActiveRun {
 
     pub fn now(&self) -> Micros {
         self.run.position().at
-    }
-
-    /// Returns the run that the panels describe: this run, or the second run of a side-by-side
-    /// comparison.
-    pub fn focused(&self) -> &ActiveRun {
-        match (self.comparison.second(), self.comparison.side) {
-            (Some(second), Side::Second) => &second.active_run,
-            _ => self,
-        }
     }
 
     pub fn file(&self) -> Option<&Rc<ScenarioFile>> {
@@ -317,7 +316,7 @@ impl ActiveRun {
 
     /// Does nothing unless keys are sharded, since nothing else shows which one is selected.
     pub(crate) fn select_key(&mut self, key: Key) {
-        let is_offered = self.panels.cluster.shards.is_some() && key.0 < Key::COUNT;
+        let is_offered = self.focused().panels.cluster.shards.is_some() && key.0 < Key::COUNT;
         self.selected_key = is_offered.then_some(key);
     }
 

@@ -11,6 +11,7 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_protocol_api::definition::parse_params;
 use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
@@ -18,6 +19,7 @@ use quorate_view::cluster_sizes::NODES_PARAM;
 use quorate_view::status::{StatusKind, status};
 use quorate_view::{cluster_view, in_flight_messages};
 
+use super::setup::remove_conflicts;
 use crate::{ActiveRun, Storage, storage};
 
 /// The protocol of the sandbox that the Explore view starts with.
@@ -55,10 +57,17 @@ pub(crate) fn from_preset(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// Returns a protocol's sandbox with as many nodes as `current` has, if the protocol allows that.
-pub(crate) fn scenario_like(protocol: &str, current: &ActiveRun) -> Scenario {
-    let sandbox = scenario(protocol);
-    let mut params = current.panels.protocol.params.iter();
+/// Returns the sandbox of one of a protocol's presets, or else the protocol's own sandbox.
+pub(crate) fn preset_scenario(protocol: &str, preset_id: &str) -> Scenario {
+    let definition = registry::definition(protocol).into_iter();
+    let mut presets = definition.flat_map(catalog::default_presets);
+    let preset = presets.find(|(preset, _)| preset.id == preset_id);
+    preset.map_or_else(|| scenario(protocol), |(_, preset)| from_preset(preset))
+}
+
+/// Returns `sandbox` with as many nodes as `current` has, if its protocol allows that.
+pub(crate) fn with_nodes_of(sandbox: Scenario, current: &ProtocolInfo) -> Scenario {
+    let mut params = current.params.iter();
     let Some(nodes) = params.find(|param| param.id == NODES_PARAM) else {
         return sandbox;
     };
@@ -79,10 +88,7 @@ pub fn with_param(mut scenario: Scenario, id: &str, value: u32) -> Scenario {
     scenario
         .params
         .insert(id.to_owned(), ParamValue::Number(value));
-    while let Err(error) = quorate_run::protocol_info(&scenario)
-        && error.id != id
-        && scenario.params.remove(&error.id).is_some()
-    {}
+    remove_conflicts(&mut scenario, |other| other != id);
     scenario
 }
 

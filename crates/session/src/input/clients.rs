@@ -1,7 +1,6 @@
 //! Chooses the client and the node for a request, and gives each side of a partition a client.
 
 use quorate_core::ids::{ClientId, MAX_CLIENTS, NodeId, NodeSet};
-use quorate_core::op::Command;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_sim::action::Action;
 use quorate_view::{ClientDetail, ClusterView};
@@ -21,15 +20,13 @@ pub(crate) fn client_for(cluster: &ClusterView, selection: Selection) -> ClientI
     best.map_or(ClientId(0), |client| client.id)
 }
 
-/// Returns the action that sends a client request. The request goes to the selected node if the
-/// client can reach it, or else to a reachable leader. If neither exists, the client picks the
-/// node.
-pub(crate) fn request(
+/// Returns the node to which a client sends its request: the selected node if the client can reach
+/// it, or else a reachable leader. If neither exists, the client picks the node.
+pub(crate) fn recipient(
     cluster: &ClusterView,
     selection: Selection,
     client: ClientId,
-    command: Command,
-) -> Action {
+) -> Option<NodeId> {
     let detail = cluster.clients.get(client.index());
     let reachable = detail.map_or(NodeSet::EMPTY, |detail| detail.reachable);
     let selected = match selection {
@@ -41,11 +38,7 @@ pub(crate) fn request(
     // reports.
     let leaders = cluster.coordinator.into_iter().chain(reachable.iter());
     let mut candidates = selected.into_iter().chain(leaders.filter(is_leader));
-    Action::Request {
-        client,
-        node: candidates.find(|node| reachable.contains(*node)),
-        command,
-    }
+    candidates.find(|node| reachable.contains(*node))
 }
 
 /// Returns the actions that give each side a client if `actions` partition the network.

@@ -14,6 +14,7 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
+use crate::active_run::setup::Environment;
 use crate::download::DownloadIntent;
 use crate::extension::Opaque;
 use crate::files::FilesIntent;
@@ -167,7 +168,7 @@ pub enum PendingTool {
 }
 
 /// One of the two runs in a side-by-side comparison.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Side {
     #[default]
     First,
@@ -203,7 +204,7 @@ pub enum Intent {
     GoToStart,
     GoToEnd,
     GoToTime(Micros),
-    /// Moves the cursor to just after this many simulation events.
+    /// Moves the cursor to just after this many simulation events of the focused run.
     GoToStep(u64),
     /// Stops simulating towards a distant position, such as that of a link.
     CancelReplay,
@@ -267,20 +268,24 @@ pub enum Intent {
     ReplayTour,
     /// Lets a prepared run continue without its tour.
     LeaveTour,
-    /// Opens the sandbox of the protocol with this id, keeping the number of nodes if possible.
+    /// Switches to the protocol with this id. This intent and the next six are the
+    /// [changes of the setup](crate::active_run::setup).
     OpenSandbox(&'static str),
-    /// Restarts the run with a new value for a numeric parameter, such as `nodes`, `read` or `write`.
+    /// Switches to the protocol with this id, in the mode of the preset with the second id.
+    OpenMode(&'static str, &'static str),
+    /// Sets a numeric parameter, such as `nodes`, `read` or `write`.
     SetParam(&'static str, u32),
+    /// Sets a parameter to one of its options, or a switch to `yes` or `no`.
+    SetChoice(&'static str, &'static str),
     /// Disables (`true`) or re-enables the protocol rule with this id.
     DisableRule(&'static str, bool),
+    SetEnvironment(Environment),
     /// Restarts the run without the user's actions.
     ResetRun,
-    /// Returns to the run that the current one replaced.
+    /// Undoes the latest change other than an action, such as that of the run.
     RestorePreviousRun,
-    /// Selects an object in one of two compared runs, and makes the panels describe that run.
-    SelectOn(Side, Selection),
-    /// Applies a settings change to one of two compared runs.
-    Configure(Side, Box<Intent>),
+    /// Selects one side of a comparison, and then applies the intent.
+    OnSide(Side, Box<Intent>),
     /// Notifies the user that a new version of the app is ready.
     UpdateAvailable,
     /// Reloads into the new version.

@@ -65,7 +65,7 @@ pub(crate) fn default_binding(
     view: View,
     speed_control: SpeedControl,
 ) -> Option<Intent> {
-    let cluster = &active.panels.cluster;
+    let cluster = &active.focused().panels.cluster;
     let is_partitioning = active.pointer.is_partitioning();
     let node = match active.selection {
         Selection::Node(node) => Some(node),
@@ -95,9 +95,9 @@ pub(crate) fn default_binding(
         "x" => apply_or_arm(PendingTool::Cut),
         "j" => Intent::NextLink { backwards: shift },
         "m" => Intent::NextMessage { backwards: shift },
-        "h" => Intent::ApplyActions(commands::heal_all(cluster)),
+        "h" => Intent::ApplyActions(active.repairs()),
         "r" => Intent::WriteNextValue,
-        "y" => Intent::Layout(cluster.next_layout(active.layout)),
+        "y" => Intent::Layout(active.panels.cluster.next_layout(active.layout)),
         "c" => Intent::OpenTool(Tool::Compare),
         "v" => Intent::OpenTool(Tool::Branches),
         "e" => Intent::OpenTool(Tool::Share(ShareTab::Files)),
@@ -122,7 +122,7 @@ pub(crate) fn escape_binding(active: &ActiveRun) -> Option<Intent> {
 fn digit_binding(key: &str, active: &ActiveRun) -> Option<Intent> {
     let digit: u8 = key.parse().ok().filter(|digit| (1..=9).contains(digit))?;
     let node = NodeId(digit - 1);
-    if node.index() >= active.panels.cluster.nodes.len() {
+    if node.index() >= active.focused().panels.cluster.nodes.len() {
         return None;
     }
     Some(Intent::Select(Selection::Node(node)))

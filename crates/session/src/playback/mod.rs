@@ -85,16 +85,21 @@ impl Playback {
             .map_or(1.0, |replay| replay.speed_factor(active.now()));
         let deadline = Deadline::after(FRAME_BUDGET_MS, clock);
         let has_foreground_traffic = has_foreground_traffic(active);
-        let has_traffic = !active.in_flight.is_empty();
+        let has_traffic = active.shown_runs().any(|run| !run.in_flight.is_empty());
+        let second = active.comparison.second();
+        let second_event = second.and_then(|second| second.active_run.run.next_event_at());
         let paced_ms = self.speed_control.paced_frame_ms(frame_ms);
         let paced_time = active.pacing.min_time(active.now(), paced_ms);
         let next_caption = active.next_caption_at();
         let run = &mut active.run;
         for _ in 0..MAX_SPEED_STEPS {
+            let now = run.position().at;
+            let events = [run.next_event_at(), second_event.filter(|at| *at > now)];
+            let next_event = events.into_iter().flatten().min();
             let activity = NetworkActivity {
-                now: run.position().at,
+                now,
                 // Time must reach the stop and the captions even if no events are left.
-                next_event: run.next_event_at().or(stop).or(next_caption),
+                next_event: next_event.or(stop).or(next_caption),
                 has_foreground_traffic,
                 has_traffic,
             };
@@ -112,7 +117,8 @@ impl Playback {
 
     /// Returns `true` if [`Self::advance`] would not move time, and the panels have caught up.
     pub(crate) fn is_at_rest(&self, active: &ActiveRun) -> bool {
-        let has_more_to_play = active.run.next_event_at().is_some()
+        let has_event = |shown: &ActiveRun| shown.run.next_event_at().is_some();
+        let has_more_to_play = active.shown_runs().any(has_event)
             || active.next_stop().is_some()
             || active.next_caption_at().is_some()
             || active.pacing.covers(active.now())
@@ -172,15 +178,18 @@ impl Playback {
 }
 
 fn has_foreground_traffic(active: &ActiveRun) -> bool {
-    let mut in_flight = active.in_flight.iter();
-    in_flight.any(|message| !message.background && message.lost.is_none())
-        || active.panels.cluster.is_animating()
+    active.shown_runs().any(|shown| {
+        let mut in_flight = shown.in_flight.iter();
+        in_flight.any(|message| !message.background && message.lost.is_none())
+            || shown.panels.cluster.is_animating()
+    })
 }
 
 /// Pauses at the first property violation since `before`, rewinding if playback has passed it.
-pub(crate) fn pause_at_violation(active: &mut ActiveRun, before: &PanelData) {
+/// Returns `false` if there is none.
+pub(crate) fn pause_at_violation(active: &mut ActiveRun, before: &PanelData) -> bool {
     let Some(first) = first_new_violation(&before.properties, &active.panels.properties) else {
-        return;
+        return false;
     };
     let (violated_at, now) = (first.violated_at, active.panels.position);
     active.playing = false;
@@ -189,4 +198,5 @@ pub(crate) fn pause_at_violation(active: &mut ActiveRun, before: &PanelData) {
         active.run.seek_to_violation(position);
         active.rebuild_panels(None);
     }
+    true
 }

@@ -1,6 +1,7 @@
 //! Selects objects on the stage and applies the user's actions to the cluster.
 
 use quorate_core::ids::ClientId;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_run::Deadline;
@@ -11,7 +12,7 @@ use crate::hints::Hint;
 use crate::input::{clients, commands};
 use crate::playback::mode::PlaybackMode;
 use crate::playback::pacing::Pacing;
-use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, Selection, View};
+use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, Selection, ToastKind, View};
 
 /// The real time allowed for simulating ahead after an action. It is short because it delays the
 /// response to the click.
@@ -22,7 +23,10 @@ impl Player {
     /// partition, a node joins or leaves that side.
     pub fn select(&mut self, selection: Selection) {
         let active = &mut self.active_run;
-        let (tool, cluster) = (active.pointer.armed(), &active.panels.cluster);
+        let (tool, cluster) = (
+            active.pointer.armed(),
+            active.focused().panels.cluster.clone(),
+        );
         // A link that is not drawn can be chosen by its ends.
         let selection = match (tool, active.selection.endpoint(), selection.endpoint()) {
             (Some(PendingTool::Cut), Some(a), Some(b))
@@ -33,7 +37,7 @@ impl Player {
             }
             _ => selection,
         };
-        if let Some(action) = tool.and_then(|tool| commands::tool_action(cluster, tool, selection))
+        if let Some(action) = tool.and_then(|tool| commands::tool_action(&cluster, tool, selection))
         {
             return self.apply_actions(&[action]);
         }
@@ -61,7 +65,7 @@ impl Player {
         let active = &mut self.active_run;
         if active.pointer.armed() == Some(tool) {
             active.pointer.disarm();
-        } else if tool == PendingTool::VoteNo && !active.panels.cluster.can_vote_no {
+        } else if tool == PendingTool::VoteNo && !active.focused().panels.cluster.can_vote_no {
             self.toasts.error(msg!("rejected.vote_no"));
         } else if self.view == View::Guided {
             // The guided view has no toolbar to show that a tool is active.
@@ -86,8 +90,15 @@ impl Player {
 
     fn request(&mut self, client: ClientId, command: Command) {
         let active = &self.active_run;
-        let action = clients::request(&active.panels.cluster, active.selection, client, command);
-        self.apply_actions(&[action]);
+        let node = clients::recipient(&active.focused().panels.cluster, active.selection, client);
+        // Two compared setups have different leaders, which the client finds by itself.
+        let is_shared = active.comparison.setup().is_some();
+        let node = node.filter(|node| !is_shared || active.selection == Selection::Node(*node));
+        self.apply_actions(&[Action::Request {
+            client,
+            node,
+            command,
+        }]);
     }
 
     /// Returns `true` if the user is experimenting freely, so that the session may add and move
@@ -99,7 +110,7 @@ impl Player {
     /// Adapts the actions of an experimenting user: requests are not retried, and each side of a
     /// partition gets a client.
     fn adapt_actions(&self, actions: &[Action]) -> Vec<Action> {
-        let cluster = &self.active_run.panels.cluster;
+        let cluster = &self.active_run.focused().panels.cluster;
         let adapted = actions.iter().map(|&action| match action {
             Action::Request {
                 client,
@@ -150,7 +161,7 @@ impl Player {
 
     /// Hands the run to the user, who is about to apply `action`. A presenter gets a scratch copy, so
     /// that the prepared run stays intact.
-    fn take_over(&mut self, action: &Action) {
+    fn take_over(&mut self, action: &Action) -> Result<(), LocalizedMsg> {
         let needs_copy = self.view == View::Present
             && !self.active_run.constraints.acts_in_place
             && !self.is_idle_sandbox();
@@ -159,10 +170,13 @@ impl Player {
             PlaybackMode::Sandbox | PlaybackMode::Prepared if needs_copy => {
                 // The inspector would cover the presentation.
                 self.active_run.selection = Selection::Nothing;
-                self.load(self.active_run.what_if_run_for(action));
+                let mut copy = self.active_run.what_if_run_for(action);
+                copy.inherit_comparison(&self.active_run, self.clock)?;
+                self.load(copy);
             }
             PlaybackMode::Sandbox | PlaybackMode::Prepared | PlaybackMode::WhatIf(_) => {}
         }
+        Ok(())
     }
 
     /// Applies actions to the cluster as one undoable step.
@@ -176,8 +190,8 @@ impl Player {
         if self.active_run.pointer.is_partitioning() && actions.iter().any(changes_links) {
             self.active_run.set_partitioning(false);
         }
-        if let Some(first) = actions.first() {
-            self.take_over(first);
+        if let Some(Err(error)) = actions.first().map(|first| self.take_over(first)) {
+            return self.toasts.error(error);
         }
         // The user has moved on, and the offer would hide the advice about this action.
         self.toasts.dismiss_previous_run_offers();
@@ -187,8 +201,12 @@ impl Player {
         } else {
             actions.to_vec()
         };
-        match self.active_run.run.act_as_group(&actions) {
-            Ok(()) => {
+        match self.active_run.act(&actions) {
+            Ok(notice) => {
+                if let Some(notice) = notice {
+                    self.toasts.add(ToastKind::Info, notice, None);
+                }
+                self.active_run.displaced_params.clear();
                 self.active_run.clear_request_choice();
                 self.active_run.reset_hold_after(&actions);
                 if is_experimenting {

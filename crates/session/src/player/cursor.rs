@@ -19,12 +19,25 @@ impl Player {
         active.inspector_time = active.now();
     }
 
+    /// Pauses and moves the cursor to an event of the focused run. A compared run follows to the same
+    /// time.
+    pub(crate) fn seek_event(&mut self, seek: impl FnOnce(&mut Run)) {
+        match self.active_run.comparison.focused_second() {
+            Some(second) => {
+                seek(&mut second.run);
+                let time = second.now();
+                self.jump_to(time);
+            }
+            None => self.seek(seek),
+        }
+    }
+
     pub(crate) fn go_to_start(&mut self) {
         self.seek(|run| run.seek_to_step(run.earliest_position().step));
     }
 
     pub(crate) fn step(&mut self, step: fn(&mut Run)) {
-        self.seek(step);
+        self.seek_event(step);
         self.effects
             .push(BrowserEffect::Announce(Announcement::LastEvent));
     }

@@ -4,7 +4,7 @@ use quorate_core::{key, msg};
 
 use super::Player;
 use crate::playback::hold::HoldState;
-use crate::{Intent, ToastKind, playback};
+use crate::{ActiveRun, Intent, ToastKind, playback};
 
 impl Player {
     /// Starts a frame by advancing time. Returns `true` if more than the messages in flight must be
@@ -48,7 +48,7 @@ impl Player {
             self.toasts.add_persistent(storm);
             has_changed = true;
         }
-        active.comparison.sync(&active.run, self.clock);
+        active.comparison.sync(&active.run, true, self.clock);
         has_changed || active.next_caption_at() != next_caption
     }
 
@@ -99,8 +99,7 @@ impl Player {
 
     /// Returns `true` while a run's availability is being diagnosed by simulating ahead.
     fn is_probing(&self) -> bool {
-        let second = self.active_run.comparison.second();
-        self.active_run.is_probing() || second.is_some_and(|second| second.active_run.is_probing())
+        self.active_run.shown_runs().any(ActiveRun::is_probing)
     }
 
     /// Updates the panel data and reacts to what is new in it, for example by pausing at a violation.
@@ -110,10 +109,13 @@ impl Player {
             return false;
         }
         let has_paused = self.active_run.pause_at_requested_stop();
+        let pauses_at_violation = self.active_run.playing && {
+            let stop = self.tour_stop().or(self.active_run.next_stop());
+            stop.is_none_or(|stop| stop.pauses_at_violation)
+        };
         let second_changed = self
             .active_run
-            .comparison
-            .refresh(&self.active_run.run, self.clock);
+            .refresh_comparison(pauses_at_violation, self.clock);
         let before = self.active_run.refresh(self.clock);
         let run = &self.active_run.run;
         let is_present = run.position().step == run.end().step;
@@ -129,9 +131,8 @@ impl Player {
         let has_branched = self.active_run.panels.branches.len() > before.branches.len();
         if self.active_run.panels.position.step > before.position.step {
             self.playback.highlight_decision(&self.active_run, &before);
-            let stop = self.tour_stop().or(self.active_run.next_stop());
-            if self.active_run.playing && stop.is_none_or(|stop| stop.pauses_at_violation) {
-                playback::pause_at_violation(&mut self.active_run, &before);
+            if pauses_at_violation && playback::pause_at_violation(&mut self.active_run, &before) {
+                self.active_run.refresh_comparison(false, self.clock);
             }
         }
         if has_branched {

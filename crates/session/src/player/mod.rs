@@ -12,6 +12,8 @@ mod replay;
 mod runs;
 mod sandbox;
 mod search;
+mod setup;
+mod undo;
 mod views;
 
 use std::rc::Rc;
@@ -118,6 +120,11 @@ impl Player {
 
     pub fn narration(&self) -> Narration<'_> {
         Narration::new(&self.active_run, &self.presets)
+    }
+
+    /// Returns the narration of the run that files and slides are made from.
+    pub fn focused_narration(&self) -> Narration<'_> {
+        Narration::new(self.active_run.focused(), &self.presets)
     }
 
     /// Returns the caption to show at the cursor. Where a tour has none, that is its description.

@@ -1,27 +1,38 @@
-//! Operations that replace the active run: changing its settings, undoing, and comparing it with a
-//! second run.
-//!
-//! A *setup* is the part of a scenario in which two compared runs differ: the protocol, its
-//! parameters and its disabled rules.
+//! Opens other runs, in place of the active one or beside it.
 
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, msg};
-use quorate_run::catalog;
+use quorate_core::msg;
+use quorate_run::{BranchId, catalog};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
 
 use super::Player;
-use crate::active_run::compare::{with_extra_node_if_valid, with_setup};
+use crate::active_run::compare::with_extra_node_if_valid;
+use crate::active_run::history::Checkpoint;
 use crate::active_run::presets::Preset;
 use crate::active_run::sandbox;
 use crate::files::OpenedScenario;
-use crate::{ActiveRun, Announcement, BrowserEffect, Intent, Panel, Selection, Side, View};
+use crate::{ActiveRun, BrowserEffect, Panel, Selection, Side, View};
 
 impl Player {
     /// Replaces the run. Undo returns to the old one.
-    pub fn load(&mut self, mut next: ActiveRun) {
+    pub fn load(&mut self, next: ActiveRun) {
+        let before = Checkpoint::of(&self.active_run);
+        self.switch_to(next);
+        self.history.record_change(before, &self.active_run);
+    }
+
+    /// Like [`Player::load`], for a parked run that the browser's history has returned to.
+    pub(crate) fn revisit(&mut self, parked: ActiveRun) {
+        let before = Checkpoint::of(&self.active_run);
+        self.history.record_revisit(before, parked.id);
+        self.switch_to(parked);
+    }
+
+    /// Parks the run and shows `next`.
+    pub(super) fn switch_to(&mut self, mut next: ActiveRun) {
         next.recognize_example(&self.presets);
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
@@ -31,70 +42,39 @@ impl Player {
         self.resume_replay();
     }
 
-    pub fn restore_previous_run(&mut self) {
-        if let Some(previous) = self.history.take_previous() {
-            self.load(previous);
-            self.history.reverse();
-        }
-    }
-
-    /// Undoes the last action. If the run has no action to undo, returns to the previous run.
-    pub fn undo(&mut self) -> Result<(), LocalizedMsg> {
-        if !self.active_run.run.has_action_to_undo() && self.history.previous.is_some() {
-            self.restore_previous_run();
-            return Ok(());
-        }
-        self.active_run.undo()?;
-        self.history.record_undo();
-        self.toasts.dismiss_undo_offers();
-        let announcement = Announcement::Text(key!("playback.undo"));
-        self.effects.push(BrowserEffect::Announce(announcement));
-        Ok(())
-    }
-
-    pub fn redo(&mut self) -> Result<(), LocalizedMsg> {
-        if !self.history.redo_switches_run() && self.active_run.run.redo() {
-            self.active_run.clear_request_choice();
-            self.active_run.reset_hold();
-            self.history.record_redo();
-            let announcement = Announcement::Text(key!("playback.redo"));
-            self.effects.push(BrowserEffect::Announce(announcement));
-        } else {
-            let next = self.history.take_next();
-            self.load(next.ok_or_else(|| msg!("toast.nothing_to_redo"))?);
-        }
-        Ok(())
-    }
-
-    /// Replaces the run with a new run of `scenario`, unless the scenario's parameters are invalid.
+    /// Replaces the run with a new run of `scenario`, unless the scenario is invalid.
     pub fn reopen(&mut self, scenario: Rc<Scenario>) {
-        let had_actions = self.active_run.run.has_action_to_undo();
-        if let Err(error) = quorate_run::protocol_info(&scenario) {
-            self.active_run.param_error = Some(
-                error.after_change(&self.active_run.initial_scenario.params, &scenario.params),
-            );
-            return;
-        }
         let run = match quorate_run::open(&scenario) {
             Ok(run) => run,
             Err(error) => return self.toasts.error(error),
         };
-        let preset = self.presets.find_by_scenario(&scenario).cloned();
-        let mut next = ActiveRun::new(scenario, run);
-        next.inherit_view(&self.active_run);
+        let old = &self.active_run;
+        let preset = self.presets.find_by_scenario(&scenario);
         // If the old run's file opened a side-by-side comparison, close it when another preset is
         // opened.
-        let came_with_preset = self
-            .active_run
-            .file()
-            .is_some_and(|file| file.compare_with.is_some());
-        let setup = self.active_run.comparison.setup();
-        let side = self.active_run.comparison.side;
-        self.load(next);
-        if let Some(setup) = setup.filter(|_| !came_with_preset || preset.is_none()) {
+        let came_with_preset = old.file().is_some_and(|file| file.compare_with.is_some());
+        let setup = old.comparison.setup();
+        let setup = setup.filter(|_| !came_with_preset || preset.is_none());
+        let file = preset.and_then(|preset| preset.file.clone());
+        let mut next = ActiveRun::new(scenario, run);
+        next.inherit_view(old);
+        self.start_over(next);
+        if let Some(setup) = setup {
             self.compare_with(&setup);
-            self.active_run.comparison.side = side;
         }
+        if let Some(file) = file {
+            self.compare_as_in(&file);
+        }
+    }
+
+    /// Loads and plays `next`, and offers the way back.
+    pub(super) fn start_over(&mut self, next: ActiveRun) {
+        let had_actions = self.active_run.run.has_action_to_undo();
+        let preset = self
+            .presets
+            .find_by_scenario(&next.initial_scenario)
+            .cloned();
+        self.load(next);
         self.start_new_run(preset.as_ref());
         if self.active_run.playing {
             self.toasts.offer_previous_run(msg!("toast.restarted"));
@@ -114,6 +94,9 @@ impl Player {
         next.layout = preset.layout.unwrap_or_default();
         self.load(next);
         self.start_new_run(Some(&preset));
+        if let Some(file) = &preset.file {
+            self.compare_as_in(file);
+        }
         match preset.narration_end {
             Some(end) if !sandbox::is_snapshot(&preset.scenario) => self.start_tour(end),
             _ => self.show_description(),
@@ -125,10 +108,9 @@ impl Player {
         }
     }
 
-    /// Plays the run that was just loaded, with the captions and the comparison of its preset.
+    /// Plays the run that was just loaded, with the captions of its preset.
     fn start_new_run(&mut self, preset: Option<&Preset>) {
         if let Some(file) = preset.and_then(|preset| preset.file.as_deref()) {
-            self.compare_as_in(file);
             self.active_run
                 .set_source_file(Some(OpenedScenario::unchecked(file.clone())));
         }
@@ -180,71 +162,38 @@ impl Player {
         self.toasts.offer_previous_run(msg!("file.opened"));
     }
 
-    /// Disables or enables one protocol rule, and restarts the run with the same actions.
-    pub fn disable_rule(&mut self, id: &str, disabled: bool) {
-        let mut scenario = self.active_run.run.scenario();
-        self.active_run
-            .panels
-            .protocol
-            .remove_hidden_params(&mut scenario.params);
-        self.reopen(Rc::new(with_rule(scenario, id, disabled)));
-    }
-
-    /// Applies an intent from the settings panel or the top bar to one of two compared runs. Returns
-    /// the intent if it is an ordinary one for the first run.
-    pub fn change_setup(&mut self, side: Side, intent: Intent) -> Option<Intent> {
-        match (side, intent) {
-            (Side::Second, Intent::OpenScenario(scenario)) => {
-                let first = self.active_run.run.scenario();
-                let shared = with_setup(&first, &scenario);
-                // Both runs share the seed, the network and the clients, so a change to those also
-                // restarts the first run.
-                if (shared.seed, shared.network, shared.clients)
-                    != (first.seed, first.network, first.clients)
-                {
-                    self.reopen(Rc::new(shared));
-                }
-                self.compare_with(&scenario);
-                self.active_run.comparison.side = Side::Second;
-            }
-            (Side::Second, Intent::DisableRule(id, disabled)) => {
-                let scenario = (*self.active_run.focused().initial_scenario).clone();
-                self.compare_with(&with_rule(scenario, id, disabled));
-            }
-            (Side::Second, Intent::SetParam(id, value)) => {
-                let scenario = (*self.active_run.focused().initial_scenario).clone();
-                self.compare_with(&sandbox::with_param(scenario, id, value));
-            }
-            (Side::Second, Intent::OpenSandbox(protocol)) => {
-                let scenario = sandbox::scenario_like(protocol, self.active_run.focused());
-                self.compare_with(&scenario);
-            }
-            (_, intent) => return Some(intent),
-        }
-        None
-    }
-
-    pub fn toggle_comparison(&mut self) {
+    /// Opens or closes a comparison, as one undo step.
+    pub(crate) fn toggle_comparison(&mut self) {
         let active = &mut self.active_run;
+        let before = Checkpoint::of(active);
         if active.comparison.second().is_some() {
-            return active.comparison.close();
+            active.comparison.close();
+            active.on_focus_changed();
+        } else {
+            let nodes = active.panels.cluster.nodes.len();
+            let setup = with_extra_node_if_valid(active.run.scenario(), nodes);
+            self.compare_with(&setup);
+            self.active_run.select_side(Side::Second);
         }
-        let setup =
-            with_extra_node_if_valid(active.run.scenario(), active.panels.cluster.nodes.len());
-        self.compare_with(&setup);
-        self.active_run.comparison.side = Side::Second;
+        self.history.record_change(before, &self.active_run);
     }
 
+    /// Compares the current branch with another. Returns `false` if there is no such branch.
+    pub(crate) fn compare_with_branch(&mut self, branch: BranchId) -> Result<bool, LocalizedMsg> {
+        let active = &mut self.active_run;
+        let before = Checkpoint::of(active);
+        let comparison = &mut active.comparison;
+        let is_open = comparison.open_branch(branch, &active.run, self.clock)?;
+        active.on_focus_changed();
+        self.history.record_change(before, active);
+        Ok(is_open)
+    }
+
+    /// Shows a cluster with `setup` beside the run.
     pub fn compare_with(&mut self, setup: &Scenario) {
         let active = &mut self.active_run;
-        if let Err(error) = quorate_run::protocol_info(setup) {
-            active.param_error =
-                Some(error.after_change(&active.focused().initial_scenario.params, &setup.params));
-            return;
-        }
-        match active.comparison.open_setup(setup, &active.run, self.clock) {
-            Ok(()) => active.param_error = None,
-            Err(error) => self.toasts.error(error),
+        if let Err(error) = active.comparison.open_setup(setup, &active.run, self.clock) {
+            self.toasts.error(error);
         }
     }
 
@@ -254,12 +203,4 @@ impl Player {
             self.compare_with(&setup);
         }
     }
-}
-
-fn with_rule(mut scenario: Scenario, id: &str, disabled: bool) -> Scenario {
-    scenario.disabled_rules.retain(|rule| rule != id);
-    if disabled {
-        scenario.disabled_rules.push(id.to_owned());
-    }
-    scenario
 }

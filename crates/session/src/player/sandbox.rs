@@ -1,4 +1,4 @@
-//! Opens, resizes and resets sandboxes: idle clusters that are ready for the user's first write.
+//! Opens sandboxes: idle clusters that are ready for the user's first write.
 
 use std::rc::Rc;
 
@@ -38,18 +38,20 @@ impl Player {
             && active.comparison.second().is_none()
     }
 
+    pub(super) fn is_untouched_sandbox(&self) -> bool {
+        self.is_idle_sandbox() && !self.active_run.is_modified()
+    }
+
     /// Starts over with another scenario.
     pub fn open_scenario(&mut self, scenario: Rc<Scenario>) {
-        let was_untouched = self.is_idle_sandbox() && !self.active_run.is_modified();
-        self.reopen(Rc::clone(&scenario));
+        let (was_untouched, old_id) = (self.is_untouched_sandbox(), self.active_run.id);
+        self.reopen(scenario);
         if self.view == View::Present {
-            // A focused list of protocols would take the clicker's keys.
+            // A focused list would take the clicker's keys.
             self.effects.push(BrowserEffect::BlurButton);
         }
-        let was_accepted = Rc::ptr_eq(&self.active_run.initial_scenario, &scenario)
-            && self.active_run.param_error.is_none();
         // There is no need to offer a way back from one empty sandbox to another.
-        if was_accepted && self.skip_first_election() && was_untouched {
+        if self.active_run.id != old_id && self.skip_first_election() && was_untouched {
             self.toasts.clear();
         }
     }
@@ -93,22 +95,15 @@ impl Player {
         self.storage.set(storage::HINTS_DISMISSED_KEY, "true");
     }
 
+    /// Leaves a prepared run for the sandbox of a protocol, with the same number of nodes if possible.
     pub fn open_sandbox(&mut self, protocol: &str) {
-        let scenario = sandbox::scenario_like(protocol, &self.active_run);
-        self.open_scenario(Rc::new(scenario));
-    }
-
-    pub fn set_param(&mut self, id: &str, value: u32) {
-        let scenario = sandbox::with_param((*self.active_run.initial_scenario).clone(), id, value);
+        let current = &self.active_run.panels.protocol;
+        let scenario = sandbox::with_nodes_of(sandbox::scenario(protocol), current);
         self.open_scenario(Rc::new(scenario));
     }
 
     pub fn choose_layout(&mut self, layout: LayoutName) {
         self.active_run.layout = layout;
         sandbox::remember_layout(layout, &*self.storage);
-    }
-
-    pub fn reset_run(&mut self) {
-        self.open_scenario(Rc::clone(&self.active_run.initial_scenario));
     }
 }

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_sim::scenario::Scenario;
 
 use super::Player;
 use crate::jobs::JobResult;
@@ -15,7 +14,7 @@ use crate::{ActiveRun, Intent, Modal, Selection};
 
 impl Player {
     pub fn on_search(&mut self, intent: SearchIntent) -> Result<(), LocalizedMsg> {
-        let (run, effects) = (&self.active_run.run, &mut self.effects);
+        let (run, effects) = (&self.active_run.focused().run, &mut self.effects);
         match intent {
             SearchIntent::Open => {
                 let opened = self.search.open(run, effects);
@@ -106,9 +105,11 @@ impl Player {
     }
 
     /// Moves to the position at which the search started. Loads the searched run first, unless it
-    /// is a branch of the current run.
+    /// is a branch of the current run. The second side of a comparison thus becomes a run of its own.
     fn go_to_searched_run(&mut self, target: &SearchTarget) -> Result<(), LocalizedMsg> {
         if let Some(branch) = target.find_branch(&self.active_run.run) {
+            self.active_run
+                .select_side(self.active_run.comparison.own_side());
             self.seek(|run| {
                 run.switch_branch(branch);
                 run.seek_or_simulate(target.job.start_time);
@@ -116,11 +117,9 @@ impl Player {
             return Ok(());
         }
         let mut run = quorate_run::open(&target.scenario)?;
+        run.inherit_user_actions(&self.active_run.run);
         run.advance_bounded(target.job.start_time);
-        self.load(ActiveRun::new(
-            Rc::new(Scenario::clone(&target.scenario)),
-            run,
-        ));
+        self.load(ActiveRun::new(Rc::new(run.initial_scenario().clone()), run));
         self.toasts.offer_previous_run(msg!("search.at_origin"));
         Ok(())
     }

@@ -180,7 +180,7 @@ impl Session {
     fn current_visit(&self) -> Visit {
         let (active, location) = (&self.active_run, self.location());
         // If a scratch copy of the presented run is shown, record the original run instead.
-        let presented_run = active.what_if().and(self.history.previous);
+        let presented_run = active.what_if().and(self.history.run_before(active.id));
         Visit {
             url: self.urls.with_query(&location.query()),
             run: Some(presented_run.unwrap_or(active.id)),
@@ -267,7 +267,7 @@ impl Session {
         let parked = visit.run.and_then(|id| self.player.history.take(id));
         let has_run = is_current_run || parked.is_some();
         if let Some(parked) = parked {
-            self.player.load(parked);
+            self.player.revisit(parked);
             self.sync(Event::Updated);
         }
         self.player.return_to_view(view);

@@ -2,6 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_render::export::options::ExportKind;
 
 use super::Session;
 use crate::extension::{LinkPurpose, Source};
@@ -52,10 +53,14 @@ impl Session {
                 player.files.request_export(format);
                 // An animated export needs the run simulated up to its last caption. Skip this
                 // while a question is unanswered.
-                if let Some(last) = player.narration().animation_captions().last()
+                if let Some(last) = player.focused_narration().animation_captions().last()
                     && player.active_run.hidden().question_time().is_none()
                 {
-                    player.active_run.simulate_ahead(last.at);
+                    let active = &mut player.active_run;
+                    match active.comparison.focused_second() {
+                        Some(second) => second.simulate_ahead(last.at),
+                        None => active.simulate_ahead(last.at),
+                    }
                 }
                 self.open_share(ShareTab::Files);
             }
@@ -67,6 +72,10 @@ impl Session {
             }
             FilesIntent::Failed(error) => self.report_file_error(error),
             FilesIntent::Dragging(is_dragging) => player.files.is_dragging = is_dragging,
+            // The dialog says which side the file keeps.
+            FilesIntent::Save if player.active_run.comparison.second().is_some() => {
+                self.on_files(FilesIntent::Export(ExportKind::Scenario));
+            }
             FilesIntent::Save => player
                 .effects
                 .push(files::save_scenario(&player.active_run)),
@@ -155,11 +164,7 @@ impl Session {
         let active = &mut player.active_run;
         let close = match intent {
             BranchIntent::Close => true,
-            BranchIntent::Compare(branch) => {
-                active
-                    .comparison
-                    .open_branch(branch, &active.run, player.clock)?
-            }
+            BranchIntent::Compare(branch) => player.compare_with_branch(branch)?,
             edit => {
                 // A rename can arrive after the dialog has closed, when its field loses the focus.
                 let dialog = match &mut player.modal {

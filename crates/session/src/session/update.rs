@@ -2,14 +2,19 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::Run;
 
 use super::Session;
+use crate::active_run::sandbox;
+use crate::active_run::setup::SetupChange;
 use crate::extension::Event;
 use crate::input::{clients, commands, keyboard_selection};
 use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
-use crate::{BranchDialogState, BrowserEffect, Intent, Modal, Selection, ToastKind, Tool, View};
+use crate::{
+    BranchDialogState, BrowserEffect, Intent, Modal, Selection, Side, ToastKind, Tool, View,
+};
 
 impl Session {
     /// Applies an intent and returns what the browser must do.
@@ -24,6 +29,10 @@ impl Session {
         command: EmbedCommand,
     ) -> Result<Vec<BrowserEffect>, LocalizedMsg> {
         let intent = match command {
+            // The embedding page is told about the first run only.
+            EmbedCommand::Apply(intent) if !self.active_run.is_focused() => {
+                Intent::OnSide(Side::First, Box::new(intent))
+            }
             EmbedCommand::Apply(intent) => intent,
             EmbedCommand::GoToTime(time) => {
                 self.apply(Intent::GoToTime(time));
@@ -90,15 +99,15 @@ impl Session {
         let active = &mut player.active_run;
         match intent {
             Intent::Select(selection) => player.select(selection),
-            Intent::SelectOn(side, selection) => {
-                active.comparison.side = side;
-                player.select(selection);
+            Intent::OnSide(side, intent) => {
+                active.select_side(side);
+                self.apply(*intent);
             }
             Intent::NextLink { .. } | Intent::NextMessage { .. }
                 if active.pointer.is_partitioning() => {}
             Intent::NextLink { backwards } => {
                 let link = keyboard_selection::next_link(
-                    &active.panels.cluster,
+                    &active.focused().panels.cluster,
                     active.selection,
                     backwards,
                 )?;
@@ -124,14 +133,16 @@ impl Session {
                     .extend(enabled.then_some(BrowserEffect::BlurButton));
             }
             Intent::PartitionSelection => {
-                let actions = commands::partition(&active.panels.cluster, active.selection)?;
+                let cluster = &active.focused().panels.cluster;
+                let actions = commands::partition(cluster, active.selection)?;
                 player.apply_actions(&actions);
             }
             Intent::Write(client) => player.write(client),
             Intent::Read(client) => player.read(client),
             Intent::SelectKey(key) => active.select_key(key),
             Intent::WriteNextValue => {
-                let client = clients::client_for(&active.panels.cluster, active.selection);
+                let client =
+                    clients::client_for(&active.focused().panels.cluster, active.selection);
                 player.write(client);
             }
             Intent::Undo => player.undo()?,
@@ -147,7 +158,7 @@ impl Session {
             Intent::GoToStart => player.go_to_start(),
             Intent::GoToEnd => player.seek(|run| run.seek_to_time(run.end().at)),
             Intent::GoToTime(at) => player.seek(|run| run.seek_to_time(at)),
-            Intent::GoToStep(step) => player.seek(|run| run.seek_to_step(step)),
+            Intent::GoToStep(step) => player.seek_event(|run| run.seek_to_step(step)),
             Intent::SwitchBranch(branch) => player.seek(|run| run.switch_branch(branch)),
             Intent::ShowResponse(client, request) => player.show_response(client, request)?,
 
@@ -198,16 +209,28 @@ impl Session {
             Intent::OpenPreset(id) => player.open_preset(id),
             Intent::ReplayTour => player.replay_tour(),
             Intent::LeaveTour => player.leave_tour(),
-            Intent::OpenSandbox(protocol) => player.open_sandbox(protocol),
-            Intent::SetParam(id, value) => player.set_param(id, value),
-            Intent::DisableRule(id, disabled) => player.disable_rule(id, disabled),
-            Intent::ResetRun => player.reset_run(),
-            Intent::RestorePreviousRun => player.restore_previous_run(),
-            Intent::Configure(side, intent) => {
-                if let Some(intent) = player.change_setup(side, *intent) {
-                    self.apply(intent);
-                }
+            Intent::OpenSandbox(protocol) => {
+                let sandbox = Box::new(sandbox::scenario(protocol));
+                player.change_setup(&SetupChange::Protocol(sandbox))?;
             }
+            Intent::OpenMode(protocol, preset) => {
+                let sandbox = Box::new(sandbox::preset_scenario(protocol, preset));
+                player.change_setup(&SetupChange::Protocol(sandbox))?;
+            }
+            Intent::SetParam(id, number) => {
+                player.change_setup(&SetupChange::Param(id, ParamValue::Number(number)))?;
+            }
+            Intent::SetChoice(id, choice) => {
+                player.change_setup(&SetupChange::Param(id, ParamValue::Text(choice.into())))?;
+            }
+            Intent::DisableRule(id, disabled) => {
+                player.change_setup(&SetupChange::Rule { id, disabled })?;
+            }
+            Intent::SetEnvironment(environment) => {
+                player.change_setup(&SetupChange::Environment(environment))?;
+            }
+            Intent::ResetRun => player.change_setup(&SetupChange::Reset)?,
+            Intent::RestorePreviousRun => player.undo_change(),
             Intent::GoHome => player.go_home(),
             Intent::DismissHints => player.dismiss_hints(),
 

@@ -4,6 +4,7 @@ pub mod embed;
 pub(crate) mod links;
 pub mod url;
 
+use quorate_core::localized::LocalizedMsg;
 use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
 
 use crate::extension::LinkParts;
@@ -65,6 +66,8 @@ pub struct ShareState {
     /// No caption or question lies ahead of the cursor.
     is_at_end: bool,
     pub copy_status: CopyStatus,
+    /// Says which side of a comparison a file keeps.
+    one_side_notice: Option<LocalizedMsg>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -100,6 +103,7 @@ impl ShareState {
             qr_enlarged: false,
             is_at_end: !player.narration().can_go_forward(),
             copy_status: CopyStatus::NotCopied,
+            one_side_notice: active.one_side_notice(),
         }
     }
 
@@ -152,6 +156,13 @@ impl ShareState {
         } else {
             &self.current_branch_only
         }
+    }
+
+    /// Returns a notice if this tab shares only one side of a comparison. A link keeps two setups, but
+    /// not two branches side by side.
+    pub fn one_side_notice(&self) -> Option<&LocalizedMsg> {
+        let keeps_both = self.tab != ShareTab::Files && self.fragment.comparison.is_some();
+        self.one_side_notice.as_ref().filter(|_| !keeps_both)
     }
 
     /// Returns `true` if the link can include narration or the extension's parts.
@@ -246,6 +257,7 @@ mod tests {
             qr_enlarged: false,
             is_at_end: false,
             copy_status: CopyStatus::NotCopied,
+            one_side_notice: None,
         }
     }
 

@@ -9,7 +9,7 @@ use crate::navigation::HistoryEntry;
 use crate::navigation::history::History;
 use crate::playback::speed::Speed;
 use crate::playback::tour::Tour;
-use crate::{Player, Selection, View};
+use crate::{Player, Selection, Side, View};
 
 /// The session state to restore after a reload, stored as JSON.
 #[derive(Serialize, Deserialize)]
@@ -20,6 +20,8 @@ pub struct SavedState {
     speed: Speed,
     auto_speed: bool,
     layout: LayoutName,
+    #[serde(default)]
+    side: Side,
     selection: Selection,
     tour_end: Option<Micros>,
     /// When the presentation started, in milliseconds since the Unix epoch.
@@ -43,6 +45,7 @@ impl SavedState {
             speed: player.speed_control().speed,
             auto_speed: player.speed_control().automatic,
             layout: player.active_run.layout,
+            side: player.active_run.comparison.side,
             selection: player.active_run.selection,
             tour_end: player
                 .active_run
@@ -62,13 +65,14 @@ impl SavedState {
             .is_some_and(|history| history.is_at(entry))
     }
 
-    /// Restores the view, speed, layout, tour and selection.
+    /// Restores the view, speed, layout, tour, side and selection.
     pub(crate) fn restore(&self, player: &mut Player) {
         player.enter_view(self.view);
         player.playback.speed_control.speed = self.speed;
         player.playback.speed_control.automatic = self.auto_speed;
         player.active_run.layout = self.layout;
         player.active_run.tour = self.tour_end.map(Tour::new);
+        player.active_run.select_side(self.side);
         if player.active_run.contains(self.selection) {
             player.active_run.selection = self.selection;
         }

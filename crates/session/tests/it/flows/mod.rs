@@ -2,6 +2,7 @@
 //! Time advances frame by frame, as in the app.
 
 mod audience;
+mod comparison;
 mod demo;
 mod first_visit;
 mod idle;
@@ -12,6 +13,7 @@ mod rewind;
 mod rules_tab;
 mod sandbox;
 mod search;
+mod setup;
 mod tolerance;
 mod unscripted;
 mod vote_no;

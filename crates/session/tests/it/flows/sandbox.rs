@@ -6,7 +6,7 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
-use quorate_session::{Intent, PendingTool, PointerMode, Selection, Side, Tool, View};
+use quorate_session::{Intent, PendingTool, PointerMode, Selection, Tool, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
@@ -235,8 +235,7 @@ fn offer_of_the_previous_run_ends_with_the_next_action() {
 fn top_bar_resizes_the_selected_side_of_a_comparison() {
     let mut user = open_explore();
     user.dispatch(Intent::OpenTool(Tool::Compare));
-    let resize = Box::new(Intent::SetParam("nodes", 9));
-    user.dispatch(Intent::Configure(Side::Second, resize));
+    user.dispatch(Intent::SetParam("nodes", 9));
     let focused = &user.session.active_run().focused().panels.cluster;
     assert_eq!((cluster(&user).nodes.len(), focused.nodes.len()), (5, 9));
 }

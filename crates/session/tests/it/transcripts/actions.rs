@@ -1,7 +1,5 @@
 //! Turns the actions of a transcript into the intents that the app's controls dispatch.
 
-use std::rc::Rc;
-
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::RequestId;
@@ -86,8 +84,8 @@ fn choose_protocol(id: &str) -> Result<Intent, String> {
     let choices = protocol_choices(registry::protocols().map(|protocol| protocol.id));
     let choice = choices.into_iter().find(|choice| choice.id() == id);
     let choice = choice.ok_or_else(|| format!("there is no protocol {id}"))?;
-    Ok(match choice.scenario(None) {
-        Some(scenario) => Intent::OpenScenario(Rc::new(scenario)),
+    Ok(match choice.other_mode() {
+        Some(preset) => Intent::OpenMode(choice.protocol.id, preset.id),
         None => Intent::OpenSandbox(choice.protocol.id),
     })
 }

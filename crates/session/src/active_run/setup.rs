@@ -1,0 +1,257 @@
+//! Changes of the setup, and what survives them.
+//!
+//! A *setup* is a protocol with its parameters and disabled rules. The seed, the network and the
+//! clients are its *environment*. The *plan* is what the scenario schedules by itself, as opposed to
+//! the user's actions.
+//!
+//! | Change | Other settings | Plan | The user's actions |
+//! |---|---|---|---|
+//! | Reset | Kept | Kept | Removed |
+//! | A rule | Kept | Kept | Replayed |
+//! | A parameter or the environment | Kept | Kept | Removed |
+//! | The number of nodes | Kept if they fit | Kept | Removed |
+//! | The protocol | Its sandbox's, but with the same number of nodes if that fits | Removed | Removed |
+//!
+//! - The environment, the plan and the actions belong to both sides of a comparison. There, only
+//!   Reset removes actions, and another protocol takes over the environment and the plan.
+//! - A replayed action is still the user's, so Reset removes it.
+//! - A change that conflicts with another parameter is rejected, unless it is a change of the number of
+//!   nodes or the other parameter is hidden. That parameter then returns to its default.
+//! - A notice names the settings that were reset, and counts the actions that have lost their target.
+
+use quorate_core::i18n::TextKey;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::{key, msg};
+use quorate_protocol_api::params::{ParamError, ParamValue, Params};
+use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_run::{catalog, protocol_info};
+use quorate_sim::action::TimedAction;
+use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
+use quorate_view::cluster_sizes::NODES_PARAM;
+use quorate_view::protocol_choices::MODE_PARAM;
+
+use super::compare::with_setup;
+use super::{ActiveRun, sandbox};
+
+/// The settings that do not depend on the protocol.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Environment {
+    pub seed: u64,
+    pub network: NetworkSettings,
+    pub clients: ClientSettings,
+}
+
+impl Environment {
+    pub fn of(scenario: &Scenario) -> Environment {
+        Environment {
+            seed: scenario.seed,
+            network: scenario.network,
+            clients: scenario.clients,
+        }
+    }
+
+    pub(crate) fn apply_to(self, scenario: &mut Scenario) {
+        scenario.seed = self.seed;
+        scenario.network = self.network;
+        scenario.clients = self.clients;
+    }
+}
+
+pub(crate) enum SetupChange {
+    Reset,
+    Rule {
+        id: &'static str,
+        disabled: bool,
+    },
+    Param(&'static str, ParamValue),
+    Environment(Environment),
+    /// Switches to the protocol of this sandbox.
+    Protocol(Box<Scenario>),
+}
+
+/// The result of a [`SetupChange`].
+pub(crate) struct NewSetup {
+    /// The scenario, without the user's actions.
+    pub scenario: Scenario,
+    /// The names of the settings that have returned to their defaults.
+    reset: Vec<TextKey>,
+    /// The next value of [`ActiveRun::displaced_params`].
+    pub displaced_params: Params,
+}
+
+impl SetupChange {
+    /// Returns `true` if the change concerns both sides of a comparison.
+    pub(crate) fn is_shared(&self) -> bool {
+        matches!(self, SetupChange::Reset | SetupChange::Environment(_))
+    }
+
+    pub(crate) fn replays_actions(&self, is_compared: bool) -> bool {
+        match self {
+            SetupChange::Reset => false,
+            SetupChange::Rule { .. } => true,
+            _ => is_compared,
+        }
+    }
+
+    /// Returns the setup of `current` after this change.
+    pub(crate) fn apply(
+        &self,
+        current: &ActiveRun,
+        is_compared: bool,
+    ) -> Result<NewSetup, ParamError> {
+        let protocol = &current.panels.protocol;
+        let mut wanted = Scenario::clone(&current.initial_scenario);
+        let mut displaced_params = Params::new();
+        let mut scenario = match *self {
+            SetupChange::Reset => wanted.clone(),
+            SetupChange::Rule { id, disabled } => {
+                wanted.disabled_rules.retain(|rule| rule != id);
+                wanted
+                    .disabled_rules
+                    .extend(disabled.then(|| id.to_owned()));
+                wanted.clone()
+            }
+            SetupChange::Param(NODES_PARAM, ref nodes) => {
+                wanted.params.extend(current.displaced_params.clone());
+                wanted.set_param(NODES_PARAM, nodes.clone());
+                let mut scenario = wanted.clone();
+                displaced_params = remove_conflicts(&mut scenario, |other| other != NODES_PARAM);
+                scenario
+            }
+            SetupChange::Param(id, ref value) => {
+                wanted.set_param(id, value.clone());
+                let mut scenario = wanted.clone();
+                remove_conflicts(&mut scenario, |other| {
+                    let mut params = protocol.params.iter();
+                    other != id && params.any(|param| param.id == other && param.hidden)
+                });
+                scenario
+            }
+            SetupChange::Environment(environment) => {
+                environment.apply_to(&mut wanted);
+                wanted.clone()
+            }
+            SetupChange::Protocol(ref sandbox) => {
+                wanted.params.remove(MODE_PARAM);
+                let sandbox = sandbox::with_nodes_of(Scenario::clone(sandbox), protocol);
+                if is_compared {
+                    with_setup(&sandbox, &wanted)
+                } else {
+                    sandbox
+                }
+            }
+        };
+        let new_protocol = protocol_info(&scenario).map_err(|error| ParamError {
+            changed: self.param().filter(|id| *id != error.id).map(str::to_owned),
+            ..error
+        })?;
+        // A rule that has lost its switch could not be enabled again.
+        scenario
+            .disabled_rules
+            .retain(|id| offers_rule(&new_protocol, id) || !offers_rule(protocol, id));
+        Ok(NewSetup {
+            reset: lost_settings(protocol, &wanted, &scenario),
+            scenario,
+            displaced_params,
+        })
+    }
+
+    fn param(&self) -> Option<&'static str> {
+        match self {
+            SetupChange::Param(id, _) => Some(id),
+            _ => None,
+        }
+    }
+
+    /// Explains why this change of `protocol` was rejected.
+    pub(crate) fn explain(&self, error: &ParamError, protocol: &ProtocolInfo) -> LocalizedMsg {
+        let (mut params, reason) = (protocol.params.iter(), error.reason.clone());
+        match params.find(|param| param.id == error.id && Some(param.id) != self.param()) {
+            Some(other) => msg!(
+                "error.conflicting_param",
+                other = other.name,
+                reason = reason
+            ),
+            None => reason,
+        }
+    }
+}
+
+impl NewSetup {
+    /// Returns what the user must be told about the run `new`, which has this setup. The old run had
+    /// `skipped_before` actions without a target.
+    pub(crate) fn notice(&self, new: &ActiveRun, skipped_before: usize) -> Option<LocalizedMsg> {
+        let names = self.reset.iter().copied().map(LocalizedMsg::from);
+        let settings = names
+            .reduce(|first, second| msg!("keys.list", first = first, second = second))
+            .map(|settings| msg!("toast.settings_reset", settings = settings));
+        let skipped = new.count_actions_without_target();
+        let actions = (skipped > skipped_before)
+            .then(|| msg!("toast.actions_skipped", count = skipped as u32));
+        let sentences = settings.into_iter().chain(actions);
+        sentences.reduce(|first, second| msg!("status.sentences", first = first, second = second))
+    }
+}
+
+impl ActiveRun {
+    /// Returns the number of actions that name a node or client that does not exist.
+    pub(crate) fn count_actions_without_target(&self) -> usize {
+        let (scenario, nodes) = (self.run.scenario(), self.panels.cluster.nodes.len() as u8);
+        let lacks_target = |entry: &&TimedAction| {
+            let clients = scenario.client_count_at(entry.at, nodes);
+            !entry.action.has_valid_targets(nodes, clients.into())
+        };
+        scenario.schedule.iter().filter(lacks_target).count()
+    }
+}
+
+/// Removes invalid parameters for as long as `may_remove` allows it, and returns them.
+pub(super) fn remove_conflicts(
+    scenario: &mut Scenario,
+    may_remove: impl Fn(&str) -> bool,
+) -> Params {
+    let mut removed = Params::new();
+    while let Err(error) = protocol_info(scenario)
+        && may_remove(&error.id)
+        && let Some(value) = scenario.params.remove(&error.id)
+    {
+        removed.insert(error.id, value);
+    }
+    removed
+}
+
+fn offers_rule(protocol: &ProtocolInfo, id: &str) -> bool {
+    protocol.rules.iter().any(|rule| rule.id == id)
+}
+
+/// Returns the names of the settings that someone has chosen in `wanted`, a scenario of `protocol`,
+/// and that `actual` lacks. Those that go away together with their protocol are left out.
+fn lost_settings(protocol: &ProtocolInfo, wanted: &Scenario, actual: &Scenario) -> Vec<TextKey> {
+    let defaults = [
+        sandbox::scenario(protocol.id),
+        catalog::default_for_protocol(protocol.id),
+    ];
+    let is_lost =
+        |differs: &dyn Fn(&Scenario) -> bool| differs(actual) && defaults.iter().all(differs);
+    let is_same_protocol = wanted.protocol == actual.protocol;
+    let params = protocol.params.iter().filter(|param| {
+        let value = wanted.params.get(param.id);
+        (is_same_protocol || param.id == NODES_PARAM)
+            && value.is_some()
+            && is_lost(&|other| other.params.get(param.id) != value)
+    });
+    let rules = protocol.rules.iter().filter(|rule| {
+        let disables = |scenario: &Scenario| scenario.disabled_rules.iter().any(|id| id == rule.id);
+        is_same_protocol && disables(wanted) && !disables(actual)
+    });
+    let environment = [
+        is_lost(&|other| other.network != wanted.network).then_some(key!("settings.network")),
+        is_lost(&|other| other.clients != wanted.clients).then_some(key!("settings.clients")),
+        is_lost(&|other| other.seed != wanted.seed).then_some(key!("settings.seed")),
+    ];
+    params
+        .map(|param| param.name)
+        .chain(rules.map(|rule| rule.name))
+        .chain(environment.into_iter().flatten())
+        .collect()
+}

@@ -1,0 +1,60 @@
+// The controls that change the setup, and the sides of a comparison.
+
+import {
+  clickTool,
+  EXPLORE,
+  expectNodeState,
+  expectText,
+  openApp,
+  openScenario,
+  openSettings,
+  press,
+} from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+test("a rejected switch stays off and says why", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  const params = { nodes: 5, replicas: 3, placement: "ring", sloppy: true };
+  await openScenario(page, { version: 2, protocol: "register", params });
+  await openSettings(page);
+  const spare = page.getByTestId("param-spare");
+  for (let click = 0; click < 2; click++) {
+    await spare.click();
+    await expectText(page.locator(".switch:has(#param-spare) + .field-error"), "sloppy quorum");
+    await expect(spare).not.toBeChecked();
+  }
+});
+
+test("controls show and keep values that only a file can set", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  const [a, b] = [{ node: 1 }, { node: 2 }];
+  await openScenario(page, {
+    version: 2,
+    protocol: "raft",
+    layout: "ring",
+    network: { loss_permille: 5 },
+    plan: [
+      { at: 0, action: { skew: { node: 1, permille: 300 } } },
+      { at: 0, action: { degrade: { a, b, settings: { slow_percent: 5000, loss_permille: null } } } },
+    ],
+  });
+  await openSettings(page);
+  await expect(page.getByTestId("loss")).toHaveValue("0.5");
+  await page.getByTestId("node-1").click();
+  await expect(page.getByTestId("skew").locator("option:checked")).toHaveText(/30% longer/);
+  await press(page, "j");
+  await page.getByTestId("lossy").click();
+  await expectText(page.locator(".degraded-link text"), "50× slower · 30% lost");
+});
+
+test("a node that only the second side has can be killed, and a file says which side it keeps", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await press(page, "c");
+  const second = page.getByTestId("side-second");
+  await clickTool(page, "tool-kill");
+  await second.getByTestId("node-6").click();
+  await expectNodeState(second, 6, "down");
+  await expectText(page.getByTestId("notice").first(), "The first side skips this.");
+  await press(page, "Control+s");
+  await expectText(page.getByTestId("share-one-side"), "second side");
+});
