@@ -64,7 +64,13 @@ impl Generator<'_> {
         if session.scene().activity.task().is_some() && self.one_in(4) {
             return Intent::from(self.task_intent());
         }
-        let job;
+        if session.active_run().comparison.second().is_some() && self.one_in(3) {
+            return Intent::OnSide(self.side(), Box::new(self.setup_intent(session)));
+        }
+        if self.one_in(25) {
+            return self.setup_intent(session);
+        }
+        let (job, choice);
         any_variant!(self, Intent {
             12 => Select(self.selection(session)),
             16 => ApplyAction(self.action(session)),
@@ -116,10 +122,12 @@ impl Generator<'_> {
             1 => DisableRule(self.rule(session), self.bool()),
             1 => OpenSandbox(self.pick(all_protocols()).id),
             1 => SetParam(*self.pick(&["nodes", "read", "write", "f"]), self.below(9) as u32),
+            1 => OpenMode("vote", self.pick::<&str>(&["coordinator", "peer", "unknown"])),
+            1 => SetChoice({ choice = self.choice(session); choice.0 }, choice.1),
+            1 => SetEnvironment(self.environment(session)),
             1 => ResetRun,
             2 => RestorePreviousRun,
-            3 => SelectOn(self.side(), self.selection(session)),
-            2 => Configure(self.side(), Box::new(self.settings_intent(session))),
+            3 => OnSide(self.side(), Box::new(self.intent(session))),
             1 => UpdateAvailable,
             1 => InstallUpdate,
             2 => Download(any_variant!(self, DownloadIntent { 1 => Start, 12 => Finished, 1 => Failed, })),
@@ -189,14 +197,6 @@ impl Generator<'_> {
             1 => Search,
             1 => Help,
         })
-    }
-
-    fn settings_intent(&mut self, session: &Session) -> Intent {
-        match self.below(3) {
-            0 => Intent::OpenScenario(self.scenario(session)),
-            1 => Intent::DisableRule(self.rule(session), self.bool()),
-            _ => self.intent(session),
-        }
     }
 
     fn branch_intent(&mut self, session: &Session) -> BranchIntent {

@@ -11,6 +11,7 @@ mod driver;
 mod generator;
 mod intents;
 mod jobs;
+mod setup_changes;
 mod shrink;
 mod values;
 mod workers;
@@ -21,6 +22,7 @@ use quorate_test_support::{par_map, tier};
 use corpus::Corpus;
 use driver::{Driver, Start, Step};
 use generator::Generator;
+use setup_changes::SetupChecker;
 use shrink::{Panic, catch_panic};
 use workers::Workers;
 
@@ -35,13 +37,14 @@ fn fuzz(corpus: &Corpus, seed: u64) -> Option<String> {
     let mut steps = Vec::new();
     let panic = catch_panic(|| {
         let mut driver = Driver::new(&start);
+        let mut checker = SetupChecker::default();
         let mut intents = 0;
         while intents < INTENTS_PER_SEED {
             generator.observe(driver.take_effects());
             let step = generator.step(&driver.session);
             intents += u64::from(matches!(step, Step::Intent(_)));
             steps.push(step.clone());
-            driver.run(step);
+            checker.run(&mut driver, step);
         }
     });
     if let Some(panic) = panic {
@@ -62,6 +65,7 @@ fn fuzz(corpus: &Corpus, seed: u64) -> Option<String> {
 fn replay(start: &Start, steps: &[Step]) -> Option<Panic> {
     catch_panic(|| {
         let mut driver = Driver::new(start);
+        let mut checker = SetupChecker::default();
         // The simulated workers ran while the steps were generated. Run them again, in case they
         // caused the panic.
         let mut workers = Workers::default();
@@ -74,7 +78,7 @@ fn replay(start: &Start, steps: &[Step]) -> Option<Panic> {
             {
                 workers.run_slice(*id).ok();
             }
-            driver.run(step.clone());
+            checker.run(&mut driver, step.clone());
         }
         for effect in driver.take_effects() {
             workers.apply(&effect);
