@@ -17,6 +17,7 @@ use crate::RunPosition;
 use crate::any::AnyProtocol;
 use crate::fault_history::FaultHistory;
 use crate::liveness::Reach;
+use crate::properties::timeout::TimeoutWithQuorum;
 use crate::record::{Recorder, Trace};
 
 /// The simulator and its observers at one position in a run.
@@ -29,6 +30,8 @@ pub struct Cursor {
     pub monitor: Monitor,
     pub fates: FateTracker,
     pub faults: FaultHistory,
+    /// The first request that timed out although a quorum was in reach.
+    pub(crate) timeout_with_quorum: Option<TimeoutWithQuorum>,
     /// The number of scheduled actions already executed.
     pub next_action_index: usize,
     /// The displayed time, which may lie between two events.
@@ -54,6 +57,7 @@ impl Cursor {
             monitor,
             fates,
             faults: FaultHistory::default(),
+            timeout_with_quorum: None,
             next_action_index: 0,
             at: Micros::ZERO,
         }
@@ -127,6 +131,9 @@ impl Cursor {
             self.monitor.observe(&self.world, monitor_events);
             self.fates
                 .observe(&self.world, &self.monitor, monitor_events);
+            if self.timeout_with_quorum.is_none() {
+                self.timeout_with_quorum = self.find_timeout_with_quorum(trace, monitor_events);
+            }
             if is_new {
                 self.record_shortages(trace, monitor_events);
             }

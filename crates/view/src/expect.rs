@@ -71,7 +71,9 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
 /// An expectation is about the run, so `holds` also accepts a guarantee that an unsafe setting or a
 /// disabled rule puts at risk, as long as the run has not violated it.
 fn has_status(state: &PropertyState, expected: PropertyStatus) -> bool {
-    let is_at_risk = state.status == PropertyStatus::NotGuaranteed && state.property.guaranteed;
+    let is_at_risk = state.status == PropertyStatus::NotGuaranteed
+        && state.property.guaranteed
+        && state.violated_at.is_none();
     state.status == expected || (is_at_risk && expected == PropertyStatus::Holds)
 }
 

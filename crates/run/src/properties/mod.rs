@@ -3,6 +3,7 @@
 //! The cursor is the position in the run that is currently shown. A step is one simulator event;
 //! step numbers count them from the start.
 
+pub(crate) mod timeout;
 pub mod violations;
 
 use quorate_check::consistency::Consistency;
@@ -28,8 +29,8 @@ pub struct PropertyState {
     pub status: PropertyStatus,
     /// An explanation of the status.
     pub reason: LocalizedMsg,
-    /// Where the property was violated. If the violation is a missed deadline rather than an event,
-    /// the step is 0 and only the time is meaningful.
+    /// Where the property was violated, or where the run stopped showing that it holds. If that is a
+    /// missed deadline rather than an event, the step is 0 and only the time is meaningful.
     pub violated_at: Option<RunPosition>,
 }
 
@@ -129,7 +130,7 @@ impl Run {
         // If the protocol does not guarantee the property, a violation does not count as a failure.
         // The explanation of the violation is still shown.
         let (status, reason) = match (property.guaranteed, status) {
-            (false, PropertyStatus::Violated) => (PropertyStatus::NotGuaranteed, reason),
+            (false, _) if violated_at.is_some() => (PropertyStatus::NotGuaranteed, reason),
             (false, _) => (
                 PropertyStatus::NotGuaranteed,
                 msg!("property.not_guaranteed"),
@@ -371,7 +372,14 @@ impl Run {
             .filter_map(|sim_client| sim_client.client.pending);
         let pending = waiting.count() as u32;
         if pending == 0 {
-            return (PropertyStatus::Holds, msg!("property.none_pending"), None);
+            return match self.cursor.timeout_with_quorum {
+                Some(timeout) => (
+                    PropertyStatus::NotGuaranteed,
+                    msg!("property.timed_out", command = timeout.command),
+                    Some(timeout.position),
+                ),
+                None => (PropertyStatus::Holds, msg!("property.none_pending"), None),
+            };
         }
         let first_stage = self.first_stage();
         let oldest = self

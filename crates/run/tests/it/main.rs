@@ -17,4 +17,5 @@ mod run_tree;
 mod schema;
 mod search;
 mod stepper;
+mod timeouts;
 mod undo_redo;

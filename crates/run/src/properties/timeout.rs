@@ -1,0 +1,55 @@
+//! Requests that time out although the cluster could have answered them.
+//!
+//! A client that does not retry gives up after one attempt. That does not violate liveness, which
+//! assumes retries, but the run then no longer shows that every request gets a reply.
+
+use quorate_check::monitor::MonitorEvent;
+use quorate_core::ids::ClientId;
+use quorate_core::op::{Command, Response};
+
+use crate::probe::connectivity::Connectivity;
+use crate::record::Trace;
+use crate::{Cursor, RunPosition};
+
+/// A request whose outcome stayed unknown although its client could reach a quorum.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TimeoutWithQuorum {
+    pub command: Command,
+    pub position: RunPosition,
+}
+
+impl Cursor {
+    /// Returns such a timeout, if it is among the events of the last step.
+    pub(crate) fn find_timeout_with_quorum(
+        &self,
+        trace: &Trace,
+        events: &[MonitorEvent],
+    ) -> Option<TimeoutWithQuorum> {
+        let id = events.iter().find_map(|event| match *event {
+            MonitorEvent::Completed(id, Response::Indeterminate) => Some(id),
+            _ => None,
+        })?;
+        let command = trace.operations.iter().rfind(|it| it.id == id)?.command;
+        let position = RunPosition {
+            step: self.world.steps(),
+            at: self.world.now(),
+        };
+        self.reaches_quorum(id.client, command)
+            .then_some(TimeoutWithQuorum { command, position })
+    }
+
+    /// Returns whether a client is connected to a node that reaches a quorum of honest nodes.
+    fn reaches_quorum(&self, client: ClientId, command: Command) -> bool {
+        let world = &self.world;
+        let links = Connectivity::of(world);
+        let honest = links.running.difference(world.byzantine_nodes());
+        let serving = links.nodes_with_quorum(honest, |group| {
+            match command.key().and_then(|key| self.key_reach(key, group)) {
+                Some(replicas) => replicas.can_serve(command),
+                None => self.monitor.can_serve(&*world.protocol, group),
+            }
+        });
+        let reachable = world.nodes_reachable_from(client);
+        !serving.intersection(reachable).is_empty()
+    }
+}
