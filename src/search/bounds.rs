@@ -120,7 +120,7 @@ fn warnings(target: &SearchTarget, lang: Lang) -> Html {
             notes.push(render(&note, lang));
         }
     }
-    if target.job.workload != Workload::Default && target.scenario.clients.count == 1 {
+    if target.job.workload != Workload::Default && target.has_one_client() {
         notes.push(t(lang, key!("search.one_client")).to_owned());
     }
     html! {

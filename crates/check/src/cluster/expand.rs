@@ -62,6 +62,9 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         self.emit_admin_commands(sink);
         self.emit_cuts(sink);
         self.emit_ticks(sink);
+        if has_cuts {
+            self.emit_heal(sink);
+        }
     }
 
     fn is_cut_off(&self, message_id: u32) -> bool {
@@ -188,6 +191,17 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         }
     }
 
+    /// Emits the successor without cut links, if the loaded state is the initial one.
+    fn emit_heal(&mut self, sink: &mut impl SuccessorSink<Transition>) {
+        let initial = self.initial_state.as_ref().map(|state| state.fingerprint);
+        if self.may_heal && initial == Some(self.current.fingerprint) {
+            let healed = self
+                .fault_states
+                .intern(FaultState::default(), &self.cache.fingerprinter);
+            self.emit_network_fault(Transition::Heal, healed, sink);
+        }
+    }
+
     /// Emits the successors in which time advances on all clocks, or on all but one.
     fn emit_ticks(&mut self, sink: &mut impl SuccessorSink<Transition>) {
         if self.cache.tick.is_none() || self.budgets.get(BudgetKind::Tick) == 0 {
@@ -299,8 +313,8 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         sink.add(transition, fingerprint, |bytes| next.write(bytes));
     }
 
-    /// Emits a successor in which no actor steps: a message is dropped or duplicated, or a link is
-    /// cut.
+    /// Emits a successor in which no actor steps: a message is dropped or duplicated, or links are
+    /// cut or healed.
     fn emit_network_fault(
         &mut self,
         transition: Transition,

@@ -39,7 +39,10 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
     /// Uses the state of `scenario` at time `until` as the initial state.
     pub(super) fn starting_at(mut self, scenario: &Scenario, until: Micros) -> Self {
         let mut observer = InitialHistory::default();
-        let world = simulate(self.protocol().clone(), scenario, until, &mut observer);
+        let mut world = simulate(self.protocol().clone(), scenario, until, &mut observer);
+        while world.clients.len() < self.cache.clients.count().into() {
+            world.add_client();
+        }
         let tracked = self.cache.tracked;
         let mut history = HistoryVars::new(self.cache.clients.count(), tracked.active_leader);
         let events = observer

@@ -12,6 +12,9 @@
 //! **No stuttering steps.** A message that would neither change its receiver nor produce output
 //! stays in flight, because it may have an effect later. The same applies to messages for a crashed
 //! node. Executions that never deliver such a message cover its loss.
+//!
+//! **Healing.** If the initial state has cut links, the first step may heal them all. For safety,
+//! that covers every later or partial heal, since a healed link need not deliver anything.
 
 pub mod budgets;
 mod byzantine;
@@ -69,6 +72,8 @@ pub enum Step<P: Protocol> {
     Retry(ClientId),
     /// The link from the first node to the second fails permanently.
     Cut(NodeId, NodeId),
+    /// The links that are cut in the initial state are restored. This can only be the first step.
+    Heal,
     /// The node receives an admin command.
     Admin(NodeId, AdminCommand),
     /// One unit of time passes on every clock except that of the given node.
@@ -95,6 +100,7 @@ pub enum Transition {
     Event(u8, u32),
     /// The indices of the link's sender and recipient.
     Cut(u8, u8),
+    Heal,
     /// The index of the node whose clock stalls, if any.
     Tick(Option<u8>),
 }
@@ -119,6 +125,8 @@ pub struct Cluster<P: Protocol, C: ClientModel> {
     initial_state: Option<GlobalState>,
     /// Check liveness in every state, not only in terminal ones.
     liveness_in_all_states: bool,
+    /// The links that are cut in the initial state may heal.
+    may_heal: bool,
 }
 
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
@@ -147,6 +155,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             exhausted_budgets: 0,
             initial_state: None,
             liveness_in_all_states: false,
+            may_heal: true,
         }
     }
 
@@ -167,6 +176,12 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// livelocks.
     pub fn with_liveness_in_all_states(mut self) -> Cluster<P, C> {
         self.liveness_in_all_states = true;
+        self
+    }
+
+    /// Keeps the links that are cut in the initial state from healing, which leaves fewer states.
+    pub fn without_healing(mut self) -> Cluster<P, C> {
+        self.may_heal = false;
         self
     }
 
@@ -198,6 +213,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             Transition::Duplicate(id) => Step::Duplicate(envelope(id)),
             Transition::Event(actor, event) => self.cache.step(actor, event),
             Transition::Cut(from, to) => Step::Cut(NodeId(from), NodeId(to)),
+            Transition::Heal => Step::Heal,
             Transition::Tick(lagging) => Step::Tick(lagging.map(NodeId)),
         }
     }

@@ -25,8 +25,8 @@ const UNDELIVERED_DELAY: Micros = Micros::from_millis(10);
 
 /// Replaces forced deliveries by delays, or returns `None` if an action is rejected.
 ///
-/// The first `prefix_len` actions of the plan belong to the original scenario and are complete by
-/// the time `from`. The rest is the scheduled trace.
+/// The first `prefix_len` actions of the plan are complete by the time `from`, and are kept as they
+/// are. The rest is the scheduled trace.
 pub fn retime_deliveries<P: Protocol>(
     protocol: &P,
     scheduled: &Scenario,
@@ -48,10 +48,11 @@ pub fn retime_deliveries<P: Protocol>(
         Action::Drop(key) => Some((key, Delivery::DropAt(step.at))),
         _ => None,
     });
+    let last_step_at = steps.last().map_or(from, |step| step.at);
     let mut retimer = Retimer {
         world: simulate(protocol.clone(), &prefix, from, &mut NoopObserver),
         deliveries: deliveries.collect(),
-        undelivered_arrival: steps.last()?.at.saturating_add(UNDELIVERED_DELAY),
+        undelivered_arrival: last_step_at.saturating_add(UNDELIVERED_DELAY),
         on_time: BTreeMap::new(),
         schedule: prefix.schedule.clone(),
     };

@@ -74,7 +74,7 @@ fn guaranteed_properties(protocol: &impl Protocol) -> Vec<PropertyId> {
 /// state space smaller.
 ///
 /// With `from`, it starts from the scenario's state at that time. Later requests may be issued at
-/// any point.
+/// any point. The clients that the schedule adds exist from the start.
 ///
 /// # Errors
 ///
@@ -95,8 +95,7 @@ pub fn build_model<P: Protocol>(
         properties.retain(|property| requested.contains(property));
     }
     let nodes = protocol.size();
-    // A search of the whole scenario includes the clients that its schedule adds.
-    let client_count = scenario.client_count_at(from.unwrap_or(Micros(u64::MAX)), nodes);
+    let client_count = scenario.final_client_count(nodes);
     // Skip actions that precede `from` or refer to a node or client that does not exist.
     let schedule = scenario.schedule.iter().filter(|timed_action| {
         from.is_none_or(|from| timed_action.at > from)

@@ -61,7 +61,11 @@ pub fn schedule_trace<P: Protocol>(
 /// A trace converted to a scenario.
 pub struct ScheduledTrace {
     pub scenario: Scenario,
-    /// The actions before the first step: clock skew and initial client requests.
+    /// The number of actions that lead to the state in which the trace is played: those of the run
+    /// that it continues, and those that add clients or heal links.
+    pub prefix_len: usize,
+    /// The actions that the trace needs but has no step for: initial client requests, clock skew,
+    /// and a heal of the clients' links.
     pub setup_actions: Vec<TimedAction>,
     /// The time of each step of the trace.
     pub step_times: Vec<Micros>,
@@ -93,7 +97,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
             reorder: true,
         },
         clients: ClientSettings {
-            count: scenario.client_count_at(Micros(u64::MAX), protocol.size()),
+            count: scenario.final_client_count(protocol.size()),
             timeout: CLIENT_TIMEOUT_RANGE.1,
             request_interval: None,
             ..scenario.clients
@@ -127,6 +131,11 @@ pub fn schedule_trace_with<P: Protocol, T>(
             step_times: Vec::new(),
             requests_scheduled: vec![0; clients.scripts.len()],
         };
+        if let Some(from) = from {
+            builder.add_planned_clients(scenario, from)?;
+            builder.heal_links(trace)?;
+        }
+        let prefix_len = builder.schedule.len();
         if from.is_some() {
             builder.stall_network()?;
         }
@@ -142,6 +151,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
         let accepted = accept(&scenario)?;
         let scheduled = ScheduledTrace {
             scenario,
+            prefix_len,
             setup_actions: builder.setup_actions,
             step_times: builder.step_times,
         };
@@ -193,6 +203,38 @@ impl<P: Protocol> ScheduleBuilder<P> {
         }
     }
 
+    /// Adds the clients that the scenario adds after `from`, which the model has from the start.
+    fn add_planned_clients(&mut self, scenario: &Scenario, from: Micros) -> Option<()> {
+        let nodes = self.world.protocol.size();
+        for entry in scenario.schedule.iter().filter(|entry| entry.at > from) {
+            let count = self.world.clients.len();
+            if matches!(entry.action, Action::PlaceClient { client, .. } if client.index() == count)
+                && entry.action.has_valid_targets(nodes, count)
+            {
+                self.apply_now(entry.action)?;
+            }
+        }
+        Some(())
+    }
+
+    /// Heals all links if the trace begins with that step. In the model, a client reaches every
+    /// node, so a trace without that step may need it too.
+    fn heal_links(&mut self, trace: &[Step<P>]) -> Option<()> {
+        let (at, action) = (self.world.now(), Action::HealAll);
+        let is_blocked = |step: &Step<P>| match step {
+            Step::Deliver(envelope) => self.world.network.is_blocked(envelope.from, envelope.to),
+            _ => false,
+        };
+        if let [Step::Heal, ..] = trace {
+            self.step_times.push(at);
+        } else if trace.iter().any(is_blocked) {
+            self.setup_actions.push(TimedAction { at, action });
+        } else {
+            return Some(());
+        }
+        self.apply_now(action)
+    }
+
     /// Stalls all in-flight and future messages so that they only arrive when forced.
     fn stall_network(&mut self) -> Option<()> {
         let settings = LinkOverride {
@@ -228,6 +270,8 @@ impl<P: Protocol> ScheduleBuilder<P> {
         }
         for step in trace {
             match step {
+                // `heal_links` has scheduled it before the requests.
+                Step::Heal => continue,
                 Step::Invoke(client) => {
                     let request = self.next_request(clients, *client)?;
                     self.add_action(request)?;
@@ -332,9 +376,8 @@ impl<P: Protocol> ScheduleBuilder<P> {
                 node: *node,
                 command: *command,
             },
-            // A client timeout cannot be forced by an action. The caller handles `Invoke` and
-            // `Tick`.
-            Step::Invoke(_) | Step::Retry(_) | Step::Tick(_) => return None,
+            // A client timeout cannot be forced by an action. The caller handles the other steps.
+            Step::Heal | Step::Invoke(_) | Step::Retry(_) | Step::Tick(_) => return None,
         })
     }
 

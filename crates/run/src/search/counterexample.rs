@@ -2,10 +2,10 @@
 //! violates the same property.
 
 use quorate_check::cluster::retime::retime_deliveries;
-use quorate_check::cluster::schedule::schedule_trace_with;
+use quorate_check::cluster::schedule::{ScheduledTrace, schedule_trace_with};
 use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, Step};
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
@@ -146,15 +146,11 @@ pub(super) fn build_counterexample(
         property,
         is_liveness: property.kind() == PropertyKind::Eventually,
     };
-    let (setup, mut schedule) = context.schedule(steps).unzip();
-    if let Some(schedule) = &mut schedule {
-        schedule.actions.splice(..0, case.added_client);
-    }
-    let setup = setup.unwrap_or_default().into_iter();
+    let (scheduled_steps, schedule) = context.schedule(steps).unzip();
     Counterexample {
         property,
         is_liveness: context.is_liveness,
-        steps: setup.chain(steps.iter().map(TraceStep::from)).collect(),
+        steps: scheduled_steps.unwrap_or_else(|| steps.iter().map(TraceStep::from).collect()),
         schedule,
         link: None,
         library_start: None,
@@ -172,26 +168,35 @@ struct ReplayContext<'a> {
 }
 
 impl ReplayContext<'_> {
-    /// Schedules the steps. Also returns the setup steps that precede them.
+    /// Schedules the steps. Also returns them together with the setup steps, in the order of time.
     fn schedule(&self, steps: &[Step<AnyProtocol>]) -> Option<(Vec<TraceStep>, Schedule)> {
         let trimmed = (!self.clients.explicit_invocations).then(|| self.trim_clients(steps));
         let trimmed = trimmed.and_then(|trimmed| self.schedule_for_clients(&trimmed, steps));
-        let (setup, mut schedule) =
+        let (scheduled, mut schedule) =
             trimmed.or_else(|| self.schedule_for_clients(self.clients, steps))?;
-        let setup = setup.iter().filter_map(|setup| {
+        let setup = scheduled.setup_actions.iter().filter_map(|setup| {
             let step = match setup.action {
                 Action::Request { client, .. } => TraceStep::Requested(client),
                 Action::Skew {
                     node,
                     permille: skew_permille,
                 } => TraceStep::ClockSkewed(node, skew_permille),
+                Action::HealAll => TraceStep::Healed,
                 _ => return None,
             };
             Some((step, setup.at))
         });
-        let (setup_steps, setup_times): (Vec<TraceStep>, Vec<Micros>) = setup.unzip();
-        schedule.times.splice(..0, setup_times);
-        (!schedule.actions.is_empty()).then_some((setup_steps, schedule))
+        let mut timed: Vec<(TraceStep, Micros)> = steps
+            .iter()
+            .map(TraceStep::from)
+            .zip(scheduled.step_times)
+            .collect();
+        // Only a heal can precede the setup.
+        let heals = usize::from(matches!(steps, [Step::Heal, ..]));
+        timed.splice(heals..heals, setup);
+        let (steps, times) = timed.into_iter().unzip();
+        schedule.times = times;
+        (!schedule.actions.is_empty()).then_some((steps, schedule))
     }
 
     /// Truncates each client's script after its last delivered request. The model may issue all
@@ -203,14 +208,14 @@ impl ReplayContext<'_> {
         };
         run.advance_to(self.from);
         let history = run.history(usize::MAX);
-        let states = run.cursor.world.clients.iter().map(|state| &state.client);
-        for (client, script) in states.zip(&mut clients.scripts) {
-            let client_ops = history.iter().filter(|op| op.client == client.id);
+        for (client, script) in (0..).map(ClientId).zip(&mut clients.scripts) {
+            let client_ops = history.iter().filter(|op| op.client == client);
             let last = client_ops.map(|op| op.number).max().unwrap_or(0);
-            let before = last as usize + client.queued.len();
+            let existing = run.cursor.world.clients.get(client.index());
+            let before = last as usize + existing.map_or(0, |it| it.client.queued.len());
             let delivered = steps.iter().filter_map(|step| match step {
                 Step::Deliver(envelope) => match envelope.body {
-                    MessageBody::Request { id, .. } if id.client == client.id => Some(id.number),
+                    MessageBody::Request { id, .. } if id.client == client => Some(id.number),
                     _ => None,
                 },
                 _ => None,
@@ -222,13 +227,12 @@ impl ReplayContext<'_> {
     }
 
     /// Schedules the steps for these clients, preferring natural message delays to forced
-    /// deliveries.
-    /// Also returns the setup actions that precede the first step.
+    /// deliveries. The schedule does not have the times of the steps yet.
     fn schedule_for_clients(
         &self,
         clients: &ScriptedClients,
         steps: &[Step<AnyProtocol>],
-    ) -> Option<(Vec<TimedAction>, Schedule)> {
+    ) -> Option<(ScheduledTrace, Schedule)> {
         let executed = self
             .scenario
             .schedule
@@ -254,7 +258,7 @@ impl ReplayContext<'_> {
             self.protocol,
             &scheduled.scenario,
             self.from,
-            executed_count,
+            scheduled.prefix_len,
         );
         // A branch needs an action of its own.
         let retimed = retimed.filter(|retimed| retimed.schedule.len() > executed_count);
@@ -262,8 +266,7 @@ impl ReplayContext<'_> {
         // Forced deliveries are harder to follow but give the same outcome.
         let mut schedule = retimed.or(forced)?;
         schedule.actions.drain(..executed_count);
-        schedule.times = scheduled.step_times;
-        Some((scheduled.setup_actions, schedule))
+        Some((scheduled, schedule))
     }
 
     /// Replays a scenario whose last step is at `last`. Returns all of its actions, without the

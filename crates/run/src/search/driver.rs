@@ -230,6 +230,12 @@ impl CounterexampleSearch {
             PropertyGroup::Liveness => model.with_liveness_in_all_states(),
             PropertyGroup::Safety | PropertyGroup::Linearizability => model,
         };
+        // A library scenario reaches its violation without another repair.
+        let model = if pass.is_in_library {
+            model.without_healing()
+        } else {
+            model
+        };
         let limits = Limits {
             states: pass.max_states,
             ..Limits::NONE

@@ -82,7 +82,7 @@ impl SearchJob {
             link,
             start_time,
             budgets: Budgets::NONE,
-            workload: Workload::padded(scenario, start_time),
+            workload: Workload::padded(scenario, start_time, protocol.size()),
             library_starts: Vec::new(),
             check_liveness: true,
             max_states: DEFAULT_MAX_STATES,

@@ -25,6 +25,8 @@ pub enum TraceStep {
     Requested(ClientId),
     Retried(ClientId),
     Cut(NodeId, NodeId),
+    /// The links that were cut at the start of the search are restored.
+    Healed,
     AdminCommand(NodeId),
     /// One unit of time passes for all nodes except the given one.
     TimePassed(Option<NodeId>),
@@ -50,6 +52,7 @@ impl<P: Protocol> From<&Step<P>> for TraceStep {
             Step::Invoke(client) => TraceStep::Requested(*client),
             Step::Retry(client) => TraceStep::Retried(*client),
             Step::Cut(from, to) => TraceStep::Cut(*from, *to),
+            Step::Heal => TraceStep::Healed,
             Step::Admin(node, _) => TraceStep::AdminCommand(*node),
             Step::Tick(late) => TraceStep::TimePassed(*late),
             Step::Equivocate(node, to) => TraceStep::Equivocated(*node, *to),
@@ -90,6 +93,7 @@ impl TraceStep {
             TraceStep::Requested(client) => msg!("search.step.request", client = client),
             TraceStep::Retried(client) => msg!("search.step.retry", client = client),
             TraceStep::Cut(from, to) => msg!("search.step.cut", from = from, to = to),
+            TraceStep::Healed => msg!("search.step.healed"),
             TraceStep::AdminCommand(node) => msg!("search.step.admin_command", node = node),
             TraceStep::Equivocated(node, to) => {
                 msg!("search.step.equivocated", node = node, to = to.nodes)

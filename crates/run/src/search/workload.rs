@@ -62,8 +62,6 @@ pub(super) struct Case {
     /// The scenario with the case's requests.
     pub scenario: Scenario,
     pub start_time: Micros,
-    /// The action at `start_time` that adds a second client, if the job's scenario has only one.
-    pub added_client: Option<TimedAction>,
     pub budgets: Budgets,
     pub goal: Goal,
 }
@@ -88,12 +86,13 @@ type Request = (u8, u8, Command);
 
 impl Workload {
     /// Returns the planned workload with enough extra requests to reach [`MIN_REQUESTS`].
-    pub(super) fn padded(scenario: &Scenario, start_time: Micros) -> Workload {
+    pub(super) fn padded(scenario: &Scenario, start_time: Micros, nodes: u8) -> Workload {
         let requests =
             actions_after(scenario, start_time).filter(|entry| entry.action.as_request().is_some());
         let missing = MIN_REQUESTS.saturating_sub(requests.count());
+        let clients = scenario.final_client_count(nodes);
         Workload::Planned {
-            extra_requests: missing.div_ceil(usize::from(scenario.clients.count)) as u8,
+            extra_requests: missing.div_ceil(clients.into()) as u8,
         }
     }
 }
@@ -123,7 +122,6 @@ pub(super) fn library_cases(job: &SearchJob) -> Result<Vec<Case>, LocalizedMsg> 
             Case {
                 scenario: scenario.clone(),
                 start_time: start.start_time,
-                added_client: None,
                 budgets: budgets.capped_by(job.budgets),
                 goal: Goal::Library(index),
             }
@@ -166,10 +164,11 @@ fn planned_case(
     let earliest = job.start_time.saturating_add(Micros(1));
     let last = scenario.schedule.last();
     let at = last.map_or(earliest, |last| last.at.max(earliest));
+    let clients = scenario.final_client_count(protocol.size());
     for round in 0..extra_requests {
         // One client writes and the rest read, since two readers can contradict each other.
-        let writer = round % scenario.clients.count.max(2);
-        for client in (0..scenario.clients.count).map(ClientId) {
+        let writer = round % clients.max(2);
+        for client in (0..clients).map(ClientId) {
             let command = if supports_read && client.0 != writer {
                 READ
             } else {
@@ -187,7 +186,6 @@ fn planned_case(
     Case {
         scenario,
         start_time: job.start_time,
-        added_client: None,
         budgets: job.budgets,
         goal: Goal::Any,
     }
@@ -350,7 +348,7 @@ impl DefaultCase {
         let needs_client = scenario.client_count_at(job.start_time, protocol.size()) <= CLIENT_B
             && self.requests.iter().any(|(client, ..)| *client == CLIENT_B);
         let added_client = needs_client.then_some(TimedAction {
-            at: job.start_time,
+            at: job.start_time.saturating_add(Micros(1)),
             action: Action::PlaceClient {
                 client: ClientId(CLIENT_B),
                 node: NodeId(protocol.size() - 1),
@@ -395,7 +393,6 @@ impl DefaultCase {
         Case {
             scenario,
             start_time: job.start_time,
-            added_client,
             budgets: self.budgets.capped_by(job.budgets),
             goal: self.goal,
         }
@@ -416,7 +413,7 @@ mod tests {
     fn planned_workload_is_padded_to_two_requests() {
         let scenario = catalog::default_scenario();
         assert_eq!(
-            Workload::padded(&scenario, Micros::ZERO),
+            Workload::padded(&scenario, Micros::ZERO, 5),
             Workload::Planned { extra_requests: 1 },
             "the schedule has one request"
         );

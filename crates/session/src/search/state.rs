@@ -6,6 +6,7 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::search::{Counterexample, Coverage, MEGABYTE, SearchJob, SearchProgress};
@@ -58,6 +59,12 @@ pub struct SearchTarget {
 }
 
 impl SearchTarget {
+    /// Returns whether the run has one client, and its plan adds no other.
+    pub fn has_one_client(&self) -> bool {
+        quorate_run::build_protocol(&self.scenario)
+            .is_ok_and(|protocol| self.scenario.final_client_count(protocol.size()) == 1)
+    }
+
     /// Returns the target in whose scenario `counterexample` is played.
     pub(crate) fn for_replay(
         &self,

@@ -193,7 +193,7 @@ impl Network {
     }
 
     /// Returns whether the link is cut or leads to another side of a partition.
-    pub(crate) fn is_blocked(&self, from: Endpoint, to: Endpoint) -> bool {
+    pub fn is_blocked(&self, from: Endpoint, to: Endpoint) -> bool {
         self.is_cut(from, to) || self.is_separated_by_placement(from, to)
     }
 

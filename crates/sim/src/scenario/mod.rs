@@ -84,6 +84,11 @@ impl Scenario {
         })
     }
 
+    /// Returns the number of clients once the whole schedule has been executed.
+    pub fn final_client_count(&self, nodes: u8) -> u8 {
+        self.client_count_at(Micros(u64::MAX), nodes)
+    }
+
     /// Returns whether both scenarios produce the same run up to and including `time`.
     pub fn is_same_until(&self, time: Micros, other: &Scenario) -> bool {
         let prefix_len = |scenario: &Scenario| {

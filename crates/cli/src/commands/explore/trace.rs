@@ -117,6 +117,7 @@ fn step_json(step: TraceStep, subject: Option<&str>) -> Value {
             to.into(),
             Some("everything from now on"),
         ),
+        TraceStep::Healed => json!({ "do": "heal_all" }),
         TraceStep::Killed(node) => on_node("kill", node),
         TraceStep::Restarted(node) => on_node("restart", node),
         TraceStep::LostDisk(node) => on_node("lose_disk", node),

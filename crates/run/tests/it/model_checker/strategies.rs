@@ -190,7 +190,7 @@ fn traces_stay_within_budgets() {
 
 fn budget_kind<P: quorate_protocol_api::Protocol>(step: &Step<P>) -> Option<BudgetKind> {
     match step {
-        Step::Deliver(_) | Step::Resume(_) | Step::Invoke(_) => None,
+        Step::Deliver(_) | Step::Resume(_) | Step::Invoke(_) | Step::Heal => None,
         Step::Drop(_) => Some(BudgetKind::Drop),
         Step::Duplicate(_) => Some(BudgetKind::Duplicate),
         Step::FireTimer(..) => Some(BudgetKind::Timeout),

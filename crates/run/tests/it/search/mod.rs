@@ -1,6 +1,8 @@
 //! Tests of the counterexample search: its results must replay as a branch of the run, and it must
 //! report its coverage accurately.
 
+mod starting_state;
+
 use quorate_check::cluster::budgets::Budgets;
 use quorate_core::ids::{ClientId, EndpointSet, Micros, NodeId};
 use quorate_core::op::{Command, Key};
