@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::budget::BudgetKind;
-use quorate_run::search::{Counterexample, Coverage, LibraryStart, Workload};
+use quorate_run::search::{Counterexample, Coverage, LibraryStart};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchStatus, SearchTarget, WorkerFailure};
 use quorate_session::search::{SearchIntent, labels};
@@ -106,6 +106,11 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
                     <p data-testid="search-not-found">{ t(lang, no_result_key) }</p>
                 </>
             }
+            <ul class="search-warnings" data-testid="search-missed" hidden={coverage.missed.is_empty()}>
+                for missed in &coverage.missed {
+                    <li key={missed.property.as_str()}>{ labels::missed_summary(&target.protocol, missed, lang) }</li>
+                }
+            </ul>
             <h4 class="eyebrow">{ t(lang, key!("search.covered")) }</h4>
             <ul>
                 for (index, summary) in summaries.into_iter().enumerate() {
@@ -143,10 +148,14 @@ fn not_covered(
             lang,
         ));
     }
-    if target.job.workload == Workload::Default {
-        let count = coverage.cases.len() as u32;
-        notes.push(render(&msg!("search.gap.requests", count = count), lang));
-    }
+    let requests = match &coverage.cases[..] {
+        [case] => msg!(
+            "search.gap.planned_requests",
+            count = case.requests.len() as u32
+        ),
+        cases => msg!("search.gap.requests", count = cases.len() as u32),
+    };
+    notes.push(render(&requests, lang));
     if !coverage.unexercised.is_empty() {
         let list = labels::format_properties(&target.protocol, &coverage.unexercised, lang);
         notes.push(render(&msg!("search.gap.unexercised", list = &*list), lang));

@@ -156,7 +156,7 @@ test.describe("on a phone in Chinese", () => {
     for (const limit of ["kills", "restarts", "timeouts", "requests"]) await submitField(page, `search-${limit}`, "0");
     await page.getByTestId("search-start").press("Enter");
     await expectSearchStatus(page, "finished");
-    await expectText(page.getByTestId("search-not-found"), "在这些限度内不会违反任何保证");
+    await expectText(page.getByTestId("search-not-found"), "在下列请求和限度之内，所有可达的状态都已检查");
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);
   });

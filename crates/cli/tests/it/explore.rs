@@ -104,6 +104,34 @@ fn saved_counterexample_replays_the_violation() {
     quorate(&["run", &saved, "--check"]).assert().success();
 }
 
+#[test]
+fn search_from_a_partition_heals_it() {
+    let file = scenario("register-no-version-comparison");
+    let report = explore(&[&file, "--from", "800", "--first"]).code(1).json();
+    assert_eq!(report["from_us"], 800_000);
+    assert_eq!(
+        report["findings"][0]["trace"][0],
+        json!({ "do": "heal_all" })
+    );
+}
+
+#[test]
+fn complete_search_states_its_scope_and_what_the_run_needs_beyond_it() {
+    let file = scenario("vote-forget-on-restart");
+    let budgets = ["timeouts=0", "kills=0", "restarts=0"];
+    quorate(&["explore", &file, "--property", "durability"])
+        .args(budgets.iter().flat_map(|budget| ["--budget", budget]))
+        .assert()
+        .success()
+        .stdout(contains("complete within the budgets and the scope"))
+        .stdout(contains("scope:    from the initial state, with "))
+        .stdout(contains("not checked by this search: agreement"))
+        .stdout(contains("the run itself violates durability at "))
+        .stdout(contains(
+            "kills: 2 in the run, but at most 0 in the search.",
+        ));
+}
+
 fn explore_unplanned(protocol: &str, args: &[&str]) -> Assert {
     let scenario = json!({ "version": 2, "protocol": protocol });
     let mut command = quorate(&["explore", "-"]);
@@ -136,7 +164,7 @@ fn without_a_plan_the_report_states_requests_and_faults() {
         .stdout(contains("no faults: "))
         .stdout(contains("timeouts=2, kills=1, restarts=1: "))
         .stdout(contains(
-            "not checked by the model checker: sequentially_consistent",
+            "not checked by this search: sequentially_consistent",
         ));
 }
 

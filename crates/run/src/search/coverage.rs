@@ -10,6 +10,7 @@ use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::budget::BudgetKind;
 use serde::{Deserialize, Serialize};
 
+use super::missed::MissedViolation;
 use super::passes::{PassStrategy, PropertyGroup};
 
 /// Why a search pass ended.
@@ -78,13 +79,16 @@ pub struct Coverage {
     /// The number of scheduled actions after the starting point that the search ignored. The search
     /// chooses its own faults instead.
     pub ignored_actions: u32,
+    /// The run's own violations that the search did not find. Empty until the search is done.
+    pub missed: Vec<MissedViolation>,
 }
 
 impl Coverage {
     /// Returns `true` if every case was searched exhaustively or until it violated all properties.
+    /// A search without any property to check is not complete.
     pub fn is_complete(&self) -> bool {
         let mut own_passes = self.passes.iter().filter(|pass| pass.case.is_some());
-        own_passes.all(|pass| self.is_settled(pass))
+        !self.passes.is_empty() && own_passes.all(|pass| self.is_settled(pass))
     }
 
     /// Returns `true` if the case with this index was searched, and all its states were visited.

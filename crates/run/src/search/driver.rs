@@ -10,12 +10,14 @@ use quorate_check::model_checker::search::{
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect;
+use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
 use super::counterexample::{Counterexample, build_counterexample};
 use super::coverage::{CaseReport, Coverage, PassReport, StopReason};
 use super::job::{SearchJob, actions_after, is_workload};
+use super::missed::SearchOutcome;
 use super::passes::{
     Pass, PassStrategy, PropertyGroup, is_falsifiable, passes, unchecked_properties,
 };
@@ -77,7 +79,9 @@ impl CounterexampleSearch {
         let case_reports = cases.iter().map(case_report).collect();
         cases.extend(library_cases(&job)?);
         let pending = passes(&job, &info, &cases);
-        let ignored = actions_after(&scenario, job.start_time).filter(|entry| !is_workload(entry));
+        let ignored = actions_after(&scenario, job.start_time).filter(|entry| {
+            !is_workload(entry) && !matches!(entry.action, Action::PlaceClient { .. })
+        });
         Ok(CounterexampleSearch {
             coverage: Coverage {
                 passes: Vec::new(),
@@ -87,6 +91,7 @@ impl CounterexampleSearch {
                 unchecked: unchecked_properties(&info, &pending),
                 unexercised: Vec::new(),
                 ignored_actions: ignored.count() as u32,
+                missed: Vec::new(),
             },
             pending_passes: pending.into(),
             active: None,
@@ -190,9 +195,21 @@ impl CounterexampleSearch {
         }
     }
 
-    /// Returns the coverage so far, in which the unfinished passes count as cancelled.
+    /// Returns the coverage so far, in which the unfinished passes count as cancelled. Once the
+    /// search is done, this also simulates the rest of the run.
     pub fn coverage(&self) -> Coverage {
-        self.coverage_if_stopped(StopReason::Cancelled)
+        let mut coverage = self.coverage_if_stopped(StopReason::Cancelled);
+        if self.is_done() {
+            let refuted: Vec<PropertyId> = self.traces.keys().copied().collect();
+            let outcome = SearchOutcome {
+                from: Some(self.job.start_time),
+                budgets: self.job.budgets,
+                unchecked: &coverage.unchecked,
+                refuted: &refuted,
+            };
+            coverage.missed = outcome.missed_violations(&self.scenario);
+        }
+        coverage
     }
 
     fn coverage_if_stopped(&self, stop_reason: StopReason) -> Coverage {

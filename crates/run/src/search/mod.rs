@@ -4,7 +4,8 @@
 //! the resource limits. A [`CounterexampleSearch`] executes it in slices as a sequence of `passes`:
 //! breadth-first for short traces, then randomized, and finally fair executions for liveness. Each
 //! [`Counterexample`] is minimized, scheduled and replayed before it is reported. [`Coverage`]
-//! describes what was and was not explored, whatever the outcome.
+//! describes what was and was not explored, whatever the outcome, and lists each
+//! [`MissedViolation`] of the run itself.
 
 pub mod broadcast_model;
 pub(crate) mod counterexample;
@@ -12,6 +13,7 @@ pub(crate) mod coverage;
 pub(crate) mod driver;
 pub(crate) mod job;
 mod library_start;
+mod missed;
 pub mod passes;
 mod trace;
 mod workload;
@@ -21,6 +23,7 @@ pub use coverage::{CaseReport, Coverage, PassReport, StopReason};
 pub use driver::{CounterexampleSearch, STATES_PER_BATCH, SearchProgress};
 pub use job::{MEGABYTE, SearchJob, is_workload};
 pub use library_start::LibraryStart;
+pub use missed::{Exclusion, MissedViolation, SearchOutcome};
 pub use passes::{PassStrategy, PropertyGroup};
 pub use trace::TraceStep;
 pub use workload::{LIVENESS_FAULTS, Workload};

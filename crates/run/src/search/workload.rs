@@ -29,12 +29,7 @@ const MIN_REQUESTS: usize = 2;
 const MANY_TIMEOUTS: u8 = 50;
 
 /// The faults that matter only for liveness. For safety, an undelivered message has the same effect.
-pub const LIVENESS_FAULTS: [BudgetKind; 4] = [
-    BudgetKind::Drop,
-    BudgetKind::Cut,
-    BudgetKind::Pause,
-    BudgetKind::Retry,
-];
+pub const LIVENESS_FAULTS: [BudgetKind; 3] = [BudgetKind::Drop, BudgetKind::Cut, BudgetKind::Pause];
 
 /// The timeouts allowed in the successive cases that start in a library scenario.
 const LIBRARY_TIMEOUTS: [u8; 3] = [0, 2, 4];
@@ -316,6 +311,7 @@ fn default_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase
     // Clients are answered while one node is down.
     let outage = LIVENESS_FAULTS
         .into_iter()
+        .chain([BudgetKind::Retry])
         .fold(one_crash(), |budgets, kind| {
             budgets.with(kind, all_faults.get(kind))
         });

@@ -9,7 +9,8 @@ use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::catalog;
 use quorate_run::search::{
-    LIVENESS_FAULTS, LibraryStart, PassReport, PassStrategy, PropertyGroup, StopReason,
+    LIVENESS_FAULTS, LibraryStart, MissedViolation, PassReport, PassStrategy, PropertyGroup,
+    StopReason,
 };
 
 /// Returns the label of a fault budget, the limit on how many faults of one kind a search injects.
@@ -33,12 +34,13 @@ pub fn budget_label(kind: BudgetKind) -> TextKey {
 
 /// The fault budgets (limits on the number of injected faults) shown most prominently, in display
 /// order.
-pub const PRIMARY_BUDGETS: [BudgetKind; 9] = [
+pub const PRIMARY_BUDGETS: [BudgetKind; 10] = [
     BudgetKind::Kill,
     BudgetKind::Restart,
     BudgetKind::LoseDisk,
     BudgetKind::Byzantine,
     BudgetKind::Timeout,
+    BudgetKind::Retry,
     BudgetKind::Duplicate,
     BudgetKind::Admin,
     BudgetKind::Tick,
@@ -87,6 +89,18 @@ pub fn coverage_summary(pass: &PassReport, lang: Lang) -> String {
         stop_reason = stop_reason
     );
     render_capitalized(&message, lang)
+}
+
+/// Says which guarantee the run itself violates, and why the search has not found that.
+pub fn missed_summary(protocol: &ProtocolInfo, missed: &MissedViolation, lang: Lang) -> String {
+    let property = property_name(protocol, missed.property);
+    let violation = msg!("search.missed", property = property, time = missed.at);
+    let label = |kind| budget_label(kind).into();
+    let exclusions = missed.exclusions.iter().map(|it| it.to_message(label));
+    let summary = exclusions.fold(violation, |first, second| {
+        msg!("status.sentences", first = first, second = second)
+    });
+    render(&summary, lang)
 }
 
 /// Formats the applicable budgets as a list of items such as "nodes killed: 1".

@@ -310,6 +310,7 @@ mod tests {
                 unchecked: Vec::new(),
                 unexercised: Vec::new(),
                 ignored_actions: 0,
+                missed: Vec::new(),
             },
             is_done: false,
         }

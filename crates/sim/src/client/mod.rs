@@ -132,7 +132,8 @@ impl Client {
         });
     }
 
-    pub(crate) fn preferred_node(&self) -> NodeId {
+    /// Returns the node that gets the next request, unless that names another.
+    pub fn preferred_node(&self) -> NodeId {
         self.preferred_node
     }
 

@@ -5,6 +5,7 @@ mod memory;
 mod models;
 mod report;
 mod save;
+mod scope;
 mod search;
 mod trace;
 mod workload;
@@ -14,9 +15,10 @@ use std::path::Path;
 
 use anyhow::{Result, ensure};
 use quorate_check::cluster::scenario;
+use quorate_check::model_checker::Model as _;
 use quorate_core::i18n::Lang;
-use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::{PropertyId, PropertyKind, Protocol as _};
 use quorate_run::any::AnyProtocol;
 use quorate_run::build_protocol;
 use quorate_run::search::{SearchJob, is_workload};
@@ -24,6 +26,7 @@ use quorate_sim::scenario::Scenario;
 
 pub use self::args::Args;
 use self::report::Report;
+use self::scope::Scope;
 use self::trace::DisplayLabels;
 use crate::Status;
 use crate::args::unknown_name;
@@ -71,13 +74,26 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
     if args.livelocks {
         model = model.with_liveness_in_all_states();
     }
-    let (report, mut checker) =
+    let (mut report, mut checker) =
         search::check_cluster(model, args, DEFAULT_SCENARIO_STATES, &DisplayLabels)?;
+    let model = checker.model();
+    report.unchecked = unchecked_guarantees(model.protocol(), &model.properties());
+    let requests = model.clients().scripts.iter().map(Vec::len).sum();
+    report.scope = Some(Scope::new(&report, &scenario, args.from, Some(requests)));
     let status = print(&report, args, out)?;
     if let Some(path) = &args.save {
         save::save_counterexample(path, &mut checker, &scenario, args.from)?;
     }
     Ok(status)
+}
+
+/// Returns the protocol's safety and liveness guarantees that are not among the `checked` ones.
+fn unchecked_guarantees(protocol: &AnyProtocol, checked: &[PropertyId]) -> Vec<PropertyId> {
+    let guarantees = protocol.properties().into_iter().filter(|it| it.guaranteed);
+    guarantees
+        .map(|property| property.id)
+        .filter(|id| id.kind() != PropertyKind::Sometimes && !checked.contains(id))
+        .collect()
 }
 
 fn check_default_workload(
@@ -90,7 +106,8 @@ fn check_default_workload(
         .map_err(|message| args.target.error(&message, Lang::En))?;
     job.budgets = args.budgets(job.budgets);
     job.max_states = args.states.unwrap_or(job.max_states);
-    let (report, counterexamples) = workload::check(&job, protocol, args)?;
+    let (mut report, counterexamples) = workload::check(&job, protocol, args)?;
+    report.scope = Some(Scope::new(&report, scenario, None, None));
     let status = print(&report, args, out)?;
     if let Some(path) = &args.save {
         save::save_scheduled(path, &counterexamples, &job)?;

@@ -14,6 +14,7 @@ use quorate_protocol_api::{PropertyId, PropertyKind};
 use quorate_run::search::CaseReport;
 use serde_json::{Value, json};
 
+use super::scope::Scope;
 use super::trace::Trace;
 
 pub struct Report {
@@ -29,11 +30,13 @@ pub struct Report {
     pub unreached: Vec<PropertyId>,
     /// Properties that hold trivially, such as linearizability without reads.
     pub unexercised: Vec<PropertyId>,
-    /// Guarantees of the protocol that the default workload's search cannot check.
+    /// Guarantees of the protocol that the search did not check.
     pub unchecked: Vec<PropertyId>,
     pub budgets: Option<BudgetUsage>,
     /// The cases of the default workload. Empty for any other search.
     pub cases: Vec<CaseBounds>,
+    /// `None` for a built-in model.
+    pub scope: Option<Scope>,
     /// The duration of the search.
     pub seconds: f64,
     /// `None` if it can be neither measured nor estimated.
@@ -106,8 +109,11 @@ impl Report {
             report["budgets"] = limits.into_iter().collect();
             report["exhausted_budgets"] = json!(budgets.exhausted);
         }
-        if !self.cases.is_empty() {
+        if let Some(scope) = &self.scope {
             report["unchecked"] = json!(self.unchecked);
+            scope.add_to_json(&mut report);
+        }
+        if !self.cases.is_empty() {
             report["workload"] = self.cases.iter().map(CaseBounds::to_json).collect();
         }
         report
@@ -123,7 +129,7 @@ impl Report {
         self.write_coverage(out)?;
         for (label, properties) in [
             ("not exercised by this workload", &self.unexercised),
-            ("not checked by the model checker", &self.unchecked),
+            ("not checked by this search", &self.unchecked),
         ] {
             let ids: Vec<_> = properties.iter().map(|id| id.as_str()).collect();
             if !ids.is_empty() {
@@ -141,6 +147,9 @@ impl Report {
                 writeln!(out, "          raising these reaches more states: {names}")?;
             }
         }
+        if let Some(scope) = &self.scope {
+            scope.write_text(out)?;
+        }
         let speed = self.states_per_second();
         write!(out, "cost:     {:.3} s, {speed} states/s", self.seconds)?;
         if let Some(bytes) = self.bytes_per_state() {
@@ -157,7 +166,12 @@ impl Report {
             stats.unique, stats.generated, stats.depth
         )?;
         let Some(reason) = self.stop_reason else {
-            return writeln!(out, "coverage: complete within the budgets");
+            let bounds = match (&self.scope, &self.budgets) {
+                (Some(_), _) => " within the budgets and the scope",
+                (None, Some(_)) => " within the budgets",
+                (None, None) => "",
+            };
+            return writeln!(out, "coverage: complete{bounds}");
         };
         writeln!(out, "coverage: incomplete, {reason}")?;
         if let Some(depth) = self.exhaustive_depth {

@@ -86,6 +86,7 @@ pub fn check<M: Model>(
         unchecked: Vec::new(),
         budgets: None,
         cases: Vec::new(),
+        scope: None,
         seconds,
         memory: Some(memory),
     };

@@ -68,6 +68,7 @@ pub fn check(
                 .collect(),
         }),
         cases: case_bounds(&coverage),
+        scope: None,
         seconds: started.elapsed().as_secs_f64(),
         memory: growth.map(|(peak, before)| MemoryUsage::Measured(peak.saturating_sub(before))),
     };
