@@ -98,10 +98,21 @@ fn counterexample_in_scenario_includes_faults() {
 fn saved_counterexample_replays_the_violation() {
     let directory = directory_with(&[]);
     let saved = directory.path().join("bug.json").display().to_string();
-    let file = scenario("vote-forget-on-restart");
-    explore(&[&file, "--first", "--budget", "timeouts=0", "--save", &saved]).code(1);
-    quorate(&["run", &saved]).assert().code(1);
-    quorate(&["run", &saved, "--check"]).assert().success();
+    let cases: [(&str, &[&str]); 4] = [
+        ("vote-forget-on-restart", &["--budget", "timeouts=0"]),
+        // These runs violate durability too.
+        ("vote-half-quorum", &["--property", "agreement"]),
+        (
+            "vote-half-quorum",
+            &["--property", "agreement", "--from", "30"],
+        ),
+        ("register-no-version-comparison", &["--from", "800"]),
+    ];
+    for (id, options) in cases {
+        explore(&[&[&*scenario(id), "--first", "--save", &saved], options].concat()).code(1);
+        quorate(&["run", &saved]).assert().code(1);
+        quorate(&["run", &saved, "--check"]).assert().success();
+    }
 }
 
 #[test]

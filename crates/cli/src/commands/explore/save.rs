@@ -83,7 +83,7 @@ fn save_first<V>(
 }
 
 /// Simulates a scenario. If it violates `property` by the time `until`, returns it as a file that
-/// expects the violation.
+/// expects this violation and any others, which would otherwise fail its check.
 fn confirm_violation(
     scenario: &Scenario,
     property: PropertyId,
@@ -91,16 +91,20 @@ fn confirm_violation(
 ) -> Option<ScenarioFile> {
     let mut run = open(scenario).ok()?;
     run.advance_to(until);
-    let is_violated = run
+    let properties: BTreeMap<String, PropertyStatus> = run
         .properties()
         .iter()
-        .any(|state| state.property.id == property && state.status == PropertyStatus::Violated);
-    is_violated.then(|| ScenarioFile {
-        expect: Some(Expectations {
-            until,
-            properties: BTreeMap::from([(property.to_string(), PropertyStatus::Violated)]),
-            ..Expectations::default()
-        }),
-        ..ScenarioFile::from_scenario(scenario.clone())
-    })
+        .filter(|state| state.status == PropertyStatus::Violated)
+        .map(|state| (state.property.id.to_string(), state.status))
+        .collect();
+    properties
+        .contains_key(property.as_str())
+        .then(|| ScenarioFile {
+            expect: Some(Expectations {
+                until,
+                properties,
+                ..Expectations::default()
+            }),
+            ..ScenarioFile::from_scenario(scenario.clone())
+        })
 }
