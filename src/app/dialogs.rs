@@ -46,11 +46,9 @@ impl App {
         let session = &self.session;
         let state = session.search().state();
         let open = *session.modal() == Modal::Search;
-        let is_current_run = !open
-            || session
-                .search()
-                .targets(session.active_run().focused().run());
-        html! { <SearchDialog state={state.clone()} {open} {is_current_run} /> }
+        let run = open.then(|| session.active_run().focused().run());
+        let mismatch = run.and_then(|run| session.search().mismatch(run));
+        html! { <SearchDialog state={state.clone()} {open} {mismatch} /> }
     }
 
     /// Describes the current step of the counterexample being replayed.
@@ -89,7 +87,7 @@ impl App {
                     .search()
                     .targets(session.active_run().focused().run()) =>
             {
-                msg!("search.running.found")
+                msg!("search.running.found", time = state.start_time())
             }
             _ => return html! { <p hidden={true} /> },
         };

@@ -33,16 +33,18 @@ fn card(target: &SearchTarget, index: usize, counterexample: &Counterexample, la
     let property = labels::property_name(&target.protocol, counterexample.property);
     let count = counterexample.steps.len() as u32;
     let is_replayable = counterexample.schedule.is_some();
+    let library_start = counterexample.library_start.as_ref();
+    let time = library_start.map_or(target.job.start_time, |start| start.start_time);
     html! {
         <section key={index} class="search-card violated" data-testid="counterexample"
             data-property={counterexample.property.as_str()}>
             <h3><span class="search-icon" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("search.found")) }</h3>
             <p class="search-property">{ render_capitalized(&msg!("bar.violated", property = property), lang) }</p>
-            if let Some(start) = &counterexample.library_start {
+            if let Some(start) = library_start {
                 <p data-testid="search-library-start">{ library_note(start, lang) }</p>
             }
             <p class="muted">
-                { render(&msg!("search.found.steps", count = count), lang) }
+                { render(&msg!("search.found.steps", count = count, time = time), lang) }
                 if counterexample.is_liveness {
                     <span>{ " " }{ t(lang, key!("search.found.liveness")) }</span>
                 }
@@ -102,7 +104,7 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
         <section class="search-card" data-testid="search-coverage">
             if state.counterexamples.is_empty() {
                 <>
-                    <h3>{ t(lang, key!("search.not_found")) }</h3>
+                    <h3>{ render(&msg!("search.not_found", time = state.start_time()), lang) }</h3>
                     <p data-testid="search-not-found">{ t(lang, no_result_key) }</p>
                 </>
             }

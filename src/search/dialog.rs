@@ -7,7 +7,7 @@ use quorate_core::{key, msg};
 use quorate_run::search::{MEGABYTE, SearchProgress};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchStatus};
-use quorate_session::search::{SearchIntent, labels};
+use quorate_session::search::{SearchIntent, SearchMismatch, labels};
 use yew::prelude::*;
 
 use super::bounds::bounds_form;
@@ -21,13 +21,13 @@ pub(crate) struct SearchDialogProps {
     /// previous props.
     pub state: Rc<SearchState>,
     pub open: bool,
-    /// Whether the run on screen is the one being searched.
-    pub is_current_run: bool,
+    /// Present if the search is not about the moment on screen.
+    pub mismatch: Option<SearchMismatch>,
 }
 
 #[component]
 pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
-    let (state, open, is_current_run) = (&*props.state, props.open, props.is_current_run);
+    let (state, open, mismatch) = (&*props.state, props.open, props.mismatch);
     let context = &use_app_context();
     let lang = context.lang;
     let status_id = match &state.status {
@@ -43,7 +43,7 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
             close_intent={Intent::Search(SearchIntent::Close)}>
             if open {
                 <div class="search" data-testid="search" data-status={status_id}>
-                    { other_run_notice(state, is_current_run, lang) }
+                    { mismatch_notice(state, mismatch, lang) }
                     { counterexample_cards(state, lang) }
                     { match &state.status {
                         SearchStatus::Configuring => bounds_form(context, state),
@@ -51,7 +51,7 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
                         _ => progress_panel(state, lang),
                     } }
                     { coverage(state, lang) }
-                    { action_buttons(state, lang) }
+                    { action_buttons(state, mismatch.is_none(), lang) }
                     // Announces status changes only, not every progress update.
                     <p class="sr-only" role="status" data-testid="search-announcement">
                         { status_announcement(state, lang) }
@@ -62,19 +62,32 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
     }
 }
 
-/// Offers to return to the searched run if another one is open.
-fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Html {
-    let target = state.target.as_ref();
-    let other = target.filter(|_| !is_current_run && state.status != SearchStatus::Configuring);
+/// Says that the search is not about the moment on screen, and offers to go to its start.
+fn mismatch_notice(state: &SearchState, mismatch: Option<SearchMismatch>, lang: Lang) -> Html {
+    let time = state.start_time();
+    let notice = mismatch.map(|mismatch| match mismatch {
+        SearchMismatch::OtherRun => (
+            msg!("search.other_run", time = time),
+            Some(key!("search.go_to_origin")),
+        ),
+        SearchMismatch::OtherMoment => (
+            msg!("search.other_moment", time = time),
+            Some(key!("search.go_to_start")),
+        ),
+        SearchMismatch::OtherPlan => (msg!("search.other_plan"), None),
+    });
     html! {
-        <div class="search-origin" hidden={other.is_none()}>
-            if let Some(target) = other {
+        <div class="search-origin" hidden={notice.is_none()}>
+            if let Some((text, button)) = notice {
                 <p>
-                    { render(&msg!("search.other_run", time = target.job.start_time), lang) }
+                    { render(&text, lang) }
                     { " " }
-                    <Button id="search-go-to-run" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
-                        { t(lang, key!("search.go_to_origin")) }
-                    </Button>
+                    if let Some(label) = button {
+                        <Button id="search-go-to-run" intent={Intent::Search(SearchIntent::GoToSearchedRun)}
+                            class="small">
+                            { t(lang, label) }
+                        </Button>
+                    }
                 </p>
             }
         </div>
@@ -160,8 +173,9 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
     }
 }
 
-/// Renders the buttons that apply to the current status.
-fn action_buttons(state: &SearchState, lang: Lang) -> Html {
+/// Renders the buttons that apply to the current status. `is_current` says whether the search is
+/// about the moment on screen.
+fn action_buttons(state: &SearchState, is_current: bool, lang: Lang) -> Html {
     let stop = ("search-stop", key!("search.stop"), SearchIntent::Stop);
     let resume = |label| ("search-resume", label, SearchIntent::Resume);
     let retry_with =
@@ -186,7 +200,10 @@ fn action_buttons(state: &SearchState, lang: Lang) -> Html {
         }
         SearchStatus::Paused => (true, vec![resume(key!("search.resume")), stop]),
         SearchStatus::Found => (false, vec![resume(key!("search.keep_searching")), stop]),
-        SearchStatus::Finished => (false, vec![retry(key!("search.again")), configure]),
+        SearchStatus::Finished if is_current => {
+            (false, vec![retry(key!("search.again")), configure])
+        }
+        SearchStatus::Finished => (true, vec![configure]),
         SearchStatus::WorkerFailed(error) if error.had_started => (
             true,
             vec![
@@ -221,7 +238,9 @@ fn status_announcement(state: &SearchState, lang: Lang) -> String {
         SearchStatus::Found | SearchStatus::Finished if !state.counterexamples.is_empty() => {
             key!("search.found")
         }
-        SearchStatus::Found | SearchStatus::Finished => key!("search.not_found"),
+        SearchStatus::Found | SearchStatus::Finished => {
+            return render(&msg!("search.not_found", time = state.start_time()), lang);
+        }
     };
     t(lang, key).to_owned()
 }

@@ -88,6 +88,27 @@ test("an unsafe register is flagged, and one click finds its stale read", async 
   await expectViolated(page, "linearizable");
 });
 
+test("a result says which moment it is about", async ({ page }) => {
+  await openPaused(page);
+  await openModelChecker(page);
+  await page.getByTestId("search-options").locator("summary").click();
+  for (const limit of ["kills", "restarts", "timeouts", "requests"]) await submitField(page, `search-${limit}`, "0");
+  await page.getByTestId("search-start").click();
+  await expectSearchStatus(page, "finished");
+  const notice = page.locator(".search-origin");
+  await expect(notice).toBeHidden();
+
+  await closeDialog(page);
+  await press(page, "End");
+  await page.getByTestId("step-forward").click();
+  await openModelChecker(page);
+  await expectText(notice, "not about the moment on screen");
+  await expectText(page.getByTestId("search-coverage"), /No counterexample found, starting at \d/);
+  await page.getByTestId("search-configure").click();
+  await expectSearchStatus(page, "configuring");
+  await expect(notice).toBeHidden();
+});
+
 test(
   "a search can be paused, resumed, and retried with lower limits after a crash",
   SOAK,

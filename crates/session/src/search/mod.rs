@@ -52,6 +52,17 @@ pub enum SearchIntent {
     GoToSearchedRun,
 }
 
+/// Why a search is not about what the screen shows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SearchMismatch {
+    /// The run on screen does not pass through the state in which the search started.
+    OtherRun,
+    /// It does, but the cursor is elsewhere.
+    OtherMoment,
+    /// The cursor is at that state, but other actions follow it.
+    OtherPlan,
+}
+
 /// A result of the search that affects other features.
 pub(crate) enum SearchEvent {
     /// A notification, to be shown as a toast unless the search dialog is open.
@@ -91,6 +102,18 @@ impl SearchController {
             run.scenario()
                 .is_same_until(target.job.start_time, &target.scenario)
         })
+    }
+
+    /// Returns how the search differs from one that would start at the cursor of `run`, if it does.
+    pub fn mismatch(&self, run: &Run) -> Option<SearchMismatch> {
+        let target = self.state.target.as_ref()?;
+        if !self.targets(run) {
+            Some(SearchMismatch::OtherRun)
+        } else if run.position().at != target.job.start_time {
+            Some(SearchMismatch::OtherMoment)
+        } else {
+            (run.schedule() != target.scenario.schedule).then_some(SearchMismatch::OtherPlan)
+        }
     }
 
     /// Returns `true` if a search of `run` has finished without a counterexample.

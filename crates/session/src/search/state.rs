@@ -256,6 +256,12 @@ impl SearchState {
         self.status = SearchStatus::Searching;
     }
 
+    /// Returns the time in the run at which the search starts.
+    pub fn start_time(&self) -> Micros {
+        let target = self.target.as_ref();
+        target.map_or(Micros::ZERO, |target| target.job.start_time)
+    }
+
     /// Returns the fault budgets that apply to the scenario.
     pub fn applicable_budgets(&self) -> Vec<BudgetKind> {
         let Some(target) = &self.target else {

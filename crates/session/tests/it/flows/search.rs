@@ -2,13 +2,17 @@
 
 use std::rc::Rc;
 
+use quorate_core::i18n::Lang;
+use quorate_core::ids::NodeId;
 use quorate_core::key;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_run::search::StopReason;
 use quorate_run::{Deadline, catalog};
 use quorate_session::jobs::JobRunner;
-use quorate_session::search::SearchIntent;
 use quorate_session::search::state::{SearchState, SearchStatus};
+use quorate_session::search::{SearchIntent, SearchMismatch, labels};
 use quorate_session::{BrowserEffect, Intent};
+use quorate_sim::action::Action;
 
 use crate::flows::search_worker::SearchWorker;
 use crate::flows::user::{TestUser, open_with_query};
@@ -92,4 +96,59 @@ fn search_ends_when_its_worker_exceeds_the_memory_limit() {
         .as_ref()
         .expect("the search has ended");
     assert_eq!(coverage.passes[0].stop_reason, StopReason::MemoryLimit);
+}
+
+/// Searches without crashes, which this run needs for its violation.
+fn finish_search_without_crashes() -> TestUser {
+    let mut user = open_scenario("vote-forget-on-restart");
+    user.dispatch(Intent::GoToStart);
+    send(&mut user, SearchIntent::Open);
+    for kind in [BudgetKind::Kill, BudgetKind::Timeout] {
+        send(&mut user, SearchIntent::SetBudget(kind, 0));
+    }
+    send(&mut user, SearchIntent::SetMaxStates(1_000));
+    send(&mut user, SearchIntent::Start);
+    SearchWorker::start(&mut user).run(&mut user);
+    assert_eq!(state(&user).status, SearchStatus::Finished);
+    user
+}
+
+#[test]
+fn result_names_the_limit_that_excludes_the_violation_in_the_run() {
+    let user = finish_search_without_crashes();
+    let (state, protocol) = (state(&user), &user.session.active_run().panels.protocol);
+    let coverage = state.coverage.as_ref().expect("the search has ended");
+    let summary = labels::missed_summary(protocol, &coverage.missed[0], Lang::En);
+    assert!(summary.starts_with("The run itself violates"), "{summary}");
+    let limit = "Crashes: 2 in the run, but at most 0 in the search.";
+    assert!(summary.contains(limit), "{summary}");
+}
+
+#[test]
+fn result_is_current_only_at_its_own_moment_and_with_its_own_plan() {
+    let mut user = finish_search_without_crashes();
+    let mismatch_after = |user: &mut TestUser, intent| {
+        send(user, SearchIntent::Close);
+        user.dispatch(intent);
+        send(user, SearchIntent::Open);
+        assert_eq!(state(user).status, SearchStatus::Finished);
+        let run = user.session.active_run().run();
+        user.session.search().mismatch(run)
+    };
+    let go_back = Intent::Search(SearchIntent::GoToSearchedRun);
+    let other_moment = Some(SearchMismatch::OtherMoment);
+    assert_eq!(mismatch_after(&mut user, Intent::StepForward), other_moment);
+    assert_eq!(mismatch_after(&mut user, go_back), None);
+
+    user.dispatch(Intent::StepForward);
+    let erase = Intent::ApplyAction(Action::LoseDisk(NodeId(0)));
+    assert_eq!(mismatch_after(&mut user, erase), other_moment);
+    assert_eq!(
+        mismatch_after(&mut user, Intent::GoToStart),
+        Some(SearchMismatch::OtherPlan)
+    );
+
+    send(&mut user, SearchIntent::Configure);
+    let run = user.session.active_run().run();
+    assert_eq!(user.session.search().mismatch(run), None);
 }
