@@ -125,8 +125,9 @@ fn to_response(command: Command, returned: &Val) -> Response {
         (_, Val::Node(node)) => Response::Redirect(NodeId(*node)),
         (_, Val::Busy) => Response::Busy,
         (Command::Read { .. }, Val::None) => Response::Done { value: None },
-        (Command::Read { .. }, Val::Int(n)) => Response::Done {
-            value: u32::try_from(*n).ok(),
+        (Command::Read { .. }, Val::Int(n)) => match u32::try_from(*n) {
+            Ok(value) => Response::Done { value: Some(value) },
+            Err(_) => Response::Indeterminate,
         },
         (Command::CompareAndSwap { .. }, Val::Bool(succeeded)) => Response::Swapped {
             succeeded: *succeeded,
@@ -312,8 +313,9 @@ impl StepContext<'_> {
             return self.out.respond(id, Response::Failed);
         };
         let mut args = arguments(id, command);
-        // The request name is an optional parameter.
-        if program.functions[usize::from(code)].params.len() < args.len() {
+        // Only a method that requires one more argument receives the request name.
+        let code = program.code(code);
+        if code.params.len() - code.defaults.len() < args.len() {
             args.pop();
         }
         let payload = Packet {
@@ -421,8 +423,8 @@ impl StepContext<'_> {
         self.out.respond(id, response);
     }
 
-    /// Records a runtime error for a read that returned an unsupported type, such as a list or a
-    /// string. The consistency checker could not detect that otherwise.
+    /// Records a runtime error for a read that returned what no client can write, such as a list or a
+    /// negative number. The consistency checker could not detect that otherwise.
     fn report_invalid_read(&mut self, returned: &Val) {
         if self.state.durable.error.is_some() {
             return;
