@@ -127,6 +127,17 @@ impl CompareOp {
     pub(crate) fn compares_contents(self) -> bool {
         !matches!(self, Self::Is | Self::IsNot | Self::In | Self::NotIn)
     }
+
+    /// Returns the comparison that gives the same result if the operands are swapped.
+    pub(crate) fn reflected(self) -> CompareOp {
+        match self {
+            Self::Less => Self::Greater,
+            Self::LessOrEqual => Self::GreaterOrEqual,
+            Self::Greater => Self::Less,
+            Self::GreaterOrEqual => Self::LessOrEqual,
+            _ => self,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -211,7 +222,7 @@ pub(crate) enum ExprKind {
     /// A function or method call.
     Call(Box<Call>),
     /// The parameters and the body.
-    Lambda(Vec<String>, Box<Expr>),
+    Lambda(Vec<Param>, Box<Expr>),
     Comprehension(Box<Comprehension>),
     /// `target := value`.
     Named(Box<Expr>, Box<Expr>),
@@ -264,8 +275,8 @@ pub(crate) enum StmtKind {
     Expr(Expr),
     /// `a = b = value`.
     Assign(Vec<Expr>, Expr),
-    /// `a: type` or `a: type = value`. The type is discarded.
-    AnnAssign(Expr, Option<Expr>),
+    /// `a: type` or `a: type = value`. The type is never evaluated.
+    AnnAssign(Expr, Expr, Option<Expr>),
     /// `a += value`.
     AugAssign(Expr, BinaryOp, Expr),
     /// The `if` and `elif` branches, and the `else` block.
@@ -334,8 +345,16 @@ pub(crate) struct ForLoop {
 pub(crate) struct FunctionDef {
     pub name: String,
     pub offset: SourceOffset,
-    /// Parameter names with their default values.
-    pub params: Vec<(String, Option<Expr>)>,
+    pub params: Vec<Param>,
+    /// The number of parameters that follow a `*`.
+    pub keyword_only_count: usize,
     pub decorators: Vec<Expr>,
     pub body: Vec<Stmt>,
+}
+
+/// A parameter's name and default value.
+pub(crate) type Param = (String, Option<Expr>);
+
+pub(crate) fn default_values(params: &[Param]) -> impl Iterator<Item = &Expr> {
+    params.iter().filter_map(|(_, default)| default.as_ref())
 }

@@ -13,6 +13,13 @@ pub(crate) const BUILTIN_ATTRIBUTES: [&str; 2] = ["disk", "id"];
 pub(crate) const DISK: Symbol = Symbol(0);
 pub(crate) const ID: Symbol = Symbol(1);
 
+/// Built-in variables and the instructions that load them.
+pub(crate) const BUILTIN_VARIABLES: [(&str, Instruction); 3] = [
+    ("nodes", Instruction::LoadNodes),
+    ("others", Instruction::LoadOthers),
+    ("majority", Instruction::LoadMajority),
+];
+
 /// The keyword under which a call passes its positional arguments as one list, as for `f(*args)`.
 pub(crate) const SPREAD_KEYWORD: &str = "*";
 
@@ -64,6 +71,8 @@ pub enum Instruction {
         target: u32,
     },
     BuildList(u16),
+    /// Pushes the empty list to which a generator expression appends its items.
+    BuildGenerator,
     BuildTuple(u16),
     BuildSet(u16),
     BuildDict(u16),
@@ -123,6 +132,8 @@ pub enum DefaultValue {
     Constant(Val),
     /// The index of a hidden global, which is assigned when the definition is executed.
     Global(u16),
+    /// An index into the values that a closure has captured.
+    Captured(u16),
 }
 
 /// An entry of a function's exception table.
@@ -145,6 +156,8 @@ pub struct CodeObject {
     pub params: Vec<Symbol>,
     /// Default values of the trailing parameters.
     pub defaults: Vec<DefaultValue>,
+    /// The number of trailing parameters that must be passed by name.
+    pub keyword_only_count: usize,
     /// Whether this is a method of the node class, whose slot 0 holds the node as an implicit `self`.
     pub is_node_method: bool,
     pub kind: MethodKind,

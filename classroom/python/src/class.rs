@@ -5,11 +5,29 @@
 
 use std::rc::Rc;
 
-use crate::ast::Symbol;
+use crate::ast::{CompareOp, Symbol};
 use crate::bytecode::Program;
 use crate::error::ExceptionType;
 use crate::value::Val;
 use crate::vm::RuntimeError;
+
+/// The special method of each comparison, in the order in which `total_ordering` prefers them.
+pub(crate) const COMPARISON_METHODS: [(CompareOp, &str); 6] = [
+    (CompareOp::Less, "__lt__"),
+    (CompareOp::LessOrEqual, "__le__"),
+    (CompareOp::Greater, "__gt__"),
+    (CompareOp::GreaterOrEqual, "__ge__"),
+    (CompareOp::Equal, "__eq__"),
+    (CompareOp::NotEqual, "__ne__"),
+];
+
+/// Returns the comparison that a special method such as `__lt__` implements.
+pub(crate) fn comparison_of(method: &str) -> Option<CompareOp> {
+    let (comparison, _) = COMPARISON_METHODS
+        .iter()
+        .find(|(_, name)| *name == method)?;
+    Some(*comparison)
+}
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ClassId {
@@ -23,12 +41,7 @@ pub enum ClassId {
 pub enum ClassKind {
     /// The node class or one of its base classes. Its only instance is the node itself.
     Node,
-    /// Instances are equal only to themselves.
     Plain,
-    /// A dataclass, or a class that defines `__eq__`. Instances are equal if their attributes are.
-    Record,
-    /// A dataclass with `order=True`.
-    OrderedRecord,
     NamedTuple,
     Enum,
     Exception,
@@ -54,6 +67,30 @@ pub struct Class {
     /// The hidden global that stores each class attribute, including inherited ones. The node class
     /// stores its attributes on the node instead.
     pub attributes: Vec<(Symbol, u16)>,
+    /// The default, without fields, unless this is a dataclass, a named tuple or a subclass of one.
+    pub record: Record,
+    /// Whether `total_ordering` derives the missing comparison methods.
+    pub has_total_ordering: bool,
+    pub is_hashable: bool,
+}
+
+/// The fields and options of a dataclass or a named tuple.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Record {
+    pub fields: Vec<Rc<str>>,
+    /// The fields that equality and order depend on, in order of significance.
+    pub compared_fields: Vec<Rc<str>>,
+    pub has_equality: bool,
+    pub has_order: bool,
+    /// Whether only the generated `__init__` may assign attributes.
+    pub is_frozen: bool,
+    pub is_tuple: bool,
+}
+
+impl Record {
+    pub(crate) fn has_field(&self, name: &str) -> bool {
+        self.fields.iter().any(|field| **field == *name)
+    }
 }
 
 /// An instance of a helper class or an exception.
@@ -124,6 +161,10 @@ impl Program {
             ClassId::Exception(_) => None,
             ClassId::Defined(index) => Some(&self.classes[usize::from(index)]),
         }
+    }
+
+    pub(crate) fn record(&self, class: ClassId) -> Option<&Record> {
+        Some(&self.class(class)?.record)
     }
 
     /// Returns the function index of a class's method.

@@ -48,6 +48,8 @@ const HIERARCHY: [(&str, Option<&str>); 22] = [
 impl ExceptionType {
     pub(crate) const ASSERTION_ERROR: ExceptionType =
         ExceptionType::from_name("AssertionError").expect("the type is in the hierarchy");
+    pub(crate) const KEY_ERROR: ExceptionType =
+        ExceptionType::from_name("KeyError").expect("the type is in the hierarchy");
 
     pub(crate) const fn from_name(name: &str) -> Option<ExceptionType> {
         let mut index = 0;
@@ -84,6 +86,8 @@ const fn const_eq(a: &str, b: &str) -> bool {
 pub(crate) enum ErrorKind {
     /// An exception raised by the interpreter. Its object is only created if it is caught.
     Exception(ExceptionType),
+    /// Like `Exception`, but with the same `args` as in CPython, which the program may read.
+    ExceptionWithArgs(ExceptionType, Vec<Val>),
     /// An exception object raised by the program.
     Raised(Val),
     /// The program exceeded a limit on work, memory or messages.
@@ -97,6 +101,16 @@ pub(crate) enum ErrorKind {
 pub(crate) struct VmError {
     pub kind: ErrorKind,
     pub message: LocalizedMsg,
+}
+
+impl VmError {
+    /// Sets the `args` of an exception raised by the interpreter.
+    pub(crate) fn with_args(mut self, args: Vec<Val>) -> VmError {
+        if let ErrorKind::Exception(exception_type) = self.kind {
+            self.kind = ErrorKind::ExceptionWithArgs(exception_type, args);
+        }
+        self
+    }
 }
 
 /// Creates a [`VmError`]. The first argument is `ResourceLimit`, `Unsupported` or the name of a

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_grader::task::{CheckVerdict, DEFAULT_SEED, Seeds, Task};
-use quorate_test_support::{list_repo_dir, par_map, tier};
+use quorate_test_support::{list_repo_dir, par_map, repo_path, tier};
 
 use crate::tasks::load_tasks;
 
@@ -75,6 +75,28 @@ fn wrong_submissions_that_are_quick_to_grade_fail() {
         |task| quick.contains(&task),
         |task, program| find_escape(task, program, Seeds::only(DEFAULT_SEED)),
     );
+}
+
+/// The verdicts of these programs depend on details of Python: a default parameter, a dataclass's
+/// options, and a special method inside a named tuple.
+#[test]
+fn verdict_follows_the_semantics_of_cpython() {
+    let tasks = load_tasks();
+    for (task_id, name, verdict) in [
+        ("replication", "right_forward_flag", CheckVerdict::Passed),
+        ("versioned-values", "right_nt_ballot", CheckVerdict::Passed),
+        (
+            "read-write-back",
+            "wrong_dc_notiebreak",
+            CheckVerdict::Wrong,
+        ),
+    ] {
+        let (_, task) = tasks.iter().find(|(_, task)| task.id == task_id).unwrap();
+        let path = format!("classroom/grader/tests/fixtures/submissions/{task_id}/{name}.py");
+        let program = std::fs::read_to_string(repo_path(path)).unwrap();
+        let report = task.grade_until_failure(&program, DEFAULT_SEED);
+        assert_eq!(report.verdict(), verdict, "{name}");
+    }
 }
 
 #[test]

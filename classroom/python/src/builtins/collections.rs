@@ -1,8 +1,9 @@
-//! `Counter` and `defaultdict` from the `collections` module.
+//! `Counter`, `defaultdict`, `deque` and `OrderedDict` from the `collections` module.
 
-use super::{Builtin, CallArgs, builtin, dicts, index, operators, sorting};
+use super::{Builtin, CallArgs, builtin, dicts, general, index, operators, sorting};
 use crate::ast::BinaryOp;
-use crate::value::{DictKind, Obj, Val, as_object};
+use crate::error::vm_error;
+use crate::value::{DictKind, ListKind, Obj, Val, as_object};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The methods that a `Counter` has in addition to, or instead of, those of a dict.
@@ -13,15 +14,32 @@ pub(crate) const COUNTER_METHODS: &[Builtin] = &[
 ];
 
 pub(crate) fn defaultdict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let kind = match args.positional.first() {
-        None | Some(Val::None) => DictKind::Plain,
-        Some(factory) => DictKind::Default(factory.clone()),
-    };
-    let dict = vm.allocate(Obj::Dict(Vec::new(), kind));
-    if let Some(source) = args.positional.get(1) {
-        dicts::insert_all(vm, &dict, source)?;
+    let factory = args.positional.first().cloned().unwrap_or_default();
+    if !matches!(
+        factory,
+        Val::None
+            | Val::Function(_)
+            | Val::Closure(_)
+            | Val::Builtin(_)
+            | Val::BoundMethod(_)
+            | Val::Class(_)
+    ) {
+        return Err(vm_error!(
+            TypeError,
+            "python.not_a_function",
+            type_name = vm.type_name(&factory)
+        ));
     }
-    Ok(dict)
+    dicts::new(vm, DictKind::Default(factory), args.positional.get(1))
+}
+
+pub(crate) fn ordered_dict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    dicts::new(vm, DictKind::Ordered, args.positional.first())
+}
+
+pub(crate) fn deque(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = general::first_arg_items(vm, args)?;
+    vm.new_list_of_kind(items, ListKind::Deque)
 }
 
 pub(crate) fn counter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {

@@ -20,8 +20,13 @@ pub(crate) const METHODS: &[Builtin] = &[
 ];
 
 pub(crate) fn dict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let dict = vm.allocate(Obj::Dict(Vec::new(), DictKind::Plain));
-    if let Some(source) = args.positional.first() {
+    new(vm, DictKind::Plain, args.positional.first())
+}
+
+/// Creates a dict with the entries of `source`.
+pub(super) fn new(vm: &mut Vm<'_>, kind: DictKind, source: Option<&Val>) -> RuntimeResult<Val> {
+    let dict = vm.allocate(Obj::Dict(Vec::new(), kind));
+    if let Some(source) = source {
         insert_all(vm, &dict, source)?;
     }
     Ok(dict)
@@ -58,14 +63,14 @@ fn entries_mut<'a>(vm: &'a mut Vm<'_>, args: &CallArgs) -> &'a mut Vec<(Val, Val
 }
 
 /// Looks up the method's first argument in the receiver, and returns the entry's index and value.
-fn lookup(vm: &Vm<'_>, args: &CallArgs) -> Option<(usize, Val)> {
+fn lookup(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<Option<(usize, Val)>> {
     let pairs = pairs(vm, args.first());
     let position = find(vm, pairs, args.second())?;
-    Some((position, pairs[position].1.clone()))
+    Ok(position.map(|position| (position, pairs[position].1.clone())))
 }
 
 fn get(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    match lookup(vm, args) {
+    match lookup(vm, args)? {
         Some((_, val)) => Ok(val),
         None => Ok(args.positional.get(2).cloned().unwrap_or_default()),
     }
@@ -89,7 +94,7 @@ fn items(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    match (lookup(vm, args), args.positional.get(2)) {
+    match (lookup(vm, args)?, args.positional.get(2)) {
         (Some((position, _)), _) => Ok(entries_mut(vm, args).remove(position).1),
         (None, Some(default)) => Ok(default.clone()),
         (None, None) => key_error(vm, args.second()),
@@ -108,7 +113,7 @@ fn popitem(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 fn setdefault(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    if let Some((_, val)) = lookup(vm, args) {
+    if let Some((_, val)) = lookup(vm, args)? {
         return Ok(val);
     }
     let val = args.positional.get(2).cloned().unwrap_or_default();

@@ -1,43 +1,39 @@
 //! String formatting: specifiers as in `f"{share:.1f}"`, the `%` operator and `str.format`.
 
 use super::CallArgs;
+use super::number::truncate;
 use crate::error::vm_error;
-use crate::value::{Val, as_float, as_int, str_value};
+use crate::value::{Val, as_float, as_int, as_tuple, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The maximum field width.
 const MAX_WIDTH: usize = 200;
 
-/// Formats `val` according to a specifier. The compiler uses the specifier `r` for `!r`.
+/// The maximum number of digits after the decimal point.
+const MAX_PRECISION: usize = 20;
+
+/// Formats `val` according to a specifier.
 pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeResult<Val> {
     let Val::Str(spec) = spec else {
         unreachable!("a format specifier is a string constant");
     };
-    match parse_spec(val, spec) {
-        Some(format) => {
-            let text = match (format.precision, as_float(val)) {
-                (Some(precision), Some(number)) => format!("{number:.precision$}"),
-                (Some(_), None) => {
-                    return Err(vm_error!(
-                        TypeError,
-                        "python.expected_number",
-                        type_name = vm.type_name(val)
-                    ));
-                }
-                (None, _) => vm.stringify(val, &**spec == "r")?,
-            };
-            vm.new_str(&format.pad(&text))
-        }
-        None => Err(vm_error!(Unsupported, "python.format", format = &**spec)),
+    if spec.is_empty() {
+        return vm.new_str(&vm.stringify(val, false)?);
     }
+    let format = parse_spec(val, spec)
+        .ok_or_else(|| vm_error!(Unsupported, "python.format", format = &**spec))?;
+    let text = match (format.precision.zip(as_float(val)), as_int(val)) {
+        (Some((precision, number)), _) => format!("{number:.precision$}"),
+        (None, Some(number)) => number.to_string(),
+        (None, None) => vm.stringify(val, false)?,
+    };
+    vm.new_str(&format.pad(&text))
 }
 
 /// Implements `template % operand` for `%s`, `%r`, `%d` and `%%`.
 pub(super) fn percent_format(vm: &Vm<'_>, template: &str, operand: &Val) -> RuntimeResult<Val> {
-    let mut values = match operand {
-        Val::Tuple(values) => values.iter(),
-        value => std::slice::from_ref(value).iter(),
-    };
+    let values = as_tuple(&vm.heap, operand).unwrap_or(std::slice::from_ref(operand));
+    let mut values = values.iter();
     let mut output = String::new();
     let mut chars = template.chars();
     while let Some(ch) = chars.next() {
@@ -52,10 +48,15 @@ pub(super) fn percent_format(vm: &Vm<'_>, template: &str, operand: &Val) -> Runt
         }
         output += &match (conversion, values.next()) {
             (Some('s' | 'r'), Some(val)) => vm.stringify(val, conversion == Some('r'))?,
-            (Some('d'), Some(Val::Float(number))) => (number.get() as i64).to_string(),
+            (Some('d'), Some(Val::Float(number))) => {
+                vm.stringify(&truncate(number.get())?, false)?
+            }
             (Some('d'), Some(val)) => vm.expect_int(val)?.to_string(),
             _ => return Err(vm_error!(Unsupported, "python.use_f_string")),
         };
+    }
+    if values.next().is_some() {
+        return Err(vm_error!(Unsupported, "python.use_f_string"));
     }
     vm.new_str(&output)
 }
@@ -64,6 +65,12 @@ pub(super) fn percent_format(vm: &Vm<'_>, template: &str, operand: &Val) -> Runt
 pub(super) fn format_method(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let template = vm.stringify(args.first(), false)?;
     let unsupported = || vm_error!(Unsupported, "python.use_f_string");
+    let is_automatic = |field: &str| field.starts_with([':', '}']);
+    let fields = || template.split('{').skip(1);
+    let mixes_numbering = fields().any(is_automatic) && !fields().all(is_automatic);
+    if mixes_numbering || fields().count() != template.matches('}').count() {
+        return Err(unsupported());
+    }
     let mut output = String::new();
     let mut rest = template.as_str();
     let mut automatic_indices = 0..;
@@ -88,6 +95,7 @@ pub(super) fn format_method(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<V
 
 struct FormatSpec {
     fill: char,
+    /// `<`, `>` or `^`, or `=` for padding between the sign and the digits.
     align: char,
     width: usize,
     /// The number of digits after the decimal point.
@@ -95,44 +103,55 @@ struct FormatSpec {
 }
 
 /// Parses `[[fill]align][0][width][.precision][f|d|s]`. Returns `None` if the specifier is not
-/// supported.
+/// supported for this value.
 fn parse_spec(val: &Val, spec: &str) -> Option<FormatSpec> {
-    let default_align = if as_float(val).is_some() { '>' } else { '<' };
-    let mut format = FormatSpec {
-        fill: ' ',
-        align: default_align,
-        width: 0,
-        precision: None,
-    };
-    if spec == "r" {
-        return Some(format);
-    }
-    let mut rest = spec;
+    let as_align = |ch: Option<char>| ch.filter(|value| "<>^".contains(*value));
     let mut chars = spec.chars();
     let (first, second) = (chars.next(), chars.next());
-    let as_align = |ch: Option<char>| ch.filter(|value| "<>^".contains(*value));
-    if let (Some(fill), Some(align)) = (first, as_align(second)) {
-        (format.fill, format.align) = (fill, align);
-        rest = chars.as_str();
-    } else if let Some(align) = as_align(first) {
-        format.align = align;
-        rest = &spec[1..];
-    } else if first == Some('0') {
-        format.fill = '0';
-        rest = &spec[1..];
-    }
-    let (width, precision) = match rest.strip_suffix('f') {
-        Some(rest) => rest.split_once('.').unwrap_or((rest, "6")),
-        None if as_int(val).is_some() => (rest.strip_suffix('d').unwrap_or(rest), ""),
-        None => (rest.strip_suffix('s').unwrap_or(rest), ""),
+    let (fill, align, rest) = match (as_align(first), as_align(second)) {
+        (_, Some(align)) => (first, Some(align), chars.as_str()),
+        (Some(align), None) => (None, Some(align), &spec[1..]),
+        (None, None) => (None, None, spec),
     };
-    if !width.is_empty() {
-        format.width = width.parse().ok().filter(|value| *value <= MAX_WIDTH)?;
-    }
-    if !precision.is_empty() {
-        format.precision = Some(precision.parse().ok().filter(|value| *value <= 20)?);
-    }
-    Some(format)
+    let (width, kind) = rest.split_at(
+        rest.find(|ch: char| !ch.is_ascii_digit())
+            .unwrap_or(rest.len()),
+    );
+    let is_number = as_float(val).is_some();
+    let is_text = matches!(val, Val::Str(_) | Val::EnumMember(_) | Val::Node(_));
+    let precision = match kind {
+        "" if is_number || is_text => None,
+        "s" if is_text => None,
+        "d" if as_int(val).is_some() => None,
+        "f" if is_number => Some(6),
+        _ if is_number => Some(parse_digits(
+            kind.strip_prefix('.')?.strip_suffix('f')?,
+            MAX_PRECISION,
+        )?),
+        _ => return None,
+    };
+    let pads_with_zeros = fill.is_none() && width.starts_with('0');
+    let default_align = match (is_number, pads_with_zeros) {
+        (true, true) => '=',
+        (true, false) => '>',
+        (false, _) => '<',
+    };
+    Some(FormatSpec {
+        fill: fill.unwrap_or(if pads_with_zeros { '0' } else { ' ' }),
+        align: align.unwrap_or(default_align),
+        width: if width.is_empty() {
+            0
+        } else {
+            parse_digits(width, MAX_WIDTH)?
+        },
+        precision,
+    })
+}
+
+/// Parses a number without a sign that is at most `max`.
+fn parse_digits(text: &str, max: usize) -> Option<usize> {
+    let number = text.parse().ok()?;
+    (number <= max && !text.starts_with('+')).then_some(number)
 }
 
 impl FormatSpec {
@@ -140,13 +159,12 @@ impl FormatSpec {
         let padding = self.width.saturating_sub(text.chars().count());
         let left = match self.align {
             '<' => 0,
-            '>' => padding,
+            '>' | '=' => padding,
             _ => padding / 2,
         };
         let fill = |count: usize| self.fill.to_string().repeat(count);
-        // Zero padding goes between the sign and the digits.
         match text.strip_prefix('-') {
-            Some(rest) if self.fill == '0' => format!("-{}{rest}", fill(left)),
+            Some(rest) if self.align == '=' => format!("-{}{rest}", fill(left)),
             _ => format!("{}{text}{}", fill(left), fill(padding - left)),
         }
     }

@@ -1,20 +1,21 @@
 //! General-purpose built-in functions: `print`, conversions and iteration helpers. Functions that
 //! are lazy in Python, such as `map` and `zip`, return lists.
 
+use super::strings::expect_str;
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
 use crate::error::{unsupported, vm_error};
-use crate::value::{Val, is_truthy, length, str_value};
+use crate::value::{ListKind, Obj, Val, as_object, is_truthy, length, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let separator = match args.keyword("sep") {
-        Some(separator) => vm.stringify(separator, false)?,
-        None => " ".to_owned(),
+        None | Some(Val::None) => " ",
+        Some(separator) => expect_str(vm, separator)?,
     };
     let parts = args.positional.iter().map(|part| vm.stringify(part, false));
     let parts: Vec<String> = parts.collect::<RuntimeResult<_>>()?;
-    vm.print(parts.join(&separator));
+    vm.print(parts.join(separator));
     Ok(Val::None)
 }
 
@@ -44,6 +45,9 @@ pub(crate) fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 pub(crate) fn sum(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut sum = args.positional.get(1).cloned().unwrap_or(Val::Int(0));
+    if let Val::Str(_) = sum {
+        vm.expect_number(&sum)?;
+    }
     for val in vm.items(args.first())? {
         sum = operators::binary_op(vm, BinaryOp::Add, &sum, &val)?;
     }
@@ -106,7 +110,7 @@ pub(crate) fn enumerate(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> 
         let number = Val::Int(start.saturating_add(index as i64));
         pairs.push(vm.new_tuple(vec![number, val])?);
     }
-    vm.new_list(pairs)
+    vm.new_list_of_kind(pairs, ListKind::Generated)
 }
 
 pub(crate) fn zip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -116,20 +120,27 @@ pub(crate) fn zip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let rows = (0..length)
         .map(|index| vm.new_tuple(lists.iter().map(|item| item[index].clone()).collect()));
     let rows = rows.collect::<RuntimeResult<_>>()?;
-    vm.new_list(rows)
+    vm.new_list_of_kind(rows, ListKind::Generated)
 }
 
 pub(crate) fn reversed(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    if let Some(Obj::Set(_) | Obj::Iterator(..)) = as_object(&vm.heap, args.first()) {
+        return Err(vm_error!(
+            TypeError,
+            "python.expected_sequence",
+            type_name = vm.type_name(args.first())
+        ));
+    }
     let mut values = vm.items(args.first())?;
     values.reverse();
-    vm.new_list(values)
+    vm.new_list_of_kind(values, ListKind::Generated)
 }
 
 pub(crate) fn map(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let values = vm.items(args.second())?.into_iter();
     let results = values.map(|item| vm.call_sync(args.first(), vec![item]));
     let results = results.collect::<RuntimeResult<_>>()?;
-    vm.new_list(results)
+    vm.new_list_of_kind(results, ListKind::Generated)
 }
 
 pub(crate) fn filter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -143,7 +154,7 @@ pub(crate) fn filter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
             kept.push(item);
         }
     }
-    vm.new_list(kept)
+    vm.new_list_of_kind(kept, ListKind::Generated)
 }
 
 pub(crate) fn iter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {

@@ -1,34 +1,36 @@
 //! Subscripts (`container[key]`): reading, assigning, deleting and slicing.
 
+use super::number::overflow_error;
 use super::sets::check_hashable;
 use crate::error::{unsupported, vm_error};
-use crate::value::{DictKind, Obj, Val, as_tuple, str_value};
+use crate::value::{self, DictKind, Obj, Val, as_list, as_tuple, range_item, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Converts a Python index, which counts from the end if negative, to a bounds-checked position.
 pub(crate) fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> RuntimeResult<usize> {
-    let number = vm.expect_int(subscript)?;
-    let position = if number < 0 {
-        number + length as i64
-    } else {
-        number
-    };
-    match usize::try_from(position) {
-        Ok(position) if position < length => Ok(position),
-        _ => Err(vm_error!(
-            IndexError,
-            "python.index_out_of_range",
-            length = length as u32,
-            index = number
-        )),
+    resolve_position(vm, subscript, length as i64).map(|position| position as usize)
+}
+
+fn resolve_position(vm: &Vm<'_>, subscript: &Val, length: i64) -> RuntimeResult<i64> {
+    let index = vm.expect_int(subscript)?;
+    let position = if index < 0 { index + length } else { index };
+    if (0..length).contains(&position) {
+        return Ok(position);
     }
+    Err(vm_error!(
+        IndexError,
+        "python.index_out_of_range",
+        length = length,
+        index = index
+    ))
 }
 
 /// Returns the position of `key` among a dict's entries.
-pub(crate) fn find(vm: &Vm<'_>, pairs: &[(Val, Val)], key: &Val) -> Option<usize> {
-    pairs
+pub(crate) fn find(vm: &Vm<'_>, pairs: &[(Val, Val)], key: &Val) -> RuntimeResult<Option<usize>> {
+    check_hashable(vm, key)?;
+    Ok(pairs
         .iter()
-        .position(|(existing, _)| vm.values_equal(existing, key))
+        .position(|(existing, _)| vm.values_equal(existing, key)))
 }
 
 /// Returns the entries of a dict, or an empty slice for any other value.
@@ -44,8 +46,12 @@ pub(crate) fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
 
 /// Returns the equivalent of Python's `KeyError`.
 pub(crate) fn key_error<T>(vm: &Vm<'_>, key: &Val) -> RuntimeResult<T> {
-    let key = vm.stringify(key, true)?;
-    Err(vm_error!(KeyError, "python.missing_key", key = key))
+    let error = vm_error!(
+        KeyError,
+        "python.missing_key",
+        key = vm.stringify(key, true)?
+    );
+    Err(error.with_args(vec![key.clone()]))
 }
 
 pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<Val> {
@@ -56,14 +62,17 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
             let ch: String = items.chars().skip(subscript).take(1).collect();
             Ok(str_value(&ch))
         }
-        Val::Range(..) => {
-            let items = vm.items(container)?;
-            Ok(items[resolve_index(vm, subscript, items.len())?].clone())
+        Val::Range(start, _, step) => {
+            let length = value::length(&vm.heap, container).unwrap_or(0);
+            let position = resolve_position(vm, subscript, length)?;
+            Ok(Val::Int(range_item(*start, *step, position)))
         }
         Val::Ref(address) => match &vm.heap[*address as usize] {
-            Obj::Dict(pairs, kind) => match (find(vm, pairs, subscript), kind.clone()) {
+            Obj::Dict(pairs, kind) => match (find(vm, pairs, subscript)?, kind.clone()) {
                 (Some(position), _) => Ok(pairs[position].1.clone()),
-                (None, DictKind::Plain) => key_error(vm, subscript),
+                (None, DictKind::Plain | DictKind::Ordered | DictKind::Default(Val::None)) => {
+                    key_error(vm, subscript)
+                }
                 (None, DictKind::Counter) => Ok(Val::Int(0)),
                 (None, DictKind::Default(factory)) => {
                     let val = vm.call_sync(&factory, Vec::new())?;
@@ -99,17 +108,16 @@ pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) ->
         ));
     };
     match &vm.heap[*address as usize] {
-        Obj::List(items) => {
+        Obj::List(items, _) => {
             let position = resolve_index(vm, &subscript, items.len())?;
-            if let Obj::List(items) = vm.object_mut(*address) {
+            if let Obj::List(items, _) = vm.object_mut(*address) {
                 items[position] = val;
             }
         }
         Obj::Dict(pairs, _) => {
-            let position = find(vm, pairs, &subscript);
+            let position = find(vm, pairs, &subscript)?;
             let length = pairs.len();
             if position.is_none() {
-                check_hashable(vm, &subscript)?;
                 vm.check_size(length + 1)?;
             }
             if let Obj::Dict(pairs, _) = vm.object_mut(*address) {
@@ -139,9 +147,10 @@ pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> Runti
         ));
     };
     let position = match &vm.heap[*address as usize] {
-        Obj::List(items) => resolve_index(vm, subscript, items.len())?,
-        Obj::Dict(pairs, _) => match find(vm, pairs, subscript) {
+        Obj::List(items, _) => resolve_index(vm, subscript, items.len())?,
+        Obj::Dict(pairs, kind) => match find(vm, pairs, subscript)? {
             Some(position) => position,
+            None if *kind == DictKind::Counter => return Ok(()),
             None => return key_error(vm, subscript),
         },
         _ => {
@@ -153,7 +162,7 @@ pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> Runti
         }
     };
     match vm.object_mut(*address) {
-        Obj::List(items) => drop(items.remove(position)),
+        Obj::List(items, _) => drop(items.remove(position)),
         Obj::Dict(pairs, _) => drop(pairs.remove(position)),
         _ => {}
     }
@@ -162,8 +171,16 @@ pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> Runti
 
 /// Evaluates `container[start:stop:step]`. Each of the three `parts` may be `None`.
 pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeResult<Val> {
-    let items = vm.items(container)?;
-    let length = items.len() as i64;
+    let is_sliceable = matches!(container, Val::Str(_) | Val::Range(..))
+        || as_tuple(&vm.heap, container).is_some()
+        || as_list(&vm.heap, container).is_some_and(|(_, is_deque)| !is_deque);
+    let Some(length) = value::length(&vm.heap, container).filter(|_| is_sliceable) else {
+        return Err(vm_error!(
+            TypeError,
+            "python.expected_sequence",
+            type_name = vm.type_name(container)
+        ));
+    };
     let part = |index: usize| match &parts[index] {
         Val::None => Ok(None),
         part => vm.expect_int(part).map(Some),
@@ -187,6 +204,18 @@ pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeR
         start.map_or(default_start, bound),
         stop.map_or(default_stop, bound),
     );
+    if let Val::Range(first, _, stride) = container {
+        let item = |position: i64| first.checked_add(position.checked_mul(*stride)?);
+        let range = || {
+            Some(Val::Range(
+                item(index)?,
+                item(end)?,
+                stride.checked_mul(step)?,
+            ))
+        };
+        return range().ok_or_else(overflow_error);
+    }
+    let items = vm.items(container)?;
     let mut selected = Vec::new();
     while if step > 0 { index < end } else { index > end } {
         selected.push(items[index as usize].clone());

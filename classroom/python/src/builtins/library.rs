@@ -7,10 +7,16 @@ use crate::class::ClassId;
 use crate::error::ExceptionType;
 use crate::value::{OrderedFloat, Val, str_value};
 
+/// The built-in that stands for every type from `typing`, and for types such as `list[int]`.
+pub(crate) const TYPE_ALIAS: &str = "typing.Any";
+
+/// The built-ins that are the types of values.
+const BUILTIN_TYPES: &str = "\
+    bool collections.Counter collections.OrderedDict collections.defaultdict collections.deque \
+    dict float int list range set str tuple type types.NoneType";
+
 /// The library names other than functions that `from module import *` binds.
-const OTHER_NAMES: [&str; 22] = [
-    "collections.OrderedDict",
-    "collections.deque",
+const OTHER_NAMES: [&str; 20] = [
     "collections.namedtuple",
     "dataclasses.dataclass",
     "dataclasses.field",
@@ -19,8 +25,8 @@ const OTHER_NAMES: [&str; 22] = [
     "math.e",
     "math.inf",
     "math.pi",
-    "typing.Any",
     "typing.Callable",
+    "typing.ClassVar",
     "typing.Dict",
     "typing.Final",
     "typing.Iterable",
@@ -35,7 +41,7 @@ const OTHER_NAMES: [&str; 22] = [
 
 /// Built-in functions, classes and constants of CPython that are missing here.
 const UNSUPPORTED_BUILTINS: &str = "\
-    BaseExceptionGroup BlockingIOError BrokenPipeError BufferError BytesWarning \
+    ... BaseExceptionGroup BlockingIOError BrokenPipeError BufferError BytesWarning \
     ChildProcessError ConnectionAbortedError ConnectionRefusedError ConnectionResetError \
     DeprecationWarning EOFError Ellipsis EncodingWarning EnvironmentError ExceptionGroup \
     FileExistsError FileNotFoundError FloatingPointError FutureWarning GeneratorExit IOError \
@@ -49,9 +55,9 @@ const UNSUPPORTED_BUILTINS: &str = "\
     frozenset globals hash help hex id input issubclass license locals memoryview next object \
     oct open ord property quit setattr slice staticmethod super vars";
 
-/// Types, and the attributes that they have in CPython but not here. A list also stands for a deque
-/// and a view of a dict, and an instance for a named tuple, an exception and a member of an enum.
-const UNSUPPORTED_ATTRIBUTES: [(&str, &str); 7] = [
+/// Types, and the attributes that they have in CPython but not here. A list also stands for a view
+/// of a dict. The interpreter's exceptions lack `args` if that would hold CPython's wording.
+const UNSUPPORTED_ATTRIBUTES: [(&str, &str); 11] = [
     (
         "bool int float",
         "as_integer_ratio bit_count bit_length conjugate denominator from_bytes fromhex hex imag \
@@ -64,28 +70,35 @@ const UNSUPPORTED_ATTRIBUTES: [(&str, &str); 7] = [
         lstrip maketrans partition removeprefix removesuffix rfind rindex rjust rpartition \
         rsplit rstrip splitlines swapcase translate zfill",
     ),
-    ("list", "extendleft isdisjoint mapping maxlen rotate"),
+    ("list", "isdisjoint mapping"),
+    ("collections.deque", "extendleft maxlen rotate"),
     (
         "set",
         "difference_update intersection_update isdisjoint symmetric_difference \
         symmetric_difference_update",
     ),
     (
-        "dict collections.Counter collections.defaultdict",
+        "dict collections.Counter collections.OrderedDict collections.defaultdict",
         "_keep_positive default_factory elements fromkeys move_to_end subtract",
     ),
     ("range", "start step stop"),
     (
-        "instance",
-        "_asdict _field_defaults _fields _make _name_ _replace _value_ add_note \
-        characters_written count errno filename filename2 index strerror with_traceback",
+        "namedtuple",
+        "_asdict _field_defaults _fields _make _replace count index",
+    ),
+    ("type", "_field_defaults _fields _make mro"),
+    ("Enum", "_name_ _value_ name value"),
+    (
+        "Exception",
+        "add_note args characters_written errno filename filename2 name obj strerror value \
+        with_traceback",
     ),
 ];
 
 /// The built-ins that CPython lets a program call with more arguments, or with none.
 const WIDER_SIGNATURES: &str = "\
-    copy.deepcopy count difference endswith find index int intersection iter list map popitem pow \
-    random.randrange replace split startswith str strip type union update";
+    collections.deque copy.deepcopy count difference endswith find index int intersection iter \
+    map popitem pow random.randrange replace split startswith str strip type union update";
 
 /// The keyword arguments that some built-in has in CPython but not here.
 const UNSUPPORTED_KEYWORDS: &str = "\
@@ -98,21 +111,18 @@ pub(crate) fn lookup(name: &str) -> Option<Val> {
     match name {
         "busy" => Some(Val::Busy),
         "__name__" => Some(str_value("node")),
-        // A comparison method returns this for an operand of another type.
-        "NotImplemented" | "typing.TYPE_CHECKING" => Some(Val::Bool(false)),
+        "NotImplemented" => Some(Val::NotImplemented),
+        "typing.TYPE_CHECKING" => Some(Val::Bool(false)),
         "math.e" => float(E),
         "math.inf" => float(f64::INFINITY),
         "math.pi" => float(PI),
-        // Dicts keep their insertion order, and lists have the methods of a deque.
-        "collections.OrderedDict" => lookup("dict"),
-        "collections.deque" => lookup("list"),
         "typing.NamedTuple" | "typing.NewType" | "typing.TypeVar" | "typing.TypedDict" => None,
         // Annotations are discarded, so a type can only be stored in an alias.
         _ if name
             .strip_prefix("typing.")
             .is_some_and(|name| name.starts_with(char::is_uppercase)) =>
         {
-            Some(Val::None)
+            BuiltinId::from_name(TYPE_ALIAS).map(Val::Builtin)
         }
         _ => {
             let exception = ExceptionType::from_name(name).map(ClassId::Exception);
@@ -129,6 +139,10 @@ pub(crate) fn qualified_names() -> impl Iterator<Item = &'static str> {
 
 fn is_listed(list: &str, name: &str) -> bool {
     list.split(' ').any(|listed| listed == name)
+}
+
+pub(super) fn is_builtin_type(name: &str) -> bool {
+    is_listed(BUILTIN_TYPES, name)
 }
 
 /// Matches the names that Python reserves for itself, such as `__class__`.
@@ -157,6 +171,11 @@ pub(super) fn has_wider_signature(function: &str) -> bool {
 pub(super) fn is_unsupported_keyword(function: &str, keyword: &str) -> bool {
     matches!(
         function,
-        "dict" | "update" | "format" | "collections.Counter" | "collections.defaultdict"
+        "dict"
+            | "update"
+            | "format"
+            | "collections.Counter"
+            | "collections.OrderedDict"
+            | "collections.defaultdict"
     ) || is_listed(UNSUPPORTED_KEYWORDS, keyword)
 }

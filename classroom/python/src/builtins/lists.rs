@@ -1,4 +1,4 @@
-//! Methods of lists, which also serve as deques, and of immutable sequences.
+//! Methods of lists, deques and immutable sequences.
 
 use super::index::resolve_index;
 use super::sorting::sort;
@@ -7,28 +7,36 @@ use crate::error::vm_error;
 use crate::value::{Obj, Val};
 use crate::vm::{RuntimeResult, Vm};
 
-pub(crate) const METHODS: &[Builtin] = &[
+/// The methods that lists and deques have in common.
+pub(crate) const MUTABLE_METHODS: &[Builtin] = &[
     builtin("append", 1, 1, &[], append),
-    builtin("appendleft", 1, 1, &[], appendleft),
-    builtin("popleft", 0, 0, &[], popleft),
     builtin("extend", 1, 1, &[], extend),
     builtin("insert", 2, 2, &[], insert),
-    builtin("pop", 0, 1, &[], pop),
     builtin("remove", 1, 1, &[], remove),
-    builtin("index", 1, 1, &[], index),
-    builtin("count", 1, 1, &[], count),
-    builtin("sort", 0, 0, &["key", "reverse"], sort_list),
     builtin("reverse", 0, 0, &[], reverse),
     builtin("clear", 0, 0, &[], clear),
-    builtin("copy", 0, 0, &[], copy),
+    builtin("copy", 0, 0, &[], super::reflection::copy),
 ];
 
-/// Methods of tuples, ranges and RPC replies.
-pub(crate) const IMMUTABLE_METHODS: &[Builtin] = &[
+pub(crate) const LIST_METHODS: &[Builtin] = &[
+    builtin("pop", 0, 1, &[], pop),
+    builtin("sort", 0, 0, &["key", "reverse"], sort_list),
+];
+
+pub(crate) const DEQUE_METHODS: &[Builtin] = &[
+    builtin("appendleft", 1, 1, &[], appendleft),
+    builtin("pop", 0, 0, &[], pop),
+    builtin("popleft", 0, 0, &[], popleft),
+];
+
+/// The methods of every sequence other than a string.
+pub(crate) const SEQUENCE_METHODS: &[Builtin] = &[
     builtin("index", 1, 1, &[], index),
     builtin("count", 1, 1, &[], count),
-    builtin("copy", 0, 0, &[], copy),
 ];
+
+/// Programs may take `nodes`, `others` and RPC replies for lists, and copy them to get one.
+pub(crate) const LIST_LIKE_METHODS: &[Builtin] = &[builtin("copy", 0, 0, &[], copy)];
 
 /// Returns the items of a list or set for modification.
 pub(crate) fn items_mut<'a>(vm: &'a mut Vm<'_>, receiver: &Val) -> &'a mut Vec<Val> {
@@ -36,7 +44,7 @@ pub(crate) fn items_mut<'a>(vm: &'a mut Vm<'_>, receiver: &Val) -> &'a mut Vec<V
         unreachable!("the receiver is a list or set");
     };
     match vm.object_mut(*address) {
-        Obj::List(items) | Obj::Set(items) => items,
+        Obj::List(items, _) | Obj::Set(items) => items,
         _ => unreachable!("the receiver is a list or set"),
     }
 }

@@ -3,6 +3,7 @@
 //! A built-in method is a function that takes its receiver as the first argument.
 
 mod collections;
+pub(crate) mod comparisons;
 mod dicts;
 pub(crate) mod format;
 mod general;
@@ -22,7 +23,7 @@ use quorate_core::msg;
 
 use crate::ast::Symbol;
 use crate::error::{unsupported, vm_error};
-use crate::value::{DictKind, Obj, Val, as_object};
+use crate::value::{DictKind, ListKind, Obj, Val, as_object};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The signature and implementation of a built-in function or method.
@@ -123,6 +124,14 @@ static FUNCTIONS: &[Builtin] = &[
         &[],
         collections::defaultdict,
     ),
+    builtin("collections.deque", 0, 1, &[], collections::deque),
+    builtin(
+        "collections.OrderedDict",
+        0,
+        1,
+        &[],
+        collections::ordered_dict,
+    ),
     builtin("copy.copy", 1, 1, &[], reflection::copy),
     builtin("copy.deepcopy", 1, 1, &[], reflection::deepcopy),
     builtin("math.ceil", 1, 1, &[], number::ceil),
@@ -132,10 +141,14 @@ static FUNCTIONS: &[Builtin] = &[
     builtin("math.log2", 1, 1, &[], number::log2),
     builtin("math.pow", 2, 2, &[], number::float_pow),
     builtin("math.sqrt", 1, 1, &[], number::sqrt),
-    builtin("random.randint", 2, 2, &[], random::between),
+    builtin("random.randint", 2, 2, &[], random::randint),
     builtin("random.random", 0, 0, &[], random::fraction),
     builtin("random.randrange", 1, 2, &[], random::randrange),
-    builtin("random.uniform", 2, 2, &[], random::between),
+    builtin("random.uniform", 2, 2, &[], random::uniform),
+    builtin("types.NoneType", 0, 0, &[], |_, _| Ok(Val::None)),
+    builtin(library::TYPE_ALIAS, 0, UNLIMITED, &[], |_, _| {
+        Err(unsupported("Type[…](…)"))
+    }),
 ];
 
 /// A built-in function, identified by its index in the table of functions.
@@ -150,6 +163,11 @@ impl BuiltinId {
 
     pub(crate) fn name(self) -> &'static str {
         FUNCTIONS[usize::from(self.0)].name
+    }
+
+    /// Returns whether `type` can return this built-in.
+    pub(crate) fn is_type(self) -> bool {
+        library::is_builtin_type(self.name())
     }
 
     /// Returns whether a call has to wait until any replies among its arguments are complete.
@@ -179,8 +197,10 @@ pub(crate) fn function_names<'a>() -> impl Iterator<Item = &'a str> {
 /// Returns the names of all built-in methods.
 pub(crate) fn method_names<'a>() -> impl Iterator<Item = &'a str> {
     let tables = [
-        lists::METHODS,
-        lists::IMMUTABLE_METHODS,
+        lists::MUTABLE_METHODS,
+        lists::LIST_METHODS,
+        lists::DEQUE_METHODS,
+        lists::SEQUENCE_METHODS,
         dicts::METHODS,
         collections::COUNTER_METHODS,
         sets::METHODS,
@@ -221,17 +241,28 @@ pub(crate) fn call_method(
 }
 
 /// Returns whether the value has a built-in method with this name.
-pub(crate) fn has_method(vm: &Vm<'_>, receiver: &Val, name: Symbol) -> bool {
-    find_method(vm, receiver, vm.program.resolve(name)).is_some()
+pub(crate) fn has_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> bool {
+    find_method(vm, receiver, name).is_some()
 }
 
 fn find_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> Option<&'static Builtin> {
     let tables: &[&[Builtin]] = match (receiver, as_object(&vm.heap, receiver)) {
         (Val::Str(_), _) => &[strings::METHODS],
-        (Val::Tuple(_) | Val::Range(..), _) | (_, Some(Obj::Replies(_))) => {
-            &[lists::IMMUTABLE_METHODS]
+        (Val::Tuple(items), _) if items.iter().all(|item| matches!(item, Val::Node(_))) => {
+            &[lists::SEQUENCE_METHODS, lists::LIST_LIKE_METHODS]
         }
-        (_, Some(Obj::List(_))) => &[lists::METHODS],
+        (_, Some(Obj::Replies(_))) => &[lists::SEQUENCE_METHODS, lists::LIST_LIKE_METHODS],
+        (Val::Tuple(_) | Val::Range(..), _) => &[lists::SEQUENCE_METHODS],
+        (_, Some(Obj::List(_, ListKind::Deque))) => &[
+            lists::MUTABLE_METHODS,
+            lists::DEQUE_METHODS,
+            lists::SEQUENCE_METHODS,
+        ],
+        (_, Some(Obj::List(..))) => &[
+            lists::MUTABLE_METHODS,
+            lists::LIST_METHODS,
+            lists::SEQUENCE_METHODS,
+        ],
         (_, Some(Obj::Dict(_, DictKind::Counter))) => {
             &[collections::COUNTER_METHODS, dicts::METHODS]
         }

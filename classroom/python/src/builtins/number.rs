@@ -1,10 +1,14 @@
 //! Numeric built-in functions, and those of the `math` module.
 
+use super::strings::has_foreign_digit;
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
 use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{OrderedFloat, Val};
 use crate::vm::{RuntimeResult, Vm};
+
+/// Rounding to more decimal places than this changes no float.
+const MAX_DECIMAL_PLACES: i64 = 324;
 
 pub(crate) fn overflow_error() -> VmError {
     vm_error!(Unsupported, "python.number")
@@ -18,7 +22,7 @@ pub(crate) fn float_value(number: f64) -> RuntimeResult<Val> {
 }
 
 /// Truncates a float toward zero.
-fn truncate(number: f64) -> RuntimeResult<Val> {
+pub(super) fn truncate(number: f64) -> RuntimeResult<Val> {
     if number.abs() < i64::MAX as f64 {
         Ok(Val::Int(number as i64))
     } else {
@@ -47,7 +51,7 @@ pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         Some(Val::Node(node)) => Ok(Val::Int(i64::from(*node) + 1)),
         Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => Ok(Val::Int(number)),
-            Err(_) if is_long_or_grouped(text) => Err(unsupported(&format!("int('{text}')"))),
+            Err(_) if only_cpython_parses(text) => Err(unsupported(&format!("int('{text}')"))),
             Err(_) => Err(vm_error!(
                 ValueError,
                 "python.invalid_number",
@@ -58,10 +62,13 @@ pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     }
 }
 
-/// Matches the integers that only CPython parses: those beyond 64 bits, and those with underscores.
-fn is_long_or_grouped(text: &str) -> bool {
+/// Matches the numbers that only CPython may parse: integers beyond 64 bits, and numbers with
+/// underscores or with digits outside ASCII.
+fn only_cpython_parses(text: &str) -> bool {
     let digits = text.trim().trim_start_matches(['+', '-']);
-    !digits.is_empty() && digits.chars().all(|ch| ch.is_ascii_digit() || ch == '_')
+    let is_long = !digits.is_empty() && digits.chars().all(|ch| ch.is_ascii_digit());
+    let is_grouped = digits.contains('_') && digits.replace('_', "").parse::<f64>().is_ok();
+    is_long || is_grouped || has_foreign_digit(digits)
 }
 
 pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -69,6 +76,7 @@ pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         None => float_value(0.0),
         Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => float_value(number),
+            Err(_) if only_cpython_parses(text) => Err(unsupported(&format!("float('{text}')"))),
             Err(_) => Err(vm_error!(
                 ValueError,
                 "python.invalid_number",
@@ -87,27 +95,34 @@ pub(crate) fn round(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let Val::Float(value) = args.first() else {
         let integer = vm.expect_int(args.first())?;
         let digits = digits.map_or(Ok(0), |value| vm.expect_int(value))?;
-        return Ok(Val::Int(round_integer(integer, digits.saturating_neg())));
+        let rounded = round_to_digits(2 * i128::from(integer), digits);
+        return i64::try_from(rounded)
+            .map(Val::Int)
+            .map_err(|_| overflow_error());
     };
+    let value = value.get();
     let Some(digits) = digits else {
-        return truncate(value.get().round_ties_even());
+        return truncate(value.round_ties_even());
     };
-    let digits = vm.expect_int(digits)?.clamp(0, 17) as usize;
-    let text = format!("{:.digits$}", value.get());
+    let digits = vm.expect_int(digits)?;
+    if digits < 0 && value.is_finite() {
+        let whole = i128::from(vm.expect_int(&truncate(value)?)?);
+        // Any fraction only breaks a tie, just as one half does.
+        let half = i128::from(value.fract() > 0.0) - i128::from(value.fract() < 0.0);
+        return float_value(round_to_digits(2 * whole + half, digits) as f64);
+    }
+    let digits = digits.clamp(0, MAX_DECIMAL_PLACES) as usize;
+    let text = format!("{value:.digits$}");
     float_value(text.parse().expect("a formatted float can be parsed"))
 }
 
-/// Rounds to a multiple of `10^zeros`, with ties to even.
-fn round_integer(integer: i64, zeros: i64) -> i64 {
-    let Some(unit) = 10_i64.checked_pow(zeros.clamp(0, 19) as u32) else {
-        return 0;
-    };
-    let (quotient, remainder) = (integer.div_euclid(unit), integer.rem_euclid(unit));
-    let round_up =
-        remainder > unit - remainder || remainder == unit - remainder && quotient % 2 != 0;
-    quotient
-        .saturating_add(i64::from(round_up))
-        .saturating_mul(unit)
+/// Rounds a number of `halves` to an integer that ends in `-digits` zeros, with ties to even.
+fn round_to_digits(halves: i128, digits: i64) -> i128 {
+    // Every 64-bit integer rounds to zero at 20 digits.
+    let unit = 10_i128.pow(digits.clamp(-20, 0).unsigned_abs() as u32);
+    let (quotient, remainder) = (halves.div_euclid(2 * unit), halves.rem_euclid(2 * unit));
+    let round_up = remainder > unit || remainder == unit && quotient % 2 != 0;
+    (quotient + i128::from(round_up)) * unit
 }
 
 pub(crate) fn divmod(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -141,10 +156,22 @@ pub(crate) fn isinf(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn float_pow(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    float_value(libm::pow(
+    let (base, exponent) = (
         vm.expect_number(args.first())?,
         vm.expect_number(args.second())?,
-    ))
+    );
+    if base == 0.0 && exponent < 0.0 {
+        return Err(vm_error!(ValueError, "python.math_domain", name = "pow"));
+    }
+    float_power(base, exponent)
+}
+
+pub(super) fn float_power(base: f64, exponent: f64) -> RuntimeResult<Val> {
+    let power = libm::pow(base, exponent);
+    if power.is_infinite() && base.is_finite() && exponent.is_finite() {
+        return Err(vm_error!(OverflowError, "python.math_domain", name = "**"));
+    }
+    float_value(power)
 }
 
 pub(crate) fn sqrt(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {

@@ -1,12 +1,12 @@
-//! Unary, binary and comparison operators, with Python's semantics. Integers are 64 bits wide, and
+//! Unary and binary operators, with Python's semantics. Integers are 64 bits wide, and
 //! overflow is an error.
 
-use super::number::{float_value, overflow_error};
+use super::number::{float_power, float_value, overflow_error};
 use super::{CallArgs, dicts, format, lists, random, sets};
-use crate::ast::{BinaryOp, CompareOp};
+use crate::ast::BinaryOp;
 use crate::class::ClassKind;
 use crate::error::{VmError, unsupported, vm_error};
-use crate::value::{DictKind, Obj, Val, as_float, as_int, as_object};
+use crate::value::{DictKind, ListKind, Obj, Val, as_float, as_int, as_list, as_object};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) fn negate(vm: &Vm<'_>, operand: &Val) -> RuntimeResult<Val> {
@@ -83,7 +83,7 @@ fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> Vm
         Some(obj) => matches!(obj, Obj::Dict(_, DictKind::Counter)),
         None => matches!(val, Val::Class(_) | Val::Builtin(_)),
     };
-    let may_be_set = |val| matches!(as_object(&vm.heap, val), Some(Obj::List(_) | Obj::Set(_)));
+    let may_be_set = |val| matches!(as_object(&vm.heap, val), Some(Obj::List(..) | Obj::Set(_)));
     let may_be_set_operation = operator.applies_to_sets() && may_be_set(a) && may_be_set(b);
     if may_have_operator(a) || may_have_operator(b) || may_be_set_operation {
         return unsupported(&format!("… {} …", operator.symbol()));
@@ -95,15 +95,6 @@ fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> Vm
         symbol = operator.symbol(),
         a = a,
         b = b
-    )
-}
-
-/// Matches a set and a list in either order. The list may be a view of a dict, which CPython treats
-/// as a set.
-fn is_list_and_set(vm: &Vm<'_>, a: &Val, b: &Val) -> bool {
-    matches!(
-        (as_object(&vm.heap, a), as_object(&vm.heap, b)),
-        (Some(Obj::List(_)), Some(Obj::Set(_))) | (Some(Obj::Set(_)), Some(Obj::List(_)))
     )
 }
 
@@ -119,6 +110,10 @@ fn int_op(operator: BinaryOp, a: i64, b: i64) -> RuntimeResult<Val> {
         BinaryOp::Add => a.checked_add(b),
         BinaryOp::Subtract => a.checked_sub(b),
         BinaryOp::Multiply => a.checked_mul(b),
+        // Converting such an operand to a float would round twice.
+        BinaryOp::Divide if a.unsigned_abs().max(b.unsigned_abs()) > 1 << f64::MANTISSA_DIGITS => {
+            None
+        }
         BinaryOp::Divide => return float_value(a as f64 / b as f64),
         // Python rounds toward negative infinity, whereas Rust truncates.
         BinaryOp::FloorDivide => match a.checked_rem(b) {
@@ -169,16 +164,18 @@ fn float_op(operator: BinaryOp, a: f64, b: f64) -> RuntimeResult<Val> {
         BinaryOp::Multiply => a * b,
         BinaryOp::Divide => a / b,
         BinaryOp::FloorDivide => ((a - remainder(a, b)) / b).round(),
-        BinaryOp::Power => libm::pow(a, b),
+        BinaryOp::Power => return float_power(a, b),
         _ => remainder(a, b),
     })
 }
 
 /// Repeats a sequence, as in `[0] * 5`.
 fn repeat(vm: &mut Vm<'_>, sequence: &Val, times: i64) -> RuntimeResult<Val> {
-    let is_list =
-        matches!(sequence, Val::Ref(address) if matches!(vm.heap[*address as usize], Obj::List(_)));
-    if !is_list && !matches!(sequence, Val::Str(_) | Val::Tuple(_)) {
+    let list_kind = match as_object(&vm.heap, sequence) {
+        Some(Obj::List(_, kind)) => Some(*kind),
+        _ => None,
+    };
+    if list_kind.is_none() && !matches!(sequence, Val::Str(_) | Val::Tuple(_)) {
         return Err(unsupported_operands(
             vm,
             BinaryOp::Multiply,
@@ -186,7 +183,7 @@ fn repeat(vm: &mut Vm<'_>, sequence: &Val, times: i64) -> RuntimeResult<Val> {
             &Val::Int(times),
         ));
     }
-    let times = usize::try_from(times).unwrap_or(0);
+    let times = usize::try_from(times.max(0)).unwrap_or(usize::MAX);
     let length = match sequence {
         Val::Str(text) => text.len(),
         _ => vm.items(sequence)?.len(),
@@ -198,9 +195,9 @@ fn repeat(vm: &mut Vm<'_>, sequence: &Val, times: i64) -> RuntimeResult<Val> {
         Val::Str(text) => vm.new_str(&text.repeat(times)),
         _ => {
             let items = vec![vm.items(sequence)?; times].concat();
-            match sequence {
-                Val::Tuple(_) => vm.new_tuple(items),
-                _ => vm.new_list(items),
+            match list_kind {
+                Some(kind) => vm.new_list_of_kind(items, kind),
+                None => vm.new_tuple(items),
             }
         }
     }
@@ -211,21 +208,33 @@ fn object_op(vm: &mut Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> RuntimeRe
     let (Val::Ref(x), Val::Ref(y)) = (a, b) else {
         return Err(unsupported_operands(vm, operator, a, b));
     };
+    if operator == BinaryOp::Add
+        && let (Some((x, is_deque)), Some((y, is_other_deque))) =
+            (as_list(&vm.heap, a), as_list(&vm.heap, b))
+        && is_deque == is_other_deque
+    {
+        let items = [x, y].concat();
+        let kind = if is_deque {
+            ListKind::Deque
+        } else {
+            ListKind::Plain
+        };
+        return vm.new_list_of_kind(items, kind);
+    }
     match (&vm.heap[*x as usize], &vm.heap[*y as usize], operator) {
         (Obj::Set(_), Obj::Set(_), _) => set_op(vm, operator, a, b),
         (Obj::Dict(_, DictKind::Counter), Obj::Dict(..), _) => {
             Err(unsupported(&format!("Counter {} …", operator.symbol())))
         }
-        (dict @ Obj::Dict(..), Obj::Dict(..), BinaryOp::BitOr) => {
-            let merged = dict.clone();
+        (Obj::Dict(pairs, kind), Obj::Dict(_, other_kind), BinaryOp::BitOr) => {
+            let kind = match (kind, other_kind) {
+                (DictKind::Plain, DictKind::Default(_) | DictKind::Ordered) => other_kind,
+                _ => kind,
+            };
+            let merged = Obj::Dict(pairs.clone(), kind.clone());
             let merged = vm.allocate(merged);
             dicts::insert_all(vm, &merged, b)?;
             Ok(merged)
-        }
-        (Obj::List(_) | Obj::Replies(_), Obj::List(_) | Obj::Replies(_), BinaryOp::Add) => {
-            let mut items = vm.items(a)?;
-            items.extend(vm.items(b)?);
-            vm.new_list(items)
         }
         _ => Err(unsupported_operands(vm, operator, a, b)),
     }
@@ -260,12 +269,18 @@ pub(crate) fn in_place_op(
     let Val::Ref(address) = a else {
         return binary_op(vm, operator, &a, b);
     };
-    if operator == BinaryOp::Add && matches!(vm.heap[address as usize], Obj::List(_)) {
+    if operator == BinaryOp::Add && matches!(vm.heap[address as usize], Obj::List(..)) {
         let args = CallArgs {
             positional: vec![a.clone(), b.clone()],
             keyword: Vec::new(),
         };
         lists::extend(vm, &args)?;
+        return Ok(a);
+    }
+    if operator == BinaryOp::BitOr
+        && matches!(&vm.heap[address as usize], Obj::Dict(_, kind) if *kind != DictKind::Counter)
+    {
+        dicts::insert_all(vm, &a, b)?;
         return Ok(a);
     }
     let Val::Ref(result) = binary_op(vm, operator, &a, b)? else {
@@ -274,78 +289,4 @@ pub(crate) fn in_place_op(
     let result = std::mem::take(&mut vm.heap[result as usize]);
     *vm.object_mut(address) = result;
     Ok(a)
-}
-
-pub(crate) fn compare(
-    vm: &mut Vm<'_>,
-    comparison: CompareOp,
-    a: &Val,
-    b: &Val,
-) -> RuntimeResult<bool> {
-    if !matches!(comparison, CompareOp::Is | CompareOp::IsNot) {
-        random::reject_random(a)?;
-        random::reject_random(b)?;
-    }
-    if comparison.compares_contents() && is_list_and_set(vm, a, b) {
-        return Err(unsupported("[…] == {…}"));
-    }
-    if let Some(result) = vm.overloaded_comparison(comparison, a, b)? {
-        return Ok(result);
-    }
-    Ok(match comparison {
-        CompareOp::Equal => vm.values_equal(a, b),
-        CompareOp::NotEqual => !vm.values_equal(a, b),
-        CompareOp::Is => a == b,
-        CompareOp::IsNot => a != b,
-        CompareOp::In => contains(vm, a, b)?,
-        CompareOp::NotIn => !contains(vm, a, b)?,
-        _ => {
-            if let Some((x, y)) = as_sets(vm, a, b) {
-                return Ok(compare_sets(vm, comparison, x, y));
-            }
-            let order = vm.compare_values(a, b)?;
-            match comparison {
-                CompareOp::Less => order.is_lt(),
-                CompareOp::LessOrEqual => order.is_le(),
-                CompareOp::Greater => order.is_gt(),
-                _ => order.is_ge(),
-            }
-        }
-    })
-}
-
-fn contains(vm: &Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
-    match (val, container) {
-        (Val::Str(part), Val::Str(container)) => Ok(container.contains(&**part)),
-        (_, Val::Str(_)) => Err(vm_error!(
-            TypeError,
-            "python.expected_string",
-            type_name = vm.type_name(val)
-        )),
-        _ => Ok(vm.contains(&vm.items(container)?, val)),
-    }
-}
-
-fn as_sets<'a>(vm: &'a Vm<'_>, a: &Val, b: &Val) -> Option<(&'a [Val], &'a [Val])> {
-    let (Val::Ref(a), Val::Ref(b)) = (a, b) else {
-        return None;
-    };
-    match (&vm.heap[*a as usize], &vm.heap[*b as usize]) {
-        (Obj::Set(a), Obj::Set(b)) => Some((a, b)),
-        _ => None,
-    }
-}
-
-/// Evaluates a subset or superset comparison.
-fn compare_sets(vm: &Vm<'_>, comparison: CompareOp, a: &[Val], b: &[Val]) -> bool {
-    let (subset, superset) = match comparison {
-        CompareOp::Less | CompareOp::LessOrEqual => (a, b),
-        _ => (b, a),
-    };
-    let allows_equal = matches!(
-        comparison,
-        CompareOp::LessOrEqual | CompareOp::GreaterOrEqual
-    );
-    subset.iter().all(|item| vm.contains(superset, item))
-        && (allows_equal || subset.len() < superset.len())
 }

@@ -25,12 +25,39 @@ fn new_range(min: f64, max: f64) -> RuntimeResult<Val> {
     }
 }
 
-/// Implements `random(a, b)`, `random.randint` and `random.uniform`.
+/// Implements `random(a, b)`.
 pub(crate) fn between(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     new_range(
         vm.expect_number(args.first())?,
         vm.expect_number(args.second())?,
     )
+}
+
+pub(crate) fn uniform(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let (a, b) = (
+        vm.expect_number(args.first())?,
+        vm.expect_number(args.second())?,
+    );
+    new_range(a.min(b), a.max(b))
+}
+
+pub(crate) fn randint(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    new_range(
+        expect_whole(vm, args.first())?,
+        expect_whole(vm, args.second())?,
+    )
+}
+
+/// Returns the value of an integer, or of a float without a fraction.
+fn expect_whole(vm: &Vm<'_>, val: &Val) -> RuntimeResult<f64> {
+    let number = Some(vm.expect_number(val)?).filter(|number| number.fract() == 0.0);
+    number.ok_or_else(|| {
+        vm_error!(
+            ValueError,
+            "python.expected_int",
+            type_name = vm.type_name(val)
+        )
+    })
 }
 
 /// Implements `random.random`.
@@ -40,8 +67,8 @@ pub(crate) fn fraction(_: &mut Vm<'_>, _: &CallArgs) -> RuntimeResult<Val> {
 
 pub(crate) fn randrange(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let (start, stop) = match &args.positional[..] {
-        [start, stop] => (vm.expect_number(start)?, vm.expect_number(stop)?),
-        _ => (0.0, vm.expect_number(args.first())?),
+        [start, stop] => (expect_whole(vm, start)?, expect_whole(vm, stop)?),
+        _ => (0.0, expect_whole(vm, args.first())?),
     };
     new_range(start, stop - 1.0)
 }

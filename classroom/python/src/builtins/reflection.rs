@@ -1,13 +1,15 @@
 //! Built-ins that work on the type or the attributes of any value.
 
-use super::{CallArgs, builtin_value};
+use super::strings::expect_str;
+use super::{CallArgs, builtin_value, has_method};
 use crate::error::{unsupported, vm_error};
-use crate::value::{DictKind, Obj, Val, as_object, as_tuple};
+use crate::value::{DictKind, ListKind, Obj, Val, as_object, as_tuple};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Returns the name of the built-in function that serves as the value's type.
 pub(crate) fn builtin_type_name(vm: &Vm<'_>, val: &Val) -> Option<&'static str> {
     Some(match (val, as_object(&vm.heap, val)) {
+        (Val::None, _) => "types.NoneType",
         (Val::Bool(_), _) => "bool",
         (Val::Int(_), _) => "int",
         (Val::Float(_), _) => "float",
@@ -15,25 +17,27 @@ pub(crate) fn builtin_type_name(vm: &Vm<'_>, val: &Val) -> Option<&'static str> 
         (Val::Tuple(_), _) => "tuple",
         (Val::Range(..), _) => "range",
         (Val::Class(_), _) => "type",
-        (_, Some(Obj::List(_) | Obj::Replies(_))) => "list",
+        (_, Some(Obj::List(_, ListKind::Deque))) => "collections.deque",
+        (_, Some(Obj::List(..) | Obj::Replies(_))) => "list",
         (_, Some(Obj::Set(_))) => "set",
         (_, Some(Obj::Dict(_, DictKind::Plain))) => "dict",
         (_, Some(Obj::Dict(_, DictKind::Counter))) => "collections.Counter",
         (_, Some(Obj::Dict(_, DictKind::Default(_)))) => "collections.defaultdict",
+        (_, Some(Obj::Dict(_, DictKind::Ordered))) => "collections.OrderedDict",
+        (Val::Builtin(function), _) if function.is_type() => "type",
         _ => return None,
     })
 }
 
-/// Implements `type`. All values whose type cannot be named here, such as `None`, get `None`.
 pub(crate) fn type_of(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     // The name of the node class evaluates to this node.
     if let Val::Node(_) = args.first() {
         return Ok(Val::Node(vm.me));
     }
     let builtin = builtin_type_name(vm, args.first()).map(builtin_value);
-    Ok(builtin
+    builtin
         .or(vm.class_of(args.first()).map(Val::Class))
-        .unwrap_or_default())
+        .ok_or_else(|| unsupported("type(…)"))
 }
 
 pub(crate) fn isinstance(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -56,13 +60,18 @@ fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
         }
         // The name of the node class evaluates to a node.
         Val::Node(_) => matches!(val, Val::Node(_)),
+        Val::Builtin(function) if !function.is_type() => {
+            return Err(unsupported(&format!("isinstance(…, {})", function.name())));
+        }
         Val::Builtin(function) => match (function.name(), builtin_type_name(vm, val)) {
             ("int", Some("bool"))
-            | ("dict", Some("collections.Counter" | "collections.defaultdict")) => true,
+            | (
+                "dict",
+                Some("collections.Counter" | "collections.OrderedDict" | "collections.defaultdict"),
+            ) => true,
             ("tuple", _) => as_tuple(&vm.heap, val).is_some(),
             (expected, actual) => actual == Some(expected),
         },
-        Val::None => return Err(unsupported("isinstance(…, typing.…)")),
         _ => {
             return Err(vm_error!(
                 TypeError,
@@ -75,11 +84,18 @@ fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
 
 /// Looks up the attribute that the second argument names on the first.
 fn find_named_attribute(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Option<Val>> {
-    // An attribute can only exist if its name occurs in the program.
-    match vm.program.symbol(&vm.stringify(args.second(), false)?) {
-        Some(name) => vm.find_attribute(args.first(), name),
-        None => Ok(None),
+    let (object, name) = (args.first(), expect_str(vm, args.second())?);
+    // The program can only have defined an attribute whose name occurs in it.
+    if let Some(symbol) = vm.program.symbol(name)
+        && let Some(attribute) = vm.find_attribute(object, symbol)?
+    {
+        return Ok(Some(attribute));
     }
+    let is_remote = matches!(object, Val::Node(node) if *node != vm.me);
+    if is_remote || has_method(vm, object, name) || vm.may_have_attribute_in_cpython(object, name) {
+        return Err(unsupported(&format!("getattr(…, '{name}')")));
+    }
+    Ok(None)
 }
 
 pub(crate) fn hasattr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -96,7 +112,7 @@ pub(crate) fn getattr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 pub(crate) fn copy(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut copy = match as_object(&vm.heap, args.first()) {
         None => return Ok(args.first().clone()),
-        Some(Obj::Replies(replies)) => Obj::List(replies.received.clone()),
+        Some(Obj::Replies(replies)) => replies.to_list(),
         Some(obj) => obj.clone(),
     };
     let mut size = 0;

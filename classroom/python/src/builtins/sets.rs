@@ -4,10 +4,10 @@
 use std::cmp::Ordering;
 
 use super::lists::{clear, items_mut};
-use super::{Builtin, CallArgs, builtin, general, operators};
+use super::{Builtin, CallArgs, builtin, comparisons, general, operators};
 use crate::ast::{BinaryOp, CompareOp};
 use crate::error::vm_error;
-use crate::value::{Obj, Val, as_instance, display_string};
+use crate::value::{Obj, Val, as_instance, as_tuple, display_string};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) const METHODS: &[Builtin] = &[
@@ -38,17 +38,47 @@ pub(crate) fn new(vm: &mut Vm<'_>, items: Vec<Val>) -> RuntimeResult<Val> {
     Ok(vm.allocate(Obj::Set(set)))
 }
 
-/// Returns an error unless `val` is immutable or an instance, and can therefore be a dict key or set element.
-pub(crate) fn check_hashable(vm: &Vm<'_>, val: &Val) -> RuntimeResult<()> {
-    match val {
-        Val::Ref(_) if as_instance(&vm.heap, val).is_none() => Err(vm_error!(
-            TypeError,
-            "python.unhashable",
-            type_name = vm.type_name(val)
-        )),
-        Val::Tuple(items) => items.iter().try_for_each(|item| check_hashable(vm, item)),
-        _ => Ok(()),
+/// Returns whether values of this type can be hashed, provided that their parts can.
+pub(crate) fn has_hashable_type(vm: &Vm<'_>, val: &Val) -> bool {
+    match as_instance(&vm.heap, val) {
+        Some(instance) => vm
+            .program
+            .class(instance.class)
+            .is_none_or(|class| class.is_hashable),
+        None => !matches!(val, Val::Ref(_)),
     }
+}
+
+/// Returns an error unless `val` can be a dict key or a set element.
+pub(crate) fn check_hashable(vm: &Vm<'_>, val: &Val) -> RuntimeResult<()> {
+    // Iterative and charged, because records can be nested to any depth.
+    let mut unvisited = Vec::new();
+    let mut next = Some(val.clone());
+    while let Some(val) = next {
+        if !has_hashable_type(vm, &val) {
+            return Err(vm_error!(
+                TypeError,
+                "python.unhashable",
+                type_name = vm.type_name(&val)
+            ));
+        }
+        if let Some(items) = as_tuple(&vm.heap, &val) {
+            vm.charge_copies(items.len())?;
+            unvisited.extend_from_slice(items);
+        } else if let Some(instance) = as_instance(&vm.heap, &val)
+            && vm
+                .program
+                .record(instance.class)
+                .is_some_and(|record| record.has_equality)
+            && vm.program.method_of(instance.class, "__hash__").is_none()
+        {
+            let fields = vm.compared_fields(instance);
+            vm.charge_copies(fields.len())?;
+            unvisited.extend(fields);
+        }
+        next = unvisited.pop();
+    }
+    Ok(())
 }
 
 fn insert(vm: &Vm<'_>, set: &mut Vec<Val>, val: Val) -> RuntimeResult<()> {
@@ -86,28 +116,31 @@ fn add(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     Ok(Val::None)
 }
 
-fn discard(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+/// Removes the method's argument from the receiver, and returns whether it was there.
+fn take(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<bool> {
+    check_hashable(vm, args.second())?;
     let items = vm.items(args.first())?;
-    if vm.contains(&items, args.second()) {
-        remove(vm, args)?;
-    }
-    Ok(Val::None)
+    let position = items
+        .iter()
+        .position(|item| vm.values_equal(item, args.second()));
+    let removed = position.map(|position| items_mut(vm, args.first()).remove(position));
+    Ok(removed.is_some())
+}
+
+fn discard(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    take(vm, args).map(|_| Val::None)
 }
 
 fn remove(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let items = vm.items(args.first())?;
-    let Some(position) = items
-        .iter()
-        .position(|item| vm.values_equal(item, args.second()))
-    else {
-        return Err(vm_error!(
-            KeyError,
-            "python.not_in",
-            value = vm.stringify(args.second(), true)?
-        ));
-    };
-    items_mut(vm, args.first()).remove(position);
-    Ok(Val::None)
+    if take(vm, args)? {
+        return Ok(Val::None);
+    }
+    let error = vm_error!(
+        KeyError,
+        "python.not_in",
+        value = vm.stringify(args.second(), true)?
+    );
+    Err(error.with_args(vec![args.second().clone()]))
 }
 
 /// Removes and returns the smallest element.
@@ -149,10 +182,10 @@ fn difference(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 fn issubset(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let other = argument_as_set(vm, args)?;
-    operators::compare(vm, CompareOp::LessOrEqual, args.first(), &other).map(Val::Bool)
+    comparisons::compare(vm, CompareOp::LessOrEqual, args.first(), &other)
 }
 
 fn issuperset(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let other = argument_as_set(vm, args)?;
-    operators::compare(vm, CompareOp::GreaterOrEqual, args.first(), &other).map(Val::Bool)
+    comparisons::compare(vm, CompareOp::GreaterOrEqual, args.first(), &other)
 }

@@ -1,9 +1,9 @@
 //! `min`, `max` and `sorted`.
 
-use super::{CallArgs, operators};
+use super::{CallArgs, comparisons};
 use crate::ast::CompareOp;
 use crate::error::vm_error;
-use crate::value::{Val, is_truthy};
+use crate::value::Val;
 use crate::vm::{RuntimeResult, Vm};
 
 /// A sort key and the value that it belongs to.
@@ -35,6 +35,14 @@ fn extremum(
 ) -> RuntimeResult<Val> {
     let items = match &args.positional[..] {
         [items] => vm.items(items)?,
+        _ if args.keyword("default").is_some() => {
+            return Err(vm_error!(
+                TypeError,
+                "python.no_such_argument",
+                name = format!("{name}(a, b)"),
+                argument = "default"
+            ));
+        }
         values => values.to_vec(),
     };
     let mut items = with_keys(vm, items, args.keyword("key"))?.into_iter();
@@ -43,7 +51,7 @@ fn extremum(
         return default.ok_or_else(|| vm_error!(ValueError, "python.empty_sequence", name = name));
     };
     for candidate in items {
-        if operators::compare(vm, preferred, &candidate.0, &best.0)? {
+        if comparisons::holds(vm, preferred, &candidate.0, &best.0)? {
             best = candidate;
         }
     }
@@ -59,7 +67,7 @@ pub(crate) fn sorted(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 /// Performs a stable sort that honors the `key` and `reverse` keyword arguments.
 pub(crate) fn sort(vm: &mut Vm<'_>, items: Vec<Val>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
     let reverse = args.keyword("reverse");
-    let reverse = reverse.is_some_and(|reverse| is_truthy(&vm.heap, reverse));
+    let reverse = reverse.map_or(Ok(0), |reverse| vm.expect_int(reverse))? != 0;
     let mut items = with_keys(vm, items, args.keyword("key"))?;
     if reverse {
         items.reverse();
@@ -81,7 +89,7 @@ pub(super) fn merge_sort(vm: &mut Vm<'_>, mut first: Vec<Keyed>) -> RuntimeResul
     let mut second = merge_sort(vm, second)?.into_iter().peekable();
     let mut sorted = Vec::new();
     while let (Some((a, _)), Some((b, _))) = (first.peek(), second.peek()) {
-        let next = if operators::compare(vm, CompareOp::Less, b, a)? {
+        let next = if comparisons::holds(vm, CompareOp::Less, b, a)? {
             second.next()
         } else {
             first.next()

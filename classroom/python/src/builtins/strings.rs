@@ -23,7 +23,7 @@ pub(crate) const METHODS: &[Builtin] = &[
 ];
 
 /// Returns the contents of a string argument, or a type error.
-fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
+pub(super) fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
     match val {
         Val::Str(text) => Ok(text),
         _ => Err(vm_error!(
@@ -113,8 +113,16 @@ fn endswith(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     Ok(Val::Bool(expect_str(vm, args.first())?.ends_with(suffix)))
 }
 
+/// Returns whether `text` has a numeral outside ASCII, which CPython may take for a digit.
+pub(super) fn has_foreign_digit(text: &str) -> bool {
+    text.contains(|ch: char| ch.is_numeric() && !ch.is_ascii())
+}
+
 fn isdigit(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let string = expect_str(vm, args.first())?;
+    if has_foreign_digit(string) {
+        return Err(unsupported(&format!("'{string}'.isdigit()")));
+    }
     let is_digits = !string.is_empty() && string.chars().all(|ch| ch.is_ascii_digit());
     Ok(Val::Bool(is_digits))
 }

@@ -14,10 +14,13 @@ use crate::value::str_value;
 
 impl Compiler {
     pub(super) fn compile_call(&mut self, offset: SourceOffset, call: &Call) -> CompileResult<()> {
+        if let Some(direct_call) = self.resolve_class_call(call)? {
+            return self.compile_call(offset, &direct_call);
+        }
         match &call.function.kind {
-            ExprKind::Identifier(name) if !self.is_user_defined(name) => {
+            ExprKind::Identifier(name) if !self.is_user_defined(name) && !has_star(&call.args) => {
                 match (name.as_str(), &call.args[..], &call.keyword_args[..]) {
-                    ("any" | "all", [iterable], _) => {
+                    ("any" | "all", [iterable], []) => {
                         return self.compile_any_or_all(offset, name == "any", iterable);
                     }
                     ("next", [iterator, default @ ..], []) if default.len() <= 1 => {
@@ -43,7 +46,7 @@ impl Compiler {
                 }
             }
             ExprKind::Attribute(receiver, method) if self.is_builtin_call(receiver, "super") => {
-                return self.compile_super_call(offset, method, call);
+                return self.compile_super_call(receiver, method, call);
             }
             ExprKind::Attribute(receiver, method)
                 if self.qualified_name(&call.function).is_none() =>

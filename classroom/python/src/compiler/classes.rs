@@ -1,39 +1,30 @@
-//! Declares classes, and compiles their bodies and `super()` calls.
+//! Declares classes, and compiles their bodies.
 //!
 //! The node class has exactly one instance per node, so its name evaluates to the node itself and
 //! its class attributes are attributes of the node.
 
-use std::rc::Rc;
-
 use quorate_core::msg;
 
-use super::functions::constant_value;
 use super::names::{assigned_names, used_names};
 use super::records::defines_method;
 use super::{Compiler, Definition};
 use crate::ast::{
-    Call, ClassDef, CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind,
-    Symbol, compile_error, unsupported_error, unsupported_feature,
+    ClassDef, CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind, Symbol,
+    compile_error, unsupported_error, unsupported_feature,
 };
 use crate::builtins::library::is_special_name;
 use crate::bytecode::{CodeObject, Instruction};
-use crate::class::{Class, ClassId, ClassKind, EnumMember, MethodKind};
-use crate::error::ExceptionType;
+use crate::class::{ClassId, ClassKind, MethodKind, comparison_of};
 use crate::value::Val;
 
 /// The methods that clients and the simulator call, which identify the node class.
 const ENTRY_POINTS: [&str; 4] = ["write", "read", "swap", "start"];
 
-/// The special methods that a class may define. The interpreter does not call the last three.
-const SPECIAL_METHODS: [&str; 11] = [
+/// The special methods that a class may define, apart from comparisons. The interpreter does not call
+/// the last three.
+const SPECIAL_METHODS: [&str; 5] = [
     "__init__",
     "__post_init__",
-    "__eq__",
-    "__ne__",
-    "__lt__",
-    "__le__",
-    "__gt__",
-    "__ge__",
     "__hash__",
     "__repr__",
     "__str__",
@@ -85,16 +76,14 @@ impl Compiler {
                 msg!("python.duplicate_name", name = def.name.as_str()),
             );
         }
+        let mut class = self.inherit(def, is_node_class)?;
         for decorator in &def.decorators {
-            let name = self.referenced_name(decorator);
-            if !matches!(
-                name.as_deref(),
-                Some("dataclasses.dataclass" | "functools.total_ordering")
-            ) {
-                return self.unsupported_decorator(decorator);
+            match self.referenced_name(decorator).as_deref() {
+                Some("dataclasses.dataclass") => {}
+                Some("functools.total_ordering") => class.has_total_ordering = true,
+                _ => return self.unsupported_decorator(decorator),
             }
         }
-        let mut class = self.inherit(def, is_node_class)?;
         let index = self.program.classes.len() as u16;
         let first_own_function = self.program.functions.len() as u16;
         for stmt in &def.body {
@@ -106,7 +95,7 @@ impl Compiler {
                 }
                 continue;
             };
-            let code = self.declare_method(method, is_node_class)?;
+            let code = self.declare_method(method, class.kind)?;
             let replaced = override_member(&mut class.methods, self.intern(&method.name), code);
             if replaced.is_some_and(|replaced| replaced >= first_own_function) {
                 return unsupported_error(
@@ -119,6 +108,11 @@ impl Compiler {
                 class: Some(index),
             });
         }
+        let is_method = |name: &Symbol| class.methods.iter().any(|(method, _)| method == name);
+        if let Some((name, _)) = class.attributes.iter().find(|(name, _)| is_method(name)) {
+            let name = self.program.resolve(*name);
+            return unsupported_error(offset, msg!("python.duplicate_name", name = name));
+        }
         if is_node_class {
             self.program.methods.clone_from(&class.methods);
         }
@@ -126,69 +120,26 @@ impl Compiler {
         Ok(())
     }
 
-    /// Returns a class with the members and the kind that it gets from its base class.
-    fn inherit(&self, def: &ClassDef, is_node_class: bool) -> CompileResult<Class> {
-        let mut class = Class {
-            name: def.name.as_str().into(),
-            base: None,
-            kind: ClassKind::Plain,
-            methods: Vec::new(),
-            attributes: Vec::new(),
-        };
-        let record_kind = self.record_kind(def);
-        for (position, base) in def.bases.iter().enumerate() {
-            let name = self.referenced_name(base).unwrap_or_default();
-            let defined = self.class_index(&name);
-            if position > 0 && (defined.is_some() || !is_node_class) {
-                return unsupported_feature(base.offset, "class …(A, B)");
-            } else if let Some(index) = defined {
-                if record_kind.is_some() {
-                    return unsupported_feature(
-                        base.offset,
-                        &format!("@dataclass class …({name})"),
-                    );
-                }
-                class = Class {
-                    name: class.name,
-                    base: Some(ClassId::Defined(index)),
-                    ..self.program.classes[usize::from(index)].clone()
-                };
-            } else if let Some(exception) = ExceptionType::from_name(&name) {
-                (class.base, class.kind) =
-                    (Some(ClassId::Exception(exception)), ClassKind::Exception);
-            } else if name == "enum.Enum" {
-                class.kind = ClassKind::Enum;
-            } else if !is_node_class
-                && name != "object"
-                && record_kind != Some(ClassKind::NamedTuple)
-            {
-                return unsupported_feature(base.offset, &format!("class …({name})"));
-            }
-        }
-        if is_node_class {
-            class.kind = ClassKind::Node;
-        } else if class.kind == ClassKind::Node {
-            return unsupported_feature(def.bases[0].offset, "class …(Node)");
-        } else if class.kind == ClassKind::Plain {
-            let by_equality = defines_method(def, "__eq__").then_some(ClassKind::Record);
-            class.kind = record_kind.or(by_equality).unwrap_or(ClassKind::Plain);
-        }
-        Ok(class)
-    }
-
     /// Reserves the function index of a method.
-    fn declare_method(&mut self, def: &FunctionDef, is_node_class: bool) -> CompileResult<u16> {
+    fn declare_method(&mut self, def: &FunctionDef, class_kind: ClassKind) -> CompileResult<u16> {
+        let is_node_class = class_kind == ClassKind::Node;
         let mut kind = MethodKind::Instance;
         for decorator in &def.decorators {
-            kind = match self.referenced_name(decorator).as_deref() {
-                Some("staticmethod") => MethodKind::Static,
-                Some("classmethod") => MethodKind::Class,
-                Some("property") => MethodKind::Property,
+            kind = match (kind, decorator.as_identifier()) {
+                (MethodKind::Instance, Some("staticmethod")) => MethodKind::Static,
+                (MethodKind::Instance, Some("classmethod")) => MethodKind::Class,
+                (MethodKind::Instance, Some("property")) => MethodKind::Property,
                 _ => return self.unsupported_decorator(decorator),
             };
         }
         let name = def.name.as_str();
-        if is_special_name(name) && !SPECIAL_METHODS.contains(&name) {
+        // Nodes are compared by their numbers, and the members of an enum are constants.
+        let is_supported = match (class_kind, name) {
+            (ClassKind::Enum, "__init__") => false,
+            _ if comparison_of(name).is_some() => !is_node_class,
+            _ => !is_special_name(name) || SPECIAL_METHODS.contains(&name),
+        };
+        if !is_supported {
             return unsupported_feature(def.offset, name);
         }
         let first_param = def.params.first().map(|(name, _)| name.as_str());
@@ -222,24 +173,31 @@ impl Compiler {
             .class_index(&def.name)
             .expect("every class is declared");
         self.current_class = Some(class);
-        let mut next_auto_value = 1;
+        self.class_body_names.clear();
+        let mut members = Vec::new();
         for stmt in &def.body {
             let (targets, value) = match &stmt.kind {
                 StmtKind::Assign(targets, value) => (&targets[..], value),
-                StmtKind::AnnAssign(target, Some(value)) => (std::slice::from_ref(target), value),
+                StmtKind::AnnAssign(target, _, Some(value)) => {
+                    (std::slice::from_ref(target), value)
+                }
                 StmtKind::FunctionDef(method) => {
                     self.compile_defaults(method)?;
                     continue;
                 }
-                StmtKind::Pass | StmtKind::AnnAssign(_, None) | StmtKind::Import(_) => continue,
+                StmtKind::Pass | StmtKind::AnnAssign(.., None) | StmtKind::Import(_) => continue,
                 StmtKind::Expr(docstring) if matches!(docstring.kind, ExprKind::Literal(_)) => {
                     continue;
                 }
                 StmtKind::Class(_) => return unsupported_feature(stmt.offset, "class …: class …"),
                 _ => return unsupported_error(stmt.offset, msg!("python.class_body")),
             };
+            let names = assigned_names(std::slice::from_ref(stmt));
+            for name in &names {
+                self.check_class_attribute(class, name, value)?;
+            }
             let value = if self.program.classes[usize::from(class)].kind == ClassKind::Enum {
-                &self.enum_member(class, &targets[0], value, &mut next_auto_value)?
+                &self.enum_member(class, &targets[0], value, &mut members)?
             } else {
                 value
             };
@@ -252,70 +210,34 @@ impl Compiler {
                 offset: stmt.offset,
                 kind: StmtKind::Assign(targets, value.clone()),
             })?;
+            self.class_body_names
+                .extend(names.into_iter().map(str::to_owned));
         }
         self.current_class = None;
         Ok(())
     }
 
-    /// Returns the literal for the enum member `target = value`.
-    fn enum_member(
-        &self,
-        class: u16,
-        target: &Expr,
-        value: &Expr,
-        next_auto_value: &mut i64,
-    ) -> CompileResult<Expr> {
-        let is_auto = self.referenced_name(value).as_deref() == Some("enum.auto");
-        let constant = constant_value(value).or(is_auto.then_some(Val::Int(*next_auto_value)));
-        let (Some(name), Some(constant)) = (target.as_identifier(), constant) else {
-            return unsupported_feature(value.offset, "class …(Enum): NAME = variable");
-        };
-        if let Val::Int(number) = constant {
-            *next_auto_value = number.saturating_add(1);
+    /// Refuses the class attributes that are more than data in CPython: special names, and
+    /// functions, which become methods.
+    fn check_class_attribute(&self, class: u16, name: &str, value: &Expr) -> CompileResult<()> {
+        if is_special_name(name) {
+            return unsupported_feature(value.offset, name);
         }
-        let member = EnumMember {
-            class: ClassId::Defined(class),
-            class_name: self.program.classes[usize::from(class)].name.clone(),
-            name: name.into(),
-            value: constant,
-        };
-        Ok(Expr::literal(
-            value.offset,
-            Val::EnumMember(Rc::new(member)),
-        ))
-    }
-
-    /// Compiles `super().method(…)` as a direct call to the base class's function.
-    pub(super) fn compile_super_call(
-        &mut self,
-        offset: SourceOffset,
-        method: &str,
-        call: &Call,
-    ) -> CompileResult<()> {
-        let Some(class) = self.current_class else {
-            return compile_error(offset, msg!("python.undefined_name", name = "super"));
-        };
-        let Class { base, kind, .. } = self.program.classes[usize::from(class)];
-        let receiver = Expr::identifier(offset, "self");
-        if let Some(code) = base.and_then(|base| self.program.method_of(base, method)) {
-            let mut call = call.clone();
-            call.function = Expr::literal(offset, Val::Function(code));
-            if kind != ClassKind::Node && self.program.code(code).kind != MethodKind::Static {
-                call.args.insert(0, receiver);
+        let is_function = match &value.kind {
+            ExprKind::Lambda(..) => true,
+            ExprKind::Identifier(function) => {
+                let method = self.program.method_of(ClassId::Defined(class), function);
+                method.or(self.function_index(function)).is_some()
             }
-            return self.compile_call(offset, &call);
+            _ => false,
+        };
+        if is_function
+            && !self.program.classes[usize::from(class)]
+                .record
+                .has_field(name)
+        {
+            return unsupported_feature(value.offset, &format!("class …: {name} = function"));
         }
-        if method != "__init__" {
-            return compile_error(offset, msg!("python.no_method", name = method));
-        }
-        if kind == ClassKind::Exception {
-            self.compile_expr(&Expr {
-                offset,
-                kind: ExprKind::Tuple(call.args.clone()),
-            })?;
-            self.compile_store(&receiver.attribute("args"))?;
-        }
-        self.emit_constant(offset, &Val::None);
         Ok(())
     }
 
@@ -337,14 +259,16 @@ impl Compiler {
         Some(index as u16)
     }
 
-    /// Returns the class whose body is being compiled, if it has an attribute called `name`.
+    /// Returns the class whose body, as opposed to one of its methods, is being compiled.
+    pub(super) fn class_body(&self) -> Option<u16> {
+        self.current_class
+            .filter(|_| self.builder.kind == super::CodeKind::Module)
+    }
+
+    /// Returns the class whose body is being compiled, if that has already assigned `name`.
     pub(super) fn class_body_defining(&self, name: &str) -> Option<u16> {
-        let class = self
-            .current_class
-            .filter(|_| self.builder.kind == super::CodeKind::Module)?;
-        self.program
-            .class_attribute(ClassId::Defined(class), name)
-            .map(|_| class)
+        self.class_body()
+            .filter(|_| self.class_body_names.iter().any(|other| other == name))
     }
 
     pub(super) fn is_in_node_class(&self) -> bool {

@@ -17,7 +17,8 @@ impl Compiler {
         comprehension: &Comprehension,
     ) -> CompileResult<()> {
         let empty = match comprehension.kind {
-            ComprehensionKind::List | ComprehensionKind::Generator => Instruction::BuildList(0),
+            ComprehensionKind::List => Instruction::BuildList(0),
+            ComprehensionKind::Generator => Instruction::BuildGenerator,
             ComprehensionKind::Set => Instruction::BuildSet(0),
             ComprehensionKind::Dict => Instruction::BuildDict(0),
         };
@@ -98,7 +99,11 @@ impl Compiler {
         default: Option<&Expr>,
     ) -> CompileResult<()> {
         let mut found_jump = 0;
-        if let ExprKind::Comprehension(generator) = &iterator.kind {
+        let default_slot;
+        if let ExprKind::Comprehension(generator) = &iterator.kind
+            && generator.kind == ComprehensionKind::Generator
+        {
+            default_slot = self.compile_to_slot(default)?;
             let loop_values = 2 * generator.clauses.len() as u16;
             self.compile_clauses(&generator.clauses, &mut |compiler| {
                 compiler.compile_expr(&generator.element)?;
@@ -111,18 +116,30 @@ impl Compiler {
             })?;
         } else {
             self.compile_expr(iterator)?;
+            default_slot = self.compile_to_slot(default)?;
             let exhausted_jump = self.builder.emit_jump(offset, Instruction::Advance(0));
             found_jump = self.builder.emit_jump(offset, Instruction::Jump(0));
             self.builder.patch_jump(exhausted_jump);
         }
-        if let Some(default) = default {
-            self.compile_expr(default)?;
+        if let Some(slot) = default_slot {
+            self.builder.emit(offset, Instruction::Load(slot));
         } else {
             self.emit_constant(offset, &builtin_value("StopIteration"));
             self.builder.emit(offset, Instruction::Raise);
         }
         self.builder.patch_jump(found_jump);
         Ok(())
+    }
+
+    /// Evaluates an optional argument into a temporary slot, and returns the slot.
+    fn compile_to_slot(&mut self, argument: Option<&Expr>) -> CompileResult<Option<u16>> {
+        let Some(argument) = argument else {
+            return Ok(None);
+        };
+        self.compile_expr(argument)?;
+        let slot = self.builder.add_slot(None);
+        self.builder.emit(argument.offset, Instruction::Store(slot));
+        Ok(Some(slot))
     }
 
     /// Compiles one nested loop per clause, and calls `emit_body` to emit the innermost body.

@@ -7,7 +7,10 @@ use quorate_core::msg;
 
 use super::Compiler;
 use super::builder::{Block, CodeKind, Exit, FinallyBlock};
-use crate::ast::{CompareOp, CompileResult, Expr, SourceOffset, Try, compile_error};
+use crate::ast::{
+    CompareOp, CompileResult, Expr, ExprKind, SourceOffset, Stmt, StmtKind, Try, compile_error,
+    unsupported_error, unsupported_feature,
+};
 use crate::builtins::builtin_value;
 use crate::bytecode::{ExceptionHandler, Instruction};
 use crate::value::Val;
@@ -84,12 +87,10 @@ impl Compiler {
                         .emit_jump(class.offset, Instruction::JumpIfFalse(0)),
                 );
             }
-            if let Some(target) = &clause.target {
-                self.builder
-                    .emit(target.offset, Instruction::Load(exception_slot));
-                self.compile_store(target)?;
+            match &clause.target {
+                Some(target) => self.compile_named_handler(target, exception_slot, &clause.body)?,
+                None => self.compile_block(&clause.body)?,
             }
-            self.compile_block(&clause.body)?;
             end_jumps.push(self.builder.emit_jump(offset, Instruction::Jump(0)));
             if let Some(jump) = mismatch_jump {
                 self.builder.patch_jump(jump);
@@ -101,6 +102,26 @@ impl Compiler {
             self.builder.patch_jump(jump);
         }
         Ok(())
+    }
+
+    /// Compiles the body of `except … as target`. However it ends, it leaves `target` unassigned.
+    fn compile_named_handler(
+        &mut self,
+        target: &Expr,
+        exception_slot: u16,
+        body: &[Stmt],
+    ) -> CompileResult<()> {
+        let offset = target.offset;
+        self.builder.emit(offset, Instruction::Load(exception_slot));
+        self.compile_store(target)?;
+        let kind = StmtKind::Assign(vec![target.clone()], Expr::literal(offset, Val::Unbound));
+        let protected = Try {
+            body: body.to_vec(),
+            handlers: Vec::new(),
+            else_block: Vec::new(),
+            finally_block: vec![Stmt { offset, kind }],
+        };
+        self.compile_try(offset, &protected)
     }
 
     /// Makes the next instruction the handler for exceptions in `range`.
@@ -121,7 +142,7 @@ impl Compiler {
         match (exception, self.builder.handled_exceptions.last()) {
             (Some(exception), _) => self.compile_expr(exception)?,
             (None, Some(&slot)) => self.builder.emit(offset, Instruction::Load(slot)),
-            (None, None) => return compile_error(offset, msg!("python.bare_raise")),
+            (None, None) => return unsupported_error(offset, msg!("python.bare_raise")),
         }
         self.emit_exit(offset, Exit::Raise);
         Ok(())
@@ -135,6 +156,11 @@ impl Compiler {
         match (self.builder.kind, value) {
             (CodeKind::Module, _) => return compile_error(offset, msg!("python.no_function")),
             (CodeKind::Function, Some(value)) => self.compile_expr(value)?,
+            (CodeKind::Constructor, Some(value))
+                if !matches!(value.kind, ExprKind::Literal(Val::None)) =>
+            {
+                return unsupported_feature(offset, "def __init__(…): return …");
+            }
             _ => self.builder.emit_default_result(offset),
         }
         self.emit_exit(offset, Exit::Return);

@@ -10,15 +10,8 @@ use crate::ast::{
     unsupported_error, unsupported_feature,
 };
 use crate::builtins::{self, builtin_value, library};
-use crate::bytecode::Instruction;
+use crate::bytecode::{BUILTIN_VARIABLES, Instruction};
 use crate::value::{Val, str_value};
-
-/// Built-in variables and the instructions that load them.
-const BUILTIN_VARIABLES: [(&str, Instruction); 3] = [
-    ("nodes", Instruction::LoadNodes),
-    ("others", Instruction::LoadOthers),
-    ("majority", Instruction::LoadMajority),
-];
 
 impl Compiler {
     /// Emits code that pushes the value of `expr`.
@@ -45,7 +38,7 @@ impl Compiler {
             }
             // A type alias such as `Tuple[int, int]` can only be used in annotations.
             ExprKind::Subscript(generic, _) if self.is_generic_type(generic) => {
-                self.emit_constant(offset, &Val::None);
+                self.emit_constant(offset, &builtin_value(library::TYPE_ALIAS));
             }
             ExprKind::Literal(value) => self.emit_constant(offset, value),
             ExprKind::Identifier(name) => self.compile_name(offset, name)?,
@@ -246,6 +239,7 @@ impl Compiler {
         object: &Expr,
         name: &str,
     ) -> CompileResult<()> {
+        self.check_not_overridden(offset, object, name)?;
         let is_known = self.attributes.iter().any(|item| item == name) || self.is_method(name);
         if self.is_node_self(object) && !is_known {
             if library::is_special_name(name) {

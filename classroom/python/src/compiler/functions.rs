@@ -1,7 +1,8 @@
 //! Compiles functions, methods, nested functions and lambdas.
 //!
 //! A variable that a nested function uses lives in a *cell* on the heap, which both functions
-//! share. A lambda copies the other variables that it uses when it is created.
+//! share. A lambda copies the other variables that it uses when it is created. Both also capture
+//! the default values of their parameters.
 
 use quorate_core::msg;
 
@@ -9,8 +10,8 @@ use super::Compiler;
 use super::builder::{CodeBuilder, CodeKind};
 use super::names::{assigned_names, statements_in_scope, used_names};
 use crate::ast::{
-    CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind, compile_error,
-    unsupported_feature,
+    CompileResult, Expr, ExprKind, FunctionDef, Param, SourceOffset, Stmt, StmtKind, compile_error,
+    default_values,
 };
 use crate::bytecode::{DefaultValue, Instruction};
 use crate::value::Val;
@@ -40,13 +41,6 @@ impl Compiler {
         if let Some(decorator) = def.decorators.first() {
             return self.unsupported_decorator(decorator);
         }
-        let mut defaults = def
-            .params
-            .iter()
-            .filter_map(|(_, default)| default.as_ref());
-        if let Some(default) = defaults.find(|default| constant_value(default).is_none()) {
-            return unsupported_feature(default.offset, "def …: def f(x=variable)");
-        }
         self.compile_closure(def)?;
         self.compile_store_name(def.offset, &def.name)
     }
@@ -54,14 +48,15 @@ impl Compiler {
     pub(super) fn compile_lambda(
         &mut self,
         offset: SourceOffset,
-        params: &[String],
+        params: &[Param],
         body: &Expr,
     ) -> CompileResult<()> {
         let kind = StmtKind::Return(Some(body.clone()));
         self.compile_closure(&FunctionDef {
             name: "lambda".to_owned(),
             offset,
-            params: params.iter().map(|name| (name.clone(), None)).collect(),
+            params: params.to_vec(),
+            keyword_only_count: 0,
             decorators: Vec::new(),
             body: vec![Stmt { offset, kind }],
         })
@@ -79,15 +74,17 @@ impl Compiler {
             {
                 self.builder.emit(def.offset, Instruction::Capture(slot));
                 captures.push(Capture {
-                    name,
+                    name: name.to_owned(),
                     is_cell: self.builder.cells.contains(&slot),
                 });
             }
         }
-        for name in declared_names(&def.body, Declaration::Nonlocal) {
-            if self.builder.find_local(name).is_none() {
-                return compile_error(def.offset, msg!("python.undefined_name", name = name));
-            }
+        for default in computed_defaults(def) {
+            self.compile_expr(default)?;
+            captures.push(Capture {
+                name: default_name(default),
+                is_cell: false,
+            });
         }
         let outer = std::mem::take(&mut self.builder);
         self.compile_function_body(def, &captures)?;
@@ -101,12 +98,29 @@ impl Compiler {
         Ok(())
     }
 
+    /// Checks that an enclosing function has each of the variables in a `nonlocal` statement.
+    pub(super) fn check_nonlocal(
+        &self,
+        offset: SourceOffset,
+        names: &[String],
+    ) -> CompileResult<()> {
+        match names
+            .iter()
+            .find(|name| self.builder.find_local(name).is_none())
+        {
+            Some(name) => {
+                compile_error(offset, msg!("python.undefined_name", name = name.as_str()))
+            }
+            None => Ok(()),
+        }
+    }
+
     /// Compiles `def` into the current builder. Its slots hold the parameters, then the captured
     /// variables, then the other local variables.
     fn compile_function_body(
         &mut self,
         def: &FunctionDef,
-        captures: &[Capture<'_>],
+        captures: &[Capture],
     ) -> CompileResult<()> {
         for (index, (name, default)) in def.params.iter().enumerate() {
             if self.builder.find_local(name).is_some() {
@@ -119,11 +133,13 @@ impl Compiler {
             if !self.builder.code.is_node_method || index > 0 {
                 let symbol = self.intern(name);
                 self.builder.code.params.push(symbol);
-                self.add_default(def, default.as_ref())?;
+                self.add_default(def, default.as_ref(), captures)?;
             }
         }
+        let code = &mut self.builder.code;
+        code.keyword_only_count = def.keyword_only_count.min(code.params.len());
         for capture in captures {
-            let slot = self.add_local(capture.name);
+            let slot = self.add_local(&capture.name);
             self.builder.cells.extend(capture.is_cell.then_some(slot));
         }
         for name in local_names(def) {
@@ -154,12 +170,23 @@ impl Compiler {
         }
     }
 
-    fn add_default(&mut self, def: &FunctionDef, default: Option<&Expr>) -> CompileResult<()> {
+    fn add_default(
+        &mut self,
+        def: &FunctionDef,
+        default: Option<&Expr>,
+        captures: &[Capture],
+    ) -> CompileResult<()> {
         let default = match default.map(|default| (default, constant_value(default))) {
             None if self.builder.code.defaults.is_empty() => return Ok(()),
             None => return compile_error(def.offset, msg!("python.default_order")),
             Some((_, Some(constant))) => DefaultValue::Constant(constant),
-            Some((default, None)) => DefaultValue::Global(self.global_for_default(default)),
+            Some((default, None)) => {
+                let name = default_name(default);
+                match captures.iter().position(|capture| capture.name == name) {
+                    Some(index) => DefaultValue::Captured(index as u16),
+                    None => DefaultValue::Global(self.declare_global(&name)),
+                }
+            }
         };
         self.builder.code.defaults.push(default);
         Ok(())
@@ -167,29 +194,29 @@ impl Compiler {
 
     /// Emits the top-level code that evaluates the defaults of `def` that are not constants.
     pub(super) fn compile_defaults(&mut self, def: &FunctionDef) -> CompileResult<()> {
-        for default in def
-            .params
-            .iter()
-            .filter_map(|(_, default)| default.as_ref())
-        {
-            if constant_value(default).is_none() {
-                self.compile_expr(default)?;
-                let index = self.global_for_default(default);
-                self.builder
-                    .emit(default.offset, Instruction::StoreGlobal(index));
-            }
+        for default in computed_defaults(def) {
+            self.compile_expr(default)?;
+            let index = self.declare_global(&default_name(default));
+            self.builder
+                .emit(default.offset, Instruction::StoreGlobal(index));
         }
         Ok(())
     }
-
-    fn global_for_default(&mut self, default: &Expr) -> u16 {
-        self.declare_global(&format!("<default at {}>", default.offset.0))
-    }
 }
 
-/// A variable of an enclosing function that a closure uses.
-struct Capture<'a> {
-    name: &'a str,
+/// Returns the default values that are evaluated when the definition is executed.
+fn computed_defaults(def: &FunctionDef) -> impl Iterator<Item = &Expr> {
+    default_values(&def.params).filter(|default| constant_value(default).is_none())
+}
+
+/// Returns the name of the hidden variable that holds a default value.
+fn default_name(default: &Expr) -> String {
+    format!("<default at {}>", default.offset.0)
+}
+
+/// A variable of an enclosing function that a closure uses, or one of its default values.
+struct Capture {
+    name: String,
     is_cell: bool,
 }
 

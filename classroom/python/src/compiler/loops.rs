@@ -2,6 +2,7 @@
 
 use super::Compiler;
 use super::builder::{Block, LoopBlock};
+use super::expression::has_star;
 use super::names::for_each_leaf;
 use crate::ast::{BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt};
 use crate::bytecode::Instruction;
@@ -92,6 +93,7 @@ impl Compiler {
             return None;
         };
         let (iterable, start) = match (&call.args[..], &call.keyword_args[..]) {
+            (args, _) if has_star(args) => return None,
             ([iterable], []) => (iterable, None),
             ([iterable, start], []) => (iterable, Some(start)),
             ([iterable], [(name, start)]) if name == "start" => (iterable, Some(start)),

@@ -5,10 +5,12 @@ mod builder;
 mod call;
 mod classes;
 mod comprehension;
+mod enums;
 mod exceptions;
 mod expression;
 mod functions;
 mod imports;
+mod inheritance;
 mod loops;
 pub(crate) mod names;
 mod records;
@@ -18,14 +20,15 @@ pub(crate) mod suggest;
 use quorate_core::msg;
 
 use crate::ast::{
-    CompileResult, ExprKind, FunctionDef, ImportedName, SourceOffset, Stmt, StmtKind, Symbol,
-    compile_error, unsupported_error,
+    CompareOp, CompileResult, ExprKind, FunctionDef, ImportedName, SourceOffset, Stmt, StmtKind,
+    Symbol, compile_error, unsupported_error,
 };
 use crate::builtins;
 use crate::bytecode::{BUILTIN_ATTRIBUTES, CodeObject, Program};
+use crate::class::Record;
 use crate::error::ErrorCategory;
 use crate::parser::parse;
-use crate::value::Val;
+use crate::value::{Val, str_value};
 use builder::{CodeBuilder, CodeKind};
 use names::{all_statements, assigned_attributes, assigned_names};
 
@@ -48,7 +51,7 @@ pub fn compile(source: &str) -> CompileResult<Program> {
     compiler.program.source = source.to_owned();
     compiler.declare_imports(&statements);
     for stmt in &mut statements {
-        compiler.lower_record(stmt);
+        compiler.lower_record(stmt)?;
     }
     let definitions = compiler.declare(&statements)?;
     let mut errors = Vec::new();
@@ -82,8 +85,15 @@ fn is_main_guard(stmt: &Stmt) -> bool {
     let [(condition, _)] = &branches[..] else {
         return false;
     };
+    let ExprKind::Compare(left, rest) = &condition.kind else {
+        return false;
+    };
+    let [(CompareOp::Equal, right)] = &rest[..] else {
+        return false;
+    };
     else_block.is_empty()
-        && matches!(&condition.kind, ExprKind::Compare(left, _) if left.as_identifier() == Some("__name__"))
+        && left.as_identifier() == Some("__name__")
+        && functions::constant_value(right) == Some(str_value("__main__"))
 }
 
 /// A top-level function or a method.
@@ -107,6 +117,10 @@ struct Compiler {
     value_param: String,
     /// The index of the class whose method or body is being compiled.
     current_class: Option<u16>,
+    /// The attributes that the class body being compiled has assigned so far.
+    class_body_names: Vec<String>,
+    /// The dataclasses and named tuples, and their subclasses, by name.
+    records: Vec<(String, Record)>,
     /// The function being compiled.
     builder: CodeBuilder,
 }
@@ -148,10 +162,27 @@ impl Compiler {
                 }
             }
         }
+        statements
+            .iter()
+            .try_for_each(|stmt| self.check_not_rebound(stmt))?;
         if self.program.methods.is_empty() {
             return compile_error(SourceOffset(0), msg!("python.no_class"));
         }
         Ok(definitions)
+    }
+
+    /// Refuses a function or class whose name is also bound to something else. Its uses are resolved
+    /// at compile time, so they cannot depend on which binding came last.
+    fn check_not_rebound(&self, stmt: &Stmt) -> CompileResult<()> {
+        let (name, other) = match &stmt.kind {
+            StmtKind::FunctionDef(def) => (&*def.name, self.class_index(&def.name)),
+            StmtKind::Class(class) => (&*class.name, self.function_index(&class.name)),
+            _ => return Ok(()),
+        };
+        match other.or(self.global_index(name)) {
+            Some(_) => unsupported_error(stmt.offset, msg!("python.duplicate_name", name = name)),
+            None => Ok(()),
+        }
     }
 
     fn declare_function(&mut self, def: &FunctionDef) -> CompileResult<()> {

@@ -1,6 +1,6 @@
 //! AST traversals that find the names that code uses and assigns.
 
-use crate::ast::{Expr, ExprKind, Stmt, StmtKind};
+use crate::ast::{Expr, ExprKind, Stmt, StmtKind, default_values};
 
 /// Returns the direct subexpressions of `expr`.
 fn children(expr: &Expr) -> Vec<&Expr> {
@@ -16,8 +16,8 @@ fn children(expr: &Expr) -> Vec<&Expr> {
         ExprKind::Not(operand)
         | ExprKind::Negate(operand)
         | ExprKind::Starred(operand)
-        | ExprKind::Attribute(operand, _)
-        | ExprKind::Lambda(_, operand) => vec![operand],
+        | ExprKind::Attribute(operand, _) => vec![operand],
+        ExprKind::Lambda(params, body) => default_values(params).chain([&**body]).collect(),
         ExprKind::Binary(first, rest) => rest
             .iter()
             .map(|(.., operand)| operand)
@@ -63,7 +63,7 @@ fn children(expr: &Expr) -> Vec<&Expr> {
 fn targets(stmt: &Stmt) -> Vec<&Expr> {
     match &stmt.kind {
         StmtKind::Assign(targets, _) => targets.iter().collect(),
-        StmtKind::AugAssign(target, ..) | StmtKind::AnnAssign(target, Some(_)) => vec![target],
+        StmtKind::AugAssign(target, ..) | StmtKind::AnnAssign(target, _, Some(_)) => vec![target],
         StmtKind::For(for_loop) => vec![&for_loop.target],
         StmtKind::Try(try_stmt) => try_stmt
             .handlers
@@ -83,7 +83,7 @@ fn expressions(stmt: &Stmt) -> Vec<&Expr> {
         | StmtKind::Assign(_, expr)
         | StmtKind::AugAssign(.., expr)
         | StmtKind::While(expr, ..) => expressions.push(expr),
-        StmtKind::AnnAssign(_, expr) | StmtKind::Return(expr) | StmtKind::Raise(expr) => {
+        StmtKind::AnnAssign(.., expr) | StmtKind::Return(expr) | StmtKind::Raise(expr) => {
             expressions.extend(expr);
         }
         StmtKind::Assert(condition, message) => {
@@ -92,6 +92,7 @@ fn expressions(stmt: &Stmt) -> Vec<&Expr> {
         StmtKind::If(branches, _) => {
             expressions.extend(branches.iter().map(|(condition, _)| condition));
         }
+        StmtKind::FunctionDef(def) => expressions.extend(default_values(&def.params)),
         StmtKind::For(for_loop) => expressions.push(&for_loop.iterable),
         StmtKind::Try(try_stmt) => {
             expressions.extend(
@@ -160,7 +161,7 @@ pub(super) fn all_statements(block: &[Stmt]) -> Vec<&Stmt> {
 
 /// Appends the identifiers in `expr` to `used`, including those bound by its lambdas and
 /// comprehensions.
-fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
+pub(super) fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
     // Iterative, because a chain of postfix operators can be hundreds of levels deep.
     let mut unvisited = vec![expr];
     while let Some(expr) = unvisited.pop() {
@@ -172,8 +173,13 @@ fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
 /// Returns the sorted, distinct identifiers in `block`, including those in nested functions.
 pub(super) fn used_names(block: &[Stmt]) -> Vec<&str> {
     let mut used = Vec::new();
-    for expr in all_statements(block).into_iter().flat_map(expressions) {
-        collect_names(expr, &mut used);
+    for stmt in all_statements(block) {
+        for expr in expressions(stmt) {
+            collect_names(expr, &mut used);
+        }
+        if let StmtKind::Nonlocal(names) = &stmt.kind {
+            used.extend(names.iter().map(String::as_str));
+        }
     }
     used.sort_unstable();
     used.dedup();

@@ -1,39 +1,51 @@
 //! Rewrites dataclasses and named tuples as classes with an explicit `__init__`.
 
+use std::rc::Rc;
+
 use super::Compiler;
-use crate::ast::{ClassDef, CompareOp, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind};
-use crate::class::ClassKind;
-use crate::value::{Val, str_value};
+use super::functions::constant_value;
+use super::names::collect_names;
+use crate::ast::{
+    ClassDef, CompareOp, CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind,
+    unsupported_feature,
+};
+use crate::class::{Record, comparison_of};
+use crate::value::Val;
 
 /// The default of a field that has a `default_factory`, which tells `__init__` to call it.
-const FACTORY_MARKER: &str = "<factory>";
+const FACTORY_MARKER: Val = Val::NotImplemented;
+
+struct Field {
+    name: String,
+    /// It is also stored in a class attribute of the same name.
+    default: Option<Expr>,
+    factory: Option<Expr>,
+    /// Whether `__init__` has a parameter for the field.
+    is_param: bool,
+    is_compared: bool,
+}
+
+impl Field {
+    fn new(name: String) -> Field {
+        Field {
+            name,
+            default: None,
+            factory: None,
+            is_param: true,
+            is_compared: true,
+        }
+    }
+}
 
 impl Compiler {
-    /// Returns the kind of a dataclass or named tuple, or `None` for any other class.
-    pub(super) fn record_kind(&self, class: &ClassDef) -> Option<ClassKind> {
-        let is_named =
-            |expr: &Expr, name: &str| self.referenced_name(expr).as_deref() == Some(name);
-        if class.bases.iter().any(|base| {
-            is_named(base, "typing.NamedTuple") || is_named(base, "collections.namedtuple")
-        }) {
-            return Some(ClassKind::NamedTuple);
-        }
-        let decorator = class
-            .decorators
-            .iter()
-            .find(|decorator| is_named(decorator, "dataclasses.dataclass"))?;
-        let order = keyword_argument(decorator, "order");
-        let is_ordered =
-            order.is_some_and(|order| matches!(order.kind, ExprKind::Literal(Val::Bool(true))));
-        Some(if is_ordered {
-            ClassKind::OrderedRecord
-        } else {
-            ClassKind::Record
-        })
+    /// Returns the fields and options of the named class, if it is a record.
+    pub(super) fn record(&self, class: &str) -> Option<&Record> {
+        let (_, record) = self.records.iter().find(|(name, _)| name == class)?;
+        Some(record)
     }
 
     /// Rewrites a top-level statement that defines a record. Leaves any other unchanged.
-    pub(super) fn lower_record(&self, stmt: &mut Stmt) {
+    pub(super) fn lower_record(&mut self, stmt: &mut Stmt) -> CompileResult<()> {
         if let StmtKind::Assign(targets, value) = &stmt.kind
             && let [target] = &targets[..]
             && let Some(name) = target.as_identifier()
@@ -46,43 +58,109 @@ impl Compiler {
                 body: Vec::new(),
             });
         }
+        let offset = stmt.offset;
         let StmtKind::Class(class) = &mut stmt.kind else {
-            return;
+            return Ok(());
         };
-        if self.record_kind(class).is_none() || defines_method(class, "__init__") {
-            return;
+        let Some((mut record, fields)) = self.parse_record(class)? else {
+            let base = class.bases.first().and_then(Expr::as_identifier);
+            if let Some(record) = base.and_then(|base| self.record(base)).cloned() {
+                check_methods(class, &record)?;
+                self.records.push((class.name.clone(), record));
+            }
+            return Ok(());
+        };
+        check_methods(class, &record)?;
+        for field in &fields {
+            check_field(field, &fields, &record, offset)?;
+            let name = Rc::<str>::from(field.name.as_str());
+            record
+                .compared_fields
+                .extend(field.is_compared.then(|| name.clone()));
+            record.fields.push(name);
         }
-        let inherited = class
-            .bases
-            .iter()
-            .filter_map(|base| self.named_tuple_fields(base))
-            .flatten();
-        let mut fields: Vec<(String, Option<Expr>)> = inherited.map(|name| (name, None)).collect();
-        class.body.retain(|stmt| {
-            let StmtKind::AnnAssign(target, default) = &stmt.kind else {
-                return true;
+        if !defines_method(class, "__init__") {
+            let mut init = initializer(offset, &class.name, fields);
+            if !record.is_tuple && defines_method(class, "__post_init__") {
+                let method = Expr::identifier(offset, "self").attribute("__post_init__");
+                let kind = StmtKind::Expr(method.call(Vec::new()));
+                init.body.push(Stmt { offset, kind });
+            }
+            let kind = StmtKind::FunctionDef(init);
+            class.body.push(Stmt { offset, kind });
+        }
+        self.records.push((class.name.clone(), record));
+        Ok(())
+    }
+
+    /// Returns the options and the fields of a dataclass or named tuple, or `None` for another class.
+    fn parse_record(&self, class: &mut ClassDef) -> CompileResult<Option<(Record, Vec<Field>)>> {
+        let base = class.bases.first();
+        let base = base.map(|base| (base, self.referenced_name(base).unwrap_or_default()));
+        let dataclass = class.decorators.iter().find(|decorator| {
+            self.referenced_name(decorator).as_deref() == Some("dataclasses.dataclass")
+        });
+        let tuple = Record {
+            is_frozen: true,
+            is_tuple: true,
+            ..Record::default()
+        };
+        let record = match (dataclass, base) {
+            (Some(_), Some((base, name))) if name != "object" => {
+                return unsupported_feature(base.offset, &format!("@dataclass class …({name})"));
+            }
+            (Some(decorator), _) => dataclass_options(decorator)?,
+            (None, Some((_, name))) if name == "typing.NamedTuple" => tuple,
+            (None, Some((base, _))) => {
+                let names = self.named_tuple_fields(base);
+                return Ok(names.map(|names| (tuple, names.into_iter().map(Field::new).collect())));
+            }
+            (None, None) => return Ok(None),
+        };
+        let fields = self.annotated_fields(&mut class.body, &record)?;
+        Ok(Some((record, fields)))
+    }
+
+    /// Returns the fields that a class body declares, and replaces each `field(…)` with its default.
+    fn annotated_fields(&self, body: &mut [Stmt], record: &Record) -> CompileResult<Vec<Field>> {
+        let mut fields = Vec::new();
+        for stmt in body {
+            let StmtKind::AnnAssign(target, annotation, value) = &mut stmt.kind else {
+                continue;
             };
-            fields.extend(
-                target
-                    .as_identifier()
-                    .map(|name| (name.to_owned(), default.clone())),
-            );
-            false
-        });
-        let mut init = self.initializer(stmt.offset, fields);
-        if defines_method(class, "__post_init__") {
-            let call = Expr::identifier(stmt.offset, "self")
-                .attribute("__post_init__")
-                .call(Vec::new());
-            init.body.push(Stmt {
-                offset: stmt.offset,
-                kind: StmtKind::Expr(call),
-            });
+            let Some(name) = target.as_identifier() else {
+                continue;
+            };
+            match self.annotation_name(annotation).as_str() {
+                "ClassVar" if !record.is_tuple => continue,
+                marker @ ("ClassVar" | "InitVar" | "KW_ONLY") => {
+                    return unsupported_feature(annotation.offset, marker);
+                }
+                _ => {}
+            }
+            let mut field = Field::new(name.to_owned());
+            let is_field_call = |value: &mut Expr| {
+                !record.is_tuple
+                    && self.referenced_name(value).as_deref() == Some("dataclasses.field")
+            };
+            match value.take_if(is_field_call) {
+                Some(call) => apply_field_options(&mut field, &call)?,
+                None => field.default = value.take(),
+            }
+            value.clone_from(&field.default);
+            fields.push(field);
         }
-        class.body.push(Stmt {
-            offset: stmt.offset,
-            kind: StmtKind::FunctionDef(init),
-        });
+        Ok(fields)
+    }
+
+    /// Returns the unqualified name of a type such as `typing.ClassVar[int]`, which may be quoted.
+    fn annotation_name(&self, annotation: &Expr) -> String {
+        let text = match &annotation.kind {
+            ExprKind::Literal(Val::Str(text)) => text.to_string(),
+            _ => self.referenced_name(annotation).unwrap_or_default(),
+        };
+        let qualified = text.split('[').next().unwrap_or_default();
+        qualified.rsplit('.').next().unwrap_or_default().to_owned()
     }
 
     /// Returns the field names in `namedtuple("Name", "a b")` or `namedtuple("Name", ["a", "b"])`.
@@ -99,7 +177,9 @@ impl Compiler {
             ExprKind::Literal(Val::Str(string)) => Some(string.to_string()),
             _ => None,
         };
-        let fields = call.args.get(1)?;
+        let [_, fields] = &call.args[..] else {
+            return None;
+        };
         match &fields.kind {
             ExprKind::List(items) | ExprKind::Tuple(items) => items.iter().map(string).collect(),
             _ => Some(
@@ -111,53 +191,129 @@ impl Compiler {
             ),
         }
     }
+}
 
-    /// Builds an `__init__` with one parameter per field, given each field's name and default.
-    fn initializer(
-        &self,
-        offset: SourceOffset,
-        fields: Vec<(String, Option<Expr>)>,
-    ) -> FunctionDef {
-        let mut params = vec![("self".to_owned(), None)];
-        let mut body = Vec::new();
-        for (name, mut default) in fields {
-            let mut value = Expr::identifier(offset, &name);
-            if let Some(field) = default.take_if(|default| {
-                self.referenced_name(default).as_deref() == Some("dataclasses.field")
-            }) {
-                default = keyword_argument(&field, "default").cloned();
-                if let Some(factory) = keyword_argument(&field, "default_factory") {
-                    // `factory() if name is marker else name`
-                    let marker = Expr::literal(offset, str_value(FACTORY_MARKER));
-                    let is_omitted = ExprKind::Compare(
-                        Box::new(value.clone()),
-                        vec![(CompareOp::Is, marker.clone())],
-                    );
-                    value.kind = ExprKind::Conditional {
-                        condition: Box::new(Expr {
-                            offset,
-                            kind: is_omitted,
-                        }),
-                        if_true: Box::new(factory.clone().call(Vec::new())),
-                        if_false: Box::new(value.clone()),
-                    };
-                    default = Some(marker);
-                }
+fn dataclass_options(decorator: &Expr) -> CompileResult<Record> {
+    let mut record = Record {
+        has_equality: true,
+        ..Record::default()
+    };
+    for (option, value) in keyword_arguments(decorator, "dataclass")? {
+        match (option.as_str(), constant_value(value)) {
+            ("eq", Some(Val::Bool(flag))) => record.has_equality = flag,
+            ("order", Some(Val::Bool(flag))) => record.has_order = flag,
+            ("frozen", Some(Val::Bool(flag))) => record.is_frozen = flag,
+            // Instances are always printed with their attributes.
+            ("repr", Some(_)) => {}
+            _ => return unsupported_feature(value.offset, &format!("dataclass({option}=…)")),
+        }
+    }
+    if record.has_order && !record.has_equality {
+        return unsupported_feature(decorator.offset, "dataclass(order=True, eq=False)");
+    }
+    Ok(record)
+}
+
+fn apply_field_options(field: &mut Field, call: &Expr) -> CompileResult<()> {
+    for (option, value) in keyword_arguments(call, "field")? {
+        match (option.as_str(), constant_value(value)) {
+            ("default", _) if field.factory.is_none() => field.default = Some(value.clone()),
+            ("default_factory", _) if field.default.is_none() => {
+                field.factory = Some(value.clone());
             }
-            let target = Expr::identifier(offset, "self").attribute(&name);
-            body.push(Stmt {
-                offset,
-                kind: StmtKind::Assign(vec![target], value),
-            });
-            params.push((name, default));
+            ("init", Some(Val::Bool(flag))) => field.is_param = flag,
+            ("compare", Some(Val::Bool(flag))) => field.is_compared = flag,
+            ("repr", Some(_)) => {}
+            _ => return unsupported_feature(value.offset, &format!("field({option}=…)")),
         }
-        FunctionDef {
-            name: "__init__".to_owned(),
-            offset,
-            params,
-            decorators: Vec::new(),
-            body,
+    }
+    Ok(())
+}
+
+/// Refuses a field that the generated `__init__` cannot treat as CPython's does.
+fn check_field(
+    field: &Field,
+    fields: &[Field],
+    record: &Record,
+    offset: SourceOffset,
+) -> CompileResult<()> {
+    if let Some(factory) = &field.factory {
+        let mut names = Vec::new();
+        collect_names(factory, &mut names);
+        // The parameter for that field would hide the name.
+        if let Some(Field { name, .. }) = fields.iter().find(|field| names.contains(&&*field.name))
+        {
+            return unsupported_feature(factory.offset, &format!("default_factory={name}"));
         }
+    } else if record.is_frozen && !field.is_param && field.default.is_none() {
+        return unsupported_feature(offset, "field(init=False)");
+    }
+    Ok(())
+}
+
+/// Refuses the methods that would replace only a part of what makes the class a record.
+fn check_methods(class: &ClassDef, record: &Record) -> CompileResult<()> {
+    for stmt in &class.body {
+        let StmtKind::FunctionDef(def) = &stmt.kind else {
+            continue;
+        };
+        let conflicts = match comparison_of(&def.name) {
+            Some(CompareOp::Equal | CompareOp::NotEqual) => record.is_tuple,
+            Some(_) => record.is_tuple || record.has_order,
+            None => record.is_frozen && def.name == "__init__",
+        };
+        if conflicts {
+            return unsupported_feature(def.offset, &format!("{}.{}", class.name, def.name));
+        }
+    }
+    Ok(())
+}
+
+/// Builds the `__init__` that assigns the fields.
+fn initializer(offset: SourceOffset, class_name: &str, fields: Vec<Field>) -> FunctionDef {
+    let mut params = vec![("self".to_owned(), None)];
+    let mut body = Vec::new();
+    for field in fields {
+        let name = field.name;
+        let param = Expr::identifier(offset, &name);
+        let marker = Expr::literal(offset, FACTORY_MARKER);
+        let value = match (field.is_param, field.factory, field.default) {
+            (true, Some(factory), _) => {
+                params.push((name.clone(), Some(marker.clone())));
+                // `factory() if name is marker else name`
+                let kind =
+                    ExprKind::Compare(Box::new(param.clone()), vec![(CompareOp::Is, marker)]);
+                let kind = ExprKind::Conditional {
+                    condition: Box::new(Expr { offset, kind }),
+                    if_true: Box::new(factory.call(Vec::new())),
+                    if_false: Box::new(param),
+                };
+                Expr { offset, kind }
+            }
+            (true, None, default) => {
+                // The class body has already evaluated the default.
+                let default = default.map(|default| match constant_value(&default) {
+                    Some(_) => default,
+                    None => Expr::identifier(default.offset, &name),
+                });
+                params.push((name.clone(), default));
+                param
+            }
+            (false, Some(factory), _) => factory.call(Vec::new()),
+            (false, None, Some(_)) => Expr::identifier(offset, class_name).attribute(&name),
+            (false, None, None) => continue,
+        };
+        let target = Expr::identifier(offset, "self").attribute(&name);
+        let kind = StmtKind::Assign(vec![target], value);
+        body.push(Stmt { offset, kind });
+    }
+    FunctionDef {
+        name: "__init__".to_owned(),
+        offset,
+        params,
+        keyword_only_count: 0,
+        decorators: Vec::new(),
+        body,
     }
 }
 
@@ -168,13 +324,11 @@ pub(super) fn defines_method(class: &ClassDef, name: &str) -> bool {
         .any(|stmt| matches!(&stmt.kind, StmtKind::FunctionDef(def) if def.name == name))
 }
 
-fn keyword_argument<'a>(call: &'a Expr, name: &str) -> Option<&'a Expr> {
-    let ExprKind::Call(call) = &call.kind else {
-        return None;
-    };
-    let (_, value) = call
-        .keyword_args
-        .iter()
-        .find(|(keyword, _)| keyword == name)?;
-    Some(value)
+/// Returns the options in `function(option=…)`, or none if the function is not called.
+fn keyword_arguments<'a>(expr: &'a Expr, function: &str) -> CompileResult<&'a [(String, Expr)]> {
+    match &expr.kind {
+        ExprKind::Call(call) if call.args.is_empty() => Ok(&call.keyword_args),
+        ExprKind::Call(_) => unsupported_feature(expr.offset, &format!("{function}(…)")),
+        _ => Ok(&[]),
+    }
 }

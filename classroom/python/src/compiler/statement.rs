@@ -20,11 +20,11 @@ impl Compiler {
         match &stmt.kind {
             // Imports and declarations take effect at compile time.
             StmtKind::Pass
-            | StmtKind::AnnAssign(_, None)
+            | StmtKind::AnnAssign(.., None)
             | StmtKind::Import(_)
-            | StmtKind::Global(_)
-            | StmtKind::Nonlocal(_) => Ok(()),
-            StmtKind::AnnAssign(target, Some(value)) => {
+            | StmtKind::Global(_) => Ok(()),
+            StmtKind::Nonlocal(names) => self.check_nonlocal(offset, names),
+            StmtKind::AnnAssign(target, _, Some(value)) => {
                 self.compile_assignment(std::slice::from_ref(target), value)
             }
             StmtKind::Expr(expr) => self.compile_expr_stmt(expr),
@@ -177,6 +177,7 @@ impl Compiler {
         object: &Expr,
         name: &str,
     ) -> CompileResult<Instruction> {
+        self.check_not_overridden(offset, object, name)?;
         match name {
             "disk" if self.is_node_self(object) => {
                 compile_error(offset, msg!("python.assign_to_disk"))

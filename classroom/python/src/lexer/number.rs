@@ -35,6 +35,10 @@ impl Lexer<'_> {
         if matches!(self.peek(0), Some('j' | 'J')) {
             return unsupported_feature(offset, "…j");
         }
+        if !is_well_formed(&digits, is_integer) {
+            return compile_error(offset, msg!("python.number"));
+        }
+        digits.retain(|ch| ch != '_');
         let number = if is_integer {
             digits.parse().ok().map(Val::Int)
         } else {
@@ -52,7 +56,16 @@ impl Lexer<'_> {
     }
 
     fn take_digits(&mut self) -> String {
-        let digits = self.take_while(|ch| ch.is_ascii_digit() || ch == '_');
-        digits.replace('_', "")
+        self.take_while(|ch| ch.is_ascii_digit() || ch == '_')
     }
+}
+
+/// Returns whether underscores are only between digits, and an integer has no leading zero.
+fn is_well_formed(literal: &str, is_integer: bool) -> bool {
+    let is_digit = |ch: char| ch.is_ascii_digit();
+    let mut underscores = literal.match_indices('_');
+    let has_leading_zero = literal.starts_with('0') && literal.contains(|ch| !"0_".contains(ch));
+    underscores.all(|(index, _)| {
+        literal[..index].ends_with(is_digit) && literal[index + 1..].starts_with(is_digit)
+    }) && !(is_integer && has_leading_zero)
 }

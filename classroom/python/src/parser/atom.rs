@@ -22,17 +22,17 @@ impl Parser {
             }
             Token::Str(_) | Token::FString(..) => self.parse_strings()?,
             Token::Identifier(word) => self.parse_name_or_constant(&word)?,
-            // `...` is a common placeholder for unfinished code. It evaluates to `None`.
+            // It is valid in an annotation, and an unsupported built-in anywhere else.
             Token::Punct("...") => {
                 self.advance();
-                ExprKind::Literal(Val::None)
+                ExprKind::Identifier("...".to_owned())
             }
             Token::Punct("(") => return self.parse_parenthesized(),
             Token::Punct("[") => self.parse_list()?,
             Token::Punct("{") => self.parse_dict_or_set()?,
             Token::Punct("*") => {
                 self.advance();
-                ExprKind::Starred(Box::new(self.nested(Parser::parse_postfix)?))
+                ExprKind::Starred(Box::new(self.nested(|parser| parser.parse_binary(0))?))
             }
             Token::Punct("~") => return unsupported_feature(offset, "~"),
             _ => {
@@ -137,7 +137,7 @@ impl Parser {
         let offset = self.offset();
         self.advance();
         let (mut pairs, mut items) = (Vec::new(), Vec::new());
-        // `{a: b, **c}` is parsed as `dict() | {a: b} | c`.
+        // `{a: b, **c}` is parsed as `dict({} | {a: b} | c)`.
         let mut merged = Vec::new();
         let dict = |pairs| Expr {
             offset,
@@ -146,7 +146,9 @@ impl Parser {
         while !self.at_punct("}") {
             if self.eat_punct("**") {
                 merged.extend([dict(std::mem::take(&mut pairs)), self.parse_or()?]);
-                self.eat_punct(",");
+                if !self.eat_punct(",") {
+                    break;
+                }
                 continue;
             }
             let item = self.parse_expr()?;
@@ -174,11 +176,12 @@ impl Parser {
         self.expect_punct("}")?;
         if !merged.is_empty() && items.is_empty() {
             merged.push(dict(pairs));
-            let empty = Expr::literal(offset, builtin_value("dict")).call(Vec::new());
             let operands = merged
                 .into_iter()
                 .map(|operand| (offset, BinaryOp::BitOr, operand));
-            return Ok(ExprKind::Binary(Box::new(empty), operands.collect()));
+            let kind = ExprKind::Binary(Box::new(dict(Vec::new())), operands.collect());
+            let constructor = Expr::literal(offset, builtin_value("dict"));
+            return Ok(constructor.call(vec![Expr { offset, kind }]).kind);
         }
         match (pairs.is_empty() && merged.is_empty(), items.is_empty()) {
             (_, true) => Ok(ExprKind::Dict(pairs)),

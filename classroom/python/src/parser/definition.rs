@@ -2,7 +2,7 @@
 
 use super::Parser;
 use crate::ast::{
-    ClassDef, CompileResult, Expr, FunctionDef, ImportedName, StmtKind, unsupported_feature,
+    ClassDef, CompileResult, Expr, FunctionDef, ImportedName, Param, StmtKind, unsupported_feature,
 };
 use crate::lexer::Token;
 
@@ -44,7 +44,9 @@ impl Parser {
                 Ok(())
             })?;
         }
+        let outer_class = self.class_name.replace(name.clone());
         let body = self.parse_block()?;
+        self.class_name = outer_class;
         Ok(ClassDef {
             name,
             bases,
@@ -58,23 +60,22 @@ impl Parser {
         let offset = self.offset();
         let name = self.parse_defined_name()?;
         self.expect_punct("(")?;
-        let mut params: Vec<(String, Option<Expr>)> = Vec::new();
-        let mut is_keyword_only = false;
+        let mut params: Vec<Param> = Vec::new();
+        let mut star_position = None;
         self.parse_list_until(")", |parser| {
-            // The marker of keyword-only parameters is not enforced.
             if parser.peek_second() == &Token::Punct(",") && parser.eat_punct("*") {
-                is_keyword_only = true;
+                star_position = Some(params.len());
                 return Ok(());
             }
             let name = parser.parse_parameter_name()?;
             if parser.eat_punct(":") {
                 parser.parse_expr()?;
             }
-            let default = parser
-                .eat_punct("=")
-                .then(|| parser.parse_expr())
-                .transpose()?;
-            if is_keyword_only && default.is_none() && matches!(params.last(), Some((_, Some(_)))) {
+            let default = parser.parse_default()?;
+            if star_position.is_some()
+                && default.is_none()
+                && matches!(params.last(), Some((_, Some(_))))
+            {
                 return unsupported_feature(offset, "def …(*, a=…, b)");
             }
             params.push((name, default));
@@ -87,6 +88,7 @@ impl Parser {
         Ok(FunctionDef {
             name,
             offset,
+            keyword_only_count: star_position.map_or(0, |position| params.len() - position),
             params,
             decorators,
             body,
@@ -100,6 +102,11 @@ impl Parser {
             Token::Punct("/") => unsupported_feature(self.offset(), "def …(…, /)"),
             _ => self.parse_identifier(),
         }
+    }
+
+    /// Parses the `= value` that may follow a parameter.
+    pub(super) fn parse_default(&mut self) -> CompileResult<Option<Expr>> {
+        self.eat_punct("=").then(|| self.parse_expr()).transpose()
     }
 
     /// Parses `import a, b as c` or `from a import b, c as d`. The name `*` is kept as it is.

@@ -76,10 +76,7 @@ impl Parser {
         self.advance();
         let mut params = Vec::new();
         self.parse_list_until(":", |parser| {
-            params.push(parser.parse_parameter_name()?);
-            if parser.at_punct("=") {
-                return unsupported_feature(parser.offset(), "lambda name=…");
-            }
+            params.push((parser.parse_parameter_name()?, parser.parse_default()?));
             Ok(())
         })?;
         let kind = ExprKind::Lambda(params, Box::new(self.parse_expr()?));
@@ -182,7 +179,7 @@ impl Parser {
     }
 
     /// Parses the binary operators at index `precedence` of [`OPERATORS`] and above.
-    fn parse_binary(&mut self, precedence: usize) -> CompileResult<Expr> {
+    pub(super) fn parse_binary(&mut self, precedence: usize) -> CompileResult<Expr> {
         let Some(operators) = OPERATORS.get(precedence) else {
             return self.parse_unary();
         };
@@ -205,18 +202,24 @@ impl Parser {
 
     fn parse_unary(&mut self) -> CompileResult<Expr> {
         let offset = self.offset();
-        if self.eat_punct("+") {
-            return self.nested(Parser::parse_unary);
-        }
-        if !self.eat_punct("-") {
+        let is_negative = self.eat_punct("-");
+        if !is_negative && !self.eat_punct("+") {
             return self.parse_power();
         }
-        let operand = self.nested(Parser::parse_unary)?;
-        let kind = match operand.kind {
-            ExprKind::Literal(Val::Int(number)) => ExprKind::Literal(Val::Int(-number)),
-            _ => ExprKind::Negate(Box::new(operand)),
+        let negate = |operand: Expr| {
+            let kind = match operand.kind {
+                ExprKind::Literal(Val::Int(number)) => ExprKind::Literal(Val::Int(-number)),
+                _ => ExprKind::Negate(Box::new(operand)),
+            };
+            Expr { offset, kind }
         };
-        Ok(Expr { offset, kind })
+        let negated = negate(self.nested(Parser::parse_unary)?);
+        // Like `-(-x)`, `+x` requires a number and turns a boolean into an integer.
+        Ok(if is_negative {
+            negated
+        } else {
+            negate(negated)
+        })
     }
 
     fn parse_power(&mut self) -> CompileResult<Expr> {
@@ -257,15 +260,24 @@ impl Parser {
     fn parse_call(&mut self, function: Expr) -> CompileResult<ExprKind> {
         let (mut args, mut keyword_args) = (Vec::new(), Vec::new());
         self.parse_list_until(")", |parser| {
+            let offset = parser.offset();
             if parser.at_punct("**") {
-                return unsupported_feature(parser.offset(), "**kwargs");
+                return unsupported_feature(offset, "**kwargs");
             }
-            if parser.peek_second() == &Token::Punct("=") {
+            if parser.eat_punct("*") {
+                let kind = ExprKind::Starred(Box::new(parser.parse_expr()?));
+                args.push(Expr { offset, kind });
+            } else if parser.peek_second() == &Token::Punct("=") {
                 let name = parser.parse_identifier()?;
+                if keyword_args.iter().any(|(other, _)| *other == name) {
+                    return compile_error(offset, msg!("python.duplicate_name", name = name));
+                }
                 parser.advance();
                 keyword_args.push((name, parser.parse_expr()?));
-            } else {
+            } else if keyword_args.is_empty() {
                 args.push(parser.parse_expr_or_generator()?);
+            } else {
+                return compile_error(offset, msg!("python.argument_order"));
             }
             Ok(())
         })?;

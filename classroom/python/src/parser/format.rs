@@ -6,6 +6,7 @@ use super::Parser;
 use crate::ast::{
     CompileError, CompileResult, Expr, ExprKind, SourceOffset, compile_error, unsupported_feature,
 };
+use crate::builtins::builtin_value;
 use crate::lexer::{Token, lex, push_escaped};
 use crate::value::str_value;
 
@@ -48,6 +49,7 @@ impl Parser {
                     self.parse_field(&field, offset, &mut parts)?;
                     position += field.length - 1;
                 }
+                ('}', _) => return compile_error(offset, msg!("python.bracket.none", close = "}")),
                 _ => literal.push(ch),
             }
         }
@@ -61,8 +63,12 @@ impl Parser {
         offset: SourceOffset,
         parts: &mut Vec<(Expr, String)>,
     ) -> CompileResult<()> {
-        let mut value = field.expression;
-        let mut spec = field.spec;
+        let (mut value, mut conversion) = match field.expression.rsplit_once('!') {
+            Some((value, "r")) => (value, Some("repr")),
+            Some((value, "s")) => (value, Some("str")),
+            Some((_, "a")) => return unsupported_feature(offset, "!a"),
+            _ => (field.expression, None),
+        };
         // `{x=}` also prints the expression's text. The `=` must not be part of a comparison
         // operator.
         if let Some(name) = value.trim_end().strip_suffix('=')
@@ -70,14 +76,7 @@ impl Parser {
         {
             parts.push(literal_part(offset, value));
             value = name;
-            spec = if spec.is_empty() { "r" } else { spec };
-        }
-        if let Some(stripped) = value.strip_suffix("!r") {
-            value = stripped;
-            spec = "r";
-        }
-        if value.ends_with("!s") || value.ends_with("!a") {
-            return unsupported_feature(offset, &value[value.len() - 2..]);
+            conversion = conversion.or(field.spec.is_empty().then_some("repr"));
         }
         let leading_space = value.len() - value.trim_start().len();
         let start = offset.0 + 1 + leading_space as u32;
@@ -98,7 +97,11 @@ impl Parser {
                 msg!("python.expected_newline", found = found),
             );
         }
-        parts.push((value, spec.to_owned()));
+        let value = match conversion {
+            Some(function) => Expr::literal(offset, builtin_value(function)).call(vec![value]),
+            None => value,
+        };
+        parts.push((value, field.spec.to_owned()));
         Ok(())
     }
 }
@@ -112,8 +115,11 @@ pub(super) fn literal_part(offset: SourceOffset, literal: &str) -> (Expr, String
 fn split_field(raw: &str) -> Option<ReplacementField<'_>> {
     let mut depth = 0;
     let mut colon = None;
+    let mut open_quote = None;
     for (offset, ch) in raw.char_indices() {
         match ch {
+            _ if open_quote.is_some() => open_quote = open_quote.filter(|quote| *quote != ch),
+            '\'' | '"' if colon.is_none() => open_quote = Some(ch),
             '(' | '[' | '{' => depth += 1,
             ')' | ']' | '}' => depth -= 1,
             ':' if depth == 1 => colon = colon.or(Some(offset)),

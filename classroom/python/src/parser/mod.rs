@@ -47,6 +47,10 @@ struct Parser {
     next: usize,
     depth: u32,
     postfix_count: u32,
+    /// The class whose body is being parsed.
+    class_name: Option<String>,
+    /// Each name such as `__term` so far, and the class in which it occurs.
+    private_names: Vec<(String, Option<String>)>,
 }
 
 impl Parser {
@@ -56,6 +60,8 @@ impl Parser {
             next: 0,
             depth,
             postfix_count: 0,
+            class_name: None,
+            private_names: Vec::new(),
         }
     }
 
@@ -174,8 +180,23 @@ impl Parser {
             return compile_error(self.offset(), msg!("python.keyword", word = word.as_str()));
         }
         let name = word.clone();
+        if name.starts_with("__") && !name.ends_with("__") {
+            self.check_private_name(&name)?;
+        }
         self.advance();
         Ok(name)
+    }
+
+    /// Refuses a private name that occurs in two classes, in each of which CPython would rename it.
+    fn check_private_name(&mut self, name: &str) -> CompileResult<()> {
+        match self.private_names.iter().find(|(other, _)| other == name) {
+            Some((_, class)) if *class == self.class_name => {}
+            Some(_) => return unsupported_feature(self.offset(), name),
+            None => self
+                .private_names
+                .push((name.to_owned(), self.class_name.clone())),
+        }
+        Ok(())
     }
 
     /// Parses a comma-separated list up to and including `close`, calling `parse` for each element.

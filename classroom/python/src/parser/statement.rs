@@ -10,6 +10,7 @@ use crate::ast::{
 };
 use crate::compiler::suggest::with_suggestion;
 use crate::lexer::Token;
+use crate::value::Val;
 
 /// Adds a keyword suggestion to an error if the statement is a bare name, as happens for `retrun 1`
 /// or `fro node in nodes:`.
@@ -198,6 +199,10 @@ impl Parser {
     }
 
     fn parse_simple_stmt(&mut self) -> CompileResult<StmtKind> {
+        // `...` is a common placeholder for unfinished code.
+        if self.eat_punct("...") {
+            return Ok(StmtKind::Pass);
+        }
         let Token::Identifier(word) = self.peek().clone() else {
             return self.parse_assignment();
         };
@@ -214,7 +219,13 @@ impl Parser {
                 let exception = self.parse_optional_value()?;
                 // Exception chaining only affects tracebacks, which are not shown.
                 if self.eat_keyword("from") {
-                    self.parse_expr()?;
+                    let cause = self.parse_expr()?;
+                    if !matches!(
+                        cause.kind,
+                        ExprKind::Identifier(_) | ExprKind::Literal(Val::None)
+                    ) {
+                        return unsupported_feature(cause.offset, "raise … from …(…)");
+                    }
                 }
                 return Ok(StmtKind::Raise(exception));
             }
@@ -233,7 +244,7 @@ impl Parser {
             }
             "del" => {
                 self.advance();
-                return Ok(StmtKind::Delete(self.parse_expr()?));
+                return Ok(StmtKind::Delete(self.parse_expr_list()?));
             }
             _ => return self.parse_assignment(),
         };
@@ -251,12 +262,12 @@ impl Parser {
     fn parse_assignment(&mut self) -> CompileResult<StmtKind> {
         let first = self.parse_expr_list()?;
         if self.eat_punct(":") {
-            self.parse_expr()?;
+            let annotation = self.parse_expr()?;
             let value = self
                 .eat_punct("=")
                 .then(|| self.parse_expr_list())
                 .transpose()?;
-            return Ok(StmtKind::AnnAssign(first, value));
+            return Ok(StmtKind::AnnAssign(first, annotation, value));
         }
         for (punct, operator) in AUG_ASSIGN_OPERATORS {
             if self.eat_punct(punct) {

@@ -5,6 +5,7 @@
 
 mod repr;
 
+use std::cmp::Ordering;
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
@@ -66,6 +67,8 @@ pub enum Val {
     Busy,
     Class(ClassId),
     EnumMember(Rc<EnumMember>),
+    /// The result of a comparison method that leaves the decision to the other operand.
+    NotImplemented,
 }
 
 /// A mutable heap object.
@@ -74,7 +77,7 @@ pub enum Obj {
     /// A placeholder for an object that has been moved.
     #[default]
     Free,
-    List(Vec<Val>),
+    List(Vec<Val>, ListKind),
     /// Entries in insertion order.
     Dict(Vec<(Val, Val)>, DictKind),
     /// Sorted, so that insertion order cannot be observed.
@@ -83,11 +86,21 @@ pub enum Obj {
     Instance(Box<Instance>),
     /// A variable that a function shares with the functions nested in it.
     Cell(Val),
-    /// The result of `iter(…)`: a sequence, and the position of its next item.
-    Iterator(Val, i64),
+    /// The result of `iter(…)`: a collection, the position of its next item, and the length that it
+    /// must keep if it is a dict, a set or a deque.
+    Iterator(Val, i64, Option<i64>),
 }
 
-/// Determines the result of reading a missing key.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum ListKind {
+    Plain,
+    /// The items of what is an iterator in CPython, such as a generator or `zip(…)`. Only such a
+    /// list can be passed to `next`.
+    Generated,
+    Deque,
+}
+
+/// The type of a dict, which also determines the result of reading a missing key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum DictKind {
     /// A `KeyError`.
@@ -96,6 +109,8 @@ pub enum DictKind {
     Counter,
     /// The result of this function, which is also inserted.
     Default(Val),
+    /// An `OrderedDict`, which raises a `KeyError`.
+    Ordered,
 }
 
 /// The replies to an RPC. A program sees them as a list that grows as they arrive.
@@ -127,11 +142,18 @@ pub struct Packet {
     pub vals: Vec<Val>,
 }
 
+impl Replies {
+    /// Returns the replies so far as a list, for a holder that cannot wait for more.
+    pub(crate) fn to_list(&self) -> Obj {
+        Obj::List(self.received.clone(), ListKind::Generated)
+    }
+}
+
 impl Obj {
     /// Returns the elements of a list, set, reply list or named tuple.
     pub(crate) fn items(&self) -> Option<&[Val]> {
         match self {
-            Obj::List(items) | Obj::Set(items) => Some(items),
+            Obj::List(items, _) | Obj::Set(items) => Some(items),
             Obj::Replies(replies) => Some(&replies.received),
             Obj::Instance(instance) if instance.kind == ClassKind::NamedTuple => {
                 Some(&instance.values)
@@ -151,10 +173,10 @@ impl Obj {
     pub(crate) fn for_each_mut(&mut self, mut visit: impl FnMut(&mut Val)) {
         match self {
             Obj::Free => {}
-            Obj::List(items) | Obj::Set(items) => items.iter_mut().for_each(visit),
+            Obj::List(items, _) | Obj::Set(items) => items.iter_mut().for_each(visit),
             Obj::Replies(replies) => replies.received.iter_mut().for_each(visit),
             Obj::Instance(instance) => instance.values.iter_mut().for_each(visit),
-            Obj::Cell(val) | Obj::Iterator(val, _) => visit(val),
+            Obj::Cell(val) | Obj::Iterator(val, ..) => visit(val),
             Obj::Dict(pairs, kind) => {
                 if let DictKind::Default(factory) = kind {
                     visit(factory);
@@ -189,6 +211,17 @@ pub(crate) fn as_float(val: &Val) -> Option<f64> {
     }
 }
 
+/// Orders two numbers exactly. Returns `None` unless both are numbers.
+pub(crate) fn compare_numbers(a: &Val, b: &Val) -> Option<Ordering> {
+    let (x, y) = (as_float(a)?, as_float(b)?);
+    // Large integers can differ although they round to the same float.
+    let integer = |val: &Val, float: f64| as_int(val).map_or(float as i128, i128::from);
+    Some(
+        x.total_cmp(&y)
+            .then_with(|| integer(a, x).cmp(&integer(b, y))),
+    )
+}
+
 /// Returns the heap object that `val` refers to.
 pub(crate) fn as_object<'a>(heap: &'a [Obj], val: &Val) -> Option<&'a Obj> {
     match val {
@@ -209,6 +242,15 @@ pub(crate) fn as_tuple<'a>(heap: &'a [Obj], val: &'a Val) -> Option<&'a [Val]> {
     match val {
         Val::Tuple(items) => Some(items),
         _ => as_instance(heap, val).and_then(|_| as_object(heap, val)?.items()),
+    }
+}
+
+/// Returns the elements of a list, a deque or a reply list, and whether it is a deque.
+pub(crate) fn as_list<'a>(heap: &'a [Obj], val: &Val) -> Option<(&'a [Val], bool)> {
+    match as_object(heap, val)? {
+        Obj::List(items, kind) => Some((items, *kind == ListKind::Deque)),
+        Obj::Replies(replies) => Some((&replies.received, false)),
+        _ => None,
     }
 }
 
@@ -265,12 +307,14 @@ pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
         }
         Val::RpcTargets(..) => msg!("python.kind.ask"),
         Val::Busy => msg!("python.kind.busy"),
+        Val::NotImplemented => msg!("python.kind.instance", class = "NotImplementedType"),
         Val::Class(_) => msg!("python.kind.class"),
         Val::EnumMember(member) => msg!("python.kind.instance", class = &*member.class_name),
         Val::Ref(address) => match &heap[*address as usize] {
             Obj::Instance(instance) => msg!("python.kind.instance", class = &*instance.class_name),
             Obj::Iterator(..) => msg!("python.kind.iterator"),
-            Obj::List(_) | Obj::Cell(_) | Obj::Free => msg!("python.kind.list"),
+            Obj::List(_, ListKind::Deque) => msg!("python.kind.instance", class = "deque"),
+            Obj::List(..) | Obj::Cell(_) | Obj::Free => msg!("python.kind.list"),
             Obj::Dict(..) => msg!("python.kind.dict"),
             Obj::Set(_) => msg!("python.kind.set"),
             Obj::Replies(_) => msg!("python.kind.answers"),

@@ -1,9 +1,11 @@
 //! Formats values like Python's `str` and `repr`.
 
+use std::cmp::Ordering;
 use std::fmt::Write as _;
 
-use super::{Obj, Val};
-use crate::class::{ClassKind, Instance};
+use super::{DictKind, ListKind, Obj, Val, compare_numbers};
+use crate::class::{ClassId, ClassKind, Instance};
+use crate::error::ExceptionType;
 
 /// Values displayed in the UI are truncated after this many bytes.
 const MAX_DISPLAY_LEN: usize = 500;
@@ -88,6 +90,14 @@ impl<'a> BoundedString<'a> {
             Val::RandomRange(min, max) => write!(self.text, "random({}, {})", min.get(), max.get()),
             Val::Class(_) => self.text.write_str("class"),
             Val::EnumMember(member) => write!(self.text, "{}.{}", member.class_name, member.name),
+            Val::NotImplemented => self.text.write_str("NotImplemented"),
+            Val::Builtin(class) if class.is_type() => {
+                write!(
+                    self.text,
+                    "<class '{}'>",
+                    class.name().trim_start_matches("types.")
+                )
+            }
             Val::Function(_) | Val::Closure(_) | Val::Builtin(_) | Val::BoundMethod(_) => {
                 self.text.write_str("function")
             }
@@ -110,21 +120,48 @@ impl<'a> BoundedString<'a> {
             Obj::Instance(instance) => self.push_instance(instance),
             Obj::Set(items) if items.is_empty() => self.text.push_str("set()"),
             Obj::Set(items) => self.push_sequence("{", items, "}"),
-            Obj::Dict(pairs, _) => {
-                self.text.push('{');
-                for (index, (key, val)) in pairs.iter().enumerate() {
-                    if self.is_full() {
-                        return;
-                    }
-                    self.text.push_str(if index > 0 { ", " } else { "" });
-                    self.push(key, true);
-                    self.text.push_str(": ");
-                    self.push(val, true);
-                }
-                self.text.push('}');
-            }
+            Obj::Dict(pairs, kind) => self.push_dict(pairs, kind),
+            Obj::List(items, ListKind::Deque) => self.push_sequence("deque([", items, "])"),
             _ => self.push_sequence("[", obj.items().unwrap_or_default(), "]"),
         }
+    }
+
+    fn push_dict(&mut self, pairs: &[(Val, Val)], kind: &DictKind) {
+        let mut pairs: Vec<&(Val, Val)> = pairs.iter().collect();
+        // The text before and after all entries, and that before, within and after each one.
+        let (open, close, [before, within, after]) = match kind {
+            DictKind::Plain => ("{", "}", ["", ": ", ""]),
+            DictKind::Counter if pairs.is_empty() => ("Counter(", ")", [""; 3]),
+            DictKind::Counter => {
+                if pairs
+                    .iter()
+                    .all(|(_, count)| super::as_float(count).is_some())
+                {
+                    pairs.sort_by(|a, b| compare_numbers(&b.1, &a.1).unwrap_or(Ordering::Equal));
+                }
+                ("Counter({", "})", ["", ": ", ""])
+            }
+            DictKind::Default(factory) => {
+                self.text.push_str("defaultdict(");
+                self.push(factory, true);
+                (", {", "})", ["", ": ", ""])
+            }
+            DictKind::Ordered if pairs.is_empty() => ("OrderedDict(", ")", [""; 3]),
+            DictKind::Ordered => ("OrderedDict([", "])", ["(", ", ", ")"]),
+        };
+        self.text.push_str(open);
+        for (index, (key, val)) in pairs.into_iter().enumerate() {
+            if self.is_full() {
+                return;
+            }
+            self.text
+                .extend([if index > 0 { ", " } else { "" }, before]);
+            self.push(key, true);
+            self.text.push_str(within);
+            self.push(val, true);
+            self.text.push_str(after);
+        }
+        self.text.push_str(close);
     }
 
     /// Appends `Name(a=1, b=2)`, like the `repr` of a dataclass.
@@ -148,12 +185,13 @@ impl<'a> BoundedString<'a> {
             _ => &[],
         };
         // The interpreter's own messages are translated, so a program must not depend on them.
-        if quoted || exception.origin.is_some() {
+        if quoted || exception.get("args").is_none() {
             self.text.push_str(&exception.class_name);
         }
+        let is_key_error = exception.class == ClassId::Exception(ExceptionType::KEY_ERROR);
         match args {
             [] if !quoted => {}
-            [message] if !quoted => self.push(message, false),
+            [message] if !quoted => self.push(message, is_key_error),
             _ => self.push_sequence("(", args, ")"),
         }
     }

@@ -1,7 +1,6 @@
 //! Call dispatch, and the binding of arguments to parameters.
 
 use super::run::Flow;
-use super::step::read_variable;
 use super::{CallFrame, RuntimeResult, Vm};
 use crate::ast::Symbol;
 use crate::builtins;
@@ -37,7 +36,7 @@ impl Vm<'_> {
             }
         };
         let args = self.bind_arguments(self.program.code(code), args, keywords)?;
-        Ok(Flow::Enter(self.new_frame(code, args, captured)))
+        self.new_frame(code, args, captured).map(Flow::Enter)
     }
 
     /// Creates an instance, and enters its `__init__` if it has one.
@@ -52,7 +51,10 @@ impl Vm<'_> {
         let class_name = instance.class_name.clone();
         match instance.kind {
             ClassKind::Enum => return Err(unsupported(&format!("{class_name}(…)"))),
-            ClassKind::Exception => instance.set("args", self.new_tuple(args.clone())?),
+            ClassKind::Exception if init.is_some() || keywords.is_empty() => {
+                let positional = args[..args.len() - keywords.len()].to_vec();
+                instance.set("args", self.new_tuple(positional)?);
+            }
             _ if init.is_none() && !args.is_empty() => {
                 return Err(vm_error!(
                     TypeError,
@@ -70,34 +72,9 @@ impl Vm<'_> {
         self.call_value(Val::Function(init), args, keywords)
     }
 
-    /// Calls a method of a helper class or its instance, or a function stored in an attribute.
-    fn call_attribute(
-        &mut self,
-        receiver: Val,
-        name: Symbol,
-        mut args: Vec<Val>,
-        keywords: &[Symbol],
-    ) -> RuntimeResult<Flow> {
-        let code = self.helper_method(&receiver, self.program.resolve(name));
-        let function = match code.map(|code| (code, self.program.code(code).kind)) {
-            None | Some((_, MethodKind::Property)) => self.get_attribute(&receiver, name)?,
-            Some((code, kind)) => {
-                let first_arg = match (kind, &receiver) {
-                    (MethodKind::Class, _) => self.class_of(&receiver).map(Val::Class),
-                    // In `Base.method(self)`, the caller passes the instance.
-                    (MethodKind::Static, _) | (_, Val::Class(_)) => None,
-                    _ => Some(receiver),
-                };
-                args.splice(..0, first_arg);
-                Val::Function(code)
-            }
-        };
-        self.call_value(function, args, keywords)
-    }
-
-    /// Calls a method of this node, of remote nodes, or of any other value. If `one_way` is set, no
-    /// replies are requested.
-    pub(super) fn call_method(
+    /// Evaluates `receiver.name(…)`. An attribute hides a method of the same name. If `one_way` is
+    /// set, a remote call requests no replies.
+    pub(super) fn call_attribute(
         &mut self,
         receiver: Val,
         name: Symbol,
@@ -105,17 +82,43 @@ impl Vm<'_> {
         keywords: &[Symbol],
         one_way: bool,
     ) -> RuntimeResult<Flow> {
+        let is_local = receiver == Val::Node(self.me) || self.class_of(&receiver).is_some();
+        let calls_value = is_local
+            && (self.stored_attribute(&receiver, name).is_some()
+                || matches!(
+                    self.method_kind(&receiver, name),
+                    None | Some(MethodKind::Property)
+                ));
+        if calls_value {
+            let function = self.get_attribute(&receiver, name)?;
+            return self.call_value(function, args, keywords);
+        }
+        self.call_method(receiver, name, args, keywords, one_way)
+    }
+
+    /// Calls a method of this node, of remote nodes, or of any other value.
+    fn call_method(
+        &mut self,
+        receiver: Val,
+        name: Symbol,
+        mut args: Vec<Val>,
+        keywords: &[Symbol],
+        one_way: bool,
+    ) -> RuntimeResult<Flow> {
+        if let Some(code) = self.local_method(&receiver, name) {
+            let first_arg = match (self.program.code(code).kind, &receiver) {
+                (MethodKind::Static, _) | (_, Val::Node(_)) => None,
+                (MethodKind::Class, _) => self.class_of(&receiver).map(Val::Class),
+                // In `Base.method(self)`, the caller passes the instance.
+                (_, Val::Class(_)) => None,
+                _ => Some(receiver),
+            };
+            args.splice(..0, first_arg);
+            return self.call_value(Val::Function(code), args, keywords);
+        }
         let targets = match &receiver {
-            Val::Node(node) if *node == self.me && self.program.method(name).is_none() => {
-                return self.call_attribute(receiver, name, args, keywords);
-            }
             Val::Node(node) => std::slice::from_ref(node),
             Val::RpcTargets(targets, _) => targets,
-            _ if !builtins::has_method(self, &receiver, name)
-                && (self.class_of(&receiver).is_some() || matches!(receiver, Val::Builtin(_))) =>
-            {
-                return self.call_attribute(receiver, name, args, keywords);
-            }
             _ => {
                 return builtins::call_method(self, receiver, name, args, keywords)
                     .map(Flow::Return);
@@ -130,19 +133,35 @@ impl Vm<'_> {
                 name = name
             ));
         };
-        let args = self.bind_arguments(self.program.code(method), args, keywords)?;
+        let mut args = self.bind_arguments(self.program.code(method), args, keywords)?;
+        while args.last() == Some(&Val::Unbound) {
+            args.pop();
+        }
         match &receiver {
-            Val::Node(node) if *node == self.me => {
-                Ok(Flow::Enter(self.new_frame(method, args, &[])))
-            }
             Val::RpcTargets(..) if one_way => self.send_one_way(targets, name, args),
             Val::RpcTargets(_, timeout) => self.send_rpc(targets, name, args, *timeout, false),
             _ => self.send_rpc(targets, name, args, None, true),
         }
     }
 
-    /// Returns the arguments in parameter order, with defaults filled in.
-    pub(super) fn bind_arguments(
+    /// Like [`Self::match_arguments`], for a call in the program.
+    fn bind_arguments(
+        &self,
+        code: &CodeObject,
+        args: Vec<Val>,
+        keywords: &[Symbol],
+    ) -> RuntimeResult<Vec<Val>> {
+        let max_positional = code.params.len() - code.keyword_only_count;
+        if code.keyword_only_count > 0 && args.len() - keywords.len() > max_positional {
+            let name = self.program.resolve(code.params[max_positional]);
+            return Err(vm_error!(TypeError, "python.keyword_only", name = name));
+        }
+        self.match_arguments(code, args, keywords)
+    }
+
+    /// Returns the arguments in parameter order, with constant defaults filled in. Other defaults
+    /// belong to the node that runs the function, so their arguments stay unbound.
+    pub(super) fn match_arguments(
         &self,
         code: &CodeObject,
         mut args: Vec<Val>,
@@ -166,12 +185,9 @@ impl Vm<'_> {
                 let default_index = index.checked_sub(required_count);
                 let default_index =
                     default_index.ok_or_else(|| self.signature_error(code, arg_count))?;
-                *arg = match &code.defaults[default_index] {
-                    DefaultValue::Constant(val) => val.clone(),
-                    DefaultValue::Global(index) => {
-                        read_variable(&self.volatile.globals[usize::from(*index)])?
-                    }
-                };
+                if let DefaultValue::Constant(val) = &code.defaults[default_index] {
+                    *arg = val.clone();
+                }
             }
         }
         Ok(args)
@@ -199,9 +215,23 @@ impl Vm<'_> {
         }
     }
 
-    /// Creates the frame for a call with the given bound arguments and captured values.
-    pub(super) fn new_frame(&self, code: u16, args: Vec<Val>, captured: &[Val]) -> CallFrame {
+    /// Creates the frame for a call with the given matched arguments and captured values.
+    pub(super) fn new_frame(
+        &self,
+        code: u16,
+        mut args: Vec<Val>,
+        captured: &[Val],
+    ) -> RuntimeResult<CallFrame> {
         let function = self.program.code(code);
+        for (arg, default) in args.iter_mut().rev().zip(function.defaults.iter().rev()) {
+            *arg = match (&*arg, default) {
+                (Val::Unbound, DefaultValue::Global(index)) => self.read_global(*index)?,
+                (Val::Unbound, DefaultValue::Captured(index)) => {
+                    captured[usize::from(*index)].clone()
+                }
+                _ => continue,
+            };
+        }
         let mut vals = Vec::with_capacity(function.slots.len() + 4);
         if function.is_node_method {
             vals.push(Val::Node(self.me));
@@ -209,6 +239,6 @@ impl Vm<'_> {
         vals.extend(args);
         vals.extend_from_slice(captured);
         vals.resize(function.slots.len(), Val::Unbound);
-        CallFrame { code, pc: 0, vals }
+        Ok(CallFrame { code, pc: 0, vals })
     }
 }

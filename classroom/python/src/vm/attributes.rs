@@ -7,8 +7,9 @@ use crate::ast::Symbol;
 use crate::builtins::has_method;
 use crate::builtins::library::is_unsupported_attribute;
 use crate::builtins::reflection::builtin_type_name;
+use crate::builtins::sets::has_hashable_type;
 use crate::bytecode::{DISK, ID};
-use crate::class::{ClassId, Instance, MethodKind};
+use crate::class::{ClassId, ClassKind, Instance, MethodKind};
 use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{Obj, Val, as_instance};
 
@@ -27,24 +28,20 @@ impl Vm<'_> {
         if let Some(val) = self.stored_attribute(object, name) {
             return Ok(Some(val));
         }
-        let code = match object {
-            Val::Node(node) if *node == self.me => self.program.method(name),
-            _ => self.helper_method(object, self.program.resolve(name)),
-        };
+        let code = self.local_method(object, name);
         if let Some(code) =
             code.filter(|code| self.program.code(*code).kind == MethodKind::Property)
         {
-            let is_implicit = self.program.code(code).is_node_method;
-            let args = if is_implicit {
-                Vec::new()
-            } else {
-                vec![object.clone()]
+            let args = match object {
+                Val::Node(_) => Vec::new(),
+                Val::Class(_) => return Err(unsupported("Class.property")),
+                _ => vec![object.clone()],
             };
             return self.call_sync(&Val::Function(code), args).map(Some);
         }
         if code.is_none()
             && !matches!(object, Val::RpcTargets(..))
-            && !has_method(self, object, name)
+            && !has_method(self, object, self.program.resolve(name))
         {
             return Ok(None);
         }
@@ -53,7 +50,7 @@ impl Vm<'_> {
     }
 
     /// Returns the value of a data attribute, falling back to the object's class.
-    fn stored_attribute(&self, object: &Val, name: Symbol) -> Option<Val> {
+    pub(super) fn stored_attribute(&self, object: &Val, name: Symbol) -> Option<Val> {
         let name_str = self.program.resolve(name);
         let own = match (object, name_str) {
             (Val::Node(node), _) if name == ID => Some(Val::Int(i64::from(*node) + 1)),
@@ -73,13 +70,12 @@ impl Vm<'_> {
                 .and_then(|instance| instance.get(name_str))
                 .cloned(),
         };
-        own.or_else(|| {
-            let global = self
-                .program
-                .class_attribute(self.class_of(object)?, name_str)?;
-            Some(self.volatile.globals[usize::from(global)].clone())
-                .filter(|val| *val != Val::Unbound)
-        })
+        own.or_else(|| self.class_attribute(self.class_of(object)?, name_str))
+    }
+
+    pub(super) fn class_attribute(&self, class: ClassId, name: &str) -> Option<Val> {
+        let global = self.program.class_attribute(class, name)?;
+        Some(self.volatile.globals[usize::from(global)].clone()).filter(|val| *val != Val::Unbound)
     }
 
     /// Returns the class in which the attributes of an instance, enum member or class are found.
@@ -91,24 +87,44 @@ impl Vm<'_> {
         }
     }
 
-    /// Returns the function index of a method of a helper class or of one of its instances.
-    pub(super) fn helper_method(&self, object: &Val, name: &str) -> Option<u16> {
-        self.program.method_of(self.class_of(object)?, name)
+    /// Returns the function index of a method of this node, a helper class or one of its instances.
+    pub(super) fn local_method(&self, object: &Val, name: Symbol) -> Option<u16> {
+        match object {
+            Val::Node(node) if *node == self.me => self.program.method(name),
+            _ => self
+                .program
+                .method_of(self.class_of(object)?, self.program.resolve(name)),
+        }
+    }
+
+    pub(super) fn method_kind(&self, object: &Val, name: Symbol) -> Option<MethodKind> {
+        Some(self.program.code(self.local_method(object, name)?).kind)
+    }
+
+    /// Returns whether an attribute that is missing here may exist in CPython.
+    pub(crate) fn may_have_attribute_in_cpython(&self, object: &Val, name: &str) -> bool {
+        let kind = as_instance(&self.heap, object).map(|instance| instance.kind);
+        let type_name = match (object, kind) {
+            (Val::Builtin(_), _) => return true,
+            (Val::Node(_), _) if self.program.method_named(name).is_some() => return true,
+            (Val::EnumMember(_), _) => "Enum",
+            (_, Some(ClassKind::Exception)) => "Exception",
+            (_, Some(ClassKind::NamedTuple)) => "namedtuple",
+            _ => builtin_type_name(self, object).unwrap_or_default(),
+        };
+        is_unsupported_attribute(Some(type_name), name)
     }
 
     pub(crate) fn missing_attribute(&self, object: &Val, name: &str) -> VmError {
-        let is_instance = self.class_of(object).is_some();
-        let other_type = if is_instance { "instance" } else { "" };
-        let type_name = builtin_type_name(self, object).unwrap_or(other_type);
         match object {
-            _ if is_unsupported_attribute(Some(type_name), name) => {
+            Val::Builtin(function) => unsupported(&format!("{}.{name}", function.name())),
+            _ if self.may_have_attribute_in_cpython(object, name) => {
                 unsupported(&format!(".{name}"))
             }
             Val::Node(node) if *node == self.me => {
                 vm_error!(AttributeError, "python.not_set", name = name)
             }
             Val::Node(_) => vm_error!(AttributeError, "python.remote_attribute", name = name),
-            Val::Builtin(function) => unsupported(&format!("{}.{name}", function.name())),
             _ => vm_error!(
                 AttributeError,
                 "python.no_attribute",
@@ -125,6 +141,7 @@ impl Vm<'_> {
         val: Val,
     ) -> RuntimeResult<()> {
         let name_str = self.program.resolve(name);
+        self.check_writable(object, name)?;
         match object {
             Val::Node(node) if *node != self.me => {
                 return Err(self.missing_attribute(object, name_str));
@@ -142,11 +159,7 @@ impl Vm<'_> {
                     Err(index) => attributes.insert(index, (name, val)),
                 }
             }
-            Val::Class(class) => {
-                let global = self.program.class_attribute(*class, name_str);
-                let global = global.ok_or_else(|| unsupported(&format!("Class.{name_str} = …")))?;
-                self.volatile.globals[usize::from(global)] = val;
-            }
+            Val::Class(class) => self.set_class_attribute(*class, name_str, val)?,
             Val::Ref(address) if as_instance(&self.heap, object).is_some() => {
                 if let Obj::Instance(instance) = self.object_mut(*address) {
                     instance.set(name_str, val);
@@ -163,6 +176,59 @@ impl Vm<'_> {
                 ));
             }
         }
+        Ok(())
+    }
+
+    /// Rejects an assignment to a property, or to a frozen record once `__init__` has set the field.
+    fn check_writable(&self, object: &Val, name: Symbol) -> RuntimeResult<()> {
+        let name_str = self.program.resolve(name);
+        let mut is_read_only = self.method_kind(object, name) == Some(MethodKind::Property);
+        if let Some(instance) = as_instance(&self.heap, object)
+            && let Some(record) = self.program.record(instance.class)
+            && record.is_frozen
+        {
+            // CPython allows this in some subclasses.
+            if !record.has_field(name_str) {
+                return Err(unsupported(&format!(
+                    "{}(…).{name_str} = …",
+                    instance.class_name
+                )));
+            }
+            is_read_only |= instance.get(name_str).is_some();
+        }
+        if is_read_only {
+            return Err(vm_error!(
+                AttributeError,
+                "python.read_only",
+                name = name_str
+            ));
+        }
+        Ok(())
+    }
+
+    fn set_class_attribute(&mut self, class: ClassId, name: &str, val: Val) -> RuntimeResult<()> {
+        let program = self.program;
+        let refusal = || unsupported(&format!("Class.{name} = …"));
+        let definition = program.class(class).ok_or_else(refusal)?;
+        let global = program.class_attribute(class, name).ok_or_else(refusal)?;
+        // An inherited attribute has no global of its own.
+        let inherited = definition
+            .base
+            .and_then(|base| program.class_attribute(base, name));
+        let is_enum_member =
+            definition.kind == ClassKind::Enum && self.class_attribute(class, name).is_some();
+        if inherited == Some(global) || is_enum_member {
+            return Err(refusal());
+        }
+        let record = &definition.record;
+        if record.has_field(name) && !record.is_tuple && !has_hashable_type(self, &val) {
+            return Err(vm_error!(
+                Unsupported,
+                "python.mutable_default",
+                name = name
+            ));
+        }
+        self.volatile.globals[usize::from(global)] = val;
         Ok(())
     }
 }

@@ -1,4 +1,4 @@
-//! Equality and ordering of values.
+//! Equality and ordering of values, apart from the special methods that `overloads` calls.
 //!
 //! Lists can be cyclic or huge, so comparisons have a depth limit and are charged to the work
 //! budget. Beyond either limit the result is arbitrary, and the coroutine fails at its next
@@ -7,11 +7,12 @@
 use std::cmp::Ordering;
 
 use super::{RuntimeResult, Vm};
-use crate::ast::CompareOp;
 use crate::builtins::random::reject_random;
-use crate::class::ClassKind;
+use crate::class::Instance;
 use crate::error::{unsupported, vm_error};
-use crate::value::{DictKind, Obj, Val, as_float, as_int, as_tuple, is_truthy};
+use crate::value::{
+    DictKind, Obj, Val, as_instance, as_list, as_object, as_tuple, compare_numbers, length,
+};
 
 const MAX_DEPTH: u8 = 60;
 
@@ -33,46 +34,75 @@ impl Vm<'_> {
         if !self.may_compare(depth) {
             return true;
         }
-        if let (Some(a), Some(b)) = (as_int(a), as_int(b)) {
-            return a == b;
-        }
-        if let (Some(a), Some(b)) = (as_float(a), as_float(b)) {
-            return a == b;
+        if let Some(order) = compare_numbers(a, b) {
+            return order.is_eq();
         }
         let equal = |a: &Val, b: &Val| self.equal_to_depth(a, b, depth - 1);
-        if let (Some(a), Some(b)) = (as_tuple(&self.heap, a), as_tuple(&self.heap, b)) {
+        match (a, b) {
+            (Val::Ref(a), Val::Ref(b)) if a == b => return true,
+            (Val::Range(a_start, _, a_step), Val::Range(b_start, _, b_step)) => {
+                let count = length(&self.heap, a);
+                return count == length(&self.heap, b)
+                    && (count == Some(0) || a_start == b_start)
+                    && (count <= Some(1) || a_step == b_step);
+            }
+            _ => {}
+        }
+        if let Some((a, b)) = self.as_sequences(a, b) {
             return sequences_equal(a, b, equal);
         }
-        match (a, b) {
-            (Val::Ref(a), Val::Ref(b)) if a != b => {
-                match (&self.heap[*a as usize], &self.heap[*b as usize]) {
-                    (Obj::Set(a), Obj::Set(b)) => {
-                        a.len() == b.len() && a.iter().all(|a| b.iter().any(|b| equal(a, b)))
-                    }
-                    (Obj::Dict(a, _), Obj::Dict(b, _)) => {
-                        let has_entry = |(key, val): &(Val, Val)| {
-                            b.iter()
-                                .any(|item| equal(key, &item.0) && equal(val, &item.1))
-                        };
-                        a.len() == b.len() && a.iter().all(has_entry)
-                    }
-                    (Obj::Instance(a), Obj::Instance(b)) => {
-                        matches!(a.kind, ClassKind::Record | ClassKind::OrderedRecord)
-                            && (a.class, &a.names) == (b.class, &b.names)
-                            && sequences_equal(&a.values, &b.values, equal)
-                    }
-                    (
-                        a @ (Obj::List(_) | Obj::Replies(_)),
-                        b @ (Obj::List(_) | Obj::Replies(_)),
-                    ) => sequences_equal(
-                        a.items().unwrap_or_default(),
-                        b.items().unwrap_or_default(),
-                        equal,
-                    ),
-                    _ => false,
-                }
+        match (as_object(&self.heap, a), as_object(&self.heap, b)) {
+            (Some(Obj::Set(a)), Some(Obj::Set(b))) => {
+                a.len() == b.len() && a.iter().all(|a| b.iter().any(|b| equal(a, b)))
             }
+            (Some(Obj::Dict(a, a_kind)), Some(Obj::Dict(b, b_kind))) => {
+                dicts_equal(a, b, (a_kind == b_kind).then_some(a_kind), equal)
+            }
+            (Some(Obj::Instance(a)), Some(Obj::Instance(b))) => self.instances_equal(a, b, equal),
             _ => a == b,
+        }
+    }
+
+    fn instances_equal(
+        &self,
+        a: &Instance,
+        b: &Instance,
+        equal: impl Fn(&Val, &Val) -> bool,
+    ) -> bool {
+        if a.class != b.class {
+            return false;
+        }
+        // The attributes stand in for `__eq__`, which cannot run in the middle of a collection's method.
+        if self.program.method_of(a.class, "__eq__").is_some() {
+            let mut attributes = a.names.iter().zip(&a.values);
+            return a.names.len() == b.names.len()
+                && attributes.all(|(name, a)| b.get(name).is_some_and(|b| equal(a, b)));
+        }
+        self.program
+            .record(a.class)
+            .is_some_and(|record| record.has_equality)
+            && sequences_equal(&self.compared_fields(a), &self.compared_fields(b), equal)
+    }
+
+    /// Returns the values by which an instance of a dataclass is compared.
+    pub(crate) fn compared_fields(&self, instance: &Instance) -> Vec<Val> {
+        let record = self.program.record(instance.class);
+        let names = record.iter().flat_map(|record| &record.compared_fields);
+        let values = names.map(|name| {
+            let own = instance.get(name).cloned();
+            own.or_else(|| self.class_attribute(instance.class, name))
+        });
+        values.map(Option::unwrap_or_default).collect()
+    }
+
+    /// Returns the items of two tuples, two lists or two deques.
+    fn as_sequences<'v>(&'v self, a: &'v Val, b: &'v Val) -> Option<(&'v [Val], &'v [Val])> {
+        let heap = &self.heap;
+        match (as_list(heap, a), as_list(heap, b)) {
+            (Some((a, a_is_deque)), Some((b, b_is_deque))) => {
+                (a_is_deque == b_is_deque).then_some((a, b))
+            }
+            _ => as_tuple(heap, a).zip(as_tuple(heap, b)),
         }
     }
 
@@ -82,108 +112,74 @@ impl Vm<'_> {
 
     /// Orders two values, or returns an error if their types cannot be compared.
     pub(crate) fn compare_values(&self, a: &Val, b: &Val) -> RuntimeResult<Ordering> {
-        self.compare_to_depth(a, b, MAX_DEPTH)
-    }
-
-    fn compare_to_depth(&self, a: &Val, b: &Val, depth: u8) -> RuntimeResult<Ordering> {
-        if !self.may_compare(depth) {
-            return Ok(Ordering::Equal);
+        let (a, b) = self.deciding_pair(a, b);
+        if let Some(order) = compare_numbers(&a, &b) {
+            return Ok(order);
         }
-        if let (Some(a), Some(b)) = (as_int(a), as_int(b)) {
-            return Ok(a.cmp(&b));
-        }
-        if let (Some(a), Some(b)) = (as_float(a), as_float(b)) {
-            return Ok(a.total_cmp(&b));
-        }
-        // Sequences are ordered lexicographically.
-        let compare_sequences = |a: &[Val], b: &[Val]| {
-            let first_difference = a.iter().zip(b).find(|(a, b)| !self.values_equal(a, b));
-            match first_difference {
-                Some((a, b)) => self.compare_to_depth(a, b, depth - 1),
-                None => Ok(a.len().cmp(&b.len())),
-            }
-        };
-        if let (Some(a), Some(b)) = (as_tuple(&self.heap, a), as_tuple(&self.heap, b)) {
-            return compare_sequences(a, b);
-        }
-        match (a, b) {
-            (Val::Str(a), Val::Str(b)) => return Ok(a.cmp(b)),
-            (Val::Node(a), Val::Node(b)) => return Ok(a.cmp(b)),
-
-            (Val::Ref(a), Val::Ref(b)) => {
-                let [a, b] = [a, b].map(|address| &self.heap[*address as usize]);
-                match (a, b) {
-                    (Obj::List(a), Obj::List(b)) => return compare_sequences(a, b),
-                    (Obj::Dict(_, DictKind::Counter), Obj::Dict(..)) => {
-                        return Err(unsupported("Counter <= …"));
-                    }
-                    (Obj::Instance(a), Obj::Instance(b))
-                        if a.kind == ClassKind::OrderedRecord && a.class == b.class =>
-                    {
-                        return compare_sequences(&a.values, &b.values);
-                    }
-                    _ => {}
-                }
+        match (&a, &b, as_object(&self.heap, &a)) {
+            (Val::Str(a), Val::Str(b), _) => return Ok(a.cmp(b)),
+            (Val::Node(a), Val::Node(b), _) => return Ok(a.cmp(b)),
+            (_, _, Some(Obj::Dict(_, DictKind::Counter))) => {
+                return Err(unsupported("Counter <= …"));
             }
             _ => {}
         }
-        reject_random(a)?;
-        reject_random(b)?;
-        let (a, b) = (self.type_name(a), self.type_name(b));
+        reject_random(&a)?;
+        reject_random(&b)?;
+        let (a, b) = (self.type_name(&a), self.type_name(&b));
         Err(vm_error!(TypeError, "python.not_comparable", a = a, b = b))
+    }
+
+    /// Returns the two values whose order is that of `a` and `b`. Sequences and ordered dataclasses
+    /// are ordered by their first difference, at any depth, or else by their lengths.
+    pub(crate) fn deciding_pair(&self, a: &Val, b: &Val) -> (Val, Val) {
+        let first_difference =
+            |a: &[Val], b: &[Val]| match a.iter().zip(b).find(|(a, b)| !self.values_equal(a, b)) {
+                Some((a, b)) => (a.clone(), b.clone()),
+                None => (Val::Int(a.len() as i64), Val::Int(b.len() as i64)),
+            };
+        let (mut a, mut b) = (a.clone(), b.clone());
+        let mut depth = MAX_DEPTH;
+        while self.may_compare(depth) {
+            depth -= 1;
+            (a, b) = if let Some((a, b)) = self.as_sequences(&a, &b) {
+                first_difference(a, b)
+            } else if let (Some(a), Some(b)) =
+                (as_instance(&self.heap, &a), as_instance(&self.heap, &b))
+                && a.class == b.class
+                && self
+                    .program
+                    .record(a.class)
+                    .is_some_and(|record| record.has_order)
+            {
+                first_difference(&self.compared_fields(a), &self.compared_fields(b))
+            } else {
+                return (a, b);
+            };
+        }
+        (Val::Int(0), Val::Int(0))
     }
 }
 
-/// Comparisons that call a class's special methods, such as `__lt__`.
-impl Vm<'_> {
-    /// Evaluates a comparison with the operands' special methods. Returns `None` if they have none
-    /// that applies.
-    ///
-    /// As with `functools.total_ordering`, any one ordering method provides all four.
-    pub(crate) fn overloaded_comparison(
-        &mut self,
-        comparison: CompareOp,
-        a: &Val,
-        b: &Val,
-    ) -> RuntimeResult<Option<bool>> {
-        // The method for this operator, for it with swapped operands, and for their negations.
-        let methods = match comparison {
-            CompareOp::Equal => ["__eq__", "__eq__", "__ne__", "__ne__"],
-            CompareOp::NotEqual => ["__ne__", "__ne__", "__eq__", "__eq__"],
-            CompareOp::Less => ["__lt__", "__gt__", "__ge__", "__le__"],
-            CompareOp::LessOrEqual => ["__le__", "__ge__", "__gt__", "__lt__"],
-            CompareOp::Greater => ["__gt__", "__lt__", "__le__", "__ge__"],
-            CompareOp::GreaterOrEqual => ["__ge__", "__le__", "__lt__", "__gt__"],
-            CompareOp::In | CompareOp::NotIn | CompareOp::Is | CompareOp::IsNot => return Ok(None),
-        };
-        // The only class is the node class.
-        if self.program.classes.len() == 1 {
-            return Ok(None);
-        }
-        let (mut a, mut b) = (a, b);
-        // Tuples are ordered by their first difference.
-        while let (Val::Tuple(left), Val::Tuple(right)) = (a, b)
-            && !matches!(comparison, CompareOp::Equal | CompareOp::NotEqual)
-            && let Some(difference) = left
-                .iter()
-                .zip(&**right)
-                .find(|(a, b)| !self.values_equal(a, b))
-        {
-            (a, b) = difference;
-        }
-        for (index, method) in methods.into_iter().enumerate() {
-            let (is_swapped, is_negated) = (index % 2 == 1, index >= 2);
-            let (receiver, other) = if is_swapped { (b, a) } else { (a, b) };
-            // Special methods compare instances, not the classes that define them.
-            if !matches!(receiver, Val::Class(_))
-                && let Some(code) = self.helper_method(receiver, method)
-            {
-                let result =
-                    self.call_sync(&Val::Function(code), vec![receiver.clone(), other.clone()])?;
-                return Ok(Some(is_truthy(&self.heap, &result) != is_negated));
-            }
-        }
-        Ok(None)
+/// Compares the entries of two dicts. `common_kind` is their kind, if it is the same.
+fn dicts_equal(
+    a: &[(Val, Val)],
+    b: &[(Val, Val)],
+    common_kind: Option<&DictKind>,
+    equal: impl Fn(&Val, &Val) -> bool,
+) -> bool {
+    let same_entry = |a: &(Val, Val), b: &(Val, Val)| equal(&a.0, &b.0) && equal(&a.1, &b.1);
+    let is_in =
+        |entry: &(Val, Val), dict: &[(Val, Val)]| dict.iter().any(|other| same_entry(entry, other));
+    match common_kind {
+        // A missing count is zero.
+        Some(DictKind::Counter) => [(a, b), (b, a)].iter().all(|(a, b)| {
+            a.iter()
+                .all(|entry| equal(&entry.1, &Val::Int(0)) || is_in(entry, b))
+        }),
+        _ if a.len() != b.len() => false,
+        Some(DictKind::Ordered) => a.iter().zip(b).all(|(a, b)| same_entry(a, b)),
+        _ => a.iter().all(|entry| is_in(entry, b)),
     }
 }
 

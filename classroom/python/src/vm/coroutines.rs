@@ -18,10 +18,11 @@ impl Vm<'_> {
                 max = MAX_COROUTINES as u32
             ));
         }
-        match self.bind_arguments(self.program.code(code), args, &[]) {
-            Ok(args) => self.volatile.coroutines.push(Coroutine {
+        let args = self.match_arguments(self.program.code(code), args, &[]);
+        match args.and_then(|args| self.new_frame(code, args, &[])) {
+            Ok(frame) => self.volatile.coroutines.push(Coroutine {
                 caller,
-                frames: vec![self.new_frame(code, args, &[])],
+                frames: vec![frame],
                 wait: WaitState::Ready,
             }),
             Err(error) => self.record_error(error),

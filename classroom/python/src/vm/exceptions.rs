@@ -67,28 +67,33 @@ impl Vm<'_> {
 
     /// Returns the object that `except` receives, or the error itself if it cannot be caught.
     fn exception_object(&mut self, error: VmError) -> RuntimeResult<Val> {
-        match error.kind {
-            ErrorKind::ResourceLimit | ErrorKind::Unsupported => Err(error),
-            ErrorKind::Raised(exception) => Ok(exception),
-            ErrorKind::Exception(exception_type) => {
-                let mut instance = Instance::new(self.program, ClassId::Exception(exception_type));
-                instance.set("args", Val::Tuple([].into()));
-                let category = self.category_of(&error);
-                instance.origin = Some(Rc::new(RuntimeError {
-                    offset: self.offset,
-                    message: error.message,
-                    category,
-                }));
-                Ok(self.allocate(Obj::Instance(Box::new(instance))))
-            }
+        let category = self.category_of(&error);
+        let (exception_type, args) = match error.kind {
+            ErrorKind::ResourceLimit | ErrorKind::Unsupported => return Err(error),
+            ErrorKind::Raised(exception) => return Ok(exception),
+            ErrorKind::Exception(exception_type) => (exception_type, None),
+            ErrorKind::ExceptionWithArgs(exception_type, args) => (exception_type, Some(args)),
+        };
+        let mut instance = Instance::new(self.program, ClassId::Exception(exception_type));
+        if let Some(args) = args {
+            instance.set("args", self.new_tuple(args)?);
         }
+        instance.origin = Some(Rc::new(RuntimeError {
+            offset: self.offset,
+            message: error.message,
+            category,
+        }));
+        Ok(self.allocate(Obj::Instance(Box::new(instance))))
     }
 
     pub(super) fn category_of(&self, error: &VmError) -> ErrorCategory {
         let class = match &error.kind {
             ErrorKind::Unsupported => return ErrorCategory::Unsupported,
             ErrorKind::ResourceLimit => None,
-            ErrorKind::Exception(exception_type) => Some(ClassId::Exception(*exception_type)),
+            ErrorKind::Exception(exception_type)
+            | ErrorKind::ExceptionWithArgs(exception_type, _) => {
+                Some(ClassId::Exception(*exception_type))
+            }
             ErrorKind::Raised(exception) => {
                 as_instance(&self.heap, exception).map(|instance| instance.class)
             }

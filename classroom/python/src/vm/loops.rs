@@ -2,7 +2,7 @@
 
 use super::{CallFrame, RuntimeResult, Vm};
 use crate::error::vm_error;
-use crate::value::{Obj, Replies, Val, as_object, length, range_item};
+use crate::value::{ListKind, Obj, Replies, Val, as_object, length, range_item};
 
 impl Vm<'_> {
     /// Returns whether a loop has read every reply received so far while more are outstanding.
@@ -20,7 +20,7 @@ impl Vm<'_> {
             Some(Obj::Replies(replies)) => {
                 replies.pending != 0 && replies.received.len() as i64 <= position
             }
-            Some(Obj::Iterator(sequence, position)) => self.awaits_reply_at(sequence, *position),
+            Some(Obj::Iterator(sequence, position, _)) => self.awaits_reply_at(sequence, *position),
             _ => false,
         }
     }
@@ -54,27 +54,30 @@ impl Vm<'_> {
         Ok(())
     }
 
-    /// Copies a set, dict, string or named tuple to a list. Returns other iterables unchanged.
+    /// Returns what a loop keeps on the stack: an iterator for a collection that must keep its length,
+    /// a list for a string, and any other iterable unchanged.
     fn make_indexable(&mut self, iterable: Val) -> RuntimeResult<Val> {
-        let is_indexable = matches!(iterable, Val::Tuple(_) | Val::Range(..))
-            || matches!(
-                as_object(&self.heap, &iterable),
-                Some(Obj::List(_) | Obj::Replies(_) | Obj::Iterator(..))
-            );
-        if is_indexable {
-            return Ok(iterable);
+        match (&iterable, as_object(&self.heap, &iterable)) {
+            (_, Some(Obj::Dict(..) | Obj::Set(_) | Obj::List(_, ListKind::Deque))) => {
+                let length = length(&self.heap, &iterable);
+                Ok(self.allocate(Obj::Iterator(iterable, 0, length)))
+            }
+            (Val::Tuple(_) | Val::Range(..), _)
+            | (_, Some(Obj::List(..) | Obj::Replies(_) | Obj::Iterator(..))) => Ok(iterable),
+            _ => {
+                let items = self.items(&iterable)?;
+                self.new_list(items)
+            }
         }
-        let items = self.items(&iterable)?;
-        self.new_list(items)
     }
 
     /// Implements `iter`. Iterators never nest, because an iterator is returned unchanged.
     pub(crate) fn new_iterator(&mut self, iterable: Val) -> RuntimeResult<Val> {
-        if matches!(as_object(&self.heap, &iterable), Some(Obj::Iterator(..))) {
-            return Ok(iterable);
-        }
         let sequence = self.make_indexable(iterable)?;
-        Ok(self.allocate(Obj::Iterator(sequence, 0)))
+        Ok(match as_object(&self.heap, &sequence) {
+            Some(Obj::Iterator(..)) => sequence,
+            _ => self.allocate(Obj::Iterator(sequence, 0, None)),
+        })
     }
 
     /// Pushes the loop's next item, or pops the loop state and jumps to `end`.
@@ -97,21 +100,30 @@ impl Vm<'_> {
 
     /// Takes the next item of an iterator.
     ///
-    /// Lists and replies count as iterators that lose their first item, because they are the
-    /// results of generator expressions and of functions such as `filter`.
+    /// Replies count as an iterator that loses its first item. So do the lists that result from
+    /// generator expressions and from functions such as `filter`.
     pub(super) fn advance(&mut self, iterator: &Val) -> RuntimeResult<Option<Val>> {
         if let Val::Ref(address) = iterator {
             match self.object_mut(*address) {
-                Obj::List(items)
+                Obj::List(items, ListKind::Generated)
                 | Obj::Replies(Replies {
                     received: items, ..
                 }) => {
                     return Ok((!items.is_empty()).then(|| items.remove(0)));
                 }
-                Obj::Iterator(sequence, position) => {
-                    let (sequence, current) = (sequence.clone(), *position);
+                Obj::Iterator(sequence, position, fixed_length) => {
+                    let (sequence, current, fixed_length) =
+                        (sequence.clone(), *position, *fixed_length);
                     *position += 1;
-                    return Ok(self.item_at(&sequence, current));
+                    if fixed_length.is_some() && fixed_length != length(&self.heap, &sequence) {
+                        return Err(vm_error!(RuntimeError, "python.changed_in_loop"));
+                    }
+                    let item = self.item_at(&sequence, current);
+                    if item.is_none() {
+                        // An iterator stays exhausted even if its collection grows.
+                        *self.object_mut(*address) = Obj::Iterator(Val::Tuple([].into()), 0, None);
+                    }
+                    return Ok(item);
                 }
                 _ => {}
             }
@@ -130,7 +142,10 @@ impl Vm<'_> {
                 return in_range.then(|| Val::Int(range_item(*start, *step, position)));
             }
             Val::Tuple(items) => &items[..],
-            _ => as_object(&self.heap, sequence)?.items()?,
+            _ => match as_object(&self.heap, sequence)? {
+                Obj::Dict(pairs, _) => return Some(pairs.get(position as usize)?.0.clone()),
+                obj => obj.items()?,
+            },
         };
         items.get(position as usize).cloned()
     }

@@ -6,8 +6,8 @@ use super::{RuntimeResult, Vm, VmOutput};
 use crate::builtins::random::reject_random;
 use crate::error::{unsupported, vm_error};
 use crate::value::{
-    self, BoundedString, DictKind, MAX_COLLECTION_LEN, Obj, Val, as_int, nested_size, range_item,
-    str_value,
+    self, BoundedString, DictKind, ListKind, MAX_COLLECTION_LEN, Obj, Val, as_int, nested_size,
+    range_item, str_value,
 };
 
 /// The work budget for handling one input. Comparing two values costs one unit.
@@ -78,8 +78,16 @@ impl Vm<'_> {
     }
 
     pub(crate) fn new_list(&mut self, items: Vec<Val>) -> RuntimeResult<Val> {
+        self.new_list_of_kind(items, ListKind::Plain)
+    }
+
+    pub(crate) fn new_list_of_kind(
+        &mut self,
+        items: Vec<Val>,
+        kind: ListKind,
+    ) -> RuntimeResult<Val> {
         self.charge_allocation(items.len())?;
-        Ok(self.allocate(Obj::List(items)))
+        Ok(self.allocate(Obj::List(items, kind)))
     }
 
     pub(crate) fn new_tuple(&self, items: Vec<Val>) -> RuntimeResult<Val> {
@@ -110,7 +118,7 @@ impl Vm<'_> {
 
     /// Returns the items of an iterable: its elements, characters or dict keys.
     pub(crate) fn items(&self, iterable: &Val) -> RuntimeResult<Vec<Val>> {
-        if let Some(Obj::Iterator(sequence, position)) = value::as_object(&self.heap, iterable) {
+        if let Some(Obj::Iterator(sequence, position, _)) = value::as_object(&self.heap, iterable) {
             return Ok(self
                 .items(sequence)?
                 .into_iter()

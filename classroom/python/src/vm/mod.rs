@@ -15,6 +15,7 @@ mod exceptions;
 mod gc;
 mod loops;
 mod memory;
+mod overloads;
 mod packet;
 mod rpc;
 mod run;
@@ -25,7 +26,7 @@ use std::cell::Cell;
 
 use crate::ast::{SourceOffset, Symbol};
 use crate::bytecode::Program;
-use crate::error::VmError;
+use crate::error::{VmError, unsupported};
 use crate::value::{DictKind, Obj, Packet, Val};
 pub use state::{
     CallFrame, Caller, Coroutine, DurableState, PendingTimer, RuntimeError, Timer, VmOutput,
@@ -71,7 +72,7 @@ impl<'a> Vm<'a> {
         // RPCs that were pending before the restart will never complete.
         for obj in &mut durable.heap {
             if let Obj::Replies(replies) = obj {
-                *obj = Obj::List(std::mem::take(&mut replies.received));
+                *obj = replies.to_list();
             }
         }
         durable.start_count += 1;
@@ -87,6 +88,11 @@ impl<'a> Vm<'a> {
             .into_iter()
             .chain(methods.into_iter().flatten())
         {
+            // Each step must end before the next one begins.
+            let mut coroutines = vm.volatile.coroutines.iter();
+            if coroutines.any(|coroutine| coroutine.caller == Caller::Startup) {
+                vm.record_error(unsupported("def __init__(self): sleep(…)"));
+            }
             vm.spawn_and_run(code, Vec::new(), Caller::Startup);
         }
         vm

@@ -11,7 +11,7 @@ impl Vm<'_> {
         let mut copier = HeapCopier::new(self.heap.len(), |address| {
             match &self.heap[address as usize] {
                 // The recipient cannot wait for further replies, so send those received so far.
-                Obj::Replies(replies) => Obj::List(replies.received.clone()),
+                Obj::Replies(replies) => replies.to_list(),
                 obj => obj.clone(),
             }
         });

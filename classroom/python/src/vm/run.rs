@@ -79,7 +79,7 @@ impl Vm<'_> {
             }
         };
         if self.callback_depth >= MAX_CALLBACK_DEPTH {
-            return Err(vm_error!(ResourceLimit, "python.recursion"));
+            return Err(vm_error!(Unsupported, "python.nesting_too_deep"));
         }
         self.callback_depth += 1;
         let outcome = self.run(&mut vec![frame]);
@@ -109,7 +109,7 @@ impl Vm<'_> {
     fn is_incomplete_replies(&self, val: &Val) -> bool {
         match as_object(&self.heap, val) {
             Some(Obj::Replies(replies)) => replies.pending != 0 && !replies.is_single,
-            Some(Obj::Iterator(sequence, _)) => self.is_incomplete_replies(sequence),
+            Some(Obj::Iterator(sequence, ..)) => self.is_incomplete_replies(sequence),
             _ => false,
         }
     }

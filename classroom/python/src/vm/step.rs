@@ -5,10 +5,10 @@ use std::rc::Rc;
 use super::run::Flow;
 use super::{CallFrame, RuntimeResult, Timer, Vm, WaitState};
 use crate::ast::Symbol;
-use crate::builtins::{format, index, nodes, operators, sets};
-use crate::bytecode::{Instruction, SPREAD_KEYWORD};
-use crate::error::vm_error;
-use crate::value::{DictKind, Obj, Val, as_object};
+use crate::builtins::{comparisons, format, index, library, nodes, operators, sets};
+use crate::bytecode::{BUILTIN_VARIABLES, Instruction, SPREAD_KEYWORD};
+use crate::error::{unsupported, vm_error};
+use crate::value::{DictKind, ListKind, Obj, Val, as_object};
 
 impl<'a> Vm<'a> {
     pub(super) fn step(&mut self, op: Instruction, frame: &mut CallFrame) -> RuntimeResult<Flow> {
@@ -36,9 +36,7 @@ impl<'a> Vm<'a> {
                 *self.object_mut(address) = Obj::Cell(frame.pop());
             }
             Instruction::LoadSelf => frame.push(Val::Node(self.me)),
-            Instruction::LoadGlobal(index) => {
-                frame.push(read_variable(&self.volatile.globals[usize::from(index)])?);
-            }
+            Instruction::LoadGlobal(index) => frame.push(self.read_global(index)?),
             Instruction::StoreGlobal(index) => {
                 self.volatile.globals[usize::from(index)] = frame.pop();
             }
@@ -85,7 +83,8 @@ impl<'a> Vm<'a> {
             Instruction::Raise => return Err(self.raise(frame.pop())?),
             Instruction::AssertFailed(has_message) => {
                 let message = has_message.then(|| frame.pop());
-                return Err(self.assertion_error(message.as_ref())?);
+                let error = self.assertion_error(message.as_ref())?;
+                return Err(error.with_args(message.into_iter().collect()));
             }
             Instruction::Call(args, keywords) => {
                 let (args, keywords) = self.pop_arguments(frame, args, keywords)?;
@@ -96,7 +95,7 @@ impl<'a> Vm<'a> {
             | Instruction::CallOneWay(name, args, keywords) => {
                 let (args, keywords) = self.pop_arguments(frame, args, keywords)?;
                 let one_way = matches!(op, Instruction::CallOneWay(..));
-                let flow = self.call_method(frame.pop(), name, args, keywords, one_way)?;
+                let flow = self.call_attribute(frame.pop(), name, args, keywords, one_way)?;
                 return Ok(push_result(frame, flow));
             }
             _ => self.step_value_op(op, frame)?,
@@ -139,11 +138,14 @@ impl<'a> Vm<'a> {
             }
             Instruction::Compare(comparison) => {
                 let b = frame.pop();
-                Val::Bool(operators::compare(self, comparison, &frame.pop(), &b)?)
+                comparisons::compare(self, comparison, &frame.pop(), &b)?
             }
             Instruction::Not => Val::Bool(!self.test_truth(&frame.pop())?),
             Instruction::Negate => operators::negate(self, &frame.pop())?,
             Instruction::BuildList(count) => self.new_list(frame.pop_many(count))?,
+            Instruction::BuildGenerator => {
+                self.new_list_of_kind(Vec::new(), ListKind::Generated)?
+            }
             Instruction::BuildTuple(count) => self.new_tuple(frame.pop_many(count))?,
             Instruction::BuildSet(count) => sets::new(self, frame.pop_many(count))?,
             Instruction::BuildDict(count) => {
@@ -190,6 +192,24 @@ impl<'a> Vm<'a> {
         };
         frame.push(val);
         Ok(())
+    }
+
+    pub(super) fn read_global(&self, index: u16) -> RuntimeResult<Val> {
+        read_variable(&self.volatile.globals[usize::from(index)]).map_err(|error| {
+            let name = self
+                .program
+                .resolve(self.program.globals[usize::from(index)]);
+            // Until the global is assigned, CPython finds the built-in of that name.
+            let is_builtin = library::lookup(name).is_some()
+                || BUILTIN_VARIABLES
+                    .iter()
+                    .any(|(variable, _)| *variable == name);
+            if is_builtin {
+                unsupported(&format!("{name} = … {name} …"))
+            } else {
+                error
+            }
+        })
     }
 
     /// Pops a call's arguments, and returns them with the keywords of the trailing ones.
@@ -268,7 +288,7 @@ fn push_result(frame: &mut CallFrame, flow: Flow) -> Flow {
 }
 
 /// Returns a variable's value, or an error if it is unbound.
-pub(super) fn read_variable(val: &Val) -> RuntimeResult<Val> {
+fn read_variable(val: &Val) -> RuntimeResult<Val> {
     match val {
         Val::Unbound => Err(vm_error!(NameError, "python.no_value")),
         _ => Ok(val.clone()),

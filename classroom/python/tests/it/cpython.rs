@@ -7,7 +7,9 @@ use std::fs;
 use std::path::Path;
 
 use quorate_core::i18n::{Lang, render};
+use quorate_python::compiler::compile;
 use quorate_python::error::ErrorCategory;
+use quorate_test_support::list_repo_dir;
 
 use super::Cluster;
 use super::errors::first_error;
@@ -67,4 +69,55 @@ fn valid_python_runs_correctly_or_is_unsupported() {
         }
     }
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+/// Returns what a case prints after the prelude, and then the line at which it stops, if any.
+fn run_case(case: &str) -> Vec<String> {
+    const PRELUDE: &str = include_str!("../cpython/cases/prelude.py");
+    let mut program = format!("{PRELUDE}{case}\n");
+    if !case.contains("class Node") {
+        program += "class Node:\n    def start(self): pass\n";
+    }
+    let mut output = match compile(&program) {
+        Ok(_) => Cluster::start(&program, 1).log,
+        Err(_) => Vec::new(),
+    };
+    output.extend(first_error(&program).map(|(line, _, category)| {
+        let line = line.saturating_sub(PRELUDE.lines().count());
+        match category {
+            ErrorCategory::Unsupported => format!("unsupported in line {line}"),
+            ErrorCategory::Program | ErrorCategory::Assertion => format!("stops in line {line}"),
+        }
+    }));
+    output
+}
+
+/// A case in `tests/cpython/cases` must print its `#>` lines, which `record_cases.py` has recorded
+/// from CPython. If it has a line that ends in `# unsupported`, it must be refused there instead,
+/// and print nothing wrong before that.
+#[test]
+fn case_behaves_like_cpython_or_is_refused_at_its_line() {
+    let paths = list_repo_dir("classroom/python/tests/cpython/cases").into_iter();
+    let files: Vec<String> = paths
+        .filter(|path| !path.ends_with("prelude.py"))
+        .map(|path| fs::read_to_string(path).expect("the file is readable"))
+        .collect();
+    assert!(!files.is_empty());
+    let mut failures = Vec::new();
+    for case in files.iter().flat_map(|file| file.split("\n\n")) {
+        let actual = run_case(case);
+        let recorded = case.lines().filter_map(|line| line.strip_prefix("#> "));
+        let mut expected: Vec<String> = recorded.map(str::to_owned).collect();
+        if let Some(index) = case
+            .lines()
+            .position(|line| line.ends_with("# unsupported"))
+        {
+            expected.truncate(actual.len().saturating_sub(1));
+            expected.push(format!("unsupported in line {}", index + 1));
+        }
+        if actual != expected {
+            failures.push(format!("{case}\nbut got {actual:#?}"));
+        }
+    }
+    assert!(failures.is_empty(), "\n{}", failures.join("\n\n"));
 }

@@ -28,7 +28,6 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
         "default_order",
     ),
     // Exceptions
-    ("raise", 1, "bare_raise"),
     ("raise 3", 1, "not_an_exception"),
     ("raise ValueError('no')", 1, "uncaught_exception"),
     ("try: pass\na = 1", 2, "missing"),
@@ -91,6 +90,11 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("self.count += 1", 1, "not_set"),
     ("print(others[0].disk)", 1, "remote_attribute"),
     ("a = 1\na.b = 2", 2, "no_attributes"),
+    (
+        "class Node:\n @property\n def a(self): pass\n def start(self): self.a = 1",
+        4,
+        "read_only",
+    ),
     // Calls
     ("self.start(3)", 1, "takes_no_arguments"),
     (
@@ -98,6 +102,8 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
         3,
         "argument_count",
     ),
+    ("print(sep='', 1)", 1, "argument_order"),
+    ("def f(*, a): pass\nf(1)", 2, "keyword_only"),
     ("len()", 1, "too_few"),
     ("len([], [])", 1, "too_many"),
     ("sorted([], by=len)", 1, "no_such_argument"),
@@ -120,6 +126,8 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("a = 'x'.join([1])", 1, "expected_string"),
     ("a = 'x'.split('')", 1, "empty_separator"),
     ("for a in 3: pass", 1, "not_iterable"),
+    ("a = {1}[:1]", 1, "expected_sequence"),
+    ("a = {1: 2}\nfor b in a: del a[b]", 2, "changed_in_loop"),
     ("a, b = 1, 2, 3", 1, "unpack"),
     ("a = [1][1]", 1, "index_out_of_range"),
     ("a = 3[1]", 1, "not_subscriptable"),
@@ -178,6 +186,20 @@ const UNSUPPORTED_CASES: &[(&str, usize, &str)] = &[
         "duplicate_name",
     ),
     ("a = 99999999999999999999", 1, "number"),
+    ("raise", 1, "bare_raise"),
+    ("a = 'x'\nb = a is 'x'", 2, "identity"),
+    (
+        "from dataclasses import dataclass\n@dataclass\nclass A:\n a: list = []\nclass Node:\n def a(self): pass",
+        4,
+        "mutable_default",
+    ),
+    (
+        "class Node:\n def __init__(self):\n  sleep(10)\n def start(self): pass",
+        3,
+        "unsupported",
+    ),
+    ("a = others[0].start", 1, "unsupported"),
+    ("a = getattr(others[0], 'role', None)", 1, "unsupported"),
     ("a = 1\na == 2", 2, "unused_comparison"),
     ("self.start", 1, "not_called"),
     (

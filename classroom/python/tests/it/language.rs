@@ -204,6 +204,19 @@ class Node:
 }
 
 #[test]
+fn remote_call_uses_the_defaults_of_the_called_node() {
+    let program = "
+class Node:
+    def write(self, key, value):
+        return others[0].note(1), others[0].note(2, step=5)
+    def note(self, item, seen=[], *, step=1):
+        seen.append(item)
+        return len(seen) * step
+";
+    assert_eq!(log_of_write(program), ["(1, 10)"]);
+}
+
+#[test]
 fn random_durations_can_be_scaled_and_shifted() {
     let cases = [
         ("random.randint(100, 200)", (100, 200)),

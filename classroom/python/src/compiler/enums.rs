@@ -1,0 +1,59 @@
+//! Compiles the members of an enumeration to constants.
+
+use std::rc::Rc;
+
+use super::Compiler;
+use super::functions::constant_value;
+use crate::ast::{CompileResult, Expr, unsupported_feature};
+use crate::class::{ClassId, EnumMember};
+use crate::value::{Val, compare_numbers};
+
+impl Compiler {
+    /// Returns the literal for the member `target = value`, and adds it to the earlier `members`. A
+    /// value that one of those has makes `target` an alias of that member.
+    pub(super) fn enum_member(
+        &self,
+        class: u16,
+        target: &Expr,
+        value: &Expr,
+        members: &mut Vec<Rc<EnumMember>>,
+    ) -> CompileResult<Expr> {
+        let offset = value.offset;
+        let Some(name) = target.as_identifier().filter(|name| !name.starts_with('_')) else {
+            return unsupported_feature(offset, "class …(Enum): _name = …");
+        };
+        let (constant, feature) = match self.referenced_name(value).as_deref() {
+            Some("enum.auto") => (next_auto_value(members), "auto()"),
+            _ => (constant_value(value), "class …(Enum): NAME = variable"),
+        };
+        let Some(constant) = constant else {
+            return unsupported_feature(offset, feature);
+        };
+        let original = members.iter().find(|member| {
+            let order = compare_numbers(&member.value, &constant);
+            order.map_or(member.value == constant, |order| order.is_eq())
+        });
+        let member = original.cloned().unwrap_or_else(|| {
+            Rc::new(EnumMember {
+                class: ClassId::Defined(class),
+                class_name: self.program.classes[usize::from(class)].name.clone(),
+                name: name.into(),
+                value: constant,
+            })
+        });
+        members.push(member.clone());
+        Ok(Expr::literal(offset, Val::EnumMember(member)))
+    }
+}
+
+/// Returns the value of `auto()`. Versions of CPython agree on it only after ascending integers.
+fn next_auto_value(members: &[Rc<EnumMember>]) -> Option<Val> {
+    let mut last = None;
+    for member in members {
+        match member.value {
+            Val::Int(number) if Some(number) >= last => last = Some(number),
+            _ => return None,
+        }
+    }
+    last.unwrap_or(0).checked_add(1).map(Val::Int)
+}

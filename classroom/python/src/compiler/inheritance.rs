@@ -1,0 +1,192 @@
+//! Resolves base classes, and the calls that name one: `super().method(…)` and
+//! `Base.method(self, …)`.
+
+use quorate_core::msg;
+
+use super::Compiler;
+use super::records::defines_method;
+use crate::ast::{
+    Call, ClassDef, CompileResult, Expr, ExprKind, SourceOffset, compile_error, unsupported_feature,
+};
+use crate::builtins::library::is_special_name;
+use crate::class::{Class, ClassId, ClassKind, MethodKind};
+use crate::error::ExceptionType;
+use crate::value::Val;
+
+impl Compiler {
+    /// Returns a class with the members and the kind that it gets from its base class.
+    pub(super) fn inherit(&self, def: &ClassDef, is_node_class: bool) -> CompileResult<Class> {
+        let record = self.record(&def.name).cloned().unwrap_or_default();
+        let mut class = Class {
+            name: def.name.as_str().into(),
+            base: None,
+            kind: ClassKind::Plain,
+            methods: Vec::new(),
+            attributes: Vec::new(),
+            has_total_ordering: false,
+            is_hashable: !record.has_equality || record.is_frozen,
+            record,
+        };
+        if let Some(second) = def.bases.get(1) {
+            return unsupported_feature(second.offset, "class …(A, B)");
+        }
+        if let Some(base) = def.bases.first() {
+            let name = self.referenced_name(base).unwrap_or_default();
+            if let Some(index) = self.class_index(&name) {
+                class = Class {
+                    name: class.name,
+                    base: Some(ClassId::Defined(index)),
+                    ..self.program.classes[usize::from(index)].clone()
+                };
+            } else if let Some(exception) = ExceptionType::from_name(&name) {
+                (class.base, class.kind) =
+                    (Some(ClassId::Exception(exception)), ClassKind::Exception);
+            } else if name == "enum.Enum" {
+                class.kind = ClassKind::Enum;
+            } else if class.record.is_tuple {
+                class.kind = ClassKind::NamedTuple;
+            } else if name != "object" && name != "abc.ABC" {
+                return unsupported_feature(base.offset, &format!("class …({name})"));
+            }
+        }
+        if is_node_class {
+            class.kind = ClassKind::Node;
+        } else if class.kind == ClassKind::Node {
+            return unsupported_feature(def.bases[0].offset, "class …(Node)");
+        }
+        // Defining `__eq__` removes the hash function, unless `dataclass` generates another.
+        let generates_hash =
+            class.base.is_none() && class.record.has_equality && class.record.is_frozen;
+        class.is_hashable &= generates_hash || !defines_method(def, "__eq__");
+        class.is_hashable |= defines_method(def, "__hash__");
+        Ok(class)
+    }
+
+    /// Compiles `super().method(…)` as a direct call to the base class's function.
+    pub(super) fn compile_super_call(
+        &mut self,
+        super_call: &Expr,
+        method: &str,
+        call: &Call,
+    ) -> CompileResult<()> {
+        let offset = super_call.offset;
+        let Some(class) = self.current_class else {
+            return compile_error(offset, msg!("python.undefined_name", name = "super"));
+        };
+        let class = &self.program.classes[usize::from(class)];
+        if !has_implicit_arguments(super_call, &class.name) {
+            return unsupported_feature(offset, "super(…)");
+        }
+        let (base, kind) = (class.base, class.kind);
+        let receiver = Expr::identifier(offset, "self");
+        let feature = format!("super().{method}(…)");
+        if let Some(code) = base.and_then(|base| self.program.method_of(base, method)) {
+            let mut call = direct_call(code, call);
+            match (kind, self.program.code(code).kind) {
+                (_, MethodKind::Property) => return unsupported_feature(offset, &feature),
+                (ClassKind::Node, _) | (_, MethodKind::Static) => {}
+                (_, MethodKind::Instance) => call.args.insert(0, receiver),
+                (_, MethodKind::Class) => return unsupported_feature(offset, &feature),
+            }
+            return self.compile_call(offset, &call);
+        }
+        if !is_special_name(method) {
+            return compile_error(offset, msg!("python.no_method", name = method));
+        }
+        match (method, kind, &call.args[..], &call.keyword_args[..]) {
+            ("__init__", ClassKind::Exception, args, []) => {
+                let kind = ExprKind::Tuple(args.to_vec());
+                self.compile_expr(&Expr { offset, kind })?;
+                self.compile_store(&receiver.attribute("args"))?;
+            }
+            ("__init__", _, [], []) => {}
+            _ => return unsupported_feature(offset, &feature),
+        }
+        self.emit_constant(offset, &Val::None);
+        Ok(())
+    }
+
+    /// Rewrites `Base.method(self, …)` as a direct call if `Base` is the node class or one of its
+    /// bases. Such a name evaluates to the node, which would call the most derived method.
+    pub(super) fn resolve_class_call(&self, call: &Call) -> CompileResult<Option<Call>> {
+        let offset = call.function.offset;
+        if let Some(class) = self.node_class(&call.function) {
+            let name = &self.program.classes[usize::from(class)].name;
+            return unsupported_feature(offset, &format!("{name}(…)"));
+        }
+        let ExprKind::Attribute(receiver, method) = &call.function.kind else {
+            return Ok(None);
+        };
+        let class = self.node_class(receiver).map(ClassId::Defined);
+        let Some(code) = class.and_then(|class| self.program.method_of(class, method)) else {
+            return Ok(None);
+        };
+        let passes_self = call.args.first().is_some_and(|arg| self.is_node_self(arg));
+        let mut call = direct_call(code, call);
+        match self.program.code(code).kind {
+            MethodKind::Static | MethodKind::Class => {}
+            MethodKind::Instance if passes_self => drop(call.args.remove(0)),
+            _ => {
+                return self
+                    .check_not_overridden(offset, receiver, method)
+                    .map(|()| None);
+            }
+        }
+        Ok(Some(call))
+    }
+
+    /// Refuses `Base.name` if the node class overrides that member of its base, since the node has
+    /// only the overriding one.
+    pub(super) fn check_not_overridden(
+        &self,
+        offset: SourceOffset,
+        object: &Expr,
+        name: &str,
+    ) -> CompileResult<()> {
+        let named = self.node_class(object);
+        let Some(base) = named.filter(|_| named != self.class_body()) else {
+            return Ok(());
+        };
+        let classes = &self.program.classes;
+        let member = |class: u16| {
+            let class = ClassId::Defined(class);
+            (
+                self.program.method_of(class, name),
+                self.program.class_attribute(class, name),
+            )
+        };
+        let is_overridden = (base..classes.len() as u16).any(|class| {
+            classes[usize::from(class)].kind == ClassKind::Node && member(class) != member(base)
+        });
+        if is_overridden {
+            let base = &classes[usize::from(base)].name;
+            return unsupported_feature(offset, &format!("{base}.{name}"));
+        }
+        Ok(())
+    }
+
+    /// Returns the class that `expr` names, if that is the node class or one of its bases.
+    fn node_class(&self, expr: &Expr) -> Option<u16> {
+        let name = expr.as_identifier()?;
+        let class = self.class_index(name)?;
+        let is_node_class = self.program.classes[usize::from(class)].kind == ClassKind::Node;
+        (is_node_class && self.builder.find_local(name).is_none()).then_some(class)
+    }
+}
+
+/// Returns a call of the function `code` with the arguments of `call`.
+fn direct_call(code: u16, call: &Call) -> Call {
+    Call {
+        function: Expr::literal(call.function.offset, Val::Function(code)),
+        ..call.clone()
+    }
+}
+
+/// Matches `super()`, and `super(Class, self)`, which means the same inside that class.
+fn has_implicit_arguments(super_call: &Expr, class_name: &str) -> bool {
+    let ExprKind::Call(call) = &super_call.kind else {
+        return false;
+    };
+    let args = call.args.iter().map(Expr::as_identifier);
+    call.args.is_empty() || args.eq([Some(class_name), Some("self")])
+}
