@@ -15,10 +15,10 @@ impl Gradebook {
         let (mut score, mut tests) = (0, Vec::new());
         let (mut unsupported, mut output) = (Vec::new(), Vec::new());
         for task in &self.tasks {
-            let entries = self.entries().filter(|entry| entry.task.id == task.id);
-            let best = entries.max_by_key(Entry::score);
+            let entries = || self.entries().filter(|entry| entry.task.id == task.id);
+            let best = entries().max_by_key(Entry::score);
             score += best.and_then(|entry| entry.score()).unwrap_or(0);
-            if best.is_some_and(|entry| entry.verdict() == Some(CheckVerdict::Unsupported)) {
+            if entries().any(|entry| entry.verdict() == Some(CheckVerdict::Unsupported)) {
                 let note = msg!("gradebook.note.unsupported", task = task.id.as_str());
                 output.push(render(&note, format.lang));
                 unsupported.push(&task.id);
@@ -62,6 +62,11 @@ fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
         {
             output = format!("{output}\n{link}");
         }
+        let points = entry.points_for(result);
+        if result.is_passed() && points == 0 {
+            let note = t(format.lang, key!("gradebook.first_check_required"));
+            output = format!("{note}\n{output}");
+        }
         let name = format!("{title}: {}", check.name.in_lang(format.lang));
         // Such a check has neither passed nor failed, so it gets no score.
         if result
@@ -73,9 +78,9 @@ fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
         }
         json!({
             "name": name,
-            "score": entry.points_for(result),
+            "score": points,
             "max_score": 1,
-            "status": if result.is_passed() { "passed" } else { "failed" },
+            "status": if points > 0 { "passed" } else { "failed" },
             "output": output,
         })
     });

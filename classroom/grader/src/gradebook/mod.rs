@@ -4,7 +4,8 @@
 //! [`Gradebook`] only keeps the records. The caller grades each [`Submission`] with
 //! [`Task::grade`], on a thread or in a web worker, and records the report.
 //!
-//! A submission scores one point for each of its task's checks that it passes.
+//! A submission scores one point for each of its task's checks that it passes, but none if it
+//! fails the first.
 
 mod gradescope;
 mod intake;

@@ -334,9 +334,25 @@ fn gradescope_results_leave_an_unsupported_check_without_a_score() {
     let test = results["tests"][1].as_object().unwrap();
     assert!(!test.contains_key("score") && !test.contains_key("status"));
     assert!(results["output"].as_str().unwrap().contains("by hand"));
+    assert_eq!(results["score"], out_of("durability") - 1);
     assert_eq!(results["visibility"], "visible");
     assert_eq!(
         results["extra_data"],
         serde_json::json!({ "seeds": [7, 8, 9], "version": VERSION, "unsupported": ["durability"] })
     );
+}
+
+#[test]
+fn gradescope_results_say_why_nothing_scores_after_the_first_check() {
+    for kind in [FailureKind::Wrong, FailureKind::Unsupported] {
+        let mut gradebook = gradebook(&["durability"], &[("durability.py", "")]);
+        let mut report = report("durability", Some(kind));
+        report.results.swap(0, 1);
+        gradebook.record(0, report);
+        let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
+        let passed = &results["tests"][1];
+        assert_eq!([&results["score"], &passed["score"]], [0, 0]);
+        assert_eq!(passed["status"], "failed");
+        assert!(passed["output"].as_str().unwrap().contains("first check"));
+    }
 }
