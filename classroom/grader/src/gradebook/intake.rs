@@ -1,11 +1,10 @@
 //! Turns submitted files into programs to grade, and explains why any other file is left out.
 
-use std::collections::BTreeSet;
-
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
-use super::paths::{self, AuthorHints};
+use super::ambiguity::{self, Ambiguity};
+use super::paths;
 use crate::program_file::{self, GbkDecoder, Header};
 use crate::progress::{self, StudentProgress};
 use crate::task;
@@ -28,21 +27,48 @@ pub struct Submission {
     /// The path within the folder that contains all files.
     pub file: String,
     pub student: String,
-    /// The name in the file, if the path names someone else.
-    pub other_name: Option<String>,
+    /// The name in the file.
+    pub stated_name: Option<String>,
+    pub ambiguity: Option<Ambiguity>,
     pub task_id: String,
     pub source: String,
 }
 
 impl Submission {
-    /// Returns a note if the file and its path name different students.
-    pub fn warning(&self) -> Option<LocalizedMsg> {
-        Some(msg!(
-            "gradebook.note.other_name",
-            file = self.file.as_str(),
-            name = self.other_name.as_deref()?,
-            student = self.student.as_str()
-        ))
+    /// Returns the name in the file, if the path names someone else.
+    pub fn other_name(&self) -> Option<&str> {
+        let stated = self.stated_name.as_deref();
+        stated.filter(|name| *name != self.student && !paths::is_same_student(&self.student, name))
+    }
+
+    /// Returns a note if the layout of the files leaves it unclear whose program this is.
+    pub fn ambiguity_note(&self) -> Option<LocalizedMsg> {
+        let student = self.student.as_str();
+        Some(match self.ambiguity.as_ref()? {
+            Ambiguity::Unnamed => msg!("gradebook.note.unnamed", file = self.file.as_str()),
+            Ambiguity::MaybeMerged => msg!("gradebook.note.maybe_merged", student = student),
+            Ambiguity::MaybeSplit(other) => {
+                msg!(
+                    "gradebook.note.maybe_split",
+                    student = student,
+                    other = other.as_str()
+                )
+            }
+        })
+    }
+
+    /// Returns every reason to check that the program counts for the right student.
+    pub fn warnings(&self) -> impl Iterator<Item = LocalizedMsg> + use<> {
+        let (file, student) = (self.file.as_str(), self.student.as_str());
+        let other_name = self.other_name().map(|name| {
+            msg!(
+                "gradebook.note.other_name",
+                file = file,
+                name = name,
+                student = student
+            )
+        });
+        other_name.into_iter().chain(self.ambiguity_note())
     }
 }
 
@@ -184,43 +210,23 @@ impl Intake<'_> {
     }
 
     /// Attributes each program to the student that its path names. Anyone can write any name into a
-    /// file, so that name counts only if the path has none.
+    /// file, so that name counts only if the path has none. Without either, the file stands for itself.
     fn submissions(&self) -> Vec<Submission> {
-        let hints = self.programs.iter();
-        let hints: Vec<_> = hints
-            .map(|(path, _)| AuthorHints::new(path, &self.known))
-            .collect();
-        // A folder with two programs for one task holds the work of a group of students.
-        let mut seen = BTreeSet::new();
-        let mut group_folders = BTreeSet::new();
-        for ((_, program), hints) in self.programs.iter().zip(&hints) {
-            if !seen.insert((&hints.folder, &program.task_id)) {
-                group_folders.insert(hints.folder.as_str());
-            }
-        }
-        let programs = self.programs.iter().zip(&hints);
-        let submissions = programs.map(|((path, program), hints)| {
-            let is_in_group = group_folders.contains(hints.folder.as_str());
-            let mut stated = program.student.clone();
-            let student = match (hints.folder.as_str(), hints.file.as_str()) {
-                ("", _) if !hints.file_names_someone && stated.is_some() => {
-                    stated.take().unwrap_or_default()
-                }
-                ("", "") if self.root.is_empty() => path.clone(),
-                ("", "") => self.root.clone(),
-                ("", name) | (name, "") => name.to_owned(),
-                (folder, file) if is_in_group => format!("{folder}/{file}"),
-                (folder, _) => folder.to_owned(),
-            };
+        let submissions = self.programs.iter().map(|(path, program)| {
+            let student = paths::student_in(path, &self.known).or_else(|| program.student.clone());
+            let is_unnamed = student.is_none() && self.programs.len() > 1;
             Submission {
                 file: path.clone(),
-                other_name: stated.filter(|name| !paths::is_same_student(&student, name)),
-                student,
+                student: student.unwrap_or_else(|| path.clone()),
+                stated_name: program.student.clone(),
+                ambiguity: is_unnamed.then_some(Ambiguity::Unnamed),
                 task_id: program.task_id.clone(),
                 source: program.source.clone(),
             }
         });
-        submissions.collect()
+        let mut submissions: Vec<Submission> = submissions.collect();
+        ambiguity::flag(&mut submissions);
+        submissions
     }
 }
 

@@ -7,6 +7,7 @@
 //! A submission scores one point for each of its task's checks that it passes, but none if it
 //! fails the first.
 
+mod ambiguity;
 mod gradescope;
 mod intake;
 mod paths;
@@ -23,6 +24,7 @@ use quorate_core::msg;
 
 use crate::program_file::GbkDecoder;
 use crate::task::{self, Check, CheckResult, CheckVerdict, Failure, Report, Seeds, Task};
+pub use ambiguity::Ambiguity;
 use intake::Intake;
 pub use intake::{Notice, NoticeKind, Submission, SubmittedFile};
 pub use paths::{is_hidden, read_limit};
@@ -154,11 +156,21 @@ impl Gradebook {
             solved = self.entries().filter(Entry::is_solved).count() as u32,
             total = self.graded_count() as u32
         );
-        let warnings = self.submissions.iter().filter_map(Submission::warning);
-        let solved = match warnings.count() as u32 {
+        let other_names = self.submissions.iter().filter_map(Submission::other_name);
+        let solved = match other_names.count() as u32 {
             0 => solved,
             count => msg!(
                 "gradebook.summary.other_names",
+                summary = solved,
+                count = count
+            ),
+        };
+        let submissions = self.submissions.iter();
+        let ambiguous = submissions.filter(|submission| submission.ambiguity.is_some());
+        let solved = match ambiguous.count() as u32 {
+            0 => solved,
+            count => msg!(
+                "gradebook.summary.ambiguous",
                 summary = solved,
                 count = count
             ),

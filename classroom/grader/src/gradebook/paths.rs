@@ -44,38 +44,38 @@ pub(super) fn task_in<'a>(path: &str, task_ids: &[&'a str]) -> Option<&'a str> {
     found.map(|(id, _)| id)
 }
 
-/// The parts of a path that may name its author: all but task ids and the default progress file name.
-pub(super) struct AuthorHints {
-    pub folder: String,
-    pub file: String,
-    /// The file name is more than the one that the download had.
-    pub file_names_someone: bool,
+/// Returns the student that a path names: its parts without task ids, and without the extension, the
+/// number of a copy and the default name of a progress file. Returns `None` if nothing remains.
+pub(super) fn student_in(path: &str, task_ids: &[&str]) -> Option<String> {
+    let (folders, file_name) = path.rsplit_once('/').unwrap_or(("", path));
+    let default_names = [task_ids, &[stem(progress::FILE_NAME)]].concat();
+    let file = remove_word(remove_copy_number(stem(file_name)), &default_names);
+    let folders = folders.split('/').map(|name| remove_word(name, task_ids));
+    let parts: Vec<String> = folders
+        .chain([file])
+        .filter(|part| !part.is_empty())
+        .collect();
+    (!parts.is_empty()).then(|| parts.join("/"))
 }
 
-impl AuthorHints {
-    pub fn new(path: &str, task_ids: &[&str]) -> AuthorHints {
-        let (folders, file_name) = path.rsplit_once('/').unwrap_or(("", path));
-        let progress_stem = stem(progress::FILE_NAME);
-        let file = remove_word(stem(file_name), &[task_ids, &[progress_stem]].concat());
-        let folders = folders.split('/').map(|name| remove_word(name, task_ids));
-        let folders: Vec<String> = folders.filter(|name| !name.is_empty()).collect();
-        // Browsers number downloads of the same name, as in `paxos (2).py`.
-        let is_numbered = file.starts_with('(');
-        AuthorHints {
-            folder: folders.join("/"),
-            file_names_someone: !is_numbered && !file.is_empty(),
-            file: if is_numbered {
-                file_name.to_owned()
-            } else {
-                file
-            },
-        }
+/// Removes the number that a browser adds to a repeated download, as in `paxos (2)`. A longer number
+/// may be the student's.
+fn remove_copy_number(stem: &str) -> &str {
+    let is_copy_number = |text: &str| {
+        (1..=2).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit())
+    };
+    match stem
+        .strip_suffix(')')
+        .and_then(|rest| rest.rsplit_once('('))
+    {
+        Some((name, number)) if is_copy_number(number) => name.trim_end(),
+        _ => stem,
     }
 }
 
 /// Returns whether the name from a path, such as `ann_lee_20417`, agrees with the one in a file. It
-/// must have every word of that name, or be one of them. Words may be joined, as in `leeann`, but a
-/// part of another word does not count.
+/// must have every word of that name, or one of its parts must be such a word. Words may be joined, as
+/// in `leeann`, but a part of another word does not count.
 pub(super) fn is_same_student(from_path: &str, stated: &str) -> bool {
     let (from_path, stated) = (from_path.to_lowercase(), stated.to_lowercase());
     let mut names = words(&stated);
@@ -86,7 +86,8 @@ pub(super) fn is_same_student(from_path: &str, stated: &str) -> bool {
         .filter_map(|word| split_into_names(word, &names))
         .flatten()
         .collect();
-    names.contains(&from_path.as_str()) || names.iter().all(|name| found.contains(name))
+    from_path.split('/').any(|part| names.contains(&part))
+        || names.iter().all(|name| found.contains(name))
 }
 
 /// Splits `text` into runs of letters and runs of digits.

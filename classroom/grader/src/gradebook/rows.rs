@@ -56,8 +56,8 @@ impl Gradebook {
             let link = entry
                 .main_failure()
                 .and_then(|failure| format.replay_link(failure));
-            let warning = entry.submission.warning().into_iter();
-            let details: Vec<_> = warning.chain(entry.explanation().cloned()).collect();
+            let warnings = entry.submission.warnings();
+            let details: Vec<_> = warnings.chain(entry.explanation().cloned()).collect();
             push(score_cells(entry, check_columns, lang), &details, link);
         }
         for notice in &self.notices {
@@ -139,7 +139,11 @@ impl Gradebook {
         let reports: Vec<_> = outcomes.flatten().collect();
         let id = task.id.as_str();
         let submissions = indices.iter().map(|index| &self.submissions[*index]);
-        notes.extend(submissions.filter_map(Submission::warning));
+        for warning in submissions.flat_map(Submission::warnings) {
+            if !notes.contains(&warning) {
+                notes.push(warning);
+            }
+        }
         if indices.len() > 1 {
             let count = indices.len() as u32;
             notes.push(msg!("gradebook.note.several", task = id, count = count));

@@ -89,7 +89,7 @@ fn student_and_task_are_derived_from_common_layouts() {
         [
             "hw/ann/leader-election.py",
             "hw/ann/durability.py",
-            "hw/bob/01-durability.py",
+            "hw/bob/durability (2).py",
         ],
         [
             "hw/leader-election/ann.py",
@@ -102,9 +102,9 @@ fn student_and_task_are_derived_from_common_layouts() {
             "durability_bob.py",
         ],
         [
-            "ann/leader-election/main.py",
-            "ann/durability/main.py",
-            "bob/durability/main.py",
+            "ann/leader-election/leader-election.py",
+            "ann/durability/durability.py",
+            "bob/durability/durability(1).py",
         ],
     ] {
         let gradebook = gradebook(&[], &paths.map(|path| (path, "")));
@@ -112,6 +112,8 @@ fn student_and_task_are_derived_from_common_layouts() {
         found.sort();
         let expected = ["ann: durability", "ann: leader-election", "bob: durability"];
         assert_eq!(found, expected, "{paths:?}");
+        let submissions = gradebook.submissions().iter();
+        assert_eq!(submissions.flat_map(Submission::warnings).count(), 0);
     }
 }
 
@@ -131,6 +133,110 @@ fn programs_for_one_task_in_one_folder_are_from_different_students() {
         "durability (2).py: durability",
     ];
     assert_eq!(attributions(&gradebook), expected);
+}
+
+/// Checks the student of each program, given its path and the name in it. A student that
+/// ends in `?` must have a note in both tables, and any other must have none.
+#[track_caller]
+fn check_students(files: &[(&str, &str, &str)]) {
+    let texts = files
+        .iter()
+        .map(|(_, name, _)| format!("# Student: {name}\n"));
+    let texts: Vec<String> = texts.collect();
+    let paths = files.iter().map(|(path, ..)| *path);
+    let submitted: Vec<_> = paths.zip(texts.iter().map(String::as_str)).collect();
+    let mut gradebook = gradebook(&["durability", "replication"], &submitted);
+    for (index, submission) in gradebook.submissions().to_vec().iter().enumerate() {
+        gradebook.record(index, report(&submission.task_id, None));
+    }
+    let (table, totals) = (gradebook.table(&FORMAT), gradebook.totals(Lang::En));
+    assert_eq!(table.rows.len(), files.len());
+    for (path, _, expected) in files {
+        let row = table.rows.iter().find(|row| row[1] == Cell::text(path));
+        let [student, .., details, _] = &row.unwrap()[..] else {
+            panic!("{table:?}");
+        };
+        let mark = if *details == Cell::EMPTY { "" } else { "?" };
+        assert_eq!(format!("{student}{mark}"), *expected, "{path}: {details}");
+        let row = totals.rows.iter().find(|row| row[0] == *student).unwrap();
+        let notes = row.last().unwrap().to_string();
+        assert!(
+            mark.is_empty() || notes.matches(&details.to_string()).count() == 1,
+            "{notes}"
+        );
+    }
+}
+
+#[test]
+fn students_in_a_shared_folder_stay_apart() {
+    check_students(&[
+        ("ann_durability.py", "", "ann"),
+        ("late/bob_durability.py", "", "late/bob?"),
+        ("late/carol_replication.py", "", "late/carol?"),
+    ]);
+    check_students(&[
+        ("ann_durability.py", "", "ann"),
+        ("late/bob_durability.py", "Bob", "late/bob"),
+        ("late/carol_replication.py", "Carol", "late/carol"),
+    ]);
+    check_students(&[
+        ("ann/durability/main.py", "", "ann/main"),
+        ("bob/durability/main.py", "", "bob/main"),
+        ("cat/durability/main.py", "", "cat/main"),
+    ]);
+}
+
+#[test]
+fn resubmission_counts_for_the_same_student() {
+    check_students(&[
+        ("ann/durability.py", "Ann", "ann"),
+        ("ann/durability (1).py", "Ann", "ann"),
+        ("ann/replication.py", "Ann", "ann"),
+        ("bob/durability.py", "", "bob"),
+        ("durability (20417).py", "", "(20417)"),
+    ]);
+}
+
+#[test]
+fn possible_split_is_noted_for_both_students() {
+    for [(a, a_name, a_student), (b, b_name, b_student)] in [
+        [
+            ("ann_durability.py", "", "ann?"),
+            ("late/ann_replication.py", "", "late/ann?"),
+        ],
+        [
+            ("ann_durability.py", "", "ann?"),
+            ("Ann_durability_v2.py", "", "Ann v2?"),
+        ],
+        [
+            ("ann/durability.py", "Ann", "ann?"),
+            ("ann/2-replication.py", "Ann Lee", "ann/2?"),
+        ],
+        [
+            ("leeann_durability.py", "Ann Lee", "leeann?"),
+            ("replication.py", "Ann Lee", "Ann Lee?"),
+        ],
+        [
+            ("ann/durability.py", "Ann", "ann?"),
+            ("mallory/ann_durability.py", "Ann", "mallory/ann?"),
+        ],
+    ] {
+        let bystander = ("anna_durability.py", "", "anna");
+        check_students(&[(a, a_name, a_student), (b, b_name, b_student), bystander]);
+    }
+}
+
+#[test]
+fn possible_merge_and_missing_name_are_noted() {
+    check_students(&[
+        ("late/durability.py", "", "late?"),
+        ("late/durability (1).py", "", "late?"),
+        ("lee/durability.py", "Ann Lee", "lee?"),
+        ("lee/replication.py", "Bob Lee", "lee?"),
+        ("durability.py", "", "durability.py?"),
+        ("replication.py", "", "replication.py?"),
+    ]);
+    check_students(&[("durability.py", "", "durability.py")]);
 }
 
 #[test]
@@ -156,8 +262,7 @@ fn name_in_a_file_is_reported_and_cannot_change_the_mark_of_another_student() {
     let progress = progress_file(Some("bob"), &["durability"]);
     for (forged, text, own) in [
         ("hw/mallory/durability.py", by_bob, "hw/bob/durability.py"),
-        ("hw/mallory/bob.py", by_bob, "hw/bob/durability.py"),
-        ("hw/mallory/quorate-progress.json", &progress, "hw/bob/a.py"),
+        ("hw/mallory/quorate-progress.json", &progress, "hw/bob.py"),
         ("hw/mallory.py", by_bob, "hw/bob.py"),
     ] {
         let mut gradebook = gradebook(&["durability"], &[(forged, text), (own, by_bob)]);
@@ -184,7 +289,7 @@ fn name_that_agrees_with_the_path_is_not_reported() {
         &paths.map(|path| (path, "# Student: Ann Lee")),
     );
     let submissions = gradebook.submissions().iter();
-    assert_eq!(submissions.filter_map(Submission::warning).count(), 0);
+    assert_eq!(submissions.filter_map(Submission::other_name).count(), 0);
 }
 
 #[test]

@@ -148,6 +148,20 @@ fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
 }
 
 #[test]
+fn ambiguous_layout_is_noted_beside_its_rows() {
+    let paths = ["ann.py", "late/bob.py", "late/carol.py"];
+    let directory = directory_with(&paths.map(|path| (path, "def (")));
+    let note = "late/bob and late/carol count as two students";
+    grade(&directory, &["durability", "."])
+        .stdout(contains(format!("\n  {note}")))
+        .stdout(contains("It is unclear who handed in 2 programs."));
+    let result = grade(&directory, &["durability", ".", "--json"]);
+    let reports = result.stderr(contains(note)).json_lines();
+    let is_noted = reports.iter().map(|report| report["ambiguity"].is_string());
+    assert_eq!(is_noted.collect::<Vec<_>>(), [false, true, true]);
+}
+
+#[test]
 fn replay_link_reaches_the_failure_and_depends_on_the_seed() {
     let directory = directory_with(&[("ann.py", &forgetful_program())]);
     let link_for = |seed| {

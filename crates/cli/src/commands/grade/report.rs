@@ -1,5 +1,7 @@
 //! The text and JSON forms of a gradebook.
 
+use std::collections::BTreeSet;
+
 use quorate_core::i18n::{Lang, render};
 use quorate_grader::gradebook::{
     Cell, Entry, Format, Gradebook, NoticeKind, Submission, Table, VERSION, max_score,
@@ -16,9 +18,9 @@ pub fn text(gradebook: &Gradebook, format: &Format) -> String {
     let mut rows = align(&gradebook.table(format), Gradebook::LEADING_COLUMN_COUNT).into_iter();
     let mut lines: Vec<String> = rows.next().into_iter().collect();
     let entry_details = gradebook.entries().map(|entry| {
-        let warning = entry.submission.warning().into_iter();
-        let warning = warning.map(|warning| render(&warning, format.lang));
-        warning.chain(details(entry, format)).collect()
+        let warnings = entry.submission.warnings();
+        let warnings = warnings.map(|warning| render(&warning, format.lang));
+        warnings.chain(details(entry, format)).collect()
     });
     let notices = gradebook.notices().iter();
     let notice_details = notices.map(|notice| vec![render(&notice.reason, format.lang)]);
@@ -105,17 +107,15 @@ fn printable(text: &str) -> String {
     text.replace(char::is_control, " ")
 }
 
-/// Reports the files that are not graded, or that name another student, on standard error.
+/// Reports the files that are not graded, or whose student is in doubt, on standard error.
 pub fn print_notices(gradebook: &Gradebook, lang: Lang) {
-    for warning in gradebook
+    let warnings = gradebook
         .submissions()
         .iter()
-        .filter_map(Submission::warning)
-    {
-        output::note(format_args!(
-            "warning: {}",
-            printable(&render(&warning, lang))
-        ));
+        .flat_map(Submission::warnings);
+    let warnings: BTreeSet<String> = warnings.map(|warning| render(&warning, lang)).collect();
+    for warning in warnings {
+        output::note(format_args!("warning: {}", printable(&warning)));
     }
     for notice in gradebook.notices() {
         let label = match notice.kind {
@@ -176,8 +176,11 @@ fn entry_json(entry: Entry, format: &Format) -> Value {
         "max_score": max_score(entry.task),
         "checks": checks.collect::<Vec<_>>(),
     });
-    if let Some(name) = &entry.submission.other_name {
-        object["other_name"] = name.as_str().into();
+    if let Some(name) = entry.submission.other_name() {
+        object["other_name"] = name.into();
+    }
+    if let Some(note) = entry.submission.ambiguity_note() {
+        object["ambiguity"] = render(&note, format.lang).into();
     }
     if let Some(explanation) = entry.explanation() {
         object["explanation"] = render(explanation, format.lang).into();
