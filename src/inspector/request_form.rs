@@ -61,6 +61,7 @@ pub(super) fn RequestForm(props: &ClientPanelProps) -> Html {
                 client,
                 node,
                 command,
+                replicas: None,
             }));
         }
     };

@@ -33,6 +33,7 @@ fn request(at_ms: u64, command: Command) -> TimedAction {
             client: ClientId(0),
             node: Some(NodeId(0)),
             command,
+            replicas: None,
         },
     }
 }

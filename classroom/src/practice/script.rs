@@ -225,6 +225,7 @@ impl Simulation {
             client,
             node: Some(node),
             command,
+            replicas: None,
         });
     }
 }

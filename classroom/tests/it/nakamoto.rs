@@ -60,6 +60,7 @@ fn is_payment_reverted(chain: Nakamoto, seed: u64) -> bool {
         client,
         node,
         command,
+        replicas: None,
     };
     world
         .apply_action(request, &mut NoopObserver)

@@ -63,6 +63,7 @@ fn tally_shows_replies_without_a_threshold() {
             key: Key(0),
             value: 7,
         },
+        replicas: None,
     };
     run.act(write).expect("the client is idle");
     run.advance_to(millis(3_500));

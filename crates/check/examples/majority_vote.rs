@@ -79,7 +79,7 @@ impl Protocol for MajorityVote {
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         match input {
-            Input::Request { id, command } => {
+            Input::Request { id, command, .. } => {
                 let proposal = LogCommand {
                     request: Some(id),
                     command,
@@ -182,6 +182,7 @@ fn write(client: u8, value: u32) -> Action {
         client: ClientId(client),
         node: None,
         command: Command::Write { key: Key(0), value },
+        replicas: None,
     }
 }
 

@@ -84,7 +84,18 @@ impl<P: Protocol> Input<P> {
             (MessageBody::Protocol(message), Endpoint::Node(from)) => {
                 Input::Message { from, message }
             }
-            (MessageBody::Request { id, command }, _) => Input::Request { id, command },
+            (
+                MessageBody::Request {
+                    id,
+                    command,
+                    replicas,
+                },
+                _,
+            ) => Input::Request {
+                id,
+                command,
+                replicas,
+            },
             _ => unreachable!(
                 "nodes receive only protocol messages from nodes and requests from clients"
             ),

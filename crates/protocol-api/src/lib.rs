@@ -14,6 +14,7 @@
 //! - `tally` has the votes that handlers count, so that a run can record them.
 //! - `doubt` finds the writes whose outcome only an absent proposer knows.
 //! - `placement` says which nodes store a key, if not all do.
+//! - `replica_choice` checks the replicas that a client has chosen for a request.
 //! - `writes` tells a run where a client's write is.
 //! - `inspect`, `fields` and `view_model` describe protocol state for the UI.
 //!
@@ -39,6 +40,7 @@ pub mod params;
 pub mod placement;
 mod property;
 pub mod quorum;
+pub mod replica_choice;
 pub mod rules;
 pub mod tally;
 pub mod view_model;
@@ -48,10 +50,13 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
 
 pub use capabilities::Capabilities;
 pub use property::{InvariantViolation, Property, PropertyId, PropertyKind, UnknownPropertyError};
+use replica_choice::ReplicaChoice;
 use rules::{DecisionPoint, RuleRecorder};
 use tally::TallyReport;
 use writes::WriteVersion;
@@ -162,6 +167,11 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         true
     }
 
+    /// Returns the replicas that a client may choose for `command`, or why it may not choose.
+    fn replica_choice(&self, _command: Command) -> Result<ReplicaChoice, LocalizedMsg> {
+        Err(msg!("replicas.unsupported"))
+    }
+
     /// Returns whether the node has been told to vote no. See [`Capabilities::can_vote_no`].
     fn is_refusing(&self, _durable: &Self::Durable) -> bool {
         false
@@ -214,8 +224,16 @@ pub struct State<'a, P: Protocol> {
 /// An event that a node handles in one step.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Input<P: Protocol> {
-    Message { from: NodeId, message: P::Message },
-    Request { id: RequestId, command: Command },
+    Message {
+        from: NodeId,
+        message: P::Message,
+    },
+    Request {
+        id: RequestId,
+        command: Command,
+        /// The replicas that the client has chosen, if [`Protocol::replica_choice`] lets it.
+        replicas: Option<NodeSet>,
+    },
     Timeout(P::Timer),
     Admin(AdminCommand),
 }
@@ -224,8 +242,15 @@ pub enum Input<P: Protocol> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum MessageBody<P: Protocol> {
     Protocol(P::Message),
-    Request { id: RequestId, command: Command },
-    Response { id: RequestId, response: Response },
+    Request {
+        id: RequestId,
+        command: Command,
+        replicas: Option<NodeSet>,
+    },
+    Response {
+        id: RequestId,
+        response: Response,
+    },
 }
 
 /// The duration of a timer. The host samples random durations, which keeps protocols deterministic.

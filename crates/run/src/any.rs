@@ -10,6 +10,7 @@ use quorate_protocol_api::extensions::{ChainView, DecisionLabels, SourceView};
 use quorate_protocol_api::fields::{InspectorField, ListFields};
 use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::placement::KeyPlacement;
+use quorate_protocol_api::replica_choice::ReplicaChoice;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::ProtocolInfo;
@@ -122,7 +123,9 @@ macro_rules! any_protocol {
                                 Input::Message { from, message }
                             }
                             Input::Timeout(AnyTimer::$name(timer)) => Input::Timeout(timer),
-                            Input::Request { id, command } => Input::Request { id, command },
+                            Input::Request { id, command, replicas } => {
+                                Input::Request { id, command, replicas }
+                            }
                             Input::Admin(command) => Input::Admin(command),
                             _ => unreachable!("{SAME_PROTOCOL}"),
                         };
@@ -207,6 +210,10 @@ macro_rules! any_protocol {
 
             fn can_serve(&self, group: NodeSet) -> bool {
                 match self { $(Self::$name(protocol) => protocol.can_serve(group)),* }
+            }
+
+            fn replica_choice(&self, command: Command) -> Result<ReplicaChoice, LocalizedMsg> {
+                match self { $(Self::$name(protocol) => protocol.replica_choice(command)),* }
             }
 
             fn is_replica(&self, node: NodeId, durable: &AnyDurable, key: Key) -> bool {

@@ -62,6 +62,7 @@ pub fn default_for_protocol(protocol: &str) -> Scenario {
                 client: ClientId(1),
                 node: None,
                 command: Command::Read { key: Key(0) },
+                replicas: None,
             },
         });
     }
@@ -85,6 +86,7 @@ pub fn write_at(millis: u64, value: u32) -> TimedAction {
         client: ClientId(0),
         node: None,
         command,
+        replicas: None,
     };
     TimedAction {
         at: Micros::from_millis(millis),

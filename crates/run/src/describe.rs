@@ -102,9 +102,15 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
         }
         | Action::RequestOnce {
             client, command, ..
-        } => {
-            msg!("action.request", client = client, command = command)
-        }
+        } => match action.chosen_replicas() {
+            Some(nodes) => msg!(
+                "action.request.chosen",
+                client = client,
+                command = command,
+                nodes = nodes
+            ),
+            None => msg!("action.request", client = client, command = command),
+        },
         Action::FireTimer { node, .. } => msg!("action.fire_timer", node = node),
         Action::Equivocate { node, .. } => msg!("action.equivocate", node = node),
         Action::Admin {

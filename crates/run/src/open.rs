@@ -6,7 +6,7 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_sim::action::Action;
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 
 use crate::any::AnyProtocol;
@@ -31,7 +31,28 @@ pub fn build_protocol(scenario: &Scenario) -> Result<AnyProtocol, LocalizedMsg> 
         }
     }
     let mut reader = param_reader(scenario);
-    registry::build(&scenario.protocol, &mut reader).map_err(ParamError::into_message)
+    let protocol =
+        registry::build(&scenario.protocol, &mut reader).map_err(ParamError::into_message)?;
+    validate_replicas(&protocol, scenario.schedule.iter())?;
+    Ok(protocol)
+}
+
+/// Checks the chosen replicas of the requests in a schedule.
+pub(crate) fn validate_replicas<'a>(
+    protocol: &AnyProtocol,
+    schedule: impl Iterator<Item = &'a TimedAction>,
+) -> Result<(), LocalizedMsg> {
+    for (index, TimedAction { action, .. }) in schedule.enumerate() {
+        action.validate_replicas(protocol).map_err(|reason| {
+            let name = match action {
+                Action::RequestOnce { .. } => "request_once",
+                _ => "request",
+            };
+            let path = format!("/plan/{index}/action/{name}/replicas");
+            msg!("error.param", field = path.as_str(), reason = reason)
+        })?;
+    }
+    Ok(())
 }
 
 /// Checks that the protocol has a rule with this name, and that the rule can be overridden.

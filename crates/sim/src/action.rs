@@ -4,10 +4,14 @@
 //! the link format.
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command};
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::replica_choice::validate_replicas;
 use quorate_protocol_api::rules::RuleName;
 use serde::{Deserialize, Serialize};
 
+use crate::request_format;
 #[cfg(feature = "schema")]
 use crate::{
     apply::{MAX_SKEW, MIN_SKEW},
@@ -99,10 +103,17 @@ pub enum Action {
     /// Delivers an in-flight message immediately. It bypasses the queue of a busy node.
     DeliverNow(MessageKey),
     /// Makes a client send a request. Without `node`, the client chooses the node.
+    #[serde(
+        serialize_with = "request_format::serialize",
+        deserialize_with = "request_format::deserialize"
+    )]
     Request {
         client: ClientId,
         node: Option<NodeId>,
         command: Command,
+        /// In the register, the only replicas that get a write or are asked by a read.
+        #[cfg_attr(feature = "schema", schemars(length(min = 1), extend("uniqueItems" = true)))]
+        replicas: Option<NodeSet>,
     },
     /// Fires one of a node's active timers immediately. `timer` is its index among them, in the
     /// protocol's timer order.
@@ -116,10 +127,17 @@ pub enum Action {
     /// Makes a client send a request that it does not retry. If no response arrives in time, the
     /// outcome is unknown. While nodes refuse the request because they know no reachable leader, the
     /// client asks again. Without `node`, it chooses a running node that it can reach.
+    #[serde(
+        serialize_with = "request_format::serialize",
+        deserialize_with = "request_format::deserialize"
+    )]
     RequestOnce {
         client: ClientId,
         node: Option<NodeId>,
         command: Command,
+        /// In the register, the only replicas that get a write or are asked by a read.
+        #[cfg_attr(feature = "schema", schemars(length(min = 1), extend("uniqueItems" = true)))]
+        replicas: Option<NodeSet>,
     },
     /// Places a client next to a node, so that it is on that node's side of any partition. Naming the
     /// first client that does not exist yet adds it.
@@ -154,13 +172,31 @@ impl Action {
                 client,
                 node,
                 command,
+                ..
             }
             | Action::RequestOnce {
                 client,
                 node,
                 command,
+                ..
             } => Some((client, node, command)),
             _ => None,
+        }
+    }
+
+    /// Returns the replicas that a client request has chosen, if it has.
+    pub fn chosen_replicas(&self) -> Option<NodeSet> {
+        match *self {
+            Action::Request { replicas, .. } | Action::RequestOnce { replicas, .. } => replicas,
+            _ => None,
+        }
+    }
+
+    /// Checks the chosen replicas of a client request. Any other action passes.
+    pub fn validate_replicas(&self, protocol: &impl Protocol) -> Result<(), LocalizedMsg> {
+        match self.as_request().zip(self.chosen_replicas()) {
+            Some(((.., command), chosen)) => validate_replicas(protocol, command, chosen),
+            None => Ok(()),
         }
     }
 

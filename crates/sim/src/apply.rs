@@ -13,6 +13,7 @@ use quorate_protocol_api::{Input, Outbox, Protocol};
 
 use crate::action::{Action, LinkOverride, MessageKey};
 use crate::byzantine::MAX_TWINS;
+use crate::client::{QueuedRequest, RetryPolicy};
 use crate::observer::{DeliveryStatus, LossReason, Observer, SimEvent};
 use crate::queue::PendingEvent;
 use crate::world::{InFlight, World};
@@ -96,7 +97,7 @@ impl<P: Protocol> World<P> {
             {
                 Err(msg!("rejected.message_gone"))
             }
-            _ => Ok(()),
+            _ => action.validate_replicas(&*self.protocol),
         }
     }
 
@@ -184,15 +185,26 @@ impl<P: Protocol> World<P> {
                 client,
                 node,
                 command,
-            } => {
-                self.clients[client.index()].client.enqueue(command, node);
-                self.start_next_request(client, observer);
+                replicas,
             }
-            Action::RequestOnce {
+            | Action::RequestOnce {
                 client,
                 node,
                 command,
-            } => self.request_once(client, node, command, observer),
+                replicas,
+            } => {
+                let retry_policy = match action {
+                    Action::RequestOnce { .. } => RetryPolicy::Never,
+                    _ => RetryPolicy::UntilAnswered,
+                };
+                let request = QueuedRequest {
+                    command,
+                    node,
+                    replicas,
+                    retry_policy,
+                };
+                self.request(client, request, observer);
+            }
             Action::PlaceClient { client, node } => self.place_client(client, node),
             Action::FireTimer { node, timer } => self.fire_timer(node, timer, observer),
             Action::Admin { node, command } => {

@@ -5,11 +5,11 @@
 //! expires.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
-use quorate_core::op::{Command, RequestId, Response};
+use quorate_core::op::{RequestId, Response};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::{MessageBody, Protocol};
 
-use crate::client::{ClientAction, RetryPolicy};
+use crate::client::{ClientAction, QueuedRequest, RetryPolicy};
 use crate::observer::{LossReason, Observer};
 use crate::world::{SimClient, World};
 
@@ -79,18 +79,28 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    pub(crate) fn request_once(
+    /// Queues a request, and sends it if the client is idle.
+    pub(crate) fn request(
         &mut self,
         client: ClientId,
-        node: Option<NodeId>,
-        command: Command,
+        mut request: QueuedRequest,
         observer: &mut impl Observer<P>,
     ) {
-        let node = node.unwrap_or_else(|| self.next_contact(client));
-        self.clients[client.index()]
-            .client
-            .enqueue_once(command, node);
+        let is_single_attempt = request.retry_policy == RetryPolicy::Never;
+        request.node = request
+            .node
+            .or_else(|| self.first_reachable(client, request.replicas?))
+            .or_else(|| is_single_attempt.then(|| self.next_contact(client)));
+        self.clients[client.index()].client.enqueue(request);
         self.start_next_request(client, observer);
+    }
+
+    /// Returns the lowest-numbered of `nodes` that is running and that the client can reach.
+    pub fn first_reachable(&self, client: ClientId, nodes: NodeSet) -> Option<NodeId> {
+        self.nodes_reachable_from(client)
+            .intersection(nodes)
+            .iter()
+            .next()
     }
 
     /// Returns the node to which a client sends a request that is not retried and names no node.

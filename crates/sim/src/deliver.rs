@@ -239,7 +239,7 @@ impl<P: Protocol> World<P> {
         };
         match &body {
             MessageBody::Protocol(_) => self.digest.add(&(tag::SENT_PROTOCOL_MESSAGE, from, to)),
-            MessageBody::Request { id, command } => {
+            MessageBody::Request { id, command, .. } => {
                 self.digest.add(&(tag::SENT_REQUEST, to, id, command));
             }
             MessageBody::Response { id, response } => {
@@ -361,6 +361,7 @@ impl<P: Protocol> World<P> {
                 let body = MessageBody::Request {
                     id: pending.id,
                     command: pending.command,
+                    replicas: pending.replicas,
                 };
                 self.send(client.into(), pending.node.into(), body, observer);
             }

@@ -4,6 +4,9 @@
 //! hasher widens integers to 64 bits to give the same result on wasm32 and native targets.
 
 use std::hash::{Hash, Hasher};
+use std::mem::discriminant;
+
+use crate::action::Action;
 
 /// Prefixes that distinguish the kinds of hashed records. Recorded runs depend on these values.
 pub(crate) mod tag {
@@ -30,6 +33,17 @@ impl Default for Digest {
 impl Digest {
     pub(crate) fn add(&mut self, value: &impl Hash) {
         value.hash(self);
+    }
+
+    /// Adds an action. A request without chosen replicas adds nothing for that field, which recorded
+    /// runs do not have.
+    pub(crate) fn add_action(&mut self, action: &Action) {
+        match action.as_request() {
+            Some(request) if action.chosen_replicas().is_none() => {
+                self.add(&(discriminant(action), request));
+            }
+            _ => self.add(action),
+        }
     }
 
     pub(crate) fn value(&self) -> u64 {

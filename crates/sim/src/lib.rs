@@ -24,6 +24,7 @@ pub mod network;
 pub mod observer;
 mod probe_hooks;
 mod queue;
+mod request_format;
 pub mod rng;
 pub mod rule_trace;
 pub mod scenario;

@@ -16,7 +16,7 @@ use smallvec::SmallVec;
 
 use crate::action::MessageKey;
 use crate::byzantine::Twin;
-use crate::client::Client;
+use crate::client::{Client, QueuedRequest};
 use crate::digest::{Digest, tag};
 use crate::load::DoneRequests;
 use crate::network::Network;
@@ -336,7 +336,9 @@ impl<P: Protocol> World<P> {
             }
             PendingEvent::NextRequest { client } => {
                 let command = self.next_command(client);
-                self.clients[client.index()].client.enqueue(command, None);
+                self.clients[client.index()]
+                    .client
+                    .enqueue(QueuedRequest::new(command));
                 self.begin_event(SimEvent::ClientTimerFired(client), observer);
                 self.start_next_request(client, observer);
             }
@@ -442,7 +444,10 @@ impl<P: Protocol> World<P> {
             SimEvent::ClientTimerFired(client) => {
                 self.digest.add(&(tag::CLIENT_REQUEST, self.now, client));
             }
-            SimEvent::Action(action) => self.digest.add(&(tag::ACTION, self.now, action)),
+            SimEvent::Action(action) => {
+                self.digest.add(&(tag::ACTION, self.now));
+                self.digest.add_action(action);
+            }
         }
         observer.on_event(self.now, event);
         self.steps += 1;

@@ -38,6 +38,7 @@ pub fn any_action() -> impl Strategy<Value = Action> {
             client: ClientId(0),
             node: None,
             command: Command::Write { key: Key(0), value },
+            replicas: None
         }),
     ]
 }

@@ -54,7 +54,7 @@ impl MessageContents {
         let sender = || from.node().expect("clients send only requests");
         let fields = match body {
             MessageBody::Protocol(message) => protocol.message_fields(sender(), message),
-            MessageBody::Request { id, command } => protocol.request_fields(*id, *command),
+            MessageBody::Request { id, command, .. } => protocol.request_fields(*id, *command),
             MessageBody::Response { id, .. } => {
                 protocol.response_fields(sender(), *id, report.label)
             }

@@ -56,9 +56,18 @@ impl StepRules {
             Input::Message { from, message } => {
                 describe_message(from.into(), MessageBody::Protocol(message))
             }
-            Input::Request { id, command } => {
-                describe_message(id.client.into(), MessageBody::Request { id, command })
-            }
+            Input::Request {
+                id,
+                command,
+                replicas,
+            } => describe_message(
+                id.client.into(),
+                MessageBody::Request {
+                    id,
+                    command,
+                    replicas,
+                },
+            ),
             Input::Timeout(timer) => {
                 let timer = protocol.timer_label(timer);
                 (msg!("handler.timer", node = node, timer = timer), None)

@@ -289,7 +289,7 @@ impl StepContext<'_> {
 
     fn step(&mut self, input: Input<ScriptedProtocol>) {
         match input {
-            Input::Request { id, command } => self.on_request(id, command),
+            Input::Request { id, command, .. } => self.on_request(id, command),
             Input::Message { from, message } => self.run(|vm| match message {
                 Message::Call {
                     call_id,

@@ -162,6 +162,7 @@ impl Director {
             client: ClientId(0),
             node: Some(node),
             command: Command::Write { key: Key(0), value },
+            replicas: None,
         });
     }
 

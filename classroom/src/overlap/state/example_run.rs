@@ -139,6 +139,7 @@ fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
         client: ClientId(client),
         node: Some(node),
         command,
+        replicas: None,
     };
     let write = |value| Command::Write { key: Key(0), value };
     let read = Command::Read { key: Key(0) };

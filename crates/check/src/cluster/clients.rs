@@ -5,8 +5,9 @@
 use std::fmt::Debug;
 use std::hash::Hash;
 
-use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::{MessageBody, Protocol};
 
 use super::history_vars::HistoryEvent;
 
@@ -37,6 +38,11 @@ pub trait ClientModel: Clone + Eq + Hash + Debug + 'static {
     /// Returns whether the client has an outstanding request.
     fn is_waiting(&self, client: &Self::Client) -> bool;
 
+    /// Returns the outstanding command and its replicas, if the client has chosen them.
+    fn chosen_replicas(&self, _client: &Self::Client) -> Option<(Command, NodeSet)> {
+        None
+    }
+
     /// Handles a timeout of the outstanding request. The predicate tells whether a command is safe
     /// to resend.
     fn retry(
@@ -54,22 +60,42 @@ pub struct Reply {
     pub response: Response,
 }
 
+/// A request that a client sends to a node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SentRequest {
+    pub node: NodeId,
+    pub id: RequestId,
+    pub command: Command,
+    pub replicas: Option<NodeSet>,
+}
+
+impl SentRequest {
+    pub(super) fn body<P: Protocol>(self) -> MessageBody<P> {
+        MessageBody::Request {
+            id: self.id,
+            command: self.command,
+            replicas: self.replicas,
+        }
+    }
+}
+
 /// The requests and history events produced by one client step.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ClientOutput {
-    pub requests: Vec<(NodeId, RequestId, Command)>,
+    pub requests: Vec<SentRequest>,
     pub events: Vec<HistoryEvent>,
 }
 
 impl ClientOutput {
     /// Sends a request for the first time and records its invocation.
-    pub(crate) fn send(&mut self, node: NodeId, id: RequestId, command: Command) {
+    pub(crate) fn send(&mut self, request: SentRequest) {
+        let SentRequest { id, command, .. } = request;
         self.events.push(HistoryEvent::Invoked { id, command });
-        self.resend(node, id, command);
+        self.resend(request);
     }
 
-    pub(crate) fn resend(&mut self, node: NodeId, id: RequestId, command: Command) {
-        self.requests.push((node, id, command));
+    pub(crate) fn resend(&mut self, request: SentRequest) {
+        self.requests.push(request);
     }
 
     /// Records the outcome of a request.

@@ -6,8 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_protocol_api::host::Host;
+use quorate_protocol_api::replica_choice::are_enough;
 use quorate_protocol_api::{
     Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
 };
@@ -86,6 +87,8 @@ struct FairRun<'a, P: Protocol, C: ClientModel> {
     protocol: &'a P,
     clients: &'a C,
     cut_links: Vec<(NodeId, NodeId)>,
+    /// The running nodes that can all reach each other.
+    connected: NodeSet,
     /// The state of each node, followed by the state of each client.
     actor_states: Vec<LocalState<P, C>>,
     now: Micros,
@@ -125,6 +128,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             protocol: &self.cache.protocol,
             clients: &self.cache.clients,
             cut_links: self.fault_states.resolve(self.current.faults).cuts.clone(),
+            connected: self.connected_nodes(),
             now: Micros::ZERO,
             queue: BTreeMap::new(),
             last_seq: 0,
@@ -236,9 +240,22 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
     fn has_pending_requests(&self) -> bool {
         self.actor_states.iter().any(|local| match local {
             LocalState::Client(client) => {
-                self.clients.is_waiting(client) || self.clients.can_invoke(client)
+                self.clients.is_waiting(client) && !self.lacks_chosen_replicas(client)
+                    || self.clients.can_invoke(client)
             }
             LocalState::Node(_) => false,
+        })
+    }
+
+    /// Returns whether too few of the replicas that a client has chosen can answer its request.
+    fn lacks_chosen_replicas(&self, client: &C::Client) -> bool {
+        let chosen = self.clients.chosen_replicas(client);
+        chosen.is_some_and(|(command, replicas)| {
+            !are_enough(
+                self.protocol,
+                command,
+                replicas.intersection(self.connected),
+            )
         })
     }
 
@@ -355,11 +372,11 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
             self.client_timeout_seqs[me.index()] =
                 self.schedule(time, FairEvent::ClientTimeout(me));
         }
-        for (node, id, command) in output.requests {
+        for request in output.requests {
             self.send(Envelope {
                 from: me.into(),
-                to: node.into(),
-                body: MessageBody::Request { id, command },
+                to: request.node.into(),
+                body: request.body(),
             });
         }
     }

@@ -4,7 +4,7 @@
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::{MessageBody, Protocol, ProtocolEvent, TimerDuration};
+use quorate_protocol_api::{Protocol, ProtocolEvent, TimerDuration};
 use quorate_sim::observer::Observer;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::stepper::simulate;
@@ -43,6 +43,10 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
         while world.clients.len() < self.cache.clients.count().into() {
             world.add_client();
         }
+        self.cache.clients.name_coordinators(|client, replicas| {
+            let chosen = world.first_reachable(client, replicas);
+            chosen.or_else(|| Some(world.next_contact(client)))
+        });
         let tracked = self.cache.tracked;
         let mut history = HistoryVars::new(self.cache.clients.count(), tracked.active_leader);
         let events = observer
@@ -73,8 +77,8 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
             .collect();
         for (client, sim_client) in (0..).map(ClientId).zip(&world.clients) {
             let mut local = sim_client.client.clone();
-            for &(command, node) in &self.cache.clients.scripts[client.index()] {
-                local.enqueue(command, node);
+            for &request in &self.cache.clients.scripts[client.index()] {
+                local.enqueue(request);
             }
             let mut output = ClientOutput::default();
             let clients = &self.cache.clients;
@@ -82,11 +86,11 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
             {
                 clients.invoke(&mut local, &mut output);
             }
-            for (node, id, command) in output.requests {
+            for request in output.requests {
                 in_flight.push(Envelope {
                     from: client.into(),
-                    to: node.into(),
-                    body: MessageBody::Request { id, command },
+                    to: request.node.into(),
+                    body: request.body(),
                 });
             }
             let actor = world.protocol.size() + client.0;

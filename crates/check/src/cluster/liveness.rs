@@ -61,7 +61,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
 
     /// Returns a fully connected set of running, honest nodes, found by greedily removing the node
     /// with the most cut links.
-    fn connected_nodes(&self) -> NodeSet {
+    pub(super) fn connected_nodes(&self) -> NodeSet {
         let nodes = (0..self.cache.protocol.size()).map(NodeId);
         let is_honest_and_running = |node: &NodeId| match self.local(node.0) {
             LocalState::Node(state) => state.running.is_some() && state.twin_count() == 1,

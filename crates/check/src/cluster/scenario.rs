@@ -8,6 +8,7 @@ use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::{PropertyId, Protocol};
 use quorate_sim::action::Action;
+use quorate_sim::client::QueuedRequest;
 use quorate_sim::scenario::Scenario;
 
 use super::budgets::Budgets;
@@ -108,7 +109,7 @@ pub fn build_model<P: Protocol>(
         ..scenario.clone()
     };
     remaining.clients.count = client_count;
-    let clients = ScriptedClients {
+    let mut clients = ScriptedClients {
         nodes: protocol.size(),
         default_nodes: (0..client_count)
             .map(|client| protocol.default_node(ClientId(client)))
@@ -119,6 +120,9 @@ pub fn build_model<P: Protocol>(
         scripts: scripts(&remaining, from.is_none()),
         explicit_invocations: properties.contains(&PropertyId::Linearizable),
     };
+    if from.is_none() {
+        clients.name_coordinators(|_, replicas| replicas.iter().next());
+    }
     let cluster = Cluster::new(protocol, clients, budgets, &properties)
         .with_admin_commands(admin_commands(&remaining));
     Ok(match from {
@@ -141,19 +145,23 @@ fn admin_commands(scenario: &Scenario) -> Vec<(NodeId, AdminCommand)> {
 
 /// Returns each client's requests. If there are none and `add_default_writes` is set, each
 /// client writes one value.
-fn scripts(scenario: &Scenario, add_default_writes: bool) -> Vec<Vec<(Command, Option<NodeId>)>> {
+fn scripts(scenario: &Scenario, add_default_writes: bool) -> Vec<Vec<QueuedRequest>> {
     let mut scripts = vec![Vec::new(); scenario.clients.count.into()];
     for timed_action in &scenario.schedule {
         if let Some((client, node, command)) = timed_action.action.as_request()
             && let Some(script) = scripts.get_mut(client.index())
         {
-            script.push((command, node));
+            script.push(QueuedRequest {
+                node,
+                replicas: timed_action.action.chosen_replicas(),
+                ..QueuedRequest::new(command)
+            });
         }
     }
     if add_default_writes && scripts.iter().all(Vec::is_empty) {
         for (value, script) in (1..).zip(&mut scripts) {
             let write = Command::Write { key: Key(0), value };
-            script.push((write, None));
+            script.push(QueuedRequest::new(write));
         }
     }
     scripts

@@ -327,12 +327,13 @@ impl<P: Protocol> ScheduleBuilder<P> {
     /// Returns the client's next scripted request.
     fn next_request(&mut self, clients: &ScriptedClients, client: ClientId) -> Option<Action> {
         let index = &mut self.requests_scheduled[client.index()];
-        let (command, node) = *clients.scripts[client.index()].get(*index)?;
+        let request = clients.scripts[client.index()].get(*index)?;
         *index += 1;
         Some(Action::Request {
             client,
-            node,
-            command,
+            node: request.node,
+            command: request.command,
+            replicas: request.replicas,
         })
     }
 

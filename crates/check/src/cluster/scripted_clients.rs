@@ -6,9 +6,9 @@
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::Command;
-use quorate_sim::client::{Client, ClientAction};
+use quorate_sim::client::{Client, ClientAction, QueuedRequest};
 
-use super::clients::{ClientModel, ClientOutput, Reply};
+use super::clients::{ClientModel, ClientOutput, Reply, SentRequest};
 
 /// Clients that each issue a fixed sequence of requests.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -22,8 +22,8 @@ pub struct ScriptedClients {
     pub rejection_is_final: bool,
     /// The network may duplicate requests.
     pub may_duplicate: bool,
-    /// Each client's commands, with an optional target node.
-    pub scripts: Vec<Vec<(Command, Option<NodeId>)>>,
+    /// Each client's requests. Those with chosen replicas name their node.
+    pub scripts: Vec<Vec<QueuedRequest>>,
     /// The model checker chooses when each request is invoked.
     pub explicit_invocations: bool,
 }
@@ -36,6 +36,19 @@ enum Attempt {
 }
 
 impl ScriptedClients {
+    /// Fixes the node of each request that has chosen replicas and no node. The simulator picks one
+    /// that is running at the time, which a client of the model cannot know.
+    pub(super) fn name_coordinators(
+        &mut self,
+        choose: impl Fn(ClientId, NodeSet) -> Option<NodeId>,
+    ) {
+        for (client, script) in (0..).map(ClientId).zip(&mut self.scripts) {
+            for request in script {
+                request.node = request.node.or_else(|| choose(client, request.replicas?));
+            }
+        }
+    }
+
     fn apply_output(
         &self,
         client: &mut Client,
@@ -48,10 +61,16 @@ impl ScriptedClients {
                 let pending = client
                     .pending
                     .expect("a sending client has a pending request");
+                let request = SentRequest {
+                    node: pending.node,
+                    id: pending.id,
+                    command: pending.command,
+                    replicas: pending.replicas,
+                };
                 if attempt == Attempt::First {
-                    output.send(pending.node, pending.id, pending.command);
+                    output.send(request);
                 } else {
-                    output.resend(pending.node, pending.id, pending.command);
+                    output.resend(request);
                 }
             }
             ClientAction::Complete(id, response) => {
@@ -75,8 +94,8 @@ impl ClientModel for ScriptedClients {
     fn start(&self, me: ClientId, output: &mut ClientOutput) -> Client {
         let mut client = Client::new(me, self.default_nodes[me.index()])
             .with_replies_needed(self.replies_needed);
-        for &(command, node) in &self.scripts[me.index()] {
-            client.enqueue(command, node);
+        for &request in &self.scripts[me.index()] {
+            client.enqueue(request);
         }
         if !self.explicit_invocations {
             self.invoke(&mut client, output);
@@ -114,6 +133,11 @@ impl ClientModel for ScriptedClients {
 
     fn is_waiting(&self, client: &Client) -> bool {
         client.pending.is_some()
+    }
+
+    fn chosen_replicas(&self, client: &Client) -> Option<(Command, NodeSet)> {
+        let pending = client.pending?;
+        Some((pending.command, pending.replicas?))
     }
 
     fn retry(

@@ -92,7 +92,7 @@ impl Protocol for Abd {
             durable, volatile, ..
         } = state;
         match input {
-            Input::Request { id, command } if volatile.is_none() => {
+            Input::Request { id, command, .. } if volatile.is_none() => {
                 let replies = BTreeMap::from([(me, (durable.seq, durable.value))]);
                 *volatile = Some(Phase::Querying {
                     id,

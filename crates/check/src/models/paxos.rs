@@ -99,7 +99,7 @@ impl Protocol for Paxos {
             out,
         };
         match input {
-            Input::Request { id, command } => match put_value(command) {
+            Input::Request { id, command, .. } => match put_value(command) {
                 Some(value) => context.on_put(id, value),
                 None => context.on_get(id),
             },

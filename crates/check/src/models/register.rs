@@ -6,7 +6,7 @@ use quorate_protocol_api::{PropertyId, Protocol};
 
 use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
-use crate::cluster::clients::{ClientModel, ClientOutput, Reply};
+use crate::cluster::clients::{ClientModel, ClientOutput, Reply, SentRequest};
 
 const PUT_STEP: u32 = 1;
 const GET_STEP: u32 = 2;
@@ -48,7 +48,12 @@ impl PutThenGet {
             },
             _ => Command::Read { key },
         };
-        output.send(node, id, command);
+        output.send(SentRequest {
+            node,
+            id,
+            command,
+            replicas: None,
+        });
     }
 }
 

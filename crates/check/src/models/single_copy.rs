@@ -30,7 +30,7 @@ impl Protocol for SingleCopy {
     fn start(&self, _: NodeId, _: &mut Option<u32>, _: bool, _: &mut Outbox<Self>) {}
 
     fn step(&self, _: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let Input::Request { id, command } = input else {
+        let Input::Request { id, command, .. } = input else {
             return;
         };
         let value = match put_value(command) {

@@ -20,6 +20,7 @@ use crate::inspect::{Inspect, LogView, MessageReport, NodeReport};
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::placement::KeyPlacement;
+use crate::replica_choice::ReplicaChoice;
 use crate::rules::DecisionPoint;
 use crate::tally::Tally;
 use crate::view_model::ProtocolInfo;
@@ -144,7 +145,15 @@ impl<P: Erasable> Erased for Adapter<P> {
                 from,
                 message: message.into_inner(),
             },
-            Input::Request { id, command } => Input::Request { id, command },
+            Input::Request {
+                id,
+                command,
+                replicas,
+            } => Input::Request {
+                id,
+                command,
+                replicas,
+            },
             Input::Timeout(timer) => Input::Timeout(timer.get()),
             Input::Admin(command) => Input::Admin(command),
         };
@@ -207,6 +216,7 @@ forward! {
         fn local_value(durable: &DynValue => get, volatile: &DynValue => get, key: Key)
             -> Option<u32>;
         fn is_replica(node: NodeId, durable: &DynValue => get, key: Key) -> bool;
+        fn replica_choice(command: Command) -> Result<ReplicaChoice, LocalizedMsg>;
         fn is_refusing(durable: &DynValue => get) -> bool;
         fn invariant_violation(durable: &DynValue => get) -> Option<InvariantViolation>;
         fn quorum_disjoint_from(holders: NodeSet) -> Option<NodeSet>;

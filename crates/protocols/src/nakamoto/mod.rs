@@ -195,7 +195,7 @@ impl Protocol for Nakamoto {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Message { from, message } => match message {
                 Message::Payment(payment) => cx.on_payment(payment),
                 Message::Chain(tip) => cx.on_chain(from, tip),

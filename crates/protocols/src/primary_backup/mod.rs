@@ -358,7 +358,7 @@ impl Protocol for PrimaryBackup {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Message { from, message } => cx.on_message(from, message),
             Input::Timeout(Timer::Election) => cx.on_election_timeout(),
             Input::Timeout(Timer::Heartbeat) => cx.send_heartbeats(),

@@ -139,7 +139,7 @@ impl Protocol for WorkQueue {
             Input::Request { id, .. } if me != self.broker() => {
                 cx.out.respond(id, Response::Redirect(self.broker()));
             }
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Message { from, message } => cx.on_message(from, message),
             Input::Timeout(Timer::Redeliver) => cx.deliver_next(),
             Input::Timeout(Timer::Process) => {

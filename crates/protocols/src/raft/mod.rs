@@ -263,7 +263,7 @@ impl Protocol for Raft {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Timeout(Timer::Election) => cx.on_election_timeout(),
             Input::Timeout(Timer::Heartbeat) => cx.send_heartbeats(),
             Input::Timeout(Timer::CheckQuorum) => cx.on_check_quorum(),

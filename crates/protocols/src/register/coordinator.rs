@@ -30,7 +30,12 @@ impl Register {
 }
 
 impl StepContext<'_, Register> {
-    pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
+    pub(super) fn on_request(
+        &mut self,
+        id: RequestId,
+        command: Command,
+        replicas: Option<NodeSet>,
+    ) {
         let (key, value) = match command {
             Command::Write { key, value } => (key, Some(value)),
             Command::Read { key } => (key, None),
@@ -52,7 +57,7 @@ impl StepContext<'_, Register> {
         if let Some(previous) = self.volatile.operations.remove(&id.client) {
             self.report_replies(&previous, TallyOutcome::Abandoned);
         }
-        let op = Operation::new(id, key, value);
+        let op = Operation::new(id, key, value, replicas);
         match value {
             Some(value) if !self.config.query_before_write => self.start_write(op, value),
             _ => self.start_phase(op),
@@ -389,8 +394,9 @@ impl StepContext<'_, Register> {
         let others = config.preference_list(self.durable.ring, op.key);
         let others = others.skip(config.replicas.into());
         let substitutes = others.take(count.into());
+        let is_sloppy = config.sloppy && op.chosen_replicas().is_none();
         for (to, absent) in substitutes.zip(absent.into_iter().cycle()) {
-            if config.sloppy && !op.replied.contains(to) {
+            if is_sloppy && !op.replied.contains(to) {
                 self.send_request(&mut op, to, Some(absent));
             }
         }

@@ -16,6 +16,8 @@
 //!   concurrent writes, which are kept as siblings; reads return the one with the highest id.
 //! - **Partial writes** are not rolled back. A write that times out with fewer than W
 //!   acknowledgments has an unknown outcome, and may become visible later.
+//! - **Chosen replicas.** A client may name the replicas that get its write or are asked by its
+//!   read. The query before a write and the write-back after a read still go to any replicas.
 //!
 //! The keys can be sharded, or replicated in two data centers (`placement`), and a spare node can
 //! take over its share of them (`join`). With a service time, queries and stores are work that
@@ -46,7 +48,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId};
+use quorate_protocol_api::replica_choice::ReplicaChoice;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
     Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
@@ -252,7 +257,11 @@ impl Protocol for Register {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request {
+                id,
+                command,
+                replicas,
+            } => cx.on_request(id, command, replicas),
             Input::Message { from, message } => cx.on_message(from, message),
             Input::Timeout(Timer::Timeout(client)) => cx.on_timeout(client),
             Input::Timeout(Timer::Speculate(client)) => cx.on_speculate(client),
@@ -304,6 +313,23 @@ impl Protocol for Register {
 
     fn is_replica(&self, node: NodeId, durable: &Durable, key: Key) -> bool {
         self.serves(node, durable, key)
+    }
+
+    fn replica_choice(&self, command: Command) -> Result<ReplicaChoice, LocalizedMsg> {
+        let (key, required, symbol) = match command {
+            _ if self.has_spare => return Err(msg!("register.error.replicas_with_spare")),
+            _ if self.scope != QuorumScope::Global => {
+                return Err(msg!("register.error.replicas_with_scope"));
+            }
+            Command::Write { key, .. } => (key, self.acks_needed(), "W"),
+            Command::Read { key } => (key, self.replies_needed(), "R"),
+            _ => return Err(msg!("register.error.replicas_with_command")),
+        };
+        Ok(ReplicaChoice {
+            replicas: self.replicas_of(Ring::Initial, key),
+            required,
+            symbol,
+        })
     }
 
     /// Returns whether `group` contains a read quorum and a write quorum for every key, both before

@@ -25,6 +25,8 @@ pub struct Operation {
     pub key: Key,
     /// The value to write, or `None` for a read.
     pub value: Option<u32>,
+    /// The replicas that the client has chosen, if it has.
+    chosen: Option<NodeSet>,
     pub phase: OpPhase,
     /// The nodes contacted in the current phase.
     pub contacted: NodeSet,
@@ -39,11 +41,12 @@ pub struct Operation {
 }
 
 impl Operation {
-    pub fn new(id: RequestId, key: Key, value: Option<u32>) -> Operation {
+    pub fn new(id: RequestId, key: Key, value: Option<u32>, chosen: Option<NodeSet>) -> Operation {
         Operation {
             id,
             key,
             value,
+            chosen,
             phase: OpPhase::Query,
             contacted: NodeSet::EMPTY,
             replied: NodeSet::EMPTY,
@@ -68,6 +71,13 @@ impl Operation {
             (_, None) => config.replies_needed(),
             (_, Some(_)) => config.read_quorum,
         }
+    }
+
+    /// Returns the replicas that the client has chosen, if the choice applies to the current phase:
+    /// the store of a write, or the query of a read.
+    pub(crate) fn chosen_replicas(&self) -> Option<NodeSet> {
+        let is_storing = matches!(self.phase, OpPhase::Store(_));
+        self.chosen.filter(|_| is_storing == self.value.is_some())
     }
 
     /// Returns the contacted nodes that have not replied.

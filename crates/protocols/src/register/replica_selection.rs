@@ -10,6 +10,9 @@ use super::{OpPhase, Operation, Register, ReplicaSelection, StepContext};
 impl StepContext<'_, Register> {
     /// Returns all replicas that the current phase may contact.
     pub(super) fn replicas_to_ask(&self, op: &Operation) -> NodeSet {
+        if let Some(chosen) = op.chosen_replicas() {
+            return chosen;
+        }
         let replicas = self.config.replicas_of(self.durable.ring, op.key);
         match op.phase {
             OpPhase::Store(_) => replicas,
@@ -22,7 +25,7 @@ impl StepContext<'_, Register> {
     /// Returns the replicas to contact at the start of a phase.
     pub(super) fn initial_targets(&self, op: &Operation) -> NodeSet {
         let candidates = self.replicas_to_ask(op).difference(op.replied);
-        if self.config.selection == ReplicaSelection::All {
+        if self.config.selection == ReplicaSelection::All || op.chosen_replicas().is_some() {
             return candidates;
         }
         let missing = op.quorum(self.config).saturating_sub(op.replied.len());

@@ -248,7 +248,7 @@ impl Protocol for Zab {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Message { from, message } => cx.on_message(from, message),
             Input::Timeout(Timer::Liveness) => cx.on_liveness_timeout(),
             Input::Timeout(Timer::Ping) => cx.send_ping(),

@@ -43,6 +43,7 @@ fn two_client_scenario(
             client: ClientId(client),
             node: Some(NodeId(node)),
             command,
+            replicas: None,
         },
     };
     scenario.schedule = vec![

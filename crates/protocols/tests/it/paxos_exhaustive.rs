@@ -12,6 +12,7 @@ use quorate_protocols::common::LogLimits;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
 use quorate_protocols::paxos::{Config, Defects};
+use quorate_sim::client::QueuedRequest;
 use quorate_test_support::tier;
 
 const X: Key = Key(0);
@@ -46,19 +47,25 @@ fn config(q1: u8, q2: u8) -> Config {
     }
 }
 
-fn write(value: u32, node: u8) -> (Command, Option<NodeId>) {
-    (Command::Write { key: X, value }, Some(NodeId(node)))
+fn write(value: u32, node: u8) -> QueuedRequest {
+    QueuedRequest {
+        node: Some(NodeId(node)),
+        ..QueuedRequest::new(Command::Write { key: X, value })
+    }
 }
 
-fn read(node: u8) -> (Command, Option<NodeId>) {
-    (Command::Read { key: X }, Some(NodeId(node)))
+fn read(node: u8) -> QueuedRequest {
+    QueuedRequest {
+        node: Some(NodeId(node)),
+        ..QueuedRequest::new(Command::Read { key: X })
+    }
 }
 
 /// Explores until both agreement and durability are violated, or no states are left. Returns the
 /// violated properties.
 fn explore(
     config: Config,
-    scripts: Vec<Vec<(Command, Option<NodeId>)>>,
+    scripts: Vec<Vec<QueuedRequest>>,
     budgets: Budgets,
     properties: &[PropertyId],
     max_states: u32,

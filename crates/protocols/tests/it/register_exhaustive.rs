@@ -141,6 +141,7 @@ impl GlobalState {
                 Input::Request {
                     id: request_id(op),
                     command,
+                    replicas: None,
                 },
             );
             next.push(state);

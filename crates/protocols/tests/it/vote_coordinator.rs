@@ -34,7 +34,11 @@ impl TestNode<CoordinatorVote> {
             key: Key(0),
             value: number * 10,
         };
-        self.step(Input::Request { id, command })
+        self.step(Input::Request {
+            id,
+            command,
+            replicas: None,
+        })
     }
 
     fn has_decided(&self) -> bool {

@@ -90,6 +90,7 @@ impl Demo {
             client,
             node: Some(node),
             command: Command::Write { key: KEY, value },
+            replicas: None,
         });
         loop {
             let mut events = MonitorEvents::default();

@@ -126,7 +126,15 @@ impl Protocol for Modified {
         };
         let input = match input {
             Input::Message { from, message } => Input::Message { from, message },
-            Input::Request { id, command } => Input::Request { id, command },
+            Input::Request {
+                id,
+                command,
+                replicas,
+            } => Input::Request {
+                id,
+                command,
+                replicas,
+            },
             Input::Timeout(timer) => Input::Timeout(timer),
             Input::Admin(command) => Input::Admin(command),
         };
@@ -245,6 +253,7 @@ fn two_writes_and_a_read(second_proposer: NodeId) -> Scenario {
         client: ClientId(client),
         node: Some(NodeId(node)),
         command,
+        replicas: None,
     };
     let actions = [
         request(0, 0, Command::Write { key, value: 1 }),

@@ -34,6 +34,7 @@ impl TestNode<BallotlessVote> {
         self.step(Input::Request {
             id: ID,
             command: WRITE.command,
+            replicas: None,
         })
     }
 

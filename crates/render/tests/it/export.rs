@@ -243,6 +243,7 @@ fn flowchart_has_every_node_with_its_color_and_lost_edges() {
             key: Key(0),
             value: 7,
         },
+        replicas: None,
     };
     let crashes = [3, 4].map(|node| Action::Kill(NodeId(node)));
     run.act_as_group(&[crashes[0], crashes[1], write])

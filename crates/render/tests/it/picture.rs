@@ -273,6 +273,7 @@ fn view_model_is_fully_drawn_and_exported() {
             key: Key(0),
             value: 1,
         },
+        replicas: None,
     };
     run.act_as_group(&[request; 3])
         .expect("the requests are accepted");

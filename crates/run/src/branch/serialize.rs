@@ -9,7 +9,7 @@ use quorate_sim::scenario::tree::{BranchAction, BranchTree, MAX_STEPS, SavedBran
 use quorate_sim::scenario::validate::MAX_TIME;
 
 use super::Branch;
-use crate::open::build_protocol;
+use crate::open::{build_protocol, validate_replicas};
 use crate::tree::Run;
 use crate::{BranchId, BranchSummary, Deadline, Replay, ReplayOutcome, RunPosition};
 
@@ -38,6 +38,12 @@ pub fn start_restore(
 ) -> Result<(Run, Replay), LocalizedMsg> {
     tree.validate()?;
     let protocol = build_protocol(&tree.setup)?;
+    for branch in &tree.branches {
+        validate_replicas(
+            &protocol,
+            branch.schedule.iter().map(|entry| &entry.timed_action),
+        )?;
+    }
     // User actions belong to the branches, not to the base scenario.
     let scheduled = tree.branches[0]
         .schedule

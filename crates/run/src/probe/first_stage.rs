@@ -1,7 +1,8 @@
 //! The first stage of a probe, which is quick enough to run without time slices.
 
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::replica_choice::are_enough;
 use quorate_sim::action::Action;
 
 use super::connectivity::Connectivity;
@@ -54,6 +55,27 @@ impl Probe {
             let client = self.oldest_client.map(Endpoint::Client);
             client.is_none_or(|client| self.world.network.is_connected(client, node.into()))
         };
+        if let Some(pending) = self
+            .oldest_client
+            .and_then(|client| self.world.clients[client.index()].client.pending)
+            && let Some(chosen) = pending.replicas
+        {
+            // A quorum of other nodes is of no use to this request.
+            let has_enough = |group: NodeSet| {
+                are_enough(
+                    &*self.world.protocol,
+                    pending.command,
+                    group.intersection(chosen),
+                )
+            };
+            let coordinators = connectivity.nodes_with_quorum(connectivity.running, has_enough);
+            if !coordinators.iter().any(is_linked) {
+                return Diagnosis {
+                    stranded: true,
+                    ..Diagnosis::default()
+                };
+            }
+        }
         // A cleanly separated component that has a quorum and is reachable by the client must
         // answer.
         if connectivity.is_cleanly_partitioned() && serving.iter().any(is_linked) {

@@ -307,6 +307,7 @@ impl Rollout {
             client: self.client,
             node: self.contacts.first().copied(),
             command,
+            replicas: None,
         };
         let result = self.world.apply_action(request, &mut NoopObserver);
         assert!(result.is_ok(), "client requests are always applicable");

@@ -396,6 +396,11 @@ impl Run {
                 None if matches!(obstacle, Some(Obstacle::InDoubt(_))) => {
                     msg!("property.in_doubt", count = pending)
                 }
+                None if first_stage.stranded
+                    && oldest.is_some_and(|request| request.replicas.is_some()) =>
+                {
+                    msg!("property.too_few_chosen", count = pending)
+                }
                 None if first_stage.stranded => msg!("property.links_cut", count = pending),
                 None if !world.refusing_nodes().is_empty() => {
                     msg!("property.too_few_yes", count = pending)

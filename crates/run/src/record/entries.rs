@@ -5,7 +5,7 @@
 use std::cell::Cell;
 
 use quorate_check::history::ClientOperation;
-use quorate_core::ids::{Endpoint, Micros, NodeId};
+use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_protocol_api::{MessageBody, ProtocolEvent};
@@ -101,6 +101,8 @@ impl RecordedMessage {
 pub struct Operation {
     pub id: RequestId,
     pub command: Command,
+    /// The replicas that the client has chosen, if it has.
+    pub replicas: Option<NodeSet>,
     pub invoked_at: Micros,
     /// The time and content of the response, once it has arrived.
     pub answered: Option<(Micros, Response)>,

@@ -5,8 +5,8 @@ use std::cell::Cell;
 use quorate_check::monitor::MonitorEvent;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::tally::TallyReport;
+use quorate_protocol_api::{MessageBody, ProtocolEvent};
 use quorate_sim::action::Action;
 use quorate_sim::observer::{DeliveryStatus, Observer, SentMessage, SimEvent};
 
@@ -56,6 +56,15 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         let Some(trace) = &mut self.trace else {
             return;
         };
+        if let MessageBody::Request {
+            id,
+            replicas: Some(replicas),
+            ..
+        } = *message.body
+            && let Some(operation) = trace.operation_mut(id)
+        {
+            operation.replicas = Some(replicas);
+        }
         let status = message
             .lost
             .map_or(DeliveryStatus::InFlight, |(at, reason)| {
@@ -175,6 +184,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         trace.operations.push_back(Operation {
             id,
             command,
+            replicas: None, // set when the request is sent, in the same event
             invoked_at,
             answered: None,
             invoke_step,

@@ -5,7 +5,7 @@ mod latest;
 
 pub use history::ClientOp;
 use quorate_check::fate::{FateRecord, WriteFate};
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::tally::{Tally, TallyOutcome};
 
@@ -18,6 +18,8 @@ use crate::tree::Run;
 pub struct RequestState {
     pub id: RequestId,
     pub command: Command,
+    /// The replicas that the client has chosen, if it has.
+    pub replicas: Option<NodeSet>,
     pub invoked_at: Micros,
     /// The zero-based step number of the invocation.
     pub invoke_step: u64,
@@ -66,6 +68,7 @@ impl Run {
         RequestState {
             id: operation.id,
             command: operation.command,
+            replicas: operation.replicas,
             invoked_at: operation.invoked_at,
             invoke_step: operation.invoke_step,
             answered,

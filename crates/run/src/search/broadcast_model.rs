@@ -8,6 +8,7 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::{PropertyId, Protocol, Slot};
 use quorate_protocols::bracha::{Bracha, Defects, Message, VoteKind};
+use quorate_sim::client::QueuedRequest;
 
 /// The only broadcast in the model.
 const SLOT: Slot = 0;
@@ -29,7 +30,7 @@ pub fn model(defects: Defects, byzantine_node: NodeId) -> Cluster<Bracha, Script
         replies_needed: protocol.capabilities().replies_needed,
         rejection_is_final: protocol.capabilities().rejection_is_final,
         may_duplicate: false,
-        scripts: vec![vec![(write(1), None)]],
+        scripts: vec![vec![QueuedRequest::new(write(1))]],
         explicit_invocations: false,
     };
     let first_kind = protocol.first_vote_kind(byzantine_node, SLOT);

@@ -174,6 +174,7 @@ fn planned_case(
                 client,
                 node: None,
                 command,
+                replicas: None,
             };
             scenario.schedule.push(TimedAction { at, action });
         }
@@ -377,6 +378,7 @@ impl DefaultCase {
                     client: ClientId(client),
                     node: Some(NodeId(node)),
                     command,
+                    replicas: None,
                 },
             });
         }

@@ -198,6 +198,7 @@ fn opening_a_link_replays_bounded_events() {
         client: ClientId(0),
         node: None,
         command: Command::Read { key: Key(0) },
+        replicas: None,
     };
     for at in 1..MAX_BRANCHES as u64 {
         run.advance_to(millis(100));
@@ -408,6 +409,7 @@ fn link_preserves_request_target() {
         client: ClientId(0),
         node: Some(NodeId(2)),
         command: Command::Read { key: Key(0) },
+        replicas: None,
     };
     run.act(request).expect("requests are always valid");
     assert_eq!(

@@ -209,6 +209,7 @@ fn only_a_local_quorum_avoids_the_delay_between_data_centers() {
                 key: Key(0),
                 value: 7,
             },
+            replicas: None,
         };
         act(&mut run, write, 1_000);
         let answer: Option<(Micros, Response)> = run.requests().last().and_then(|it| it.answered);

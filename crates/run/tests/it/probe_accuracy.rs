@@ -66,6 +66,7 @@ fn submit_write(run: &mut Run, client: u8, node: Option<NodeId>) {
             key: Key(5 * client),
             value: 9,
         },
+        replicas: None,
     };
     run.act(request).expect("requests are always valid");
 }

@@ -171,6 +171,7 @@ fn undo_leaves_no_trace() {
                     key: Key(0),
                     value: 9,
                 },
+                replicas: None,
             },
         ] {
             run.act(action).expect("the action is valid");
@@ -345,6 +346,7 @@ fn property_is_violated_from_its_violation_time() {
             key: Key(0),
             value: 9,
         },
+        replicas: None,
     })
     .expect("requests are always valid");
     run.advance_to(millis(29_000));

@@ -32,6 +32,7 @@ fn time_out(scenario: &Scenario, faults: impl Fn(NodeSet) -> Vec<Action>) -> Run
         client: CLIENT,
         node: None,
         command: WRITE,
+        replicas: None,
     };
     let nodes = NodeSet::all(run.cursor().world.protocol.size());
     for action in faults(nodes).into_iter().chain([write]) {
@@ -107,6 +108,7 @@ fn retried_request_still_violates_liveness_after_a_timeout() {
         client: CLIENT,
         node: None,
         command: WRITE,
+        replicas: None,
     };
     run.act(retried).expect("requests always apply");
     run.advance_to(millis(80_000));

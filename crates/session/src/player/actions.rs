@@ -116,10 +116,12 @@ impl Player {
                 client,
                 node,
                 command,
+                replicas,
             } => Action::RequestOnce {
                 client,
                 node,
                 command,
+                replicas,
             },
             _ => action,
         });

@@ -26,10 +26,24 @@ pub enum RetryPolicy {
 /// A request that has not been sent yet.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct QueuedRequest {
-    command: Command,
+    pub command: Command,
     /// The node to send it to, or `None` for the client's preferred node.
-    node: Option<NodeId>,
-    retry_policy: RetryPolicy,
+    pub node: Option<NodeId>,
+    /// The replicas that the client has chosen, if it has.
+    pub replicas: Option<NodeSet>,
+    pub retry_policy: RetryPolicy,
+}
+
+impl QueuedRequest {
+    /// Creates a request for the client's preferred node, which is retried until it is answered.
+    pub fn new(command: Command) -> QueuedRequest {
+        QueuedRequest {
+            command,
+            node: None,
+            replicas: None,
+            retry_policy: RetryPolicy::UntilAnswered,
+        }
+    }
 }
 
 /// A client's state.
@@ -57,6 +71,8 @@ pub struct PendingRequest {
     pub id: RequestId,
     pub command: Command,
     pub node: NodeId,
+    /// The replicas that the client has chosen, if it has.
+    pub replicas: Option<NodeSet>,
     /// The number of attempts, including the current one.
     pub attempts: u32,
     /// The position in the round-robin of retries. Redirects do not change it, so two nodes that
@@ -114,22 +130,8 @@ impl Client {
         self
     }
 
-    pub fn enqueue(&mut self, command: Command, node: Option<NodeId>) {
-        let retry_policy = RetryPolicy::UntilAnswered;
-        self.queued.push_back(QueuedRequest {
-            command,
-            node,
-            retry_policy,
-        });
-    }
-
-    /// Queues a request that is not retried.
-    pub(crate) fn enqueue_once(&mut self, command: Command, node: NodeId) {
-        self.queued.push_back(QueuedRequest {
-            command,
-            node: Some(node),
-            retry_policy: RetryPolicy::Never,
-        });
+    pub fn enqueue(&mut self, request: QueuedRequest) {
+        self.queued.push_back(request);
     }
 
     /// Returns the node that gets the next request, unless that names another.
@@ -145,6 +147,7 @@ impl Client {
         let Some(QueuedRequest {
             command,
             node,
+            replicas,
             retry_policy,
         }) = self.queued.pop_front()
         else {
@@ -161,6 +164,7 @@ impl Client {
             id,
             command,
             node,
+            replicas,
             attempts: 1,
             retry_cursor: node,
             redirects: 0,

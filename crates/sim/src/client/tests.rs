@@ -15,8 +15,8 @@ fn pending(client: &Client) -> (u8, u32) {
 #[test]
 fn retries_elsewhere_and_prefers_responding_node() {
     let mut client = Client::new(ClientId(0), NodeId(0));
-    client.enqueue(WRITE, None);
-    client.enqueue(WRITE, None);
+    client.enqueue(QueuedRequest::new(WRITE));
+    client.enqueue(QueuedRequest::new(WRITE));
     assert_eq!(client.start_next(), ClientAction::Send);
     assert_eq!(
         client.start_next(),
@@ -56,7 +56,7 @@ fn retries_elsewhere_and_prefers_responding_node() {
 #[test]
 fn rejection_of_repeated_request_is_unknown_outcome() {
     let mut client = Client::new(ClientId(0), NodeId(0));
-    client.enqueue(WRITE, None);
+    client.enqueue(QueuedRequest::new(WRITE));
     client.start_next();
     assert_eq!(
         client.rejection_to_indeterminate_if_duplicated(Response::Failed),
@@ -73,7 +73,7 @@ fn rejection_of_repeated_request_is_unknown_outcome() {
     );
 
     let mut client = Client::new(ClientId(0), NodeId(0));
-    client.enqueue(WRITE, None);
+    client.enqueue(QueuedRequest::new(WRITE));
     client.start_next();
     client.mark_duplicated(client.pending.expect("a request is pending").id);
     assert_eq!(
@@ -85,7 +85,7 @@ fn rejection_of_repeated_request_is_unknown_outcome() {
 #[test]
 fn redirect_loop_is_bounded() {
     let mut client = Client::new(ClientId(0), NodeId(0));
-    client.enqueue(WRITE, None);
+    client.enqueue(QueuedRequest::new(WRITE));
     client.start_next();
     let id = client.pending.expect("a request is pending").id;
     let mut sent = 0;
@@ -101,7 +101,7 @@ fn redirect_loop_is_bounded() {
 #[test]
 fn retries_reach_all_nodes_despite_redirects() {
     let mut client = Client::new(ClientId(0), NodeId(0));
-    client.enqueue(WRITE, None);
+    client.enqueue(QueuedRequest::new(WRITE));
     client.start_next();
     let id = client.pending.expect("a request is pending").id;
     let mut contacted = vec![0];

@@ -146,6 +146,7 @@ impl<P: Inspect> Adversary<'_, P> {
                 client,
                 node,
                 command,
+                replicas: None,
             });
         }
         self.intercept(self.separated);

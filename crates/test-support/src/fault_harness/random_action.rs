@@ -104,6 +104,7 @@ impl<P: Inspect> FaultHarness<P> {
                     client,
                     node,
                     command,
+                    replicas: None,
                 }
             }
         }

@@ -85,6 +85,7 @@ fn broadcasts_are_listed_without_an_order() {
                 client,
                 node,
                 command,
+                replicas: None,
             },
         );
         wait(&mut run, 1_000);
@@ -143,6 +144,7 @@ fn unfinished_write_with_a_higher_version_is_listed_last() {
             client,
             node,
             command,
+            replicas: None,
         },
     );
     while run.local_value(NodeId(4), Key(0)) != Some(value) {

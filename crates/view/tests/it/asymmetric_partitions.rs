@@ -48,6 +48,7 @@ fn submit_write(run: &mut Run, value: u32) {
         client,
         node,
         command,
+        replicas: None,
     })
     .expect("requests are always valid");
 }

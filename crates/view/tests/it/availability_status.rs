@@ -42,6 +42,7 @@ fn submit_write(run: &mut Run) {
             key: Key(0),
             value: 9,
         },
+        replicas: None,
     };
     run.act(request).expect("requests are always valid");
 }

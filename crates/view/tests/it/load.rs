@@ -36,6 +36,7 @@ fn write(key: Key) -> Action {
         client: ClientId(0),
         node: Some(NodeId(0)),
         command: Command::Write { key, value: 7 },
+        replicas: None,
     }
 }
 
@@ -196,6 +197,7 @@ fn handover_neither_commits_nor_destroys_a_partial_write() {
         client: ClientId(0),
         node: Some(old_owner),
         command: Command::Write { key: W, value: 7 },
+        replicas: None,
     };
     let isolate = [set_cut(3, 1, true), set_cut(3, 2, true), partial_write];
     act(&mut run, &isolate, 5_000);

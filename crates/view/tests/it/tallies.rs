@@ -43,6 +43,7 @@ fn write(node: Option<NodeId>, value: u32) -> Action {
         client,
         node,
         command,
+        replicas: None,
     }
 }
 
@@ -137,6 +138,7 @@ fn joining_spare_does_not_count_a_copy_that_it_waits_for() {
         client: ClientId(0),
         node: Some(to),
         command: Command::Write { key, value: 7 },
+        replicas: None,
     };
     run.act_as_group(&[Action::Kill(from), join, request])
         .expect("the actions are valid");

@@ -69,6 +69,7 @@ fn request(run: &mut Run, client: ClientId, node: Option<NodeId>, command: Comma
             client,
             node,
             command,
+            replicas: None,
         },
     );
 }
@@ -130,6 +131,7 @@ fn read_is_reported_and_called_stale_if_it_has_missed_a_write() {
             client,
             node,
             command,
+            replicas: None,
         };
         act(&mut run, read);
         wait(&mut run, 1_000);
@@ -175,6 +177,7 @@ fn read_at_an_isolated_raft_leader_counts_its_heartbeat_replies() {
             client,
             node,
             command,
+            replicas: None,
         },
     );
     wait(&mut run, 500);

@@ -325,11 +325,9 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         output: ClientOutput,
         step_output: &mut StepOutput,
     ) {
-        for (node, id, command) in output.requests {
-            let body = MessageBody::Request { id, command };
-            step_output
-                .sends
-                .push(self.intern_message(me.into(), node.into(), body));
+        for request in output.requests {
+            let id = self.intern_message(me.into(), request.node.into(), request.body());
+            step_output.sends.push(id);
         }
         step_output.events.extend(output.events);
     }

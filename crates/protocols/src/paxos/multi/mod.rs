@@ -187,7 +187,7 @@ impl Protocol for MultiPaxos {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Timeout(Timer::Election) => cx.on_election_timeout(),
             Input::Timeout(Timer::Heartbeat) => cx.send_heartbeat(),
             Input::Timeout(Timer::Retransmit) => cx.on_retransmit_timeout(),

@@ -188,7 +188,7 @@ impl Protocol for SinglePaxos {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Timeout(Timer(key)) => cx.on_timeout(key),
             Input::Message { from, message } => cx.on_message(from, message),
             Input::Admin(_) => {} // no membership changes and no leader

@@ -302,7 +302,7 @@ impl Protocol for BallotlessVote {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Message { from, message } => cx.on_message(from, message),
             Input::Timeout(Timer::Retransmit) => cx.on_retransmit_timeout(),
             Input::Timeout(Timer::Repropose) => cx.on_repropose_timeout(),

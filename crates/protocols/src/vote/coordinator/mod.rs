@@ -217,7 +217,7 @@ impl Protocol for CoordinatorVote {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
         let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Request { id, command, .. } => cx.on_request(id, command),
             Input::Message { from, message } => cx.on_message(from, message),
             Input::Timeout(Timer::Retransmit) => cx.on_retransmit_timeout(),
             Input::Timeout(Timer::Heartbeat) => cx.send_heartbeat(),

@@ -355,12 +355,14 @@ impl OutageRun {
                 client,
                 node,
                 command,
+                replicas: None,
             }
         } else {
             Action::RequestOnce {
                 client,
                 node,
                 command,
+                replicas: None,
             }
         });
     }

@@ -66,6 +66,7 @@ pub fn unstable_leader(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng) {
             client: ClientId(rng.between(0, 2) as u8),
             node: Some(node),
             command: Command::Write { key: Key(0), value },
+            replicas: None,
         });
         run_events(harness, rng.between(0, 15));
         harness.act(Action::Kill(node));
@@ -128,6 +129,7 @@ fn write(harness: &mut FaultHarness<Raft>, client: u8, node: NodeId) {
         client: ClientId(client),
         node: Some(node),
         command: Command::Write { key: Key(0), value },
+        replicas: None,
     });
 }
 
@@ -209,6 +211,7 @@ pub fn slow_leader_clock(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng) {
                 client,
                 node,
                 command,
+                replicas: None,
             });
         }
     }

@@ -79,6 +79,7 @@ fn lagging_pbft_primary_starts_its_view_once() {
             key: Key(0),
             value: 7,
         },
+        replicas: None,
     };
     let mut view_changes = 0;
     for seed in tier::seeds(300, 300) {

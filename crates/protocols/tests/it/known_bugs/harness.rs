@@ -130,6 +130,7 @@ impl CheckCase {
                 client,
                 node: Some(node),
                 command,
+                replicas: None,
             },
         });
         self

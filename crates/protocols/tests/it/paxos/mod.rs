@@ -35,7 +35,11 @@ fn config() -> Config {
 impl<P: Protocol> TestNode<P> {
     fn submit(&mut self, client: u8, number: u32, command: Command) -> &mut TestNode<P> {
         let id = request_id(client, number);
-        self.step(Input::Request { id, command })
+        self.step(Input::Request {
+            id,
+            command,
+            replicas: None,
+        })
     }
 
     /// Returns the only message sent in the most recent step.

@@ -83,7 +83,14 @@ impl TestCluster {
             client: ClientId(0),
             number,
         };
-        self.step(node, Input::Request { id, command });
+        self.step(
+            node,
+            Input::Request {
+                id,
+                command,
+                replicas: None,
+            },
+        );
         id
     }
 

@@ -198,6 +198,7 @@ fn stale_write_back_acks_are_ignored() {
     let read = || Input::Request {
         id,
         command: Command::Read { key: X },
+        replicas: None,
     };
     let version = |timestamp| Version {
         timestamp,

@@ -68,6 +68,7 @@ impl TestCluster {
             client,
             node: Some(node),
             command,
+            replicas: None,
         });
     }
 

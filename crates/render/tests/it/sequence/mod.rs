@@ -66,6 +66,7 @@ fn write_to(run: &mut Run, client: ClientId, node: Option<NodeId>, value: u32) {
             client,
             node,
             command,
+            replicas: None,
         },
     );
 }

@@ -28,6 +28,7 @@ pub fn vote_scenario(mode: &str, nodes: u32, clients: u8, disabled_rules: &[&str
                     key: Key(0),
                     value: u32::from(client) + 1,
                 },
+                replicas: None,
             },
         })
         .collect();

@@ -31,7 +31,11 @@ where
             let client = ClientId(usize::from(src) as u8 - self.0.size());
             let number = number as u32;
             let id = RequestId { client, number };
-            Some(Input::Request { id, command })
+            Some(Input::Request {
+                id,
+                command,
+                replicas: None,
+            })
         };
         let key = Key(0);
         match message {

@@ -63,11 +63,13 @@ fn random_action(rng: &mut KeyedRng, value: u32) -> Action {
             client,
             node: None,
             command,
+            replicas: None,
         },
         _ => Action::Request {
             client,
             node: Some(node),
             command,
+            replicas: None,
         },
     }
 }

@@ -43,6 +43,7 @@ fn write_request(client: u8, node: u8, value: u32) -> TimedAction {
             client: ClientId(client),
             node: Some(NodeId(node)),
             command: Command::Write { key: Key(0), value },
+            replicas: None,
         },
     }
 }

@@ -61,6 +61,7 @@ fn survives(run: &Run, crashed: NodeSet) -> bool {
             client,
             node,
             command,
+            replicas: None,
         };
         world
             .apply_action(request, &mut last)

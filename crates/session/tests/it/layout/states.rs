@@ -87,6 +87,7 @@ impl Demo {
             client: ClientId(client),
             node: reachable.iter().find(is_leader),
             command: Command::Write { key, value },
+            replicas: None,
         });
     }
 

@@ -335,6 +335,7 @@ fn can_write(run: &mut Run, node: NodeId, key: Key) -> bool {
             client,
             node: Some(node),
             command: Command::Write { key, value: 1_000 },
+            replicas: None,
         };
         run.act(request).expect("the client exists");
         let pending = run.cursor().world.clients[client.index()].client.pending;

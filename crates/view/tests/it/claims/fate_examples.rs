@@ -45,6 +45,7 @@ fn write(run: &mut Run, client: u8, node: NodeId, value: u32) {
         client,
         node,
         command,
+        replicas: None,
     };
     act(run, request);
 }
@@ -68,6 +69,7 @@ fn retry_restores_a_write_that_died_with_its_primary() {
         client: ClientId(0),
         node: Some(primary),
         command: write_command(7),
+        replicas: None,
     };
     act(&mut run, request);
     while writes(&run)[0].fate != Committed {

@@ -137,12 +137,14 @@ impl RandomRun {
                 client,
                 node,
                 command,
+                replicas: None,
             }
         } else {
             Action::Request {
                 client,
                 node,
                 command,
+                replicas: None,
             }
         };
         self.act(request);

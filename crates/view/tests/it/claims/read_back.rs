@@ -224,6 +224,7 @@ fn request(run: &mut Run, command: Command) -> Option<(Micros, Response)> {
         client,
         node,
         command,
+        replicas: None,
     };
     run.act(action).expect("the client exists");
     (0..300).find_map(|_| {

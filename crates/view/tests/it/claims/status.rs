@@ -122,6 +122,7 @@ fn elected_primary_counts_no_replica_that_it_has_not_heard_from() {
         client: ClientId(0),
         node: Some(replica),
         command: Command::Write { key, value },
+        replicas: None,
     };
     run.act(request).expect("the client exists");
     wait(&mut run, millis(500));

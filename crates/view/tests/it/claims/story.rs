@@ -134,6 +134,7 @@ impl Reader {
                 client,
                 node,
                 command,
+                replicas: None,
             });
             let longest = [300, 3_000][random.rng.between(0, 1) as usize];
             let duration = random.rng.between(0, longest);

@@ -210,6 +210,7 @@ fn leader_repairs_follower_that_deleted_acknowledged_entries() {
         client: ClientId(1),
         node: None,
         command,
+        replicas: None,
     })
     .expect("the client exists");
     run.advance_to(millis(3_000));

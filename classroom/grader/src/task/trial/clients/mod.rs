@@ -317,12 +317,14 @@ impl<'a> Clients<'a> {
                 client,
                 node,
                 command,
+                replicas: None,
             }
         } else {
             Action::RequestOnce {
                 client,
                 node,
                 command,
+                replicas: None,
             }
         }
     }
