@@ -4,6 +4,7 @@
 
 mod branches;
 mod catalog;
+mod chosen_replicas;
 mod fuzz;
 mod golden_links;
 mod golden_traces;

@@ -41,6 +41,8 @@ pub struct FaultHarness<P: Protocol> {
     pub swaps: bool,
     /// Whether every second compare-and-swap is replaced by an append.
     pub appends: bool,
+    /// Whether every second request chooses its replicas, which may be too few.
+    pub chooses_replicas: bool,
     /// The number of keys that clients use.
     pub key_count: u8,
     /// Returns the subject of a message on which a correct node must never equivocate, or `None`
@@ -167,6 +169,7 @@ impl<P: Inspect> FaultHarness<P> {
             reads: false,
             swaps: false,
             appends: false,
+            chooses_replicas: false,
             key_count: 1,
             subject_of,
             equivocation: None,

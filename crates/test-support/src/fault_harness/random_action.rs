@@ -6,6 +6,7 @@
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::replica_choice::are_enough;
 use quorate_sim::action::{Action, LinkOverride};
 
 use super::{CLIENT_COUNT, FaultHarness};
@@ -100,14 +101,42 @@ impl<P: Inspect> FaultHarness<P> {
                 let command = self.random_command();
                 let client = ClientId(self.rng.between(0, u64::from(CLIENT_COUNT) - 1) as u8);
                 let node = self.rng.bernoulli_permille(500).then_some(node);
-                Action::Request {
-                    client,
-                    node,
-                    command,
-                    replicas: None,
+                let replicas = self.random_replicas(command);
+                if replicas.is_none_or(|chosen| are_enough(&*self.world.protocol, command, chosen))
+                {
+                    Action::Request {
+                        client,
+                        node,
+                        command,
+                        replicas,
+                    }
+                } else {
+                    // A read would be retried forever.
+                    Action::RequestOnce {
+                        client,
+                        node,
+                        command,
+                        replicas,
+                    }
                 }
             }
         }
+    }
+
+    fn random_replicas(&mut self, command: Command) -> Option<NodeSet> {
+        // Sample only if there is a choice: pinned seeds depend on the number of samples.
+        if !self.chooses_replicas || self.rng.bernoulli_permille(500) {
+            return None;
+        }
+        let choice = self.world.protocol.replica_choice(command);
+        let replicas = choice
+            .expect("the protocol offers a choice")
+            .replicas
+            .iter();
+        let chosen: NodeSet = replicas
+            .filter(|_| self.rng.bernoulli_permille(700))
+            .collect();
+        (!chosen.is_empty()).then_some(chosen)
     }
 
     pub(super) fn random_command(&mut self) -> Command {

@@ -186,6 +186,22 @@ fn targets() -> Vec<Target> {
             |seed| run_register(any_register_in_two_datacenters(seed), seed, 500),
         )
         .progress(|average| average.writes > 5.0),
+        Target::new(
+            "register",
+            Runs {
+                quick: 30,
+                soak: 2_000,
+            },
+            |seed| {
+                let register = any_atomic_register(seed);
+                let run = FaultRun::new(register, register, seed).choosing_replicas();
+                let outcome = run.run_with_faults(500);
+                let run = &outcome.description;
+                assert_eq!(outcome.consistency, Consistency::Consistent, "{run}");
+                outcome
+            },
+        )
+        .progress(|average| average.writes > 5.0),
         // Each key is decided once, so many short runs cover more than a few long ones.
         Target::new(
             "paxos",

@@ -82,6 +82,12 @@ impl<P: Inspect> FaultRun<P> {
         self
     }
 
+    /// Lets every second request choose its replicas.
+    pub fn choosing_replicas(mut self) -> Self {
+        self.harness.chooses_replicas = true;
+        self
+    }
+
     /// Replaces every other swap with an append, if `enabled` and supported.
     pub fn appends(mut self, enabled: bool) -> Self {
         self.harness.appends = enabled && self.harness.world.protocol.info().supports_append;

@@ -1,5 +1,6 @@
 //! Tests of each option of the quorum register in isolation.
 
+mod chosen_replicas;
 mod coordinator;
 mod repair;
 mod versions;
