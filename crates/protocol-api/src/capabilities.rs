@@ -1,6 +1,7 @@
 //! Constant characteristics of a configured protocol.
 
 use quorate_core::ids::Micros;
+use quorate_core::op::Response;
 
 /// The assumptions that the simulator, the checkers and clients may make about a protocol. The
 /// values depend only on the protocol's parameters. The default describes a crash-tolerant quorum
@@ -14,6 +15,8 @@ pub struct Capabilities {
     /// Whether a rejected request is certain never to take effect, even if the client sent it
     /// earlier to the same or another node.
     pub rejection_is_final: bool,
+    /// What a client concludes when it gives up on a write. Only an unknown outcome is safe.
+    pub timed_out_write: Response,
     /// Whether clients can write. False for a user-written program that has no `write` method.
     pub accepts_writes: bool,
     /// Whether a node can be told to vote no.
@@ -42,6 +45,7 @@ impl Default for Capabilities {
             max_byzantine: 0,
             replies_needed: 1,
             rejection_is_final: true,
+            timed_out_write: Response::Indeterminate,
             accepts_writes: true,
             can_vote_no: false,
             time_unit: None,

@@ -156,7 +156,10 @@ impl<P: Protocol> World<P> {
         {
             sim_client.client.retry(sim_client.retry_nodes)
         } else {
-            sim_client.client.give_up(self.protocol.size())
+            let timed_out_write = self.protocol.capabilities().timed_out_write;
+            sim_client
+                .client
+                .give_up(self.protocol.size(), timed_out_write)
         }
     }
 }

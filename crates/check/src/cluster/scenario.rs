@@ -116,6 +116,7 @@ pub fn build_model<P: Protocol>(
             .collect(),
         replies_needed: protocol.capabilities().replies_needed,
         rejection_is_final: protocol.capabilities().rejection_is_final,
+        timed_out_write: protocol.capabilities().timed_out_write,
         may_duplicate: budgets.get(BudgetKind::Duplicate) > 0,
         scripts: scripts(&remaining, from.is_none()),
         explicit_invocations: properties.contains(&PropertyId::Linearizable),

@@ -5,7 +5,7 @@
 //! responses matters, so invoking becomes a transition of its own.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::Command;
+use quorate_core::op::{Command, Response};
 use quorate_sim::client::{Client, ClientAction, QueuedRequest};
 
 use super::clients::{ClientModel, ClientOutput, Reply, SentRequest};
@@ -20,6 +20,8 @@ pub struct ScriptedClients {
     pub replies_needed: u8,
     /// A rejection proves that the request had no effect, even if it was sent more than once.
     pub rejection_is_final: bool,
+    /// What a client concludes when it gives up on a write.
+    pub timed_out_write: Response,
     /// The network may duplicate requests.
     pub may_duplicate: bool,
     /// Each client's requests. Those with chosen replicas name their node.
@@ -150,7 +152,7 @@ impl ClientModel for ScriptedClients {
         let action = if is_retryable(pending.command) {
             client.retry(NodeSet::all(self.nodes))
         } else {
-            client.give_up(self.nodes)
+            client.give_up(self.nodes, self.timed_out_write)
         };
         self.apply_output(client, action, Attempt::Later, output);
     }

@@ -50,7 +50,7 @@ use std::ops::Range;
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, Key, RequestId};
+use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::replica_choice::ReplicaChoice;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
@@ -195,6 +195,12 @@ impl Protocol for Register {
         let attempts = u64::from(self.max_attempts()) + 1;
         Capabilities {
             max_response_time: Micros(attempts * (self.timeout.0 + queueing)),
+            // The client may time out before the coordinator. With W = 1, no write is partial.
+            timed_out_write: if self.defects.report_partial_as_failed && self.write_quorum > 1 {
+                Response::Failed
+            } else {
+                Response::Indeterminate
+            },
             has_service_times: self.service_time > Micros::ZERO,
             is_sharded: self.placement == Placement::Ring && self.replicas < self.nodes,
             ..Capabilities::default()

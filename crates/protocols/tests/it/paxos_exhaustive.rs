@@ -5,7 +5,7 @@ use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStats, SearchStrategy};
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::op::{Command, Key};
+use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocols::common::LogLimits;
@@ -73,6 +73,7 @@ fn explore(
     let clients = ScriptedClients {
         replies_needed: 1,
         rejection_is_final: true,
+        timed_out_write: Response::Indeterminate,
         may_duplicate: false,
         nodes: 3,
         default_nodes: vec![NodeId(0); scripts.len()],

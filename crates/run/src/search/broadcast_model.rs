@@ -29,6 +29,7 @@ pub fn model(defects: Defects, byzantine_node: NodeId) -> Cluster<Bracha, Script
         default_nodes: vec![sender],
         replies_needed: protocol.capabilities().replies_needed,
         rejection_is_final: protocol.capabilities().rejection_is_final,
+        timed_out_write: protocol.capabilities().timed_out_write,
         may_duplicate: false,
         scripts: vec![vec![QueuedRequest::new(write(1))]],
         explicit_invocations: false,

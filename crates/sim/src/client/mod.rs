@@ -210,13 +210,19 @@ impl Client {
         }
     }
 
-    /// Handles a timeout of a request that is unsafe to resend. Its outcome stays unknown.
-    pub fn give_up(&mut self, nodes: u8) -> ClientAction {
+    /// Handles a timeout of a request that is unsafe to resend. The outcome of a read stays unknown,
+    /// and that of a write is taken to be `timed_out_write`.
+    pub fn give_up(&mut self, nodes: u8, timed_out_write: Response) -> ClientAction {
         match self.pending.take() {
             Some(pending) => {
                 // The node may be down, so send the next request elsewhere.
                 self.preferred_node = NodeId((pending.node.0 + 1) % nodes);
-                ClientAction::Complete(pending.id, Response::Indeterminate)
+                let response = if pending.command.is_write() {
+                    timed_out_write
+                } else {
+                    Response::Indeterminate
+                };
+                ClientAction::Complete(pending.id, response)
             }
             None => ClientAction::Wait,
         }

@@ -145,3 +145,13 @@ fn coordinator_is_the_lowest_chosen_node_in_reach_or_else_the_usual_one() {
         }
     }
 }
+
+#[test]
+fn partial_write_is_reported_as_failed_even_if_the_client_times_out_first() {
+    let mut register = Register::atomic(3);
+    register.timeout = Micros::from_millis(10_000);
+    register.defects.report_partial_as_failed = true;
+    let mut cluster = TestCluster::new(register);
+    assert_eq!(cluster.send_to(None, WRITE, &[1]).2, Response::Failed);
+    assert_eq!(cluster.send_to(None, READ, &[1]).2, Response::Indeterminate);
+}
