@@ -14,7 +14,7 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 
 use crate::doubt::KeyReport;
 use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
-use crate::placement::KeyPlacement;
+use crate::placement::{KeyPlacement, PartialAccess};
 use crate::tally::Tally;
 use crate::view_model::{MessageKind, ProtocolInfo, RoleKind};
 use crate::{PropertyId, Protocol, Slot};
@@ -91,6 +91,12 @@ pub trait Inspect: Protocol {
 
     /// Returns where a node believes that `key` is stored, if the protocol has a choice.
     fn key_placement(&self, _durable: &Self::Durable, _key: Key) -> Option<KeyPlacement> {
+        None
+    }
+
+    /// Returns what the connected nodes of `group` can do with `key`, if they have a quorum for only
+    /// reads or only writes.
+    fn partial_access(&self, _group: NodeSet, _key: Key) -> Option<PartialAccess> {
         None
     }
 
@@ -220,6 +226,7 @@ macro_rules! protocol_info {
             supports_swap: false,
             supports_append: false,
             intersections: Vec::new(),
+            has_read_quorums: false,
             quorum_depends_on_replies: false,
             best_effort_property: None,
             datacenters: Vec::new(),

@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::Key;
+use quorate_core::op::{Command, Key};
 
 /// The nodes to which one coordinator sends the requests for a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -15,6 +15,26 @@ pub struct KeyPlacement {
     pub read_quorum: u8,
     /// The number of nodes that a write needs, in the most demanding of its phases.
     pub write_quorum: u8,
+}
+
+/// What a group of nodes can do if it has only one of the two quorums.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PartialAccess {
+    ReadsOnly,
+    WritesOnly,
+    /// It has a read quorum, but a read must also write its result back.
+    BlockedByWriteBack,
+}
+
+impl PartialAccess {
+    /// Returns whether the group can complete `command`.
+    pub fn allows(self, command: Command) -> bool {
+        match self {
+            PartialAccess::ReadsOnly => !command.is_write(),
+            PartialAccess::WritesOnly => command.is_write(),
+            PartialAccess::BlockedByWriteBack => false,
+        }
+    }
 }
 
 /// One copy of a key that changes its owner when a node joins.

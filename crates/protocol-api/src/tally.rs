@@ -29,6 +29,8 @@ pub struct Tally {
     pub voters: NodeSet,
     pub yes: NodeSet,
     pub no: NodeSet,
+    /// The voters that the client has left out when it chose its replicas.
+    pub not_asked: NodeSet,
     /// What the counted nodes have said, if yes or no does not tell.
     pub replies: Vec<(NodeId, Reply)>,
     pub requirement: Requirement,
@@ -211,6 +213,11 @@ impl Tally {
             .iter()
             .filter(|(_, reply)| matches!(reply, Reply::Value { is_stale: true, .. }));
         stale.map(|(node, _)| *node).collect()
+    }
+
+    /// Returns whether the client has chosen too few replicas for a quorum.
+    pub fn has_too_few_asked(&self) -> bool {
+        !self.not_asked.is_empty() && !self.is_quorum(self.voters.difference(self.not_asked))
     }
 
     /// Returns whether refusals alone rule out a quorum.

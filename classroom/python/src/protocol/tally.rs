@@ -47,6 +47,7 @@ impl StepContext<'_> {
                 voters: node_set(call.called),
                 yes: node_set(call.replied),
                 no: NodeSet::EMPTY,
+                not_asked: NodeSet::EMPTY,
                 replies: Vec::new(),
                 requirement: Requirement::Unknown,
                 outcome,

@@ -163,6 +163,8 @@ pub struct ProtocolInfo {
     pub supports_append: bool,
     /// The quorum intersections that the protocol relies on.
     pub intersections: Vec<QuorumIntersection>,
+    /// Whether reads and writes have quorums of their own, called R and W.
+    pub has_read_quorums: bool,
     /// Whether only a tally can say how many votes it needs. `intersections` then has the worst case.
     pub quorum_depends_on_replies: bool,
     /// A property that is not guaranteed, but holds in ordinary runs. The app calls a run unsafe

@@ -42,6 +42,7 @@ impl StepContext<'_, Bracha> {
                     voters: NodeSet::all(config.size()),
                     yes,
                     no: replied.difference(yes),
+                    not_asked: NodeSet::EMPTY,
                     replies: Vec::new(),
                     requirement: Requirement::at_least(config.quorum()),
                     outcome: match winner {

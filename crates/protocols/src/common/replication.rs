@@ -41,6 +41,7 @@ impl Replication {
                 voters: self.voters,
                 yes: self.replicas_of(slot),
                 no: NodeSet::EMPTY,
+                not_asked: NodeSet::EMPTY,
                 replies: Vec::new(),
                 requirement: self.requirement.clone(),
                 outcome: TallyOutcome::Committed,

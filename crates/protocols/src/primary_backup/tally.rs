@@ -31,6 +31,7 @@ impl StepContext<'_, PrimaryBackup> {
                 voters,
                 yes: votes,
                 no: NodeSet::EMPTY,
+                not_asked: NodeSet::EMPTY,
                 replies: Vec::new(),
                 requirement: Requirement::majority_of(voters),
                 outcome: success.when(has_quorum),

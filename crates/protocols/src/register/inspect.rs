@@ -8,7 +8,7 @@ use quorate_protocol_api::inspect::{
     BACKGROUND, Inspect, MessageReport, NodeReport, response_deadline,
 };
 use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
-use quorate_protocol_api::placement::{Handover, KeyPlacement, keys_label};
+use quorate_protocol_api::placement::{Handover, KeyPlacement, PartialAccess, keys_label};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{message_report, phase, protocol_info};
@@ -53,6 +53,7 @@ impl Inspect for Register {
                 .map_or(Vec::new(), |_| self.halves().to_vec()),
             handovers: self.handovers().collect(),
             response_deadline: response_deadline(self.timeout),
+            has_read_quorums: true,
             has_leader: false,
             goal: key!("flow.result.at_rest.register"),
             vote_name: key!("flow.unit.acks"),
@@ -100,6 +101,31 @@ impl Inspect for Register {
             read_quorum: self.replies_needed(),
             write_quorum,
         })
+    }
+
+    fn partial_access(&self, group: NodeSet, key: Key) -> Option<PartialAccess> {
+        if self.has_spare {
+            return None; // the replicas depend on how far the join has come
+        }
+        let nodes = group.intersection(self.eligible_nodes(Ring::Initial, key));
+        let can_query = |size| {
+            let mut scopes = group
+                .iter()
+                .map(|coordinator| self.query_scope(coordinator));
+            scopes.any(|scope| scope.intersection(nodes).len() >= size)
+        };
+        let can_store = group
+            .iter()
+            .any(|coordinator| self.completes_store(coordinator, nodes));
+        let can_write = can_store && (!self.query_before_write || can_query(self.read_quorum));
+        match (can_query(self.replies_needed()), can_write) {
+            (true, false) if self.write_back && !can_store => {
+                Some(PartialAccess::BlockedByWriteBack)
+            }
+            (true, false) => Some(PartialAccess::ReadsOnly),
+            (false, true) => Some(PartialAccess::WritesOnly),
+            (true, true) | (false, false) => None,
+        }
     }
 
     fn handed_over_keys(&self, message: &Message) -> Vec<Key> {

@@ -1,8 +1,8 @@
 //! The tallies that a register's coordinator reports: one per phase of an operation.
 
-use quorate_core::ids::NodeSet;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Command;
-use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, TallyOutcome};
+use quorate_protocol_api::tally::{JointKind, Reply, Requirement, Subject, Tally, TallyOutcome};
 
 use super::inspect::{QUERY_PHASE, STORE_PHASE};
 use super::{OpPhase, Operation, QuorumScope, Register, StepContext};
@@ -42,10 +42,26 @@ impl StepContext<'_, Register> {
                 voters,
                 yes: op.replied,
                 no: NodeSet::EMPTY,
-                replies: Vec::new(),
+                not_asked: op
+                    .chosen_replicas()
+                    .map_or(NodeSet::EMPTY, |chosen| voters.difference(chosen)),
+                replies: read_replies(op),
                 requirement,
                 outcome,
             })
         });
     }
+}
+
+/// Returns what each replica has answered to a read. Its write-back reports the same replies.
+fn read_replies(op: &Operation) -> Vec<(NodeId, Reply)> {
+    let stale = op.stale_nodes();
+    let replies = op.replies.iter().filter(|_| op.value.is_none());
+    replies
+        .map(|&(node, versioned)| {
+            let value = versioned.map(|versioned| versioned.value);
+            let is_stale = stale.contains(node);
+            (node, Reply::Value { value, is_stale })
+        })
+        .collect()
 }

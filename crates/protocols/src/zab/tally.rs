@@ -26,6 +26,7 @@ impl StepContext<'_, Zab> {
             voters: self.config.voters(),
             yes,
             no: NodeSet::EMPTY,
+            not_asked: NodeSet::EMPTY,
             replies: Vec::new(),
             requirement: Requirement::majority_of(self.config.voters()),
             outcome,

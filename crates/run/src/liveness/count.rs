@@ -44,7 +44,7 @@ impl<'a> Reach<'a> {
         let relenting: NodeSet = tally.refusers().iter().filter(accepts_now).collect();
         let undecided = tally
             .voters
-            .difference(tally.yes.union(tally.no))
+            .difference(tally.yes.union(tally.no).union(tally.not_asked))
             .union(relenting);
         let is_connected = move |voter: &NodeId| {
             let network = &world.network;

@@ -52,6 +52,7 @@ impl StepContext<'_, BallotlessVote> {
                 voters,
                 yes,
                 no,
+                not_asked: NodeSet::EMPTY,
                 replies: no.iter().map(|node| (node, reply(node))).collect(),
                 requirement: Requirement::at_least(quorum_size),
                 outcome: match outcome {
@@ -82,6 +83,7 @@ impl StepContext<'_, BallotlessVote> {
                 voters: NodeSet::all(self.config.0.nodes),
                 yes: read.replies.nodes(),
                 no: NodeSet::EMPTY,
+                not_asked: NodeSet::EMPTY,
                 replies: replies.collect(),
                 requirement: Requirement::at_least(self.config.0.quorum_size()),
                 outcome,
