@@ -2,11 +2,11 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::MODE_PARAM;
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::last_common_position;
 use quorate_session::Side;
-use quorate_view::protocol_choices::MODE_PARAM;
 
 use super::App;
 use crate::dialogs::branches::branch_name;

@@ -29,14 +29,14 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
     let offered = choices.clone();
     let on_protocol = context.on_intent.reform(move |event: Event| {
         let choice = offered[selected_index(&event)];
-        match choice.other_mode() {
+        match choice.other_preset() {
             Some(preset) => Intent::OpenMode(choice.protocol.id, preset.id),
             None => Intent::OpenSandbox(choice.protocol.id),
         }
     });
     let selected = choices
         .iter()
-        .position(|choice| choice.matches(props.protocol_id, sizes.mode.as_ref()));
+        .position(|choice| choice.matches(props.protocol_id, sizes.preset));
     let name = |index: usize| {
         let ProtocolChoice { protocol, preset } = choices[index];
         let name = match preset {

@@ -85,7 +85,9 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
 fn warning_chip(badge: Badge, context: &AppContext) -> Html {
     let (class, icon) = match badge {
         Badge::Violated(_) | Badge::WriteLost => ("violated", Icon::BrokenShield),
-        Badge::UnsafeSetting(_) | Badge::NotGuaranteed(_) => ("at-risk", Icon::Warning),
+        Badge::UnsafeSetting(_) | Badge::WeakerByDesign(_) | Badge::NotGuaranteed(_) => {
+            ("at-risk", Icon::Warning)
+        }
     };
     let (label, short) = badge.labels();
     let label = render(&label, context.lang);

@@ -7,6 +7,9 @@ use quorate_core::key;
 use crate::params::{ParamValue, Params};
 use crate::rules::DecisionPoint;
 
+/// The id of the parameter that selects among a protocol's modes.
+pub const MODE_PARAM: &str = "mode";
+
 /// Parameters as pairs of an id and a value, written as a user would type it.
 pub type ParamList = &'static [(&'static str, &'static str)];
 
@@ -31,8 +34,10 @@ pub struct ProtocolDefinition {
     pub decision_points: &'static [&'static [DecisionPoint]],
     /// The configurations that the library lists. There must be at least one.
     pub presets: &'static [ProtocolPreset],
-    /// The parameters in which a sandbox differs from the defaults. A preset that gives one of them
-    /// another value uses neither them nor the sandbox's client timeout.
+    /// The ids of the presets that the protocol menu offers, besides those that choose a mode.
+    pub menu_presets: &'static [&'static str],
+    /// The parameters in which a sandbox differs from the defaults, unless its preset sets them. A
+    /// preset in another mode uses neither them nor the sandbox's client timeout.
     pub sandbox_params: ParamList,
     /// How long the clients of a sandbox wait for a response, if the default does not suit.
     pub sandbox_client_timeout: Option<Micros>,
@@ -71,6 +76,7 @@ impl ProtocolDefinition {
             keywords: "",
             decision_points: &[],
             presets: &[],
+            menu_presets: &[],
             sandbox_params: &[],
             sandbox_client_timeout: None,
             default_scenario_reads: false,

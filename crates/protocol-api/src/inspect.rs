@@ -257,6 +257,7 @@ macro_rules! unsafe_setting {
             name: text.name,
             hint: text.hint,
             violates: $violates,
+            is_by_design: false,
         }
     }};
 }

@@ -16,6 +16,8 @@ pub enum Badge {
     WriteLost,
     /// Nothing has gone wrong so far, but the setting with this name is unsafe.
     UnsafeSetting(TextKey),
+    /// Nothing has gone wrong so far, but the protocol is weaker on purpose, as this label says.
+    WeakerByDesign(TextKey),
     /// No guarantee is violated, but the safety property with this name is not guaranteed.
     NotGuaranteed(TextKey),
 }
@@ -37,7 +39,11 @@ impl Badge {
         } else if panels.has_lost_write {
             Some(Badge::WriteLost)
         } else if let Some(setting) = panels.protocol.unsafe_settings.first() {
-            Some(Badge::UnsafeSetting(setting.name))
+            Some(if setting.is_by_design {
+                Badge::WeakerByDesign(setting.name)
+            } else {
+                Badge::UnsafeSetting(setting.name)
+            })
         } else {
             let best_effort = panels.protocol.best_effort_property;
             let state = with_status(PropertyStatus::NotGuaranteed)
@@ -61,6 +67,7 @@ impl Badge {
                 msg!("bar.unsafe", setting = LocalizedMsg::from(name)),
                 name.into(),
             ),
+            Badge::WeakerByDesign(name) => (name.into(), name.into()),
             Badge::NotGuaranteed(name) => (
                 msg!("bar.not_guaranteed", property = LocalizedMsg::from(name)),
                 msg!("bar.not_guaranteed.short"),
@@ -71,6 +78,7 @@ impl Badge {
 
 #[cfg(test)]
 mod tests {
+    use quorate_core::i18n::{Lang, render};
     use quorate_core::ids::Micros;
     use quorate_protocol_api::params::ParamValue;
     use quorate_run::catalog;
@@ -98,6 +106,18 @@ mod tests {
         scenario.set_param("read", ParamValue::Number(2));
         let badge = badge_at(&scenario, 1_000);
         assert!(matches!(badge, Some(Badge::UnsafeSetting(_))), "{badge:?}");
+    }
+
+    #[test]
+    fn textbook_quorums_are_unsafe_only_if_they_can_be_disjoint() {
+        let label = |scenario: &Scenario| {
+            let (label, _) = badge_at(scenario, 0).expect("there is a badge").labels();
+            render(&label, Lang::En)
+        };
+        let mut scenario = built_in("register-textbook-new-then-old");
+        assert_eq!(label(&scenario), "Not linearizable");
+        scenario.set_param("read", ParamValue::Number(1));
+        assert_eq!(label(&scenario), "Unsafe: R + W ≤ N");
     }
 
     #[test]

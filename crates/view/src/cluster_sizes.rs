@@ -7,7 +7,7 @@ use quorate_protocol_api::params::{ParamKind, ParamValue};
 use quorate_protocol_api::view_model::ProtocolInfo;
 
 use crate::ClusterView;
-use crate::protocol_choices::MODE_PARAM;
+use crate::protocol_choices::running_preset;
 use crate::spotlight::QuorumSize;
 
 /// The id of the parameter for the number of nodes.
@@ -57,8 +57,8 @@ pub struct ClusterSizes {
     /// The present quorum sizes, if the protocol has quorums but no stepper for them. Data
     /// centers have none, since their sizes differ between reads and writes.
     pub derived_quorums: Vec<QuorumSize>,
-    /// The protocol's mode, if it has several.
-    pub mode: Option<ParamValue>,
+    /// The id of the preset that is running, if the protocol menu offers it.
+    pub preset: Option<&'static str>,
 }
 
 impl ClusterSizes {
@@ -104,9 +104,8 @@ impl ClusterSizes {
             .quorum_sizes
             .iter()
             .filter(|_| !sets_quorum && protocol.datacenters.is_empty());
-        let mode = protocol.params.iter().find(|param| param.id == MODE_PARAM);
         ClusterSizes {
-            mode: mode.map(|param| param.value.clone()),
+            preset: running_preset(protocol),
             steppers,
             derived_nodes: (!sets_nodes).then_some(cluster.nodes.len()),
             derived_quorums: quorums.copied().collect(),

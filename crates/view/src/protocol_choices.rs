@@ -1,13 +1,11 @@
 //! The entries of the top bar's protocol picker.
 
-use quorate_protocol_api::definition::{ParamList, ProtocolDefinition, ProtocolPreset};
+use quorate_protocol_api::definition::{MODE_PARAM, ParamList, ProtocolDefinition, ProtocolPreset};
 use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::registry;
 
-/// The id of the parameter that selects among a protocol's modes.
-pub const MODE_PARAM: &str = "mode";
-
-/// A protocol or, if its presets differ in their mode, one of those.
+/// A protocol, one of its modes, or another preset that it offers in the menu.
 #[derive(Clone, Copy)]
 pub struct ProtocolChoice {
     pub protocol: &'static ProtocolDefinition,
@@ -18,19 +16,37 @@ pub struct ProtocolChoice {
 pub fn protocol_choices(ids: impl Iterator<Item = &'static str>) -> Vec<ProtocolChoice> {
     let mut choices = Vec::new();
     for protocol in ids.filter_map(registry::definition) {
-        let presets = protocol.presets.iter();
-        let modes = presets.filter(|preset| mode_in(preset.params).is_some());
-        let mut presets: Vec<_> = modes.map(Some).collect();
-        if presets.is_empty() {
-            presets.push(None);
-        }
-        choices.extend(
-            presets
-                .into_iter()
-                .map(|preset| ProtocolChoice { protocol, preset }),
-        );
+        let has_modes = offered_presets(protocol).any(|preset| mode_in(preset.params).is_some());
+        let plain = (!has_modes).then_some(None);
+        let presets = plain.into_iter().chain(offered_presets(protocol).map(Some));
+        choices.extend(presets.map(|preset| ProtocolChoice { protocol, preset }));
     }
     choices
+}
+
+/// Returns the id of the offered preset that describes a run, whatever its sizes are.
+pub(crate) fn running_preset(info: &ProtocolInfo) -> Option<&'static str> {
+    let is_set = |id: &str, value: &str| {
+        let mut params = info.params.iter();
+        params.any(|param| param.id == id && param.value == ParamValue::from_input(value))
+    };
+    let is_running = |preset: &&ProtocolPreset| match mode_in(preset.params) {
+        Some(mode) => is_set(MODE_PARAM, mode),
+        None => preset.params.iter().all(|(id, value)| is_set(id, value)),
+    };
+    Some(
+        offered_presets(registry::definition(info.id)?)
+            .find(is_running)?
+            .id,
+    )
+}
+
+fn offered_presets(
+    protocol: &'static ProtocolDefinition,
+) -> impl Iterator<Item = &'static ProtocolPreset> {
+    protocol.presets.iter().filter(|preset| {
+        mode_in(preset.params).is_some() || protocol.menu_presets.contains(&preset.id)
+    })
 }
 
 fn mode_in(params: ParamList) -> Option<&'static str> {
@@ -40,30 +56,31 @@ fn mode_in(params: ParamList) -> Option<&'static str> {
 
 impl ProtocolChoice {
     /// Returns the preset, unless it has the mode of the protocol's own sandbox.
-    pub fn other_mode(self) -> Option<&'static ProtocolPreset> {
+    pub fn other_preset(self) -> Option<&'static ProtocolPreset> {
         let sandbox_mode = mode_in(self.protocol.sandbox_params);
         self.preset
-            .filter(|preset| mode_in(preset.params) != sandbox_mode)
+            .filter(|preset| sandbox_mode.is_none() || mode_in(preset.params) != sandbox_mode)
     }
 
     /// Returns a unique name. That of a protocol's own sandbox is the protocol's id.
     pub fn id(self) -> String {
-        match self.other_mode() {
+        match self.other_preset() {
             Some(preset) => format!("{}-{}", self.protocol.id, preset.id),
             None => self.protocol.id.to_owned(),
         }
     }
 
-    /// Returns whether this choice describes a run of `protocol` in `mode`.
-    pub fn matches(self, protocol: &str, mode: Option<&ParamValue>) -> bool {
-        let own_mode = self.preset.and_then(|preset| mode_in(preset.params));
-        let is_running = |own: &str| matches!(mode, Some(ParamValue::Text(mode)) if mode == own);
-        self.protocol.id == protocol && own_mode.is_none_or(is_running)
+    /// Returns whether this choice describes a run of `protocol` with the offered `preset`.
+    pub fn matches(self, protocol: &str, preset: Option<&str>) -> bool {
+        self.protocol.id == protocol && self.preset.map(|own| own.id) == preset
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use quorate_protocol_api::definition::parse_params;
+    use quorate_sim::scenario::Scenario;
+
     use super::*;
 
     fn built_in_ids() -> impl Iterator<Item = &'static str> {
@@ -79,18 +96,26 @@ mod tests {
             .collect();
         let other_modes: Vec<String> = ids.drain(..2).collect();
         assert_eq!(other_modes, ["vote-coordinator", "vote-peer"]);
+        assert_eq!(ids.remove(2), "register-textbook");
         assert!(ids.iter().eq(built_in_ids()));
     }
 
     #[test]
-    fn other_mode_matches_only_its_own_choice() {
+    fn other_preset_matches_only_its_own_choice() {
         let choices = protocol_choices(built_in_ids());
-        for choice in &choices[..2] {
-            let preset = choice.other_mode().expect("the mode is not the sandbox's");
-            let mode = mode_in(preset.params).map(ParamValue::from_input);
+        for choice in &choices {
+            let Some(preset) = choice.other_preset() else {
+                continue;
+            };
+            let scenario = Scenario {
+                params: parse_params(preset.params),
+                ..Scenario::new(choice.protocol.id)
+            };
+            let info = quorate_run::protocol_info(&scenario).expect("the preset is valid");
+            let running = running_preset(&info);
             let matching = choices
                 .iter()
-                .filter(|other| other.matches("vote", mode.as_ref()));
+                .filter(|other| other.matches(info.id, running));
             assert!(matching.map(|other| other.id()).eq([choice.id()]));
         }
     }

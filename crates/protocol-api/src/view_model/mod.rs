@@ -138,6 +138,9 @@ pub struct UnsafeSetting {
     /// Text key of a sentence that says what can go wrong.
     pub hint: TextKey,
     pub violates: &'static [PropertyId],
+    /// Well-known systems make this choice on purpose. The label then says what they give up, and
+    /// the app does not call it unsafe.
+    pub is_by_design: bool,
 }
 
 /// The metadata of a configured protocol, for menus, forms and explanatory text.

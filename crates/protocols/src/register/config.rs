@@ -112,6 +112,18 @@ pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     presets: &[
         ProtocolPreset::with_defaults("register", key!("register.preset.default")),
         ProtocolPreset {
+            id: "textbook",
+            name: key!("register.preset.textbook"),
+            description: key!("register.preset.textbook.description"),
+            params: &[
+                ("versions", "clock"),
+                ("read_before_write", "false"),
+                ("write_back", "false"),
+                ("read_repair", "false"),
+                ("anti_entropy", "false"),
+            ],
+        },
+        ProtocolPreset {
             id: "sharded",
             name: key!("register.preset.sharded"),
             description: key!("register.preset.sharded.description"),
@@ -129,6 +141,7 @@ pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
             params: &[("nodes", "6"), ("datacenters", "2")],
         },
     ],
+    menu_presets: &["textbook"],
     decision_points: &[rules::DECISION_POINTS],
     // Without anti-entropy, a replica that missed a write would stay stale.
     sandbox_params: &[("anti_entropy", "true")],
@@ -367,6 +380,7 @@ impl Register {
 
     /// Returns the departures from ABD that allow a stale read or a lost write.
     pub(super) fn unsafe_settings(&self) -> Vec<UnsafeSetting> {
+        let is_one_round = !self.query_before_write && !self.write_back;
         let candidates = [
             (
                 self.scope == QuorumScope::Global
@@ -374,12 +388,24 @@ impl Register {
                 unsafe_setting!(register, quorums, ["read", "write"], CONSISTENCY),
             ),
             (
-                !self.query_before_write && self.nodes > 1,
+                is_one_round && self.nodes > 1,
+                UnsafeSetting {
+                    is_by_design: true,
+                    ..unsafe_setting!(
+                        register,
+                        one_round,
+                        ["read_before_write", "write_back"],
+                        CONSISTENCY
+                    )
+                },
+            ),
+            (
+                !is_one_round && !self.query_before_write && self.nodes > 1,
                 unsafe_setting!(register, blind_write, ["read_before_write"], CONSISTENCY),
             ),
             // A read of all replicas sees whatever an earlier read has seen.
             (
-                !self.write_back && self.read_quorum < self.replicas,
+                !is_one_round && !self.write_back && self.read_quorum < self.replicas,
                 unsafe_setting!(register, no_write_back, ["write_back"], CONSISTENCY),
             ),
             (

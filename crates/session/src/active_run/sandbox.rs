@@ -9,7 +9,7 @@
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
-use quorate_protocol_api::definition::parse_params;
+use quorate_protocol_api::definition::{MODE_PARAM, parse_params};
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::{Run, catalog, registry};
@@ -45,14 +45,15 @@ pub(crate) fn from_preset(mut scenario: Scenario) -> Scenario {
         return scenario;
     };
     let params = parse_params(protocol.sandbox_params);
-    let is_other_configuration = params
-        .iter()
-        .any(|(id, value)| scenario.params.get(id).is_some_and(|own| own != value));
-    if !is_other_configuration {
-        scenario.params.extend(params);
-        if let Some(timeout) = protocol.sandbox_client_timeout {
-            scenario.clients.timeout = timeout;
-        }
+    let modes = params.get(MODE_PARAM).zip(scenario.params.get(MODE_PARAM));
+    if modes.is_some_and(|(usual, own)| usual != own) {
+        return scenario;
+    }
+    for (id, value) in params {
+        scenario.params.entry(id).or_insert(value);
+    }
+    if let Some(timeout) = protocol.sandbox_client_timeout {
+        scenario.clients.timeout = timeout;
     }
     scenario
 }

@@ -84,7 +84,7 @@ fn choose_protocol(id: &str) -> Result<Intent, String> {
     let choices = protocol_choices(registry::protocols().map(|protocol| protocol.id));
     let choice = choices.into_iter().find(|choice| choice.id() == id);
     let choice = choice.ok_or_else(|| format!("there is no protocol {id}"))?;
-    Ok(match choice.other_mode() {
+    Ok(match choice.other_preset() {
         Some(preset) => Intent::OpenMode(choice.protocol.id, preset.id),
         None => Intent::OpenSandbox(choice.protocol.id),
     })
