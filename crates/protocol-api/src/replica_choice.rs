@@ -19,6 +19,13 @@ pub struct ReplicaChoice {
     pub symbol: &'static str,
 }
 
+impl ReplicaChoice {
+    /// Returns the required number with its name, such as "W = 2".
+    pub fn label(self) -> String {
+        format!("{} = {}", self.symbol, self.required)
+    }
+}
+
 /// Checks that a client may send `command` to the `chosen` nodes.
 pub fn validate_replicas(
     protocol: &impl Protocol,

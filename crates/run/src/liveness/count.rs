@@ -7,6 +7,7 @@ use quorate_core::op::Command;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::placement::PartialAccess;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::TallyView;
@@ -127,7 +128,9 @@ impl Cursor {
     /// the replicas of its key count.
     fn shortage_of(&self, command: Command, side: NodeSet) -> Option<QuorumShortage> {
         let Some(reach) = command.key().and_then(|key| self.key_reach(key, side)) else {
-            return self.shortage_in(side);
+            let access = self.partial_access(command, side);
+            let is_allowed = access.is_some_and(|access| access.allows(command));
+            return self.shortage_in(side).filter(|_| !is_allowed);
         };
         let voters = reach.placement.replicas;
         (!reach.can_serve(command)).then_some(QuorumShortage {
@@ -135,6 +138,13 @@ impl Cursor {
             voters,
             electorate: Electorate::Replicas,
         })
+    }
+
+    /// Returns what a network component can do with the key of `command`, if it has a quorum for
+    /// only reads or only writes.
+    pub(super) fn partial_access(&self, command: Command, side: NodeSet) -> Option<PartialAccess> {
+        let protocol = &self.world.protocol;
+        protocol.partial_access(self.running(side), command.key()?)
     }
 
     /// Returns the shortage in a network component, if counting its nodes explains why it cannot

@@ -14,6 +14,8 @@ use quorate_core::op::{Command, Response};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::placement::PartialAccess;
+use quorate_protocol_api::replica_choice::ReplicaChoice;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_sim::world::SimNode;
 
@@ -42,6 +44,13 @@ pub enum Obstacle {
     TooFewVotes(TallyView),
     /// The shortage at the cursor, or at the moment when the request's client stopped waiting.
     TooFewNodes(QuorumShortage),
+    /// The client has chosen fewer replicas than the request needs.
+    TooFewChosen {
+        chosen: NodeSet,
+        choice: ReplicaChoice,
+    },
+    /// These nodes are enough to answer the read, but not to store its write-back.
+    NoWriteBack(QuorumShortage),
     /// A quorum stores the write, but too few nodes are left to find that out.
     Unconfirmed(QuorumShortage),
     /// The request has reached no node, and was last sent to this one.
@@ -124,6 +133,9 @@ impl<'a> Situation<'a> {
     }
 
     fn is_stuck(&self) -> bool {
+        if self.too_few_chosen().is_some() {
+            return true;
+        }
         // A refusal is an answer, so the vote goes on until they have all arrived.
         let refusing = self.run.cursor.world.refusing_nodes();
         let awaited = self
@@ -145,8 +157,14 @@ impl<'a> Situation<'a> {
     /// if it says nothing about this request.
     fn prediction(&self, is_stuck_by_count: bool) -> Option<bool> {
         let (diagnosis, request) = (self.probe?, self.request);
-        // A probe needs every shard, whereas a request needs only its own.
-        let is_spared = self.run.protocol.capabilities().is_sharded && self.shortage.is_none();
+        // A probe needs every shard and both quorums, whereas a request needs only its own.
+        let is_partial = self.run.protocol.capabilities().is_sharded
+            || self
+                .run
+                .cursor
+                .partial_access(request.command, self.side)
+                .is_some();
+        let is_spared = is_partial && self.shortage.is_none();
         let is_blocked = diagnosis.blocked && !is_spared;
         let world = &self.run.cursor.world;
         let is_paused = |node: &SimNode<_>| node.status == NodeStatus::Paused;
@@ -180,8 +198,8 @@ impl<'a> Situation<'a> {
             view.possible.is_empty() || self.shortage.is_none() && !view.is_reachable()
         };
         let short = self.short_open_tally().filter(is_final);
-        self.rejection()
-            .map(Obstacle::Rejected)
+        self.too_few_chosen()
+            .or_else(|| self.rejection().map(Obstacle::Rejected))
             .or_else(|| short.cloned().map(Obstacle::TooFewVotes))
             .or_else(|| self.doubt().map(Obstacle::InDoubt))
             .or_else(|| self.undelivered())
@@ -212,13 +230,22 @@ impl<'a> Situation<'a> {
             }
             _ => false,
         };
-        short
-            .cloned()
-            .map(Obstacle::TooFewVotes)
+        self.too_few_chosen()
+            .or_else(|| short.cloned().map(Obstacle::TooFewVotes))
             .or_else(|| self.doubt().map(Obstacle::InDoubt))
             .or_else(|| self.undelivered())
             .or(shortage.map(|shortage| self.too_few_nodes(shortage)))
             .filter(|obstacle| !understates_reach(obstacle))
+    }
+
+    fn too_few_chosen(&self) -> Option<Obstacle> {
+        let chosen = self.request.replicas?;
+        let choice = self
+            .run
+            .protocol
+            .replica_choice(self.request.command)
+            .ok()?;
+        (chosen.len() < choice.required).then_some(Obstacle::TooFewChosen { chosen, choice })
     }
 
     /// Returns the write in doubt that has held up a read with enough replies.
@@ -270,6 +297,11 @@ impl<'a> Situation<'a> {
         let stored = self.tally.as_ref().zip(self.request.fate);
         if stored.is_some_and(|(view, write)| view.tally.is_quorum(write.holders)) {
             Obstacle::Unconfirmed(shortage)
+        } else if let Command::Read { key } = self.request.command
+            && self.run.protocol.partial_access(shortage.reachable, key)
+                == Some(PartialAccess::BlockedByWriteBack)
+        {
+            Obstacle::NoWriteBack(shortage)
         } else if !self.request.command.is_write() && self.lacks_leader() {
             // A count would suggest that the read asks a quorum, which it may not.
             Obstacle::NoLeader

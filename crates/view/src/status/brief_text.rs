@@ -4,7 +4,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::liveness::Obstacle;
 
-use super::reason_text::describe_votes;
+use super::reason_text::{counted_part, describe_votes};
 use super::text::{describe_line, request_name};
 use super::{StatusLine, Vocabulary};
 use crate::spotlight::{Commit, DiscardCause, RequestProgress};
@@ -63,7 +63,7 @@ fn shorten(progress: &RequestProgress, request: LocalizedMsg) -> Option<Localize
             let votes = describe_votes(&view.tally);
             Some(msg!(
                 "status.brief.got_only",
-                request = request,
+                request = counted_part(&view.tally, request),
                 votes = votes
             ))
         }

@@ -61,11 +61,21 @@ pub(super) fn describe_obstacle(
         }
         Obstacle::TooFewVotes(view) => msg!(
             "status.too_few_votes",
-            request = request,
+            request = counted_part(&view.tally, request),
             votes = describe_votes(&view.tally),
             reason = shortfall_reason(&view.tally)
         ),
         Obstacle::TooFewNodes(shortage) => describe_shortage(*shortage, request, tense),
+        Obstacle::TooFewChosen { chosen, choice } => msg!(
+            "status.too_few_chosen",
+            request = request,
+            count = chosen.len(),
+            quorum = choice.label()
+        ),
+        Obstacle::NoWriteBack(_) => match tense {
+            Tense::Present => msg!("status.no_write_back", request = request),
+            Tense::Past => msg!("status.no_write_back.past", request = request),
+        },
         Obstacle::Unconfirmed(_) => msg!("status.unconfirmed", request = request),
         Obstacle::Undelivered(node) => msg!("status.undelivered", request = request, node = *node),
         Obstacle::NoLeader => {
@@ -129,6 +139,14 @@ fn joint_kind(tally: &Tally) -> Option<JointKind> {
     match tally.requirement {
         Requirement::Joint { kind, .. } => Some(kind),
         Requirement::Quorum(_) | Requirement::Unknown => None,
+    }
+}
+
+/// Names the part of a request that a tally is for.
+pub(super) fn counted_part(tally: &Tally, request: LocalizedMsg) -> LocalizedMsg {
+    match tally.subject {
+        Subject::WriteBack { .. } => msg!("status.write_back_of", request = request),
+        _ => request,
     }
 }
 

@@ -26,7 +26,9 @@ pub fn check_obstacle(
             let is_short = counts.any(|count| Some(count.votes) < count.required);
             ensure!(is_short, "the votes are enough");
         }
-        Obstacle::TooFewNodes(shortage) | Obstacle::Unconfirmed(shortage) => {
+        Obstacle::TooFewNodes(shortage)
+        | Obstacle::NoWriteBack(shortage)
+        | Obstacle::Unconfirmed(shortage) => {
             let past = rewound_to_answer(run, id);
             check_shortage(past.as_ref().unwrap_or(run), *shortage)?;
         }
@@ -49,6 +51,7 @@ pub fn check_obstacle(
             let is_leaderless = sides.any(|side| !side.iter().any(leads));
             ensure!(is_leaderless, "every side has a leader");
         }
+        Obstacle::TooFewChosen { .. } => return Err("no random run chooses replicas".to_owned()),
         Obstacle::Rejected(_) => {}
         Obstacle::InDoubt(doubt) => {
             let collector = run
