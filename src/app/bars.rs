@@ -131,9 +131,13 @@ impl App {
             RowItem::new("layouts", Priority::Medium, layouts),
             RowItem::new("panel", Priority::High, panel),
         ];
+        let replica_choice = active
+            .pointer
+            .draft()
+            .and_then(|draft| active.replica_choice(draft).ok());
         html! {
             <Toolbar pointer={active.pointer} repairs={active.repairs()} selected_nodes={active.selection.nodes()}
-                node_count={cluster.nodes.len()} can_vote_no={cluster.can_vote_no} {trailing}
+                node_count={cluster.nodes.len()} can_vote_no={cluster.can_vote_no} {replica_choice} {trailing}
                 is_menu_open={session.open_menu() == Some(MenuId::Toolbar)} />
         }
     }

@@ -132,7 +132,7 @@ impl App {
             node_state,
             message,
             now: session.active_run().inspector_time,
-            partitioning: session.active_run().pointer.is_partitioning(),
+            pointer: session.active_run().pointer,
             next_value: session.active_run().next_value(),
             node_actions: match session.active_run().selection {
                 // The extension works with the user's own run.

@@ -184,12 +184,14 @@ impl App {
             key: active.request_key(),
             next_value: active.next_value(),
             supports_read: panels.protocol.supports_read,
+            can_choose_replicas: panels.cluster.can_choose_replicas,
+            draft: active.pointer.draft(),
         });
         // The layout switcher describes the first of two stages.
         let on_fallback = (side == Side::First).then(|| self.on_layout_fallback.clone());
         html! {
             <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout} {on_fallback}
-                {selection} partitioning={active.pointer.is_partitioning()} {requests}
+                {selection} picks_nodes={active.pointer.picks_nodes()} {requests}
                 has_action_bar={self.parent.is_some()} selected_key={active.selected_key}
                 has_tool={active.pointer.armed().is_some()} played_node={chrome.played_node}
                 incoming_message={chrome.incoming_message} slide={session.node_motion()} paused={!active.playing}

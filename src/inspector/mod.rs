@@ -19,7 +19,7 @@ use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::Micros;
 use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_session::Selection;
+use quorate_session::{PointerMode, Selection};
 use quorate_view::contents::{MessageContents, NodeState};
 use quorate_view::{ClusterView, MessageDetail};
 use yew::prelude::*;
@@ -43,8 +43,7 @@ pub struct InspectorProps {
     pub message: Option<(MessageDetail, MessageContents)>,
     /// The current time for timer countdowns, updated a few times per second.
     pub now: Micros,
-    /// The user is selecting nodes for a partition.
-    pub partitioning: bool,
+    pub pointer: PointerMode,
     /// The default value for the next write.
     pub next_value: u32,
     /// More buttons for the selected node.
@@ -55,7 +54,7 @@ pub struct InspectorProps {
 pub fn Inspector(props: &InspectorProps) -> Html {
     let lang = use_app_context().lang;
     let (cluster, now) = (&props.cluster, props.now);
-    let empty = || node_list(cluster, props.partitioning, lang);
+    let empty = || node_list(cluster, props.pointer, lang);
     let content = match props.selection {
         Selection::Node(id) => {
             let detail = cluster.nodes.get(id.index()).zip(props.node_state.as_ref());
@@ -82,7 +81,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             }
             None => html! { <p class="muted">{ t(lang, key!("inspect.message_gone")) }</p> },
         },
-        Selection::Nodes(nodes) if !nodes.is_empty() => html! {
+        Selection::Nodes(nodes) if !nodes.is_empty() && props.pointer.draft().is_none() => html! {
             <>
                 <h2>{ render(&msg!("inspect.nodes", nodes = nodes), lang) }</h2>
                 <p class="muted">{ t(lang, key!("inspect.nodes_hint")) }</p>

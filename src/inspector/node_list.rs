@@ -2,18 +2,23 @@
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};
-use quorate_session::{Intent, Selection};
+use quorate_session::{Intent, PointerMode, Selection};
 use quorate_view::ClusterView;
 use yew::prelude::*;
 
 use crate::context::Button;
 use crate::widgets::{color_class, inline_markup};
 
-/// Renders a button for each node, with its role and caption. While the user is selecting the nodes
-/// of a partition, renders instructions instead.
-pub(super) fn node_list(cluster: &ClusterView, partitioning: bool, lang: Lang) -> Html {
-    if partitioning {
-        return html! { <p class="muted">{ inline_markup(t(lang, key!("inspect.partitioning"))) }</p> };
+/// Renders a button for each node, with its role and caption. While the user is picking nodes,
+/// renders instructions instead.
+pub(super) fn node_list(cluster: &ClusterView, pointer: PointerMode, lang: Lang) -> Html {
+    let instructions = match pointer {
+        PointerMode::Partition => Some(key!("inspect.partitioning")),
+        PointerMode::Replicas(_) => Some(key!("inspect.choosing_replicas")),
+        PointerMode::Select | PointerMode::Armed(_) => None,
+    };
+    if let Some(instructions) = instructions {
+        return html! { <p class="muted">{ inline_markup(t(lang, instructions)) }</p> };
     }
     html! {
         <>

@@ -19,7 +19,7 @@ pub fn Skeleton() -> Html {
                 <div class="tools" />
                 <div class="captions"><div class="hint-bar" /></div>
                 <StageView handle={StageHandle::default()} cluster={panels.cluster} selection={Selection::Nothing}
-                    layout={DEFAULT_LAYOUT} partitioning=false reduced_motion=true />
+                    layout={DEFAULT_LAYOUT} picks_nodes=false reduced_motion=true />
             </main>
             <div class="status-bar"><div class="status-line" /><div class="timeline-bar" /></div>
         </div>

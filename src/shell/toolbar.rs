@@ -4,6 +4,7 @@
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
+use quorate_protocol_api::replica_choice::ReplicaChoice;
 use quorate_session::{Intent, PendingTool, PointerMode};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
@@ -18,8 +19,10 @@ pub(crate) struct ToolbarProps {
     pub pointer: PointerMode,
     /// The actions that repair all current faults.
     pub repairs: Vec<Action>,
-    /// The nodes selected for one side of a partition.
+    /// The nodes selected for one side of a partition, or as the replicas of a request.
     pub selected_nodes: NodeSet,
+    /// Present while replicas are being chosen.
+    pub replica_choice: Option<ReplicaChoice>,
     pub node_count: usize,
     pub can_vote_no: bool,
     /// The items after the tools and their prompt.
@@ -78,7 +81,7 @@ impl PointerTool {
         let intent = match self.mode {
             PointerMode::Armed(_) if pressed => Intent::DisarmTool,
             PointerMode::Armed(tool) => Intent::ArmTool(tool),
-            PointerMode::Partition | PointerMode::Select => Intent::PartitionMode(!pressed),
+            _ => Intent::PartitionMode(!pressed),
         };
         let button = html! {
             <Button id={self.id} class="tool" {intent} {pressed} hint={t(lang, self.hint)}>
@@ -114,6 +117,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     let prompt = match props.pointer {
         PointerMode::Select => Html::default(),
         PointerMode::Partition => partition_prompt(props, lang),
+        PointerMode::Replicas(_) => replica_prompt(props, lang),
         PointerMode::Armed(tool) => tool_prompt(tool, lang),
     };
     let mut items: Vec<_> = tools
@@ -150,6 +154,28 @@ fn partition_prompt(props: &ToolbarProps, lang: Lang) -> Html {
             }
             <span>{ prompt }</span>
             <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>
+                { t(lang, key!("tools.cancel")) }
+            </Button>
+        </div>
+    }
+}
+
+fn replica_prompt(props: &ToolbarProps, lang: Lang) -> Html {
+    let Some(choice) = props.replica_choice else {
+        return Html::default();
+    };
+    let (count, quorum) = (props.selected_nodes.len(), choice.label());
+    let prompt = match count {
+        0 => msg!("tools.choose_replicas", quorum = quorum),
+        _ => msg!("tools.chosen_replicas", count = count, quorum = quorum),
+    };
+    html! {
+        <div class="prompt" data-testid="replica-prompt">
+            <Button id="replicas-send" class="primary" intent={Intent::SendToSelection} disabled={count == 0}>
+                { t(lang, key!("tools.send")) }
+            </Button>
+            <span>{ render(&prompt, lang) }</span>
+            <Button id="replicas-cancel" class="quiet" intent={Intent::ChooseReplicas(None)}>
                 { t(lang, key!("tools.cancel")) }
             </Button>
         </div>

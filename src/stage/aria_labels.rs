@@ -76,7 +76,7 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
         parts.push(tally_text(tally, lang));
     }
     if in_selection {
-        parts.push(t(lang, key!("stage.selected_for_partition")).to_owned());
+        parts.push(t(lang, key!("stage.selected")).to_owned());
     }
     parts
 }

@@ -5,7 +5,7 @@ use quorate_core::ids::ClientId;
 use quorate_core::op::Key;
 use quorate_core::{key, msg};
 use quorate_render::geometry::Rect;
-use quorate_session::Intent;
+use quorate_session::{Intent, RequestDraft, RequestKind};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -23,6 +23,9 @@ pub struct ClientRequests {
     /// The value of the next write.
     pub next_value: u32,
     pub supports_read: bool,
+    pub can_choose_replicas: bool,
+    /// The request whose replicas are being chosen.
+    pub draft: Option<RequestDraft>,
 }
 
 /// Returns the minimum height of the buttons for the primary pointing device.
@@ -40,6 +43,7 @@ pub(super) struct ClientButtonsProps {
     pub requests: ClientRequests,
     /// Position in CSS pixels.
     pub bounds: Rect,
+    pub has_two_rows: bool,
     /// The stage's pixels per unit, with which the text grows.
     pub scale: f64,
 }
@@ -69,17 +73,50 @@ pub(super) fn ClientButtons(props: &ClientButtonsProps) -> Html {
         format_assignment(requests.key, requests.next_value)
     );
     let read = context.t(key!("client.read"));
+    // Write and Read would ignore the replicas that have been chosen.
+    let disabled = requests.draft.is_some();
+    let choose = |kind: RequestKind| {
+        let (id, label, hint) = match kind {
+            RequestKind::Write => (
+                "write-to",
+                key!("client.write_to"),
+                key!("client.write_to_hint"),
+            ),
+            RequestKind::Read => (
+                "read-from",
+                key!("client.read_from"),
+                key!("client.read_from_hint"),
+            ),
+        };
+        let draft = RequestDraft { client, kind };
+        let pressed = requests.draft == Some(draft);
+        html! {
+            if requests.can_choose_replicas {
+                <Button id={format!("{id}-{}", client.letter())} {pressed} hint={context.t(hint)}
+                    intent={Intent::ChooseReplicas((!pressed).then_some(draft))}>{ context.t(label) }</Button>
+            }
+        }
+    };
+    let class = classes!(
+        "client-buttons",
+        requests.can_choose_replicas.then_some("with-replicas"),
+        props.has_two_rows.then_some("two-rows")
+    );
     html! {
-        <div class="client-buttons" role="group" ref={root}
+        <div {class} role="group" ref={root}
             aria-label={render(&msg!("stage.client", client = client), context.lang)}>
             <Button id={format!("write-{}", client.letter())} class="primary" intent={Intent::Write(client)}
-                hint={write_value.clone()}>
+                hint={write_value.clone()} {disabled}>
                 // There is no room for the value beside a second button.
                 { if requests.supports_read { write } else { write_value.as_str() } }
             </Button>
+            { choose(RequestKind::Write) }
             if requests.supports_read {
-                <Button id={format!("read-{}", client.letter())} intent={Intent::Read(client)}>{ read }</Button>
+                <Button id={format!("read-{}", client.letter())} intent={Intent::Read(client)} {disabled}>
+                    { read }
+                </Button>
             }
+            { choose(RequestKind::Read) }
         </div>
     }
 }

@@ -34,7 +34,7 @@ pub(crate) struct StageHandlers {
     pub handle: StageHandle,
     /// Whether dragging draws a lasso. Like every prop, this can be one render old, so the session
     /// decides what a click means.
-    pub partitioning: bool,
+    pub picks_nodes: bool,
     /// A tool is armed, so a click passes through messages.
     pub has_tool: bool,
     pub drag: Rc<RefCell<Drag>>,
@@ -66,7 +66,7 @@ impl StageHandlers {
             return;
         };
         let target = self.hit_test(p, hit_tolerance(&event.pointer_type()));
-        let lasso = self.partitioning || event.shift_key();
+        let lasso = self.picks_nodes || event.shift_key();
         self.drag.borrow_mut().press(p, target, lasso);
     }
 
@@ -123,7 +123,9 @@ impl StageHandlers {
                 self.on_intent.emit(Intent::ApplyActions(cuts.collect()));
             }
             GestureResult::Selected(nodes) => {
-                self.on_intent.emit(Intent::PartitionMode(true));
+                if !self.picks_nodes {
+                    self.on_intent.emit(Intent::PartitionMode(true));
+                }
                 self.on_intent.emit(Intent::Select(Selection::Nodes(nodes)));
             }
         }

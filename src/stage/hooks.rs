@@ -62,7 +62,7 @@ pub(super) fn use_layout(
         (
             width,
             height,
-            has_buttons,
+            (has_buttons, cluster.can_choose_replicas),
             arrangement,
             members,
             tree,

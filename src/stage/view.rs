@@ -37,8 +37,8 @@ pub struct StageViewProps {
     /// The key whose replicas are outlined.
     #[prop_or_default]
     pub selected_key: Option<Key>,
-    /// The user is selecting nodes for a partition.
-    pub partitioning: bool,
+    /// The user is selecting nodes, for a partition or as the replicas of a request.
+    pub picks_nodes: bool,
     /// The kill or cut tool is armed.
     #[prop_or_default]
     pub has_tool: bool,
@@ -108,7 +108,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
         layout: stage_layout.clone(),
         links,
         handle: props.handle.clone(),
-        partitioning: props.partitioning,
+        picks_nodes: props.picks_nodes,
         has_tool: props.has_tool,
         drag,
         on_intent: context.on_intent,
@@ -144,7 +144,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let label = msg!("stage.label", nodes = cluster.nodes.len() as u32);
     let class = classes!(
         "stage",
-        props.partitioning.then_some("partitioning"),
+        props.picks_nodes.then_some("picking"),
         props.is_under_load.then_some("under-load")
     );
     let components = &cluster.components;
@@ -180,7 +180,8 @@ fn controls(props: &StageViewProps, layout: &Rc<StageLayout>, selected: Option<N
     let client_buttons = props.cluster.clients.iter().filter_map(|client| {
         let (requests, bounds) = (props.requests?, layout.client_buttons_px(client.id)?);
         Some(html! {
-            <ClientButtons key={client.id.0} client={client.id} {requests} {bounds} scale={layout.viewport.scale} />
+            <ClientButtons key={client.id.0} client={client.id} {requests} {bounds} scale={layout.viewport.scale}
+                has_two_rows={layout.has_two_button_rows(client.id)} />
         })
     });
     html! {

@@ -10,7 +10,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_run::probe::diagnose;
 use quorate_run::{Run, catalog};
-use quorate_session::{PanelData, Selection};
+use quorate_session::{PanelData, PointerMode, Selection};
 use quorate_sim::action::Action;
 use quorate_view::details::node_state;
 use yew::prelude::*;
@@ -85,7 +85,7 @@ fn inspector(selection: Selection, run: &Run, lang: Lang) -> String {
         node_state,
         message: None,
         now,
-        partitioning: false,
+        pointer: PointerMode::Select,
         next_value: 8,
         node_actions: Html::default(),
     };

@@ -81,6 +81,8 @@ fn leaves_decision(intent: &Intent) -> bool {
                 | Intent::Write(_)
                 | Intent::Read(_)
                 | Intent::WriteNextValue
+                | Intent::ChooseReplicas(_)
+                | Intent::SendToSelection
                 | Intent::Undo
                 | Intent::Redo
                 | Intent::StepBack

@@ -14,6 +14,8 @@ pub struct Viewport {
     pub scale: f64,
     /// The height, in units, that each client's box reserves for buttons, or 0 for no buttons.
     pub client_button_height: f64,
+    /// Write and Read each have a second button, which chooses the replicas.
+    pub has_replica_buttons: bool,
 }
 
 /// The size, in units, that holds two sides of a partition in full. The scale is the largest at
@@ -41,6 +43,7 @@ impl Viewport {
             height: height / scale,
             scale,
             client_button_height: 0.0,
+            has_replica_buttons: false,
         }
     }
 
@@ -52,6 +55,7 @@ impl Viewport {
             height: self.height / factor,
             scale: self.scale * factor,
             client_button_height: self.client_button_height / factor,
+            ..self
         })
     }
 

@@ -40,8 +40,8 @@ pub use active_run::{ActiveRun, PanelData, RunId};
 pub use effect::{Announcement, BrowserEffect};
 pub use extension::hidden::Hidden;
 pub use input::intent::{
-    BranchIntent, Intent, MenuId, Panel, PendingTool, PresentIntent, Selection, Side, Theme, Tool,
-    View,
+    BranchIntent, Intent, MenuId, Panel, PendingTool, PresentIntent, RequestDraft, RequestKind,
+    Selection, Side, Theme, Tool, View,
 };
 pub use modal::Modal;
 pub use player::Player;

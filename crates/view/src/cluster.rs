@@ -96,6 +96,11 @@ pub fn cluster_view_showing(
         progress,
         has_leader: info.has_leader,
         can_vote_no: run.protocol().capabilities().can_vote_no,
+        can_choose_replicas: run
+            .protocol()
+            .replica_choice(Command::Read { key: Key(0) })
+            .is_ok(),
+        has_read_quorums: info.has_read_quorums,
         leader_name: info.leader_name,
         datacenters: info.datacenters,
     }

@@ -212,6 +212,10 @@ pub struct ClusterView {
     /// Whether the node that collects votes is a leader.
     pub has_leader: bool,
     pub can_vote_no: bool,
+    /// Whether a client may choose the replicas of a request.
+    pub can_choose_replicas: bool,
+    /// Whether reads and writes have quorums of their own, called R and W.
+    pub has_read_quorums: bool,
     /// The protocol's word for its leader.
     pub leader_name: TextKey,
 }

@@ -37,8 +37,8 @@ use quorate_session::playback::speed::Speed;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{
-    BranchIntent, Intent, MenuId, Modal, Panel, PendingTool, PresentIntent, Session, Side, Theme,
-    Tool, View,
+    BranchIntent, Intent, MenuId, Modal, Panel, PendingTool, PresentIntent, RequestDraft,
+    RequestKind, Session, Side, Theme, Tool, View,
 };
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::all_protocols;
@@ -100,6 +100,11 @@ impl Generator<'_> {
             3 => Write(self.client(session)),
             2 => Read(self.client(session)),
             3 => WriteNextValue,
+            3 => ChooseReplicas(self.bool().then(|| RequestDraft {
+                client: self.client(session),
+                kind: *self.pick(&[RequestKind::Write, RequestKind::Read]),
+            })),
+            3 => SendToSelection,
             2 => NextLink { backwards: self.bool() },
             2 => NextMessage { backwards: self.bool() },
             2 => Speed(*self.pick(&Speed::ALL)),

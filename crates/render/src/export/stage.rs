@@ -29,6 +29,7 @@ pub const STAGE_VIEWPORT: Viewport = Viewport {
     height: HEIGHT,
     scale: 1.0,
     client_button_height: 0.0,
+    has_replica_buttons: false,
 };
 
 #[derive(Clone, Copy, PartialEq, Debug)]

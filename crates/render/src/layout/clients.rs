@@ -15,10 +15,14 @@ const MAX_CARDS: usize = 2;
 const MIN_CARD_WIDTH: f64 = 150.0;
 /// The width of a card's text, and the largest width of a chip.
 const TEXT_WIDTH: f64 = 190.0;
-/// The narrowest card that has its buttons beside the text, instead of below it.
-pub(super) const MIN_WIDE_CARD_WIDTH: f64 = 268.0;
-/// The width of both buttons, with their padding.
+/// The narrowest text that has the buttons beside it, instead of below it.
+const MIN_TEXT_WIDTH: f64 = 140.0;
+/// The width of Write and Read, with their padding.
 const BUTTONS_WIDTH: f64 = 128.0;
+/// The narrowest card that has those two beside its text.
+pub(super) const MIN_WIDE_CARD_WIDTH: f64 = MIN_TEXT_WIDTH + BUTTONS_WIDTH;
+/// The width of four buttons in one row, and in two.
+const REPLICA_BUTTONS_WIDTHS: (f64, f64) = (310.0, 170.0);
 const BUTTON_HEIGHT: f64 = 30.0;
 const BUTTON_PADDING: f64 = 6.0;
 /// Chips become narrower than this only to fit into two rows.
@@ -37,13 +41,43 @@ impl Viewport {
 
     /// Returns the size of a card with the given width, or more if its buttons need it.
     pub(crate) fn card_size(self, width: f64) -> (f64, f64) {
-        match self.client_button_height {
+        match self.buttons_height(width) {
             0.0 => (width, CARD_HEIGHT),
-            buttons if width >= MIN_WIDE_CARD_WIDTH => (width, buttons.max(CARD_HEIGHT)),
+            buttons if self.is_wide_card(width) => (width, buttons.max(CARD_HEIGHT)),
             buttons => (
-                width.max(BUTTONS_WIDTH),
+                width.max(self.min_buttons_width()),
                 CARD_HEIGHT + buttons - BUTTON_PADDING,
             ),
+        }
+    }
+
+    /// Returns the width of a card's buttons in one row.
+    fn buttons_width(self) -> f64 {
+        if self.has_replica_buttons {
+            REPLICA_BUTTONS_WIDTHS.0
+        } else {
+            BUTTONS_WIDTH
+        }
+    }
+
+    fn min_buttons_width(self) -> f64 {
+        self.buttons_width().min(REPLICA_BUTTONS_WIDTHS.1)
+    }
+
+    fn is_wide_card(self, width: f64) -> bool {
+        width >= MIN_TEXT_WIDTH + self.buttons_width()
+    }
+
+    fn has_two_button_rows(self, card_width: f64) -> bool {
+        self.has_replica_buttons && card_width < self.buttons_width()
+    }
+
+    /// Returns the height of a card's buttons, with their padding.
+    fn buttons_height(self, card_width: f64) -> f64 {
+        if self.has_two_button_rows(card_width) {
+            2.0 * (self.client_button_height - BUTTON_PADDING)
+        } else {
+            self.client_button_height
         }
     }
 }
@@ -51,12 +85,14 @@ impl Viewport {
 /// Places `count` clients at the top of `area`. Cards are side by side if it is wide enough, and
 /// otherwise above one another as far as its height allows.
 pub(super) fn place_clients(viewport: Viewport, area: Rect, count: usize) -> Vec<Rect> {
-    let columns = ((area.w + GAP) / (MIN_CARD_WIDTH + GAP)) as usize;
+    let min_width = MIN_CARD_WIDTH.max(viewport.min_buttons_width());
+    let columns = ((area.w + GAP) / (min_width + GAP)) as usize;
     let has_buttons = viewport.client_button_height > 0.0;
     // A chip has no buttons, and a row for a single one would save little room.
     let max_cards = MAX_CARDS + usize::from(has_buttons && count == MAX_CARDS + 1);
     let columns = columns.min(count).clamp(1, max_cards);
-    let max_width = TEXT_WIDTH + if has_buttons { BUTTONS_WIDTH } else { 0.0 };
+    let buttons_width = has_buttons.then(|| viewport.buttons_width());
+    let max_width = TEXT_WIDTH + buttons_width.unwrap_or_default();
     let (w, h) = viewport.card_size(((area.w + GAP) / columns as f64 - GAP).min(max_width));
     let rows = (((area.h + GAP) / (h + GAP)) as usize).clamp(1, max_cards / columns);
     let cards = count.min(columns * rows);
@@ -88,12 +124,12 @@ impl StageLayout {
     /// Splits a client's box into the area of its text and the area of its buttons, if it has any.
     pub(crate) fn client_areas(&self, client: ClientId) -> Option<(Rect, Option<Rect>)> {
         let bounds = *self.clients.get(client.index())?;
-        let height = self.viewport.client_button_height;
+        let height = self.viewport.buttons_height(bounds.w);
         if height == 0.0 || bounds.h < CARD_HEIGHT {
             return Some((bounds, None));
         }
-        let (text, buttons) = if bounds.w >= MIN_WIDE_CARD_WIDTH {
-            bounds.split_left(bounds.w - BUTTONS_WIDTH)
+        let (text, buttons) = if self.viewport.is_wide_card(bounds.w) {
+            bounds.split_left(bounds.w - self.viewport.buttons_width())
         } else {
             (
                 bounds.split_top(CARD_HEIGHT).0,
@@ -101,6 +137,12 @@ impl StageLayout {
             )
         };
         Some((text, Some(buttons.inflate(-BUTTON_PADDING))))
+    }
+
+    /// Returns whether a client's card is too narrow to have its buttons in one row.
+    pub fn has_two_button_rows(&self, client: ClientId) -> bool {
+        let card = self.clients.get(client.index());
+        card.is_some_and(|card| self.viewport.has_two_button_rows(card.w))
     }
 
     /// Returns the bounds of a client's buttons in pixels, or `None` if it has none.

@@ -111,6 +111,10 @@ impl StageLayout {
         skip_transitions: bool,
     ) -> StageLayout {
         let (nodes, clients) = (cluster.nodes.len(), cluster.clients.len());
+        let viewport = Viewport {
+            has_replica_buttons: cluster.can_choose_replicas && viewport.client_button_height > 0.0,
+            ..viewport
+        };
         let blank = StageLayout {
             datacenter_nodes: cluster.datacenters.clone(),
             grid_width: cluster.flow.as_ref().and_then(|flow| flow.grid_width),

@@ -40,7 +40,7 @@ use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
 use crate::playback::tour::Tour;
 use crate::search::CounterexampleReplay;
-use crate::{Clock, Selection};
+use crate::{Clock, RequestKind, Selection};
 use compare::Comparison;
 use pointer::PointerMode;
 use presets::Presets;
@@ -314,6 +314,18 @@ impl ActiveRun {
         self.selected_key.unwrap_or(Key(0))
     }
 
+    /// Returns the command that a client's Write or Read button would send.
+    pub fn next_command(&self, kind: RequestKind) -> Command {
+        let key = self.request_key();
+        match kind {
+            RequestKind::Write => Command::Write {
+                key,
+                value: self.next_value(),
+            },
+            RequestKind::Read => Command::Read { key },
+        }
+    }
+
     /// Does nothing unless keys are sharded, since nothing else shows which one is selected.
     pub(crate) fn select_key(&mut self, key: Key) {
         let is_offered = self.focused().panels.cluster.shards.is_some() && key.0 < Key::COUNT;
@@ -355,23 +367,24 @@ impl ActiveRun {
         self.pointer = PointerMode::Select;
     }
 
-    /// Deactivates the kill or cut tool, and leaves partition mode.
+    /// Deactivates the kill or cut tool, and stops picking nodes.
     pub fn cancel_tool(&mut self) {
-        if self.pointer.is_partitioning() {
-            self.set_partitioning(false);
+        if self.pointer.picks_nodes() {
+            self.pick_nodes_for(None);
         }
         self.pointer.disarm();
     }
 
-    /// Enters or leaves partition mode. Nodes that are already selected stay selected on entering.
-    pub(crate) fn set_partitioning(&mut self, enabled: bool) {
-        if enabled {
-            self.pointer = PointerMode::Partition;
+    /// Enters a mode that picks nodes, or leaves it. Nodes that are already selected stay selected
+    /// on entering.
+    pub(crate) fn pick_nodes_for(&mut self, mode: Option<PointerMode>) {
+        if let Some(mode) = mode {
+            self.pointer = mode;
             if !matches!(self.selection, Selection::Nodes(_)) {
                 self.selection = Selection::Nodes(NodeSet::EMPTY);
             }
         } else {
-            self.pointer.stop_partitioning();
+            self.pointer.stop_picking_nodes();
             self.selection = Selection::Nothing;
         }
     }

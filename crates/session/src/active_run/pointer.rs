@@ -1,6 +1,6 @@
 //! What the pointer does.
 
-use crate::PendingTool;
+use crate::{PendingTool, RequestDraft};
 
 /// The effect of a click on the stage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -9,6 +9,8 @@ pub enum PointerMode {
     Select,
     /// Adds nodes to one side of a network partition.
     Partition,
+    /// Adds nodes to the replicas of a request.
+    Replicas(RequestDraft),
     /// Applies a tool to each node or link that is clicked.
     Armed(PendingTool),
 }
@@ -16,6 +18,19 @@ pub enum PointerMode {
 impl PointerMode {
     pub fn is_partitioning(self) -> bool {
         self == PointerMode::Partition
+    }
+
+    /// Returns `true` if a click adds a node to the selection, or removes it.
+    pub fn picks_nodes(self) -> bool {
+        matches!(self, PointerMode::Partition | PointerMode::Replicas(_))
+    }
+
+    /// Returns the request whose replicas are being chosen.
+    pub fn draft(self) -> Option<RequestDraft> {
+        match self {
+            PointerMode::Replicas(draft) => Some(draft),
+            _ => None,
+        }
     }
 
     pub fn armed(self) -> Option<PendingTool> {
@@ -31,8 +46,8 @@ impl PointerMode {
         }
     }
 
-    pub(crate) fn stop_partitioning(&mut self) {
-        if self.is_partitioning() {
+    pub(crate) fn stop_picking_nodes(&mut self) {
+        if self.picks_nodes() {
             *self = PointerMode::Select;
         }
     }

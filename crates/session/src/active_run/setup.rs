@@ -22,13 +22,13 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::MODE_PARAM;
 use quorate_protocol_api::params::{ParamError, ParamValue, Params};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::{catalog, protocol_info};
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
 use quorate_view::cluster_sizes::NODES_PARAM;
-use quorate_view::protocol_choices::MODE_PARAM;
 
 use super::compare::with_setup;
 use super::{ActiveRun, sandbox};

@@ -167,6 +167,19 @@ pub enum PendingTool {
     Cut,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RequestKind {
+    Write,
+    Read,
+}
+
+/// A request that is sent once the user has chosen its replicas.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RequestDraft {
+    pub client: ClientId,
+    pub kind: RequestKind,
+}
+
 /// One of the two runs in a side-by-side comparison.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Side {
@@ -234,6 +247,10 @@ pub enum Intent {
     Read(ClientId),
     /// Like [`Intent::Write`], for the selected client or one that can reach the selected node.
     WriteNextValue,
+    /// Enters the mode in which nodes are selected as the replicas of a request, or leaves it.
+    ChooseReplicas(Option<RequestDraft>),
+    /// Sends that request to the selected nodes.
+    SendToSelection,
     /// Selects the next or previous link of the selected node.
     NextLink {
         backwards: bool,

@@ -92,6 +92,7 @@ pub(crate) fn default_binding(
         "i" => act_on_node(node.map(Action::Isolate)),
         "s" => Intent::PartitionMode(!is_partitioning),
         "enter" if is_partitioning => Intent::PartitionSelection,
+        "enter" if active.pointer.draft().is_some() => Intent::SendToSelection,
         "x" => apply_or_arm(PendingTool::Cut),
         "j" => Intent::NextLink { backwards: shift },
         "m" => Intent::NextMessage { backwards: shift },
@@ -112,6 +113,7 @@ pub(crate) fn default_binding(
 pub(crate) fn escape_binding(active: &ActiveRun) -> Option<Intent> {
     Some(match active.pointer {
         PointerMode::Partition => Intent::PartitionMode(false),
+        PointerMode::Replicas(_) => Intent::ChooseReplicas(None),
         PointerMode::Armed(_) => Intent::DisarmTool,
         PointerMode::Select if active.selection == Selection::Nothing => return None,
         PointerMode::Select => Intent::Select(Selection::Nothing),

@@ -3,7 +3,6 @@
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::Command;
 use quorate_run::Deadline;
 use quorate_sim::action::Action;
 
@@ -12,15 +11,17 @@ use crate::hints::Hint;
 use crate::input::{clients, commands};
 use crate::playback::mode::PlaybackMode;
 use crate::playback::pacing::Pacing;
-use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, Selection, ToastKind, View};
+use crate::{
+    Announcement, BrowserEffect, PendingTool, PointerMode, RequestKind, Selection, ToastKind, View,
+};
 
 /// The real time allowed for simulating ahead after an action. It is short because it delays the
 /// response to the click.
 const FORECAST_BUDGET_MS: f64 = 40.0;
 
 impl Player {
-    /// Selects an object, or applies the current tool to it. While the user chooses one side of a
-    /// partition, a node joins or leaves that side.
+    /// Selects an object, or applies the current tool to it. While the user picks nodes, such as one
+    /// side of a partition, a node joins or leaves them.
     pub fn select(&mut self, selection: Selection) {
         let active = &mut self.active_run;
         let (tool, cluster) = (
@@ -42,7 +43,7 @@ impl Player {
             return self.apply_actions(&[action]);
         }
         active.selection = match selection {
-            _ if !active.pointer.is_partitioning() => selection,
+            _ if !active.pointer.picks_nodes() => selection,
             Selection::Nodes(_) => selection,
             Selection::Node(node) => {
                 let nodes = active.selection.nodes();
@@ -77,18 +78,23 @@ impl Player {
         }
     }
 
+    /// Enters a mode that picks nodes, or leaves it.
+    pub(crate) fn pick_nodes_for(&mut self, mode: Option<PointerMode>) {
+        self.active_run.pick_nodes_for(mode);
+        // Enter must confirm the nodes, and not press the button again.
+        self.effects.extend(mode.map(|_| BrowserEffect::BlurButton));
+    }
+
     /// Makes a client write a value that has not been written yet.
     pub fn write(&mut self, client: ClientId) {
-        let (key, value) = (self.active_run.request_key(), self.active_run.next_value());
-        self.request(client, Command::Write { key, value });
+        self.request(client, RequestKind::Write);
     }
 
     pub fn read(&mut self, client: ClientId) {
-        let key = self.active_run.request_key();
-        self.request(client, Command::Read { key });
+        self.request(client, RequestKind::Read);
     }
 
-    fn request(&mut self, client: ClientId, command: Command) {
+    fn request(&mut self, client: ClientId, kind: RequestKind) {
         let active = &self.active_run;
         let node = clients::recipient(&active.focused().panels.cluster, active.selection, client);
         // Two compared setups have different leaders, which the client finds by itself.
@@ -97,7 +103,8 @@ impl Player {
         self.apply_actions(&[Action::Request {
             client,
             node,
-            command,
+            command: active.next_command(kind),
+            replicas: None,
         }]);
     }
 
@@ -189,8 +196,13 @@ impl Player {
                 Action::Partition(_) | Action::Cut { .. } | Action::HealAll
             )
         };
-        if self.active_run.pointer.is_partitioning() && actions.iter().any(changes_links) {
-            self.active_run.set_partitioning(false);
+        let ends_mode = |action: &Action| match self.active_run.pointer {
+            PointerMode::Partition => changes_links(action),
+            PointerMode::Replicas(_) => action.as_request().is_some(),
+            PointerMode::Select | PointerMode::Armed(_) => false,
+        };
+        if actions.iter().any(ends_mode) {
+            self.active_run.pick_nodes_for(None);
         }
         if let Some(Err(error)) = actions.first().map(|first| self.take_over(first)) {
             return self.toasts.error(error);

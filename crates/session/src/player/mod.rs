@@ -9,6 +9,7 @@ mod cursor;
 mod frame;
 mod keys;
 mod replay;
+mod replicas;
 mod runs;
 mod sandbox;
 mod search;

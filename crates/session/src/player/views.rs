@@ -15,7 +15,7 @@ impl Player {
         }
         self.enter_view(view);
         self.side_panel.reset();
-        self.active_run.pointer.stop_partitioning();
+        self.active_run.pointer.stop_picking_nodes();
         if view == View::Present {
             // Pause an unmodified run, so that it does not advance before the presenter is ready.
             self.active_run.playing &= self.active_run.is_modified();

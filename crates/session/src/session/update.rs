@@ -13,7 +13,8 @@ use crate::input::{clients, commands, keyboard_selection};
 use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
 use crate::{
-    BranchDialogState, BrowserEffect, Intent, Modal, Selection, Side, ToastKind, Tool, View,
+    BranchDialogState, BrowserEffect, Intent, Modal, PointerMode, Selection, Side, ToastKind, Tool,
+    View,
 };
 
 impl Session {
@@ -104,7 +105,7 @@ impl Session {
                 self.apply(*intent);
             }
             Intent::NextLink { .. } | Intent::NextMessage { .. }
-                if active.pointer.is_partitioning() => {}
+                if active.pointer.picks_nodes() => {}
             Intent::NextLink { backwards } => {
                 let link = keyboard_selection::next_link(
                     &active.focused().panels.cluster,
@@ -127,10 +128,7 @@ impl Session {
             Intent::ArmTool(tool) => player.toggle_tool(tool),
             Intent::DisarmTool => active.pointer.disarm(),
             Intent::PartitionMode(enabled) => {
-                active.set_partitioning(enabled);
-                player
-                    .effects
-                    .extend(enabled.then_some(BrowserEffect::BlurButton));
+                player.pick_nodes_for(enabled.then_some(PointerMode::Partition));
             }
             Intent::PartitionSelection => {
                 let cluster = &active.focused().panels.cluster;
@@ -139,6 +137,8 @@ impl Session {
             }
             Intent::Write(client) => player.write(client),
             Intent::Read(client) => player.read(client),
+            Intent::ChooseReplicas(draft) => player.choose_replicas(draft)?,
+            Intent::SendToSelection => player.send_to_selection()?,
             Intent::SelectKey(key) => active.select_key(key),
             Intent::WriteNextValue => {
                 let client =

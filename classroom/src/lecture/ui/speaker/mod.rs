@@ -279,7 +279,7 @@ impl SpeakerView {
         let layout = slide.and_then(|slide| slide.layout).unwrap_or_default();
         Some(html! {
             <StageView handle={self.stage.clone()} cluster={panels.cluster} selection={Selection::Nothing}
-                {layout} partitioning=false reduced_motion=false />
+                {layout} picks_nodes=false reduced_motion=false />
         })
     }
 

@@ -1,0 +1,55 @@
+//! Sends a request to the replicas that the user picks.
+
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::replica_choice::{ReplicaChoice, validate_replicas};
+use quorate_sim::action::Action;
+
+use super::Player;
+use crate::{ActiveRun, PointerMode, RequestDraft};
+
+impl ActiveRun {
+    /// Returns the replicas that the user may choose for `draft`, or why there is no choice.
+    pub fn replica_choice(&self, draft: RequestDraft) -> Result<ReplicaChoice, LocalizedMsg> {
+        let command = self.next_command(draft.kind);
+        self.focused().run.protocol().replica_choice(command)
+    }
+}
+
+impl Player {
+    pub(crate) fn choose_replicas(
+        &mut self,
+        draft: Option<RequestDraft>,
+    ) -> Result<(), LocalizedMsg> {
+        if let Some(draft) = draft {
+            self.active_run.replica_choice(draft)?;
+        }
+        self.pick_nodes_for(draft.map(PointerMode::Replicas));
+        Ok(())
+    }
+
+    /// Sends the drafted request. If the selected nodes are rejected, the user can go on picking.
+    pub(crate) fn send_to_selection(&mut self) -> Result<(), LocalizedMsg> {
+        let active = &self.active_run;
+        // A second click can arrive before the button is gone.
+        let Some(RequestDraft { client, kind }) = active.pointer.draft() else {
+            return Ok(());
+        };
+        let (command, chosen) = (active.next_command(kind), active.selection.nodes());
+        let validate = |side: &ActiveRun| validate_replicas(side.run.protocol(), command, chosen);
+        validate(active.focused())?;
+        // Two compared setups get the same requests.
+        let second = active.comparison.second().map(|second| &second.active_run);
+        validate(active)
+            .and_then(|()| second.map_or(Ok(()), validate))
+            .map_err(|reason| msg!("replicas.compared", reason = reason))?;
+        self.apply_actions(&[Action::Request {
+            client,
+            node: None,
+            command,
+            replicas: Some(chosen),
+        }]);
+        Ok(())
+    }
+}
