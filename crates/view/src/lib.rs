@@ -23,6 +23,7 @@ mod node_labels;
 pub mod phases;
 pub mod protocol_choices;
 mod received_values;
+mod replica_notes;
 pub mod request_row;
 pub mod rules;
 pub mod sequence;

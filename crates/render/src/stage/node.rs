@@ -81,7 +81,9 @@ impl NodePainter<'_> {
             (None, Some(place), Some(value)) if self.cluster.shards.is_some() => {
                 self.draw_plain_note(node, place, value, ColorToken::Foreground)
             }
-            (None, Some(place), value) => self.draw_note(node, place, value),
+            (None, Some(place), value) => self
+                .draw_replica_note(node, place)
+                .or_else(|| self.draw_note(node, place, value)),
             (None, None, _) => None,
         });
         groups
@@ -222,6 +224,15 @@ impl NodePainter<'_> {
                 self.draw_plain_note(node, place, text, ColorToken::Muted)
             }
         }
+    }
+
+    fn draw_replica_note(&self, node: &NodeDetail, place: Rect) -> Option<ShapeGroup> {
+        let mut texts = self
+            .cluster
+            .replica_note(node)
+            .into_iter()
+            .map(|note| render(&note, self.lang));
+        texts.find_map(|text| self.draw_plain_note(node, place, &text, ColorToken::Foreground))
     }
 
     fn draw_plain_note(

@@ -22,7 +22,7 @@ pub fn tally_text(view: &TallyView, lang: Lang) -> String {
 pub(super) fn tally_mark(shown: &ShownTally, cluster: &ClusterView, lang: Lang) -> TallyMark {
     let mut rows = rows(shown, lang);
     // A data center's majority is neither R nor W.
-    let has_own_sizes = !cluster.has_leader && rows.len() == 1;
+    let has_own_sizes = cluster.has_read_quorums && rows.len() == 1;
     if let Some(label) = register_threshold(shown).filter(|_| has_own_sizes) {
         rows[0].threshold_label = render(&label, lang);
     }
@@ -38,8 +38,7 @@ pub(super) fn tally_mark(shown: &ShownTally, cluster: &ClusterView, lang: Lang) 
 fn register_threshold(shown: &ShownTally) -> Option<LocalizedMsg> {
     let count = shown.tally.count().required?;
     let size = match shown.tally.subject {
-        // The vote, which reports its replies, has one threshold for reads and writes.
-        Subject::Query { .. } if shown.tally.replies.is_empty() => format!("R = {count}"),
+        Subject::Query { .. } => format!("R = {count}"),
         Subject::Store { .. } | Subject::WriteBack { .. } => format!("W = {count}"),
         _ => return None,
     };

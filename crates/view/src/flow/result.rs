@@ -46,7 +46,7 @@ impl ChartBuilder<'_> {
         let is_one_of_many = self.flow.counting == Counting::EveryNode;
         if let Some(shown) = self.tally() {
             return CountBox {
-                text: text::count(shown, self.cluster.has_leader),
+                text: text::count(shown, self.cluster.has_read_quorums),
                 seats: Seats::Counted(Box::new(shown.clone())),
                 tone: tone(shown),
                 is_one_of_many,

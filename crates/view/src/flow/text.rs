@@ -15,7 +15,7 @@ use crate::node::describe_response;
 use crate::spotlight::ShownTally;
 
 /// Says what the collector has received, and what it needs. A finished count is in the past tense.
-pub(super) fn count(shown: &ShownTally, has_leader: bool) -> Wordings {
+pub(super) fn count(shown: &ShownTally, has_read_quorums: bool) -> Wordings {
     let (tally, node) = (&shown.tally, shown.tally.collector);
     let (votes, total) = match tally.requirement {
         // The count of a grid covers only its most complete line.
@@ -46,7 +46,7 @@ pub(super) fn count(shown: &ShownTally, has_leader: bool) -> Wordings {
         (true, false) => msg!("flow.count.knows", node = node, count = count),
         (true, true) => msg!("flow.count.knew", node = node, count = count),
     };
-    let with_need = |count: LocalizedMsg| match needed(tally, has_leader) {
+    let with_need = |count: LocalizedMsg| match needed(tally, has_read_quorums) {
         Some(needed) if shown.is_finished() => {
             msg!("flow.count.needed", count = count, needed = needed)
         }
@@ -62,7 +62,7 @@ pub(super) fn count(shown: &ShownTally, has_leader: bool) -> Wordings {
     counts.into_iter().map(with_need).chain([short]).collect()
 }
 
-fn needed(tally: &Tally, has_leader: bool) -> Option<LocalizedMsg> {
+fn needed(tally: &Tally, has_read_quorums: bool) -> Option<LocalizedMsg> {
     let count = tally.count().required?;
     Some(match (&tally.requirement, tally.subject) {
         (Requirement::Joint { .. }, _) => msg!("flow.needed.joint"),
@@ -70,7 +70,7 @@ fn needed(tally: &Tally, has_leader: bool) -> Option<LocalizedMsg> {
             Orientation::Rows => msg!("flow.needed.row"),
             Orientation::Columns => msg!("flow.needed.column"),
         },
-        (_, Subject::Query { .. }) if !has_leader && tally.replies.is_empty() => {
+        (_, Subject::Query { .. }) if has_read_quorums => {
             msg!("flow.needed.read", count = count)
         }
         (_, Subject::WriteBack { .. }) => msg!("flow.needed.write_back", count = count),
@@ -126,7 +126,7 @@ pub(super) fn reply(tally: &Tally, reply: Reply) -> Wordings {
         None => msg!("flow.empty"),
     };
     if is_stale {
-        vec![msg!("flow.stale", value = value), msg!("flow.stale.short")]
+        vec![msg!("flow.stale", value = value.clone()), value]
     } else {
         vec![value]
     }

@@ -69,8 +69,9 @@ impl ChartBuilder<'_> {
             _ => Vote::Missing,
         };
         let is_on_its_way = exchange.is_yes() && exchange.answer != Passage::Delivered;
+        let is_query = matches!(tally.subject, Subject::Query { .. });
         let tone = match vote {
-            Vote::Yes if tally.stale_nodes().contains(id) => Tone::Neutral,
+            Vote::Yes if is_query && tally.stale_nodes().contains(id) => Tone::Neutral,
             Vote::Yes => yes_tone(shown, node),
             Vote::No => Tone::Failed,
             _ if is_on_its_way && tally.outcome.is_open() => Tone::Pending,

@@ -10,7 +10,7 @@ use quorate_run::liveness::{Doubt, Obstacle};
 use quorate_run::probe::{Diagnosis, Remedy, Repair};
 use quorate_run::{PropertyState, PropertyStatus, Run, WriteFate};
 
-use super::{Advice, Dissent, Remark, StatusLine, Tolerance};
+use super::{Advice, DifferentReplies, Dissent, Remark, StatusLine, Tolerance};
 use crate::ClusterView;
 use crate::shards::KeyReach;
 use crate::spotlight::{
@@ -195,9 +195,13 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
             .iter()
             .any(|line| matches!(line, StatusLine::Request { doubt: Some(_), .. }));
     let doubt = doubt(run, cluster).filter(|_| !is_doubt_told);
-    dissent
-        .map(Remark::Dissent)
+    let replies = lines
+        .iter()
+        .find_map(|line| DifferentReplies::behind(line, cluster));
+    replies
+        .map(Remark::Replies)
         .into_iter()
+        .chain(dissent.map(Remark::Dissent))
         .chain(lost_keys.map(Remark::LostKeys))
         .chain(doubt.map(Remark::InDoubt))
         .collect()

@@ -11,6 +11,7 @@ mod derive;
 mod kind;
 mod load_text;
 mod reason_text;
+mod replies;
 mod request_text;
 mod text;
 
@@ -26,6 +27,7 @@ use quorate_run::probe::{Blocker, Remedy, diagnose};
 use quorate_run::{PropertyState, PropertyStatus, Run};
 pub use quorate_sim::scenario::assertions::StatusKind;
 pub(crate) use reason_text::shortfall_reason;
+pub use replies::DifferentReplies;
 pub use text::{LineText, StatusText};
 
 use crate::load::LoadView;
@@ -116,6 +118,7 @@ pub struct Dissent {
 /// A fact about the present that the lines do not give.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Remark {
+    Replies(DifferentReplies),
     InDoubt(Doubt),
     Dissent(Dissent),
     /// As [`StatusLine::PartlyAvailable`].

@@ -1,0 +1,85 @@
+//! What the replicas have answered to a read, if they disagree.
+
+use quorate_core::ids::NodeSet;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::{Command, Key};
+use quorate_protocol_api::tally::Reply;
+use quorate_run::properties::violations::describe_value;
+
+use super::StatusLine;
+use super::text::sentences;
+use crate::ClusterView;
+use crate::spotlight::RequestProgress;
+
+/// The replies to a read that has returned.
+#[derive(Clone, PartialEq, Debug)]
+pub struct DifferentReplies {
+    pub key: Key,
+    /// The nodes that answered with each value, in the order of their lowest nodes.
+    pub groups: Vec<(NodeSet, Option<u32>)>,
+    /// The read has returned the newest of them.
+    pub is_newest_returned: bool,
+}
+
+impl DifferentReplies {
+    /// Returns `None` unless `line` reports the result of a read whose replicas disagreed.
+    pub(super) fn behind(line: &StatusLine, cluster: &ClusterView) -> Option<DifferentReplies> {
+        let StatusLine::Request {
+            id,
+            command: Command::Read { key },
+            progress: RequestProgress::Read(result),
+            ..
+        } = *line
+        else {
+            return None;
+        };
+        let mut tallies = cluster.spotlight.tallies.iter().map(|shown| &shown.tally);
+        let tally = tallies.find(|tally| tally.request == Some(id))?;
+        let mut groups: Vec<(NodeSet, Option<u32>)> = Vec::new();
+        let mut is_newest_returned = false;
+        for node in cluster.nodes.iter().map(|node| node.id) {
+            let Some(Reply::Value { value, is_stale }) = tally.reply_of(node) else {
+                continue;
+            };
+            is_newest_returned |= !is_stale && value == result;
+            match groups.iter_mut().find(|(_, known)| *known == value) {
+                Some((nodes, _)) => *nodes = nodes.with(node),
+                None => groups.push((NodeSet::EMPTY.with(node), value)),
+            }
+        }
+        (cluster.has_read_quorums && groups.len() > 1).then_some(DifferentReplies {
+            key,
+            groups,
+            is_newest_returned,
+        })
+    }
+
+    pub(super) fn describe(&self) -> LocalizedMsg {
+        let value = |value: Option<u32>| describe_value(self.key, value);
+        let replies = match self.groups[..] {
+            [(a, x), (b, y)] => msg!(
+                "status.replies.two",
+                a = a,
+                x = value(x),
+                b = b,
+                y = value(y)
+            ),
+            [(a, x), (b, y), (c, z)] => msg!(
+                "status.replies.three",
+                a = a,
+                x = value(x),
+                b = b,
+                y = value(y),
+                c = c,
+                z = value(z)
+            ),
+            _ => msg!("status.replies.many", count = self.groups.len() as u32),
+        };
+        if self.is_newest_returned {
+            sentences(replies, msg!("status.replies.newest"))
+        } else {
+            replies
+        }
+    }
+}
