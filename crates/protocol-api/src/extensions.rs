@@ -19,7 +19,9 @@ pub trait DecisionLabels {
 
     /// Returns the text key of what a tally lacks if too few voters can be reached.
     fn shortfall_name(&self, tally: &Tally) -> TextKey {
-        if tally.needs_majority() {
+        if tally.has_too_few_asked() {
+            key!("stage.verdict.too_few_chosen")
+        } else if tally.needs_majority() {
             key!("stage.verdict.no_majority")
         } else {
             key!("stage.verdict.no_quorum")

@@ -10,7 +10,7 @@ use quorate_view::{ClusterView, ShownTally};
 
 use super::cards::CardPlaces;
 use super::marks::Fill;
-use super::tally_text::{tally_mark, voter_fill};
+use super::tally_text::{NOT_ASKED_FILL, tally_mark, voter_fill};
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
@@ -131,7 +131,12 @@ fn present_voters(shown: &ShownTally, cluster: &ClusterView) -> NodeSet {
 pub(super) fn node_fill(placed: &[PlacedTally], node: NodeId) -> Fill {
     let tallies = placed.iter().filter(|placed| placed.voters.contains(node));
     let newest = tallies.max_by_key(|placed| placed.shown.step);
-    newest.map_or(Fill::Empty, |placed| voter_fill(&placed.shown))
+    let is_left_out = |placed: &PlacedTally| placed.shown.tally.not_asked.contains(node);
+    match newest {
+        Some(placed) => voter_fill(&placed.shown),
+        None if placed.iter().any(is_left_out) => NOT_ASKED_FILL,
+        None => Fill::Empty,
+    }
 }
 
 pub(super) fn draw(

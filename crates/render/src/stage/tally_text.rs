@@ -12,6 +12,9 @@ use quorate_view::{ClusterView, QuorumState, ShownTally, TallyView};
 use super::marks::{Fill, Seat, SeatRow, TallyMark};
 use crate::picture::ColorToken;
 
+/// The fill of a replica that the client has not chosen, and of its seat.
+pub(super) const NOT_ASKED_FILL: Fill = Fill::Pale(ColorToken::Inactive);
+
 /// Names and counts a tally, such as "Votes for x = 3: 2 of 5".
 pub fn tally_text(view: &TallyView, lang: Lang) -> String {
     let (title, count) = (view.title.clone(), view.tally.count_label());
@@ -184,7 +187,11 @@ fn seat(shown: &ShownTally, node: NodeId) -> Seat {
     } else if shown.possible.contains(node) {
         return empty_seat(tally, node);
     } else {
-        let fill = Fill::Hatched;
+        let fill = if tally.not_asked.contains(node) {
+            NOT_ASKED_FILL
+        } else {
+            Fill::Hatched
+        };
         return Seat {
             fill,
             ..empty_seat(tally, node)

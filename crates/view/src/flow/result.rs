@@ -338,6 +338,10 @@ impl ChartBuilder<'_> {
     fn no_quorum(&self, shown: &ShownTally) -> Wordings {
         let (tally, lack) = (&shown.tally, shown.shortfall_name);
         let sentence = match (tally.subject, command_name(tally)) {
+            (Subject::WriteBack { .. }, Some(command)) => {
+                let write_back = msg!("status.write_back_of", request = command);
+                msg!("flow.result.lacks", lack = lack, subject = write_back)
+            }
             (_, Some(command)) => msg!("flow.result.lacks", lack = lack, subject = command),
             (Subject::ViewChange { view }, _) => {
                 let view = msg!("flow.term", name = self.flow.term_name, term = view);

@@ -40,7 +40,8 @@ impl ChartBuilder<'_> {
             || tally.yes.union(tally.no).contains(node.id);
         // A register or a program chooses whom to ask, whereas a vote on a slot goes to all voters.
         let is_selective = !self.cluster.has_leader && tally.subject.slot().is_none();
-        if !is_asked && is_selective && !traffic.asked().is_empty() {
+        let is_passed_over = !is_asked && is_selective && !traffic.asked().is_empty();
+        if is_passed_over || tally.not_asked.contains(node.id) {
             let remark = vec![msg!("flow.not_asked")];
             return Voter {
                 remark,

@@ -236,6 +236,15 @@ pub(super) fn advice(
     properties: &[PropertyState],
 ) -> Option<Advice> {
     let diagnosis = cluster.spotlight.diagnosis.as_ref()?;
+    // No repair makes up for the client's choice.
+    let mut obstacles = cluster
+        .spotlight
+        .requests
+        .iter()
+        .filter_map(|request| request.liveness.obstacle());
+    if obstacles.any(|obstacle| matches!(obstacle, Obstacle::TooFewChosen { .. })) {
+        return None;
+    }
     let mut requests = match cluster.load {
         Some(_) => Vec::new(),
         None => run.reported_requests(),

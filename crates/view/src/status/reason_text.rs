@@ -128,6 +128,7 @@ pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
         _ if joint_kind(tally) == Some(JointKind::Datacenters) => {
             msg!("status.reason.each_datacenter")
         }
+        _ if tally.has_too_few_asked() => msg!("stage.verdict.too_few_chosen"),
         _ if tally.needs_majority() => msg!("status.reason.no_majority"),
         Some(required) if required == count.total => msg!("status.reason.all_needed"),
         Some(required) => msg!("status.reason.needed", count = required),

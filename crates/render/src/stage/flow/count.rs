@@ -117,7 +117,8 @@ impl ChartPainter<'_> {
     /// a node that is cut off gets a cross, like the edge toward it.
     fn mark_cut_off_seats(&self, row: &mut SeatRow, shown: &ShownTally, voters: NodeSet) {
         let tally = &shown.tally;
-        let silent = voters.difference(tally.yes.union(tally.no).union(shown.possible));
+        let asked = voters.difference(tally.not_asked);
+        let silent = asked.difference(tally.yes.union(tally.no).union(shown.possible));
         let nodes = &self.nodes.cluster.nodes;
         let hatched = row
             .seats
