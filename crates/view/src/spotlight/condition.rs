@@ -6,6 +6,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::placement::PartialAccess;
 use quorate_protocol_api::view_model::{Counting, ProtocolInfo};
 use quorate_run::fault_history::{Change, ChangeKind};
 use quorate_run::probe::Diagnosis;
@@ -43,6 +45,8 @@ pub enum SideAvailability {
     /// The guarantee with this name has been violated, which no repair undoes.
     Violated(TextKey),
     NoQuorum,
+    /// The side has only one of the quorums for reads and for writes.
+    Partial(PartialAccess),
     /// No write commits, for another reason than the number of nodes.
     Blocked,
     /// The side has a quorum, but has yet to elect a leader.
@@ -137,6 +141,10 @@ impl Assessor<'_> {
             SideAvailability::NoQuorum
         } else if protocol.capabilities().is_sharded && !can_serve {
             SideAvailability::Unknown
+        } else if cut_links == 0
+            && let Some(access) = protocol.partial_access(running, Key(0))
+        {
+            SideAvailability::Partial(access)
         } else if cursor.shortage_in(running).is_some() && !may_need_fewer {
             SideAvailability::NoQuorum
         } else if is_outvoted || self.diagnosis.is_some_and(|diagnosis| diagnosis.blocked) {
@@ -225,14 +233,24 @@ impl Condition {
     pub fn is_blocked(&self) -> bool {
         matches!(
             self.availability,
-            SideAvailability::NoQuorum | SideAvailability::Blocked
+            SideAvailability::NoQuorum
+                | SideAvailability::Blocked
+                | SideAvailability::Partial(
+                    PartialAccess::ReadsOnly | PartialAccess::BlockedByWriteBack
+                )
         )
+    }
+
+    pub fn is_read_only(&self) -> bool {
+        self.availability == SideAvailability::Partial(PartialAccess::ReadsOnly)
     }
 
     pub fn severity(&self) -> Severity {
         match self.availability {
             SideAvailability::Violated(_) => Severity::Violation,
-            SideAvailability::NoQuorum | SideAvailability::Blocked => Severity::Failure,
+            SideAvailability::NoQuorum
+            | SideAvailability::Partial(_)
+            | SideAvailability::Blocked => Severity::Failure,
             SideAvailability::NoLeader | SideAvailability::PartlyConnected(_) => Severity::Pending,
             SideAvailability::Recovered(Some(spread)) if spread.holders < spread.replicas => {
                 Severity::Neutral
@@ -273,6 +291,11 @@ impl Condition {
         Some(match self.availability {
             SideAvailability::Violated(property) => property.into(),
             SideAvailability::NoQuorum => lack,
+            SideAvailability::Partial(access) => match access {
+                PartialAccess::ReadsOnly => msg!("condition.reads_only"),
+                PartialAccess::WritesOnly => msg!("condition.writes_only"),
+                PartialAccess::BlockedByWriteBack => msg!("condition.no_write_back"),
+            },
             SideAvailability::Blocked => msg!("condition.blocked"),
             SideAvailability::NoLeader => msg!("condition.no_leader", role = role),
             SideAvailability::PartlyConnected(nodes) => {

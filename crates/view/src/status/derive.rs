@@ -81,7 +81,9 @@ fn scene_lines(cluster: &ClusterView, obstruction: Option<&StatusLine>) -> Vec<S
         // Two lines cannot cover three sides, so they keep a loss and the latest requests.
         let is_blocked =
             |line: &StatusLine| matches!(line, StatusLine::Condition(it) if it.is_blocked());
-        if lines.iter().all(is_blocked) {
+        let can_read =
+            |line: &StatusLine| matches!(line, StatusLine::Condition(it) if it.is_read_only());
+        if lines.iter().all(|line| is_blocked(line) && !can_read(line)) {
             return vec![StatusLine::NoQuorumAnywhere];
         }
         lines.sort_by_key(|line| {
