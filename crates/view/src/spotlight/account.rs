@@ -158,7 +158,11 @@ impl Facts<'_> {
                 RequestProgress::Acknowledged { has_fate }
             }
             Some(Response::Failed) if !has_fate => RequestProgress::Failed,
-            Some(_) => RequestProgress::TimedOut { obstacle, has_fate },
+            Some(response) => RequestProgress::TimedOut {
+                obstacle,
+                has_fate,
+                is_reported_failed: response == Response::Failed,
+            },
             None if self.liveness.is_stuck() => RequestProgress::Blocked(obstacle),
             None => self.current_step(),
         }

@@ -37,6 +37,8 @@ pub enum RequestProgress {
     TimedOut {
         obstacle: Option<Obstacle>,
         has_fate: bool,
+        /// Its client takes it for a failure nonetheless.
+        is_reported_failed: bool,
     },
     /// Its client was told that it succeeded. If it has a fate, that is still pending.
     Acknowledged {

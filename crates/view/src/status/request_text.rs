@@ -47,8 +47,14 @@ pub(super) fn describe_progress(
             msg!("status.blocked"),
             msg!("status.no_result", request = request),
         ),
-        RequestProgress::TimedOut { obstacle, has_fate } => {
-            let headline = if command.is_write() {
+        RequestProgress::TimedOut {
+            obstacle,
+            has_fate,
+            is_reported_failed,
+        } => {
+            let headline = if *is_reported_failed {
+                msg!("status.reported_failed")
+            } else if command.is_write() {
                 msg!("status.outcome_unknown")
             } else {
                 msg!("status.timed_out")
