@@ -68,6 +68,19 @@ impl QuorumIntersection {
         self.min_intersection().len() > self.max_byzantine
     }
 
+    /// Returns whether two quorums of the same kind, such as two read quorums, share an honest node.
+    pub fn holds_within_kinds(&self) -> bool {
+        [&self.first, &self.second].into_iter().all(|kind| {
+            let (first, second) = (kind.clone(), kind.clone());
+            QuorumIntersection {
+                first,
+                second,
+                ..*self
+            }
+            .is_guaranteed()
+        })
+    }
+
     /// Returns the smallest intersection of two quorums.
     pub fn min_intersection(&self) -> NodeSet {
         let (first, second) = self.least_overlapping_pair();

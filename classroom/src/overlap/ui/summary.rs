@@ -4,6 +4,7 @@ use quorate_app::app::App;
 use quorate_app::context::Button;
 use quorate_core::i18n::t;
 use quorate_core::key;
+use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_session::Intent;
 use yew::prelude::*;
 
@@ -24,7 +25,14 @@ pub(crate) fn summary(app: &App) -> Html {
         .iter()
         .position(|rule| !rule.is_guaranteed());
     let (class, text) = match first_disjoint {
-        None => ("guaranteed", key!("intersection.guaranteed")),
+        None if protocol
+            .intersections
+            .iter()
+            .all(QuorumIntersection::holds_within_kinds) =>
+        {
+            ("guaranteed", key!("intersection.guaranteed"))
+        }
+        None => ("guaranteed", key!("intersection.guaranteed_as_needed")),
         Some(_) => ("not-guaranteed", key!("intersection.not_guaranteed")),
     };
     let intent = Intent::from(IntersectionIntent::OpenForRun(
