@@ -41,7 +41,8 @@ pub enum Entry<'a> {
 /// Returns the entries that match `query`, best first. Equal matches are in the order of [`Entry`]'s
 /// variants. An empty query finds nothing.
 pub fn search<'a>(presets: &'a Presets, query: &str) -> Vec<Entry<'a>> {
-    let query = Query::new(query);
+    let lessons: String = lesson::all().iter().map(Lesson::search_text).collect();
+    let query = Query::new(query, &lessons);
     if query.is_empty() {
         return Vec::new();
     }

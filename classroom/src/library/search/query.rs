@@ -55,9 +55,11 @@ pub(super) struct Query {
 }
 
 impl Query {
-    pub(super) fn new(text: &str) -> Query {
+    /// Parses a query, in which the terms that `glossary` sets in bold count for more.
+    pub(super) fn new(text: &str, glossary: &str) -> Query {
         let phrase = normalize(text);
         let (mut phrases, mut terms) = (vec![phrase.clone()], terms::split(text));
+        terms.extend(terms::defined_in(glossary).filter(|term| phrase.contains(term.text())));
         phrases.extend(terms::subject(text).filter(|subject| *subject != phrase));
         for (term, synonym) in SYNONYMS.iter().flat_map(|&(a, b)| [(a, b), (b, a)]) {
             let term = normalize(term);
@@ -173,7 +175,7 @@ mod tests {
 
     /// Searches `(title, text)` pairs and returns the titles found.
     fn titles(query: &str, entries: &[(&'static str, &str)]) -> Vec<&'static str> {
-        let found = Query::new(query).select(entries, |(title, text)| {
+        let found = Query::new(query, "").select(entries, |(title, text)| {
             (title.to_string(), text.to_string())
         });
         found.into_iter().map(|(title, _)| *title).collect()

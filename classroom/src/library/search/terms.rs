@@ -13,6 +13,8 @@ const QUESTION_WORDS: &str = "a an are can do does how i if is my the to what wh
 /// A [normalized](normalize) part of a query.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Term {
+    /// A Chinese technical term. Pairs alone cannot tell it from the rest of a long sentence.
+    Defined(String),
     /// The stem of an English word, or a formula.
     Word(String),
     /// Two adjacent Chinese characters. Most Chinese words are that long.
@@ -22,13 +24,15 @@ pub(super) enum Term {
 
 impl Term {
     pub(super) fn text(&self) -> &str {
-        let (Term::Word(text) | Term::Pair(text) | Term::Character(text)) = self;
+        let (Term::Defined(text) | Term::Word(text) | Term::Pair(text) | Term::Character(text)) =
+            self;
         text
     }
 
     /// A pair and its two characters together weigh as much as an English word.
     pub(super) fn weight(&self) -> f64 {
         match self {
+            Term::Defined(_) => 2.0,
             Term::Word(_) => 1.0,
             Term::Pair(_) => 0.4,
             Term::Character(_) => 0.3,
@@ -55,6 +59,13 @@ pub(super) fn split(query: &str) -> Vec<Term> {
         terms.extend(characters.into_iter().map(Term::Character));
     }
     terms
+}
+
+/// Returns the Chinese terms that `text` defines, by setting them in bold.
+pub(super) fn defined_in(text: &str) -> impl Iterator<Item = Term> {
+    let bold = text.split("**").skip(1).step_by(2);
+    let chinese = bold.filter(|term| !term.is_ascii() && term.chars().count() > 1);
+    chinese.map(|term| Term::Defined(normalize(term)))
 }
 
 /// Returns the [normalized](normalize) query without its question words, if anything remains.

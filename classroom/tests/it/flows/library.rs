@@ -199,6 +199,22 @@ fn everyday_questions_have_an_answer_among_the_first_three_results() {
         ("脑裂", "lesson-partitions"),
         ("防止脑裂", "lesson-partitions"),
         ("什么是脑裂", "lesson-partitions"),
+        (
+            "我想给学生演示一下集群是怎样发生脑裂的",
+            "lesson-partitions",
+        ),
+        (
+            "两个机房之间的网络断开以后，系统会不会出现脑裂？",
+            "lesson-partitions",
+        ),
+        (
+            "老师上课讲的脑裂问题我没有听懂，有没有例子可以看",
+            "lesson-partitions",
+        ),
+        ("Aurora", "preset-register-aurora"),
+        ("Gifford", "preset-textbook"),
+        ("ABD", "preset-register-textbook-write-back"),
+        ("read repair", "preset-register-textbook-newest-wins"),
         ("what is split brain?", "lesson-partitions"),
         ("旧数据", "preset-register-stale-read"),
         ("状态机", "lesson-log-replication"),
