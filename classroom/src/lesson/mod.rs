@@ -164,6 +164,9 @@ pub struct LessonStep {
     /// The id of a related experiment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub experiment: Option<String>,
+    /// The id of a related built-in scenario.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub example: Option<String>,
     /// Assertions that check the claims in the texts against the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assertions: Vec<Assertions>,
@@ -177,6 +180,7 @@ impl LessonStep {
             question,
             notes: None,
             experiment: None,
+            example: None,
             assertions: Vec::new(),
         }
     }

@@ -8,6 +8,7 @@ use quorate_content::validate::{
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_run::catalog;
 use quorate_sim::scenario::assertions::validate_assertions;
 use quorate_sim::scenario::file::{validate_captions, validate_optional_text};
 use quorate_sim::scenario::validate::{
@@ -135,6 +136,11 @@ impl LessonStep {
                 known = known.join(", ").as_str()
             )
         })?;
+        if let Some(id) = &self.example {
+            ensure_field("/example", catalog::has_id(id), || {
+                msg!("lesson.unknown_example", id = id.as_str())
+            })?;
+        }
         ensure_field("/assertions", !self.assertions.is_empty(), || {
             msg!("file.missing")
         })?;

@@ -119,6 +119,11 @@ pub fn available() -> impl Iterator<Item = &'static BuiltInScenario> {
         .filter(|entry| entry.json().is_some() && registry::definition(entry.protocol).is_some())
 }
 
+/// Returns whether a file has this id, even if it is not available yet.
+pub fn has_id(id: &str) -> bool {
+    BUILT_IN_SCENARIOS.iter().any(|entry| entry.id == id)
+}
+
 /// Returns whether all files are embedded or have been installed.
 pub fn is_complete() -> bool {
     BUILT_IN_SCENARIOS

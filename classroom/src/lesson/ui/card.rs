@@ -8,6 +8,7 @@ use quorate_app::widgets::{inline_markup, non_breaking};
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedString;
 use quorate_core::{key, msg};
+use quorate_run::catalog;
 use quorate_session::{Intent, PresentIntent, View};
 use yew::prelude::*;
 
@@ -151,6 +152,7 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
                         { context.t(key!("learn.open_experiment")) }
                     </Button>
                 }) }
+                { example_link(step, context) }
             </div>
             { props.conclusion.clone() }
             <Button id="learn-next" class="primary large" intent={Intent::from(LearnIntent::Next)}>
@@ -164,6 +166,16 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
             </p>
         </>
     }
+}
+
+/// Renders a link to the step's related example, if it has one.
+fn example_link(step: &LessonStep, context: &AppContext) -> Option<Html> {
+    let id = step.example.as_deref()?;
+    let example = catalog::available().find(|example| example.id == id)?;
+    let title = example.file().title?.in_lang(context.lang).to_owned();
+    Some(html! {
+        <div><Button id="learn-example" class="link" intent={Intent::OpenPreset(example.id)}>{ title }</Button></div>
+    })
 }
 
 /// Renders the correct answer, and the learner's guess if it was wrong. Only a correct guess
