@@ -2,6 +2,7 @@
 //! Time advances frame by frame, as in the app.
 
 mod audience;
+mod chosen_replicas;
 mod comparison;
 mod demo;
 mod first_visit;

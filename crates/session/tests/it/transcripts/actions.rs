@@ -5,7 +5,7 @@ use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::RequestId;
 use quorate_run::registry;
 use quorate_session::input::commands::heal_all;
-use quorate_session::{Intent, PendingTool, Selection, Session, View};
+use quorate_session::{Intent, PendingTool, RequestDraft, RequestKind, Selection, Session, View};
 use quorate_session_harness::user::{TestUser, open_with_query};
 use quorate_sim::action::Action;
 use quorate_sim::byzantine::default_twin_peers;
@@ -37,11 +37,19 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
             let param = param.ok_or_else(|| format!("there is no parameter {name}"))?;
             vec![Intent::SetParam(param.id, number(value)?)]
         }
+        ["break", name] => {
+            let mut rules = active.panels.protocol.rules.iter();
+            let rule = rules.find(|rule| rule.id == *name);
+            let rule = rule.ok_or_else(|| format!("there is no rule {name}"))?;
+            vec![Intent::DisableRule(rule.id, true)]
+        }
         ["chinese"] => vec![Intent::Language(Lang::Zh)],
         ["ring"] => vec![Intent::Layout(LayoutName::Ring)],
         ["present"] => vec![Intent::View(View::Present)],
         ["write", name] => vec![Intent::Write(client(session, name)?)],
         ["read", name] => vec![Intent::Read(client(session, name)?)],
+        ["write", name, "to", names @ ..] => send(session, name, RequestKind::Write, names)?,
+        ["read", name, "from", names @ ..] => send(session, name, RequestKind::Read, names)?,
         ["kill" | "restart", names @ ..] => use_tool(PendingTool::Kill, nodes(session, names)?),
         ["vote-no", names @ ..] => use_tool(PendingTool::VoteNo, nodes(session, names)?),
         ["partition", names @ ..] => vec![
@@ -88,6 +96,20 @@ fn choose_protocol(id: &str) -> Result<Intent, String> {
         Some(preset) => Intent::OpenMode(choice.protocol.id, preset.id),
         None => Intent::OpenSandbox(choice.protocol.id),
     })
+}
+
+fn send(
+    session: &Session,
+    name: &str,
+    kind: RequestKind,
+    replicas: &[&str],
+) -> Result<Vec<Intent>, String> {
+    let client = client(session, name)?;
+    Ok(vec![
+        Intent::ChooseReplicas(Some(RequestDraft { client, kind })),
+        Intent::Select(Selection::Nodes(nodes(session, replicas)?)),
+        Intent::SendToSelection,
+    ])
 }
 
 fn use_tool(tool: PendingTool, nodes: NodeSet) -> Vec<Intent> {

@@ -1,0 +1,99 @@
+//! Write to… and Read from…, crossed with keys, undo, links, presentations and comparisons.
+
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::key;
+use quorate_session::{
+    Intent, PointerMode, RequestDraft, RequestKind, Selection, Side, Tool, View,
+};
+
+use super::user::{Launch, TestUser, open_with_query};
+
+const WRITE_TO: Intent = Intent::ChooseReplicas(Some(RequestDraft {
+    client: ClientId(0),
+    kind: RequestKind::Write,
+}));
+
+fn open_register() -> TestUser {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::OpenSandbox("register"));
+    user
+}
+
+/// Returns the chosen replicas of each action of the run, as the numbers on the screen.
+fn choices(user: &TestUser) -> Vec<Vec<u32>> {
+    let schedule = user.session.active_run().run().schedule().iter();
+    let chosen = schedule.filter_map(|entry| entry.action.chosen_replicas());
+    let number = |node: NodeId| node.index() as u32 + 1;
+    chosen
+        .map(|nodes| nodes.iter().map(number).collect())
+        .collect()
+}
+
+#[test]
+fn keys_choose_the_replicas_and_send_in_any_view() {
+    for view in [View::Explore, View::Present] {
+        let mut user = open_register();
+        user.dispatch(Intent::View(view));
+        user.dispatch(WRITE_TO);
+        user.press_keys(&["2", "4", "5", "4", "Enter"]);
+        assert_eq!(choices(&user), [[2, 5]]);
+        let active = user.session.active_run();
+        assert_eq!(active.pointer, PointerMode::Select);
+        assert_eq!(active.selection, Selection::Nothing);
+    }
+}
+
+#[test]
+fn escape_and_a_plain_request_end_the_choice() {
+    let mut user = open_register();
+    user.dispatch(WRITE_TO);
+    user.press_keys(&["1", "Escape"]);
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    user.dispatch(WRITE_TO);
+    user.press_keys(&["1", "r"]);
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert!(user.session.active_run().is_modified() && choices(&user).is_empty());
+}
+
+#[test]
+fn choice_survives_undo_a_link_and_a_reload() {
+    let mut user = open_register();
+    user.dispatch(WRITE_TO);
+    user.press_keys(&["2", "3", "4", "Enter"]);
+    user.wait_until_settled("the write");
+    user.dispatch(Intent::Undo);
+    assert!(choices(&user).is_empty());
+    user.dispatch(Intent::Redo);
+    assert_eq!(choices(&user), [[2, 3, 4]]);
+    let link = user.link();
+    let launch = Launch {
+        link: Some(&link),
+        ..Launch::default()
+    };
+    assert_eq!(choices(&launch.open()), [[2, 3, 4]]);
+    assert_eq!(choices(&user.reload()), [[2, 3, 4]]);
+}
+
+#[test]
+fn other_protocol_refuses_the_choice() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(WRITE_TO);
+    assert_eq!(user.toast_key(), Some(key!("replicas.unsupported")));
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+}
+
+#[test]
+fn rejected_choice_can_be_corrected() {
+    let mut user = open_register();
+    user.dispatch(Intent::OpenTool(Tool::Compare));
+    let resize = Box::new(Intent::SetParam("nodes", 3));
+    user.dispatch(Intent::OnSide(Side::Second, resize));
+    user.dispatch(Intent::OnSide(Side::First, Box::new(WRITE_TO)));
+    user.press_keys(&["Enter"]);
+    assert_eq!(user.toast_key(), Some(key!("replicas.empty")));
+    user.dispatch(Intent::Select(Selection::Nodes(NodeSet::all(4))));
+    user.press_keys(&["Enter"]);
+    assert_eq!(user.toast_key(), Some(key!("replicas.compared")));
+    user.press_keys(&["4", "Enter"]);
+    assert_eq!(choices(&user), [[1, 2, 3]]);
+}

@@ -1,0 +1,64 @@
+//! Acting out a textbook figure with Write to… and Read from….
+
+use quorate_sim::scenario::file::LayoutName;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::dom::{expect_none, find, find_text};
+use crate::input::{choose, click, click_element, click_node, set_max_speed, write};
+use crate::page::Page;
+
+#[wasm_bindgen_test]
+async fn new_then_old_in_flow() {
+    new_then_old(LayoutName::Chart).await;
+}
+
+#[wasm_bindgen_test]
+async fn new_then_old_on_the_ring() {
+    new_then_old(LayoutName::Ring).await;
+}
+
+async fn new_then_old(layout: LayoutName) {
+    let _page = Page::open_sandbox(layout).await;
+    choose("cluster-protocol", |list| {
+        list.set_value("register-textbook")
+    })
+    .await;
+    find("write-to-A").await;
+    for node in [5, 4] {
+        let field = find("cluster-nodes").await;
+        click_element(
+            &field
+                .previous_element_sibling()
+                .expect("the field has a minus button"),
+        );
+        expect_none(&format!("node-{node}")).await;
+    }
+    set_max_speed().await;
+    write('A', 1, "ok").await;
+
+    send("write-to-A", &[1], "1 chosen, W = 2").await;
+    find_text("status-body", "Only 1 replica was chosen").await;
+    find("node-1[aria-label*='x = 2']").await;
+
+    send("read-from-A", &[1, 2], "2 chosen, R = 2").await;
+    find_text("status-body", "read x = 2").await;
+    find_text(
+        "status-remarks",
+        "Node 1 had x = 2 and node 2 had x = 1. The newest wins.",
+    )
+    .await;
+
+    send("read-from-A", &[2, 3], "2 chosen, R = 2").await;
+    find_text("status-headline", "Guarantee violated").await;
+}
+
+async fn send(button: &str, replicas: &[u8], prompt: &str) {
+    click(button).await;
+    find("replica-prompt").await;
+    for node in replicas {
+        click_node(*node).await;
+    }
+    find_text("replica-prompt", prompt).await;
+    click("replicas-send").await;
+    expect_none("replica-prompt").await;
+}
