@@ -150,6 +150,12 @@ fn request_whose_chosen_replicas_cannot_answer_does_not_violate_liveness() {
                 let violated = properties.find(|state| state.status == PropertyStatus::Violated);
                 assert_eq!(violated, None, "{plan:?}");
             }
+            // A client that has given up leaves no doubt about the cluster.
+            let mut properties = run.properties().into_iter();
+            let liveness =
+                properties.find(|state| state.property.id == PropertyId::RequestsAnswered);
+            let holds = liveness.is_some_and(|state| state.status == PropertyStatus::Holds);
+            assert!(holds || kind == "request", "{plan:?}");
             let (counterexamples, _) = run_search(&job(&scenario, millis(50)));
             assert_eq!(counterexamples, [], "{plan:?}");
         }
