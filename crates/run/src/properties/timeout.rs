@@ -4,11 +4,12 @@
 //! assumes retries, but the run then no longer shows that every request gets a reply.
 
 use quorate_check::monitor::MonitorEvent;
-use quorate_core::ids::ClientId;
+use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::op::{Command, Response};
+use quorate_protocol_api::replica_choice::are_enough;
 
 use crate::probe::connectivity::Connectivity;
-use crate::record::Trace;
+use crate::record::{Operation, Trace};
 use crate::{Cursor, RunPosition};
 
 /// A request whose outcome stayed unknown although its client could reach a quorum.
@@ -29,22 +30,29 @@ impl Cursor {
             MonitorEvent::Completed(id, Response::Indeterminate) => Some(id),
             _ => None,
         })?;
-        let command = trace.operations.iter().rfind(|it| it.id == id)?.command;
+        let Operation {
+            command, replicas, ..
+        } = *trace.operations.iter().rfind(|it| it.id == id)?;
         let position = RunPosition {
             step: self.world.steps(),
             at: self.world.now(),
         };
-        self.reaches_quorum(id.client, command)
+        self.reaches_quorum(id.client, command, replicas)
             .then_some(TimeoutWithQuorum { command, position })
     }
 
-    /// Returns whether a client is connected to a node that reaches a quorum of honest nodes.
-    fn reaches_quorum(&self, client: ClientId, command: Command) -> bool {
+    /// Returns whether a client is connected to a node that reaches a quorum of honest nodes, and enough
+    /// of the replicas that the client has `chosen`.
+    fn reaches_quorum(&self, client: ClientId, command: Command, chosen: Option<NodeSet>) -> bool {
         let world = &self.world;
         let links = Connectivity::of(world);
         let honest = links.running.difference(world.byzantine_nodes());
         let serving = links.nodes_with_quorum(honest, |group| {
+            let lacks_chosen = chosen.is_some_and(|chosen| {
+                !are_enough(&*world.protocol, command, group.intersection(chosen))
+            });
             match command.key().and_then(|key| self.key_reach(key, group)) {
+                _ if lacks_chosen => false,
                 Some(replicas) => replicas.can_serve(command),
                 None => self.monitor.can_serve(&*world.protocol, group),
             }
