@@ -1,7 +1,7 @@
 //! Client operations, and the definition of a stale read.
 //!
-//! This judges each read on its own, which suits statistics and captions. `consistency` judges the
-//! history as a whole, and stops at its first violation.
+//! This judges each read on its own, which suits captions. `consistency` judges the history as a
+//! whole, and stops at its first violation.
 
 use quorate_core::ids::Micros;
 use quorate_core::op::{Command, RequestId, Response};

@@ -51,8 +51,8 @@ pub struct Run {
     pub(crate) redo_stack: Vec<(usize, RunPosition)>,
     /// The most recently deleted branch and its former index.
     pub(crate) last_deleted: Option<(usize, Branch)>,
-    /// Scratch buffer for the monitor's input, reused between steps.
-    monitor_events: Vec<MonitorEvent>,
+    /// The monitor's input from the last executed step. The buffer is reused between steps.
+    pub(crate) monitor_events: Vec<MonitorEvent>,
     /// Lazily computed protocol metadata.
     pub(crate) info: OnceCell<ProtocolInfo>,
     /// The last result of [`Run::first_stage`], and the state that it is for.
@@ -105,11 +105,9 @@ impl Run {
         copy
     }
 
-    /// Stops recording tallies and fates, for a run that only advances and is never displayed.
-    pub(crate) fn without_display_facts(mut self) -> Run {
+    /// Stops recording tallies, for a run that only advances and is never displayed.
+    pub(crate) fn stop_recording_tallies(&mut self) {
         self.branches[self.current].trace.records_tallies = false;
-        self.cursor.fates.disable();
-        self
     }
 
     pub(crate) fn branch(&self) -> &Branch {

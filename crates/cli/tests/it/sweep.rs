@@ -42,16 +42,16 @@ fn merge(shards: &[String], options: &[&str]) -> Assert {
     command.args(options).write_stdin(shards.concat()).assert()
 }
 
-/// The expected values are from the implementation that sorted all latencies in one process.
+/// The expected latencies are from the implementation that sorted them all in one process.
 #[test]
 fn statistics_match_reference_values() {
     let mut report = crate::support::parse_json(&shard("40"));
     report.as_object_mut().unwrap().remove("shard");
     let expected = serde_json::json!({
-        "runs": 40, "requests": 820, "answered": 755, "fully_served_runs": 2, "reads": 398, "stale_reads": 0,
+        "runs": 40, "requests": 761, "in_flight": 59, "answered": 755, "fully_served_runs": 35, "reads": 398, "stale_reads": 0,
         "mean": 252_234, "median": 148_366, "p99": 1_671_483, "std_dev": 313_825,
         "violating_runs": 0, "reverting_runs": 0, "split_vote_runs": 5, "blocks": 0, "attacker_blocks": 0, "messages": 304.675,
-        "slowest_seed": 10, "violating_seed": null, "anomalous_seed": 1, "most_leaders_seed": null, "capacity": null,
+        "slowest_seed": 10, "violating_seed": null, "anomalous_seed": 3, "most_leaders_seed": null, "capacity": null,
     });
     assert_eq!(report, expected);
 }
@@ -110,6 +110,7 @@ fn merge_rejects_gaps_overlaps_and_foreign_input() {
         (shard("5..6"), "seeds 3..4 are missing"),
         (shard("2..3"), "seeds 2..2 are in more than one shard"),
         (other_sweep, "differs from that of the first shard"),
+        (shard("3..4").replace("in_flight", "x"), "since version 1.5"),
         (sweep("3..4", &[]), "not the output of `sweep --json`"),
     ];
     for (second, reason) in cases {

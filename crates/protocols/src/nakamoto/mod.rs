@@ -112,7 +112,7 @@ const MAX_LEAK_BLOCKS: u64 = 60;
 const MAX_MEMPOOL: usize = 64;
 
 impl Nakamoto {
-    pub(crate) fn attacker(&self) -> Option<NodeId> {
+    pub fn attacker(&self) -> Option<NodeId> {
         (self.attack != Attack::None).then(|| NodeId(self.nodes - 1))
     }
 

@@ -4,21 +4,27 @@
 //! exactly, so a sweep can be split across threads or machines. [`Sweep::scenario`] returns the
 //! scenario of a single seed, for replay.
 
+mod blocks;
+mod elections;
 pub mod experiment;
+mod observed_run;
+mod requests;
 mod totals;
 mod work;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocol_api::{PropertyId, Protocol as _};
+use quorate_protocol_api::Protocol as _;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
+use self::blocks::ChainCounts;
+use self::observed_run::ObservedRun;
+use self::requests::RequestCounts;
 use self::work::Work;
-use crate::record::leader_terms;
-use crate::{PropertyState, PropertyStatus, build_protocol, open};
+use crate::{build_protocol, open};
 
 pub use self::totals::{SweepSummary, Totals};
 
@@ -34,44 +40,28 @@ pub struct Sweep {
     pub from: Micros,
 }
 
-/// Blocks this close to the tip may still be reverted, or be known only to an attacker.
-const UNSETTLED_BLOCKS: usize = 10;
-/// The number of settled blocks from which the attacker's share is computed.
-const SAMPLED_BLOCKS: usize = 22;
-
 /// The result of one seed.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SeedResult {
     seed: u64,
-    /// The latencies of the successful requests.
-    latencies: Vec<Micros>,
-    /// Requests that failed or got no response.
-    unsuccessful_requests: u32,
-    reads: u32,
-    /// The number of reads that missed a write which completed before they began.
-    stale_reads: u32,
+    requests: RequestCounts,
     safety_violated: bool,
-    commit_reverted: bool,
     /// The first election had no winner.
     split_vote: bool,
     /// The number of terms that had a leader.
     leaders: u64,
     messages: u32,
-    /// The number of blocks in the chain, excluding the last `UNSETTLED_BLOCKS`. Zero unless the
-    /// protocol is a blockchain.
-    blocks: u32,
-    /// How many of `blocks` were mined by the last node, which is the attacker if there is one.
-    attacker_blocks: u32,
+    chain: ChainCounts,
     work: Work,
 }
 
 impl SeedResult {
     fn is_anomalous(&self) -> bool {
         self.safety_violated
-            || self.commit_reverted
+            || self.chain.has_reverted
             || self.split_vote
-            || self.stale_reads > 0
-            || self.unsuccessful_requests > 0
+            || self.requests.stale_reads > 0
+            || self.requests.unsuccessful > 0
     }
 }
 
@@ -98,43 +88,22 @@ impl Sweep {
     }
 
     pub fn run(&self, seed: u64) -> Result<SeedResult, LocalizedMsg> {
-        let mut run = open(&self.scenario(seed)?)?.without_display_facts();
-        run.advance_to(self.from);
-        let before = run.messages_sent();
-        run.advance_to(self.until);
+        let mut observed = ObservedRun::new(open(&self.scenario(seed)?)?);
+        let before = self.from.0.checked_sub(1).map_or(0, |last_uncounted| {
+            observed.advance_to(Micros(last_uncounted));
+            observed.run.messages_sent()
+        });
+        observed.advance_to(self.until);
+        let (run, timeout) = (&observed.run, self.scenario.clients.timeout);
         run.check_message_storm()?;
-        let history = run.client_operations();
-        let latencies = history
-            .iter()
-            .filter_map(|op| Some(op.acknowledged_at()?.saturating_sub(op.invoked_at)));
-        let latencies: Vec<Micros> = latencies.collect();
-        let properties = run.properties();
-        let violated = properties
-            .iter()
-            .any(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
-        let is_reverted = |state: &PropertyState| {
-            state.property.id == PropertyId::PaymentFinality && state.violated_at.is_some()
-        };
-        let leader_terms = leader_terms(run.trace().markers.iter());
-        let chain = run.chain_of(NodeId(0)).into_iter().skip(UNSETTLED_BLOCKS);
-        let blocks: Vec<_> = chain.take(SAMPLED_BLOCKS).collect();
-        let attacker = NodeId(run.protocol.size() - 1);
-        let mined = blocks.iter().filter(|block| block.miner == attacker);
-        let reads = history.iter().filter(|op| op.is_successful_read());
-        let stale_reads = reads.clone().filter_map(|read| read.missed_write(&history));
         Ok(SeedResult {
             seed,
-            unsuccessful_requests: (history.len() - latencies.len()) as u32,
-            latencies,
-            reads: reads.count() as u32,
-            stale_reads: stale_reads.count() as u32,
-            safety_violated: violated,
-            commit_reverted: properties.iter().any(is_reverted),
-            split_vote: leader_terms.first().is_none_or(|first| first.term > 1),
-            leaders: run.probe_cache_key().leader_count,
+            requests: observed.requests.finish(self.until, timeout),
+            safety_violated: run.violated_invariant().is_some(),
+            split_vote: observed.election.has_failed(),
+            leaders: run.cursor().monitor.terms_with_leader,
             messages: run.messages_sent() - before,
-            attacker_blocks: mined.count() as u32,
-            blocks: blocks.len() as u32,
+            chain: ChainCounts::of(run),
             work: Work::from(&run.cursor().world.load()),
         })
     }

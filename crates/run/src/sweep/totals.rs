@@ -20,6 +20,7 @@ pub struct Totals {
     /// The number of successful requests for each latency, in microseconds.
     latencies: BTreeMap<u64, u64>,
     unsuccessful_requests: u64,
+    in_flight: u64,
     reads: u64,
     stale_reads: u64,
     fully_served_runs: u64,
@@ -29,8 +30,6 @@ pub struct Totals {
     blocks: u64,
     attacker_blocks: u64,
     messages: u64,
-    /// Missing from the shards of version 1.0.
-    #[serde(default)]
     work: Work,
     highest_latency: Option<Maximum>,
     most_leaders: Option<Maximum>,
@@ -54,27 +53,25 @@ impl Totals {
 
     /// Adds the result of one seed.
     pub fn record(&mut self, result: &SeedResult) {
-        let mut latencies = BTreeMap::new();
-        for latency in &result.latencies {
-            *latencies.entry(latency.0).or_default() += 1;
-        }
+        let (requests, chain) = (&result.requests, result.chain);
         let maximum = |value| Maximum {
             value,
             seed: Reverse(result.seed),
         };
         self.merge(Totals {
             runs: 1,
-            highest_latency: latencies.keys().next_back().copied().map(maximum),
-            latencies,
-            unsuccessful_requests: result.unsuccessful_requests.into(),
-            reads: result.reads.into(),
-            stale_reads: result.stale_reads.into(),
-            fully_served_runs: (result.unsuccessful_requests == 0).into(),
+            highest_latency: requests.latencies.keys().next_back().copied().map(maximum),
+            latencies: requests.latencies.clone(),
+            unsuccessful_requests: requests.unsuccessful,
+            in_flight: requests.in_flight,
+            reads: requests.reads,
+            stale_reads: requests.stale_reads,
+            fully_served_runs: (requests.unsuccessful == 0).into(),
             violating_runs: result.safety_violated.into(),
-            reverting_runs: result.commit_reverted.into(),
+            reverting_runs: chain.has_reverted.into(),
             split_vote_runs: result.split_vote.into(),
-            blocks: result.blocks.into(),
-            attacker_blocks: result.attacker_blocks.into(),
+            blocks: chain.blocks,
+            attacker_blocks: chain.attacker_blocks,
             messages: result.messages.into(),
             work: result.work.clone(),
             most_leaders: Some(maximum(result.leaders)),
@@ -90,6 +87,7 @@ impl Totals {
             runs,
             latencies,
             unsuccessful_requests,
+            in_flight,
             reads,
             stale_reads,
             fully_served_runs,
@@ -110,6 +108,7 @@ impl Totals {
             *self.latencies.entry(latency).or_default() += count;
         }
         self.unsuccessful_requests += unsuccessful_requests;
+        self.in_flight += in_flight;
         self.reads += reads;
         self.stale_reads += stale_reads;
         self.fully_served_runs += fully_served_runs;
@@ -149,6 +148,7 @@ impl Totals {
             runs: self.runs,
             requests: answered + self.unsuccessful_requests,
             answered,
+            in_flight: self.in_flight,
             fully_served_runs: self.fully_served_runs,
             mean: Micros(mean),
             median: self.latency_at_rank(answered / 2),
@@ -192,10 +192,13 @@ fn lowest(a: Option<u64>, b: Option<u64>) -> Option<u64> {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct SweepSummary {
     pub runs: u64,
+    /// Requests that were sent, except those in `in_flight`.
     pub requests: u64,
-    /// Requests that succeeded.
+    /// Requests that succeeded, including swaps that found another value.
     pub answered: u64,
-    /// Runs in which every request succeeded.
+    /// Requests that were unanswered at the end of their run, but within the clients' timeout.
+    pub in_flight: u64,
+    /// Runs in which every one of `requests` succeeded.
     pub fully_served_runs: u64,
     /// Mean latency of successful requests.
     pub mean: Micros,
@@ -204,18 +207,19 @@ pub struct SweepSummary {
     pub p99: Micros,
     /// Standard deviation of the latency.
     pub std_dev: Micros,
+    /// Reads that succeeded.
     pub reads: u64,
-    /// Reads that missed a write which completed before they began.
+    /// Reads that missed a write, swap or append which completed before they began.
     pub stale_reads: u64,
     /// Runs that violated a safety property.
     pub violating_runs: u64,
-    /// Runs in which a committed value was reverted.
+    /// Runs in which a blockchain reverted a confirmed payment.
     pub reverting_runs: u64,
-    /// Runs in which the first election had no winner.
+    /// Runs in which the first election had no winner, and another one began.
     pub split_vote_runs: u64,
-    /// The number of blocks that are too deep in the chain to be reverted, summed over all runs.
+    /// The blocks of the longest honest chain except its last ten, summed over all runs.
     pub blocks: u64,
-    /// How many of `blocks` were mined by the last node, which is the attacker if there is one.
+    /// How many of `blocks` were mined by an attacker.
     pub attacker_blocks: u64,
     /// Mean number of messages per run.
     pub messages: f64,
@@ -247,11 +251,14 @@ mod tests {
     use super::*;
 
     fn result(seed: u64, latencies: &[u64]) -> SeedResult {
-        SeedResult {
+        let mut result = SeedResult {
             seed,
-            latencies: latencies.iter().copied().map(Micros).collect(),
             ..SeedResult::default()
+        };
+        for latency in latencies {
+            *result.requests.latencies.entry(*latency).or_default() += 1;
         }
+        result
     }
 
     #[test]

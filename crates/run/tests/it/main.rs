@@ -18,5 +18,6 @@ mod run_tree;
 mod schema;
 mod search;
 mod stepper;
+mod sweep;
 mod timeouts;
 mod undo_redo;

@@ -28,8 +28,9 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     for input in &args.files {
         let count_before = shards.len();
         for line in serde_json::Deserializer::from_reader(input.open()?).into_iter() {
-            let JsonLine { shard } =
-                line.with_context(|| format!("{input}: not the output of `sweep --json`"))?;
+            let JsonLine { shard } = line.with_context(|| {
+                format!("{input}: not the output of `sweep --json` since version 1.5")
+            })?;
             ensure!(
                 shards
                     .first()
