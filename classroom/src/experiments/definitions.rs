@@ -33,6 +33,7 @@ const fn slider(
         min: *range.start(),
         max: *range.end(),
         default,
+        limited_by: None,
     }
 }
 
@@ -57,7 +58,7 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                 accuracy: Accuracy::Exact,
                 name: key!("experiment.availability.exact"),
                 evaluate: |sliders, nodes| {
-                    quorums::availability(nodes, nodes / 2 + 1, fraction(sliders[0]))
+                    quorums::availability(nodes, nodes / 2 + 1, fraction(sliders[0])).value()
                 },
             },
             Curve {
@@ -78,7 +79,7 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                     ..Sweep::new(scenario, Micros::from_millis(10_000))
                 }
             },
-            estimate: |summary| proportion(summary.fully_served_runs, summary.runs),
+            estimate: Some(|summary| proportion(summary.fully_served_runs, summary.runs)),
         },
     },
     Experiment {
@@ -131,12 +132,12 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                 scenario.clients.timeout = Micros::from_millis(60_000);
                 Sweep::new(scenario, Micros::from_millis(9_000))
             },
-            estimate: |summary| Estimate {
+            estimate: Some(|summary| Estimate {
                 value: summary.mean.0 as f64 / MEAN_DELAY.0 as f64,
                 standard_error: summary.std_dev.0 as f64
                     / MEAN_DELAY.0 as f64
                     / libm::sqrt(summary.answered.max(1) as f64),
-            },
+            }),
         },
     },
     Experiment {
@@ -147,7 +148,10 @@ pub const EXPERIMENTS: [Experiment; 8] = [
         unit: AxisUnit::Percent,
         sliders: &[
             slider("nodes", key!("experiment.slider.nodes"), 1..=9, 5),
-            slider("write", key!("experiment.slider.write"), 1..=9, 2),
+            Slider {
+                limited_by: Some(0),
+                ..slider("write", key!("experiment.slider.write"), 1..=9, 2)
+            },
         ],
         x_values: |sliders| (1..=sliders[0]).collect(),
         initial_x: 3,
@@ -155,17 +159,14 @@ pub const EXPERIMENTS: [Experiment; 8] = [
             accuracy: Accuracy::Exact,
             name: key!("experiment.staleness.exact"),
             evaluate: |sliders, read| {
-                1.0 - quorums::probability_within_versions(
-                    sliders[0],
-                    read,
-                    sliders[1].min(sliders[0]),
-                    1,
-                )
+                let is_fresh =
+                    quorums::probability_within_versions(sliders[0], read, sliders[1], 1);
+                is_fresh.complement().value()
             },
         }],
         simulation: MonteCarlo {
             sweep: |sliders, read_quorum| {
-                let quorums = [("write", sliders[1].min(sliders[0])), ("read", read_quorum)];
+                let quorums = [("write", sliders[1]), ("read", read_quorum)];
                 let requests = [write_at_ms(100), read_at_ms(2_000)];
                 let mut scenario =
                     register_scenario(sliders[0], &quorums, Delay::Fixed(MEAN_DELAY), &requests);
@@ -175,7 +176,7 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                     .insert("replica_selection".to_owned(), random);
                 Sweep::new(scenario, Micros::from_millis(4_000))
             },
-            estimate: |summary| proportion(summary.stale_reads, summary.reads),
+            estimate: Some(|summary| proportion(summary.stale_reads, summary.reads)),
         },
     },
     Experiment {
@@ -214,10 +215,10 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                     ..Sweep::new(scenario, Micros::from_millis(700))
                 }
             },
-            estimate: |summary| Estimate {
+            estimate: Some(|summary| Estimate {
                 value: summary.messages,
                 standard_error: 0.0,
-            },
+            }),
         },
     },
     Experiment {
@@ -250,7 +251,7 @@ pub const EXPERIMENTS: [Experiment; 8] = [
         ],
         simulation: MonteCarlo {
             sweep: |sliders, nodes| random_reads(nodes, sliders[0].min(nodes)),
-            estimate: |summary| {
+            estimate: Some(|summary| {
                 // The capacity is inversely proportional to the busiest node's share of the reads,
                 // so both have the same relative error.
                 let capacity = summary.capacity.unwrap_or_default();
@@ -260,7 +261,7 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                     value: capacity,
                     standard_error: capacity * libm::sqrt(variance),
                 }
-            },
+            }),
         },
     },
     Experiment {
@@ -281,13 +282,15 @@ pub const EXPERIMENTS: [Experiment; 8] = [
             Curve {
                 accuracy: Accuracy::Exact,
                 name: key!("experiment.double_spend.exact"),
-                evaluate: |sliders, depth| chains::double_spend(fraction(sliders[0]), depth, 0),
+                evaluate: |sliders, depth| {
+                    chains::double_spend(fraction(sliders[0]), depth, 0).value()
+                },
             },
             Curve {
                 accuracy: Accuracy::Approximate,
                 name: key!("experiment.double_spend.approximate"),
                 evaluate: |sliders, depth| {
-                    chains::double_spend_poisson(fraction(sliders[0]), depth)
+                    chains::double_spend_poisson(fraction(sliders[0]), depth).value()
                 },
             },
         ],
@@ -309,7 +312,8 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                 scenario.clients.timeout = Micros::from_millis(60_000);
                 Sweep::new(scenario, Micros::from_millis(400_000))
             },
-            estimate: |summary| proportion(summary.reverting_runs, summary.runs),
+            // The simulated attacker gives up when it is far behind.
+            estimate: None,
         },
     },
     Experiment {
@@ -345,7 +349,8 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                 scenario.schedule.clear();
                 Sweep::new(scenario, Micros::from_millis(80_000))
             },
-            estimate: |summary| proportion(summary.attacker_blocks, summary.blocks),
+            // A run ends in the middle of a race, and the long races are those that the attacker wins.
+            estimate: None,
         },
     },
     Experiment {
@@ -360,7 +365,7 @@ pub const EXPERIMENTS: [Experiment; 8] = [
         curves: &[Curve {
             accuracy: Accuracy::Exact,
             name: key!("experiment.split_vote.exact"),
-            evaluate: |sliders, spread| quorums::split_vote(sliders[0], 0, spread.into()),
+            evaluate: |sliders, spread| quorums::split_vote(sliders[0], 0, spread.into()).value(),
         }],
         simulation: MonteCarlo {
             sweep: |sliders, spread| {
@@ -370,9 +375,10 @@ pub const EXPERIMENTS: [Experiment; 8] = [
                 // Election timeouts are 4 to 8 times `timeout_ms`, so they span 1,000 ms.
                 let delay_micros = Micros::from_millis(1_000).0 / u64::from(spread);
                 scenario.network.delay = Delay::Fixed(Micros(delay_micros));
-                Sweep::new(scenario, Micros::from_millis(20_000))
+                // By then, the first election has a winner or the second has begun.
+                Sweep::new(scenario, Micros::from_millis(5_000))
             },
-            estimate: |summary| proportion(summary.split_vote_runs, summary.runs),
+            estimate: Some(|summary| proportion(summary.split_vote_runs, summary.runs)),
         },
     },
 ];
@@ -387,7 +393,8 @@ fn proportion(successes: u64, trials: u64) -> Estimate {
     let value = successes as f64 / trials;
     Estimate {
         value,
-        // Bound the variance from below, so that estimates of 0 and 1 have a nonzero error.
-        standard_error: libm::sqrt((value * (1.0 - value)).max(1.0 / (4.0 * trials)) / trials),
+        // An outcome that never occurred can have a probability of up to 3 / trials, with 95%
+        // confidence. Two standard errors must cover that.
+        standard_error: libm::sqrt(value * (1.0 - value) / trials).max(1.5 / trials),
     }
 }

@@ -277,9 +277,10 @@ fn majority_availability_matches_lesson() {
     uptime.node_per_thousand = 900;
     let availability = |nodes| {
         let results = exercise.run_trials(&[nodes]);
-        results[0]
+        let cases = results[0]
             .availability
-            .expect("the trial measures availability")
+            .expect("the trial measures availability");
+        10_000 * cases.up / (cases.up + cases.down)
     };
     // In hundredths of a percent.
     assert_eq!([1, 2, 3, 4].map(availability), [9_000, 8_100, 9_720, 9_477]);

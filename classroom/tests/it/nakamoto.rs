@@ -104,7 +104,7 @@ fn double_spend_rate_matches_formula() {
         let reverted = (0..RUNS).filter(|seed| is_payment_reverted(chain.clone(), (*seed).into()));
         let observed = reverted.count() as f64 / f64::from(RUNS);
         // The attacker starts with no lead, when it receives the payment.
-        let expected = double_spend(f64::from(share) / 100.0, depth.into(), 0);
+        let expected = double_spend(f64::from(share) / 100.0, depth.into(), 0).value();
         let standard_error = (expected * (1.0 - expected) / f64::from(RUNS)).sqrt();
         println!("{share} %, {depth}: {observed:.4}, expected {expected:.4} ± {standard_error:.4}");
         assert!(

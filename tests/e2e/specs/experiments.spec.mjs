@@ -28,3 +28,19 @@ test("simulated results agree with the formula, and the stage follows the slider
   await page.getByTestId("notice-action").click();
   await expect(page.getByTestId("node-6")).toHaveCount(0);
 });
+
+test("the stage follows the experiment, and only one that runs can match is simulated", async ({ page }) => {
+  await openPaused(page);
+  await page.getByTestId("learn").click();
+  await page.getByTestId("experiments-open").click();
+  await page.getByTestId("experiment-up").press("End");
+  await expect(page.getByTestId("experiment-values")).toContainText("1 − 9.9e-6");
+  await page.getByTestId("experiment-x").press("End");
+  await expect(page.getByTestId("node-11")).toBeVisible();
+
+  await page.getByTestId("experiment-picker").selectOption({ label: "How often does an election fail?" });
+  await expect(page.getByTestId("node-6")).toHaveCount(0);
+  await expect(page.getByTestId("experiment-start")).toBeVisible();
+  await page.getByTestId("experiment-picker").selectOption({ label: "When is a payment safe?" });
+  await expect(page.getByTestId("experiment-start")).toHaveCount(0);
+});

@@ -4,11 +4,16 @@
 //! The formulas are pure functions that do not depend on any protocol implementation; tests compare
 //! them with simulations. [`FORMULAS`] lists them by id for user interfaces.
 
+use std::fmt;
+
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
 
 pub mod chains;
+mod probability;
 pub(crate) mod quorums;
+
+pub use probability::Probability;
 
 /// A formula with its description, source and parameters.
 pub struct Formula {
@@ -21,7 +26,44 @@ pub struct Formula {
     pub source: &'static str,
     pub params: &'static [FormulaParam],
     /// Computes the result from values in the order of `params`.
-    compute: fn(&[f64]) -> f64,
+    compute: fn(&[f64]) -> FormulaValue,
+}
+
+/// The result of a formula.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum FormulaValue {
+    Number(f64),
+    Probability(Probability),
+}
+
+impl FormulaValue {
+    pub fn to_f64(self) -> f64 {
+        match self {
+            FormulaValue::Number(number) => number,
+            FormulaValue::Probability(probability) => probability.value(),
+        }
+    }
+}
+
+impl fmt::Display for FormulaValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            FormulaValue::Number(number) => number.fmt(f),
+            FormulaValue::Probability(probability) => probability.fmt(f),
+        }
+    }
+}
+
+impl From<f64> for FormulaValue {
+    fn from(number: f64) -> FormulaValue {
+        FormulaValue::Number(number)
+    }
+}
+
+impl From<Probability> for FormulaValue {
+    fn from(probability: Probability) -> FormulaValue {
+        FormulaValue::Probability(probability)
+    }
 }
 
 /// A formula parameter. The bounds are inclusive.
@@ -47,6 +89,9 @@ pub enum FormulaError {
     /// The parameter exceeds the number of nodes.
     #[error("`{0}` exceeds the number of nodes")]
     ExceedsNodeCount(&'static str),
+    /// The white paper's formula has no parameter for the attacker's lead.
+    #[error("`poisson` approximates a `lead` of 1, and no other")]
+    LeadWithPoisson,
 }
 
 /// Defines an integer parameter in `min..=max`.
@@ -95,7 +140,7 @@ pub const FORMULAS: [Formula; 10] = [
         params: &[NODES, QUORUM, fraction("up", 0.9)],
         compute: |args| {
             let [nodes, quorum, uptime] = unpack(args);
-            quorums::availability(as_u32(nodes), quorum_size(nodes, quorum), uptime)
+            quorums::availability(as_u32(nodes), quorum_size(nodes, quorum), uptime).into()
         },
     },
     Formula {
@@ -106,7 +151,7 @@ pub const FORMULAS: [Formula; 10] = [
         params: &[NODES, integer("heavy", 1, 100, 2), fraction("up", 0.9)],
         compute: |args| {
             let [nodes, heavy_weight, uptime] = unpack(args);
-            quorums::weighted_availability(as_u32(nodes), as_u32(heavy_weight), uptime)
+            quorums::weighted_availability(as_u32(nodes), as_u32(heavy_weight), uptime).into()
         },
     },
     Formula {
@@ -121,7 +166,7 @@ pub const FORMULAS: [Formula; 10] = [
         ],
         compute: |args| {
             let [rows, columns, uptime] = unpack(args);
-            quorums::grid_availability(as_u32(rows), as_u32(columns), uptime)
+            quorums::grid_availability(as_u32(rows), as_u32(columns), uptime).into()
         },
     },
     Formula {
@@ -132,7 +177,7 @@ pub const FORMULAS: [Formula; 10] = [
         params: &[NODES, QUORUM],
         compute: |args| {
             let [nodes, quorum] = unpack(args);
-            quorums::expected_wait(as_u32(nodes), quorum_size(nodes, quorum))
+            quorums::expected_wait(as_u32(nodes), quorum_size(nodes, quorum)).into()
         },
     },
     Formula {
@@ -154,6 +199,7 @@ pub const FORMULAS: [Formula; 10] = [
                 as_u32(write),
                 as_u32(versions),
             )
+            .into()
         },
     },
     Formula {
@@ -170,9 +216,9 @@ pub const FORMULAS: [Formula; 10] = [
         compute: |args| {
             let [share, depth, lead, use_poisson] = unpack(args);
             if use_poisson > 0.0 {
-                chains::double_spend_poisson(share, as_u32(depth))
+                chains::double_spend_poisson(share, as_u32(depth)).into()
             } else {
-                chains::double_spend(share, as_u32(depth), as_u32(lead))
+                chains::double_spend(share, as_u32(depth), as_u32(lead)).into()
             }
         },
     },
@@ -184,7 +230,7 @@ pub const FORMULAS: [Formula; 10] = [
         params: &[fraction("share", 0.3), fraction("connected", 0.0)],
         compute: |args| {
             let [share, gamma] = unpack(args);
-            chains::selfish_mining(share, gamma)
+            chains::selfish_mining(share, gamma).into()
         },
     },
     Formula {
@@ -203,7 +249,7 @@ pub const FORMULAS: [Formula; 10] = [
         ],
         compute: |args| {
             let [nodes, crashed, spread] = unpack(args);
-            quorums::split_vote(as_u32(nodes), as_u32(crashed), spread)
+            quorums::split_vote(as_u32(nodes), as_u32(crashed), spread).into()
         },
     },
     Formula {
@@ -214,12 +260,12 @@ pub const FORMULAS: [Formula; 10] = [
         params: &[choice("protocol", &["leader", "peers"]), NODES],
         compute: |args| {
             let [is_leaderless, nodes] = unpack(args);
-            if is_leaderless > 0.0 {
+            let messages = if is_leaderless > 0.0 {
                 quorums::messages_among_peers(as_u32(nodes))
             } else {
                 quorums::messages_with_leader(as_u32(nodes))
-            }
-            .into()
+            };
+            f64::from(messages).into()
         },
     },
     Formula {
@@ -234,7 +280,7 @@ pub const FORMULAS: [Formula; 10] = [
         ],
         compute: |args| {
             let [nodes, replicas, service_ms] = unpack(args).map(as_u32);
-            quorums::capacity(nodes, replicas, service_ms)
+            quorums::capacity(nodes, replicas, service_ms).into()
         },
     },
 ];
@@ -264,7 +310,7 @@ impl Formula {
     }
 
     /// Evaluates the formula. Parameters missing from `overrides` take their defaults.
-    pub fn evaluate(&self, overrides: &[(String, f64)]) -> Result<f64, FormulaError> {
+    pub fn evaluate(&self, overrides: &[(String, f64)]) -> Result<FormulaValue, FormulaError> {
         let mut values: Vec<f64> = self.params.iter().map(|param| param.default).collect();
         for (id, value) in overrides {
             let index = self.params.iter().position(|param| param.id == id);
@@ -276,15 +322,18 @@ impl Formula {
             }
             values[index] = *value;
         }
+        let value_of = |id: &str| {
+            let index = self.params.iter().position(|param| param.id == id)?;
+            Some(values[index])
+        };
         // Quorum sizes and failure counts cannot exceed the cluster size.
-        let nodes = self.params.iter().position(|param| param.id == "nodes");
-        let bounded_by_nodes = ["need", "read", "write", "down", "replicas"];
-        for (param, value) in self.params.iter().zip(&values) {
-            if bounded_by_nodes.contains(&param.id)
-                && nodes.is_some_and(|nodes| *value > values[nodes])
-            {
-                return Err(FormulaError::ExceedsNodeCount(param.id));
+        for id in ["need", "read", "write", "down", "replicas"] {
+            if value_of(id) > value_of("nodes") {
+                return Err(FormulaError::ExceedsNodeCount(id));
             }
+        }
+        if (value_of("poisson"), value_of("lead")) == (Some(1.0), Some(0.0)) {
+            return Err(FormulaError::LeadWithPoisson);
         }
         Ok((self.compute)(&values))
     }

@@ -4,6 +4,8 @@
 
 use quorate_core::op::Key;
 
+use super::probability::{Probability, Weight};
+
 /// Returns the binomial coefficient: the number of ways to choose `k` items out of `n`.
 pub(crate) fn binomial(n: u32, k: u32) -> f64 {
     match n.checked_sub(k) {
@@ -14,39 +16,42 @@ pub(crate) fn binomial(n: u32, k: u32) -> f64 {
     }
 }
 
-/// Returns the probability that exactly `count` nodes are up.
-pub(crate) fn probability_exactly_up(nodes: u32, count: u32, uptime: f64) -> f64 {
-    let down = f64::from(nodes - count);
-    binomial(nodes, count) * libm::pow(uptime, count.into()) * libm::pow(1.0 - uptime, down)
-}
-
 /// Returns the probability that at least `quorum` nodes are up.
-pub(crate) fn availability(nodes: u32, quorum: u32, uptime: f64) -> f64 {
-    (quorum..=nodes)
-        .map(|count| probability_exactly_up(nodes, count, uptime))
-        .sum()
+pub(crate) fn availability(nodes: u32, quorum: u32, uptime: f64) -> Probability {
+    Probability::new(uptime).at_least(quorum, nodes)
 }
 
 /// Returns the availability under weighted voting, where one node has `heavy_weight` votes, every other
 /// node has one, and a quorum is a majority of the votes.
-pub(crate) fn weighted_availability(nodes: u32, heavy_weight: u32, uptime: f64) -> f64 {
-    let others = nodes - 1;
+pub(crate) fn weighted_availability(nodes: u32, heavy_weight: u32, uptime: f64) -> Probability {
+    let (is_up, others) = (Probability::new(uptime), nodes - 1);
     let quorum = (others + heavy_weight) / 2 + 1;
-    let others_reach = |quorum: u32| availability(others, quorum, uptime);
-    uptime * others_reach(quorum.saturating_sub(heavy_weight))
-        + (1.0 - uptime) * others_reach(quorum)
+    let with_heavy = is_up.at_least(quorum.saturating_sub(heavy_weight), others);
+    let without_heavy = is_up.at_least(quorum, others);
+    Probability {
+        yes: is_up.yes * with_heavy.yes + is_up.no * without_heavy.yes,
+        no: is_up.yes * with_heavy.no + is_up.no * without_heavy.no,
+    }
 }
 
 /// Returns the availability of a grid quorum: one full column plus one node from every other
 /// column. Any two such quorums intersect, because the full column of one contains a node of the
 /// other.
 ///
-/// The result is the probability that every column has a live node, minus the cases in which no
-/// column is fully up.
-pub(crate) fn grid_availability(rows: u32, columns: u32, uptime: f64) -> f64 {
-    let any_up = 1.0 - libm::pow(1.0 - uptime, rows.into());
-    let all_up = libm::pow(uptime, rows.into());
-    libm::pow(any_up, columns.into()) - libm::pow(any_up - all_up, columns.into())
+/// There is a quorum if some columns are fully up and the others partly. There is none if a column
+/// is fully down, or if all are only partly up.
+pub(crate) fn grid_availability(rows: u32, columns: u32, uptime: f64) -> Probability {
+    let is_up = Probability::new(uptime);
+    let fully_up = is_up.exactly(rows, rows);
+    let partly_up: Weight = (1..rows).map(|count| is_up.exactly(count, rows)).sum();
+    let with_full_columns = |count| {
+        Weight::binomial(columns, count) * fully_up.pow(count) * partly_up.pow(columns - count)
+    };
+    let none_fully_down = is_up.at_least(1, rows).at_least(columns, columns);
+    Probability {
+        yes: (1..=columns).map(with_full_columns).sum(),
+        no: none_fully_down.no + with_full_columns(0),
+    }
 }
 
 /// Returns the expected time until `quorum` of `round_trips` parallel round trips complete. One-way delays
@@ -62,7 +67,11 @@ pub(crate) fn expected_round_trip_wait(round_trips: u32, quorum: u32) -> f64 {
     }
     let too_few = |t: f64| {
         let completed = 1.0 - (1.0 + t) * libm::exp(-t);
-        1.0 - availability(round_trips, quorum, completed)
+        let exactly = |count: u32| {
+            let pending = libm::pow(1.0 - completed, (round_trips - count).into());
+            binomial(round_trips, count) * libm::pow(completed, count.into()) * pending
+        };
+        (0..quorum).map(exactly).sum::<f64>()
     };
     let steps = (0..STEP_COUNT).map(|step| too_few((f64::from(step) + 0.5) * STEP));
     steps.sum::<f64>() * STEP
@@ -80,9 +89,16 @@ pub(crate) fn expected_wait(nodes: u32, quorum: u32) -> f64 {
 
 /// Returns the probability that a read sees one of the last `versions` writes, with random read and
 /// write quorums and no read repair or anti-entropy (probabilistically bounded staleness).
-pub(crate) fn probability_within_versions(nodes: u32, read: u32, write: u32, versions: u32) -> f64 {
+pub(crate) fn probability_within_versions(
+    nodes: u32,
+    read: u32,
+    write: u32,
+    versions: u32,
+) -> Probability {
     let misses_one = binomial(nodes - write, read) / binomial(nodes, read);
-    1.0 - libm::pow(misses_one, versions.into())
+    let no = Weight::new(misses_one).pow(versions);
+    let yes = no.one_minus();
+    Probability { yes, no }
 }
 
 /// Returns the probability of a split vote. Election timeouts are uniform over a range of `spread`
@@ -92,12 +108,12 @@ pub(crate) fn probability_within_versions(nodes: u32, read: u32, write: u32, ver
 /// withholds its vote. The first candidate loses if this leaves fewer than a majority. The
 /// probability is a binomial tail with one trial per live node and success probability `1 /
 /// spread`.
-pub(crate) fn split_vote(nodes: u32, down: u32, spread: f64) -> f64 {
+pub(crate) fn split_vote(nodes: u32, down: u32, spread: f64) -> Probability {
     let (live, majority) = (nodes - down, nodes / 2 + 1);
     match live.checked_sub(majority) {
-        None => 1.0,
+        None => Probability::CERTAIN,
         // A single node always elects itself.
-        Some(_) if nodes == 1 => 0.0,
+        Some(_) if nodes == 1 => Probability::CERTAIN.complement(),
         Some(spare) => availability(live, spare + 1, 1.0 / spread.max(1.0)),
     }
 }

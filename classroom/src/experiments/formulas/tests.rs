@@ -11,7 +11,8 @@ fn assert_value(id: &str, overrides: &[(&str, f64)], expected: &str) {
         .collect();
     let value = formula
         .evaluate(&overrides)
-        .expect("the arguments are valid");
+        .expect("the arguments are valid")
+        .to_f64();
     let digits = expected
         .split_once('.')
         .map_or(0, |(_, digits)| digits.len());
@@ -69,7 +70,8 @@ fn double_spend_matches_published_tables() {
     };
     poisson(0.1, 6.0, "0.0002428");
     poisson(0.3, 5.0, "0.1773523");
-    let min_safe_depth = |risk: &dyn Fn(u32) -> f64| (1..).find(|depth| risk(*depth) < 0.001);
+    let min_safe_depth =
+        |risk: &dyn Fn(u32) -> Probability| (1..).find(|depth| risk(*depth).value() < 0.001);
     assert_eq!(
         min_safe_depth(&|depth| chains::double_spend(0.1, depth, 1)),
         Some(6)
@@ -108,7 +110,9 @@ fn weighted_and_grid_availability_match_brute_force() {
             2 * votes > 4 + heavy_weight
         };
         let expected = brute_force_availability(5, 0.8, has_quorum);
-        assert!((quorums::weighted_availability(5, heavy_weight, 0.8) - expected).abs() < 1e-12);
+        assert!(
+            (quorums::weighted_availability(5, heavy_weight, 0.8).value() - expected).abs() < 1e-12
+        );
     }
     let column = |index: u32| 0b_001_001_001 << index;
     let has_full_column = |live: u32| (0..3).any(|index| live & column(index) == column(index));
@@ -116,7 +120,7 @@ fn weighted_and_grid_availability_match_brute_force() {
     let expected = brute_force_availability(9, 0.8, |live| {
         has_full_column(live) && covers_all_columns(live)
     });
-    assert!((quorums::grid_availability(3, 3, 0.8) - expected).abs() < 1e-12);
+    assert!((quorums::grid_availability(3, 3, 0.8).value() - expected).abs() < 1e-12);
 }
 
 #[test]

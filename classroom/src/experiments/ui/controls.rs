@@ -20,10 +20,11 @@ impl ExperimentPanel {
         parameter: &Slider,
     ) -> Html {
         let name = t(ctx.props().context.lang, parameter.name);
+        let max = self.experiment().slider_max(index, &self.parameters);
         let slider = SliderView {
             id: parameter.id,
             name,
-            range: &[parameter.min, parameter.min + 1, parameter.max],
+            range: &[parameter.min, parameter.min + 1, max],
             value: self.parameters[index],
         };
         slider.draw(ctx, move |value| Msg::SetParameter(index, value))
@@ -66,6 +67,9 @@ impl ExperimentPanel {
     pub(super) fn sweep_controls(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().context.lang;
         let link = ctx.link();
+        if self.experiment().simulation.estimate.is_none() {
+            return html! { <span class="muted">{ t(lang, key!("experiment.not_simulated")) }</span> };
+        }
         if self.job.is_none() {
             let error = self.error.as_ref().map(|error| {
                 let error = msg!("experiment.failed", reason = error.as_str());
@@ -178,18 +182,23 @@ impl SliderView<'_> {
 
 pub(super) fn table(plot: &ExperimentPlot<'_>) -> Html {
     let (experiment, lang) = (plot.experiment, plot.lang);
+    let is_simulated = experiment.simulation.estimate.is_some();
     html! {
         <table>
             <thead><tr>
                 <th>{ t(lang, experiment.x_label) }</th>
                 { for experiment.curves.iter().map(|curve| html! { <th>{ t(lang, curve.name) }</th> }) }
-                <th>{ t(lang, key!("experiment.measured")) }</th>
+                if is_simulated {
+                    <th>{ t(lang, key!("experiment.measured")) }</th>
+                }
             </tr></thead>
             <tbody>{ for plot.rows().into_iter().map(|row| html! {
                 <tr key={row.x}>
                     <th>{ row.x }</th>
                     { for row.curves.iter().map(|value| html! { <td>{ format_value(*value, experiment.unit) }</td> }) }
-                    <td>{ row.measured.map(|measured| format_value(measured.value, experiment.unit)) }</td>
+                    if is_simulated {
+                        <td>{ row.measured.map(|measured| format_measured(measured, experiment.unit)) }</td>
+                    }
                 </tr>
             }) }</tbody>
         </table>

@@ -101,9 +101,16 @@ impl Component for ExperimentPanel {
 
     fn update(&mut self, ctx: &Context<ExperimentPanel>, msg: Msg) -> bool {
         match msg {
-            Msg::SelectExperiment(experiment) => *self = ExperimentPanel::new(experiment),
+            Msg::SelectExperiment(experiment) => {
+                *self = ExperimentPanel::new(experiment);
+                ctx.link().send_message(Msg::OpenRun(SAMPLE_SEED));
+            }
             Msg::SetParameter(parameter, value) => {
                 self.parameters[parameter] = value;
+                for index in 0..self.parameters.len() {
+                    let max = self.experiment().slider_max(index, &self.parameters);
+                    self.parameters[index] = self.parameters[index].min(max);
+                }
                 let range = (self.experiment().x_values)(&self.parameters);
                 self.selected_x = self.selected_x.min(range[range.len() - 1]);
                 (self.summaries, self.runs, self.error) = (Vec::new(), 0, None);

@@ -13,7 +13,7 @@ use quorate_sim::scenario::assertions::Assertions;
 use quorate_view::expect::check_assertions;
 use serde::{Deserialize, Serialize};
 
-use crate::experiments::formulas::quorums::probability_exactly_up;
+use crate::experiments::formulas::quorums::binomial;
 
 /// The parameters to choose and the trials that the choice must pass.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -74,16 +74,20 @@ pub struct ParameterTrialResult {
     pub passed: bool,
     /// A scenario that demonstrates the result.
     pub scenario: Rc<Scenario>,
-    /// The cluster's availability in hundredths of a percent, if the trial measures it.
-    pub availability: Option<u32>,
+    /// The cluster's availability, if the trial measures it.
+    pub availability: Option<Availability>,
+}
+
+/// An exact probability: of `up + down` equally likely cases, the goal holds in `up`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Availability {
+    pub up: u128,
+    pub down: u128,
 }
 
 /// The maximum cluster size. An availability trial simulates one run for each number of failed
 /// nodes.
 pub(crate) const MAX_TRIAL_NODES: u32 = 9;
-
-/// Converts a probability to hundredths of a percent.
-const BASIS_POINTS_PER_UNIT: f64 = 10_000.0;
 
 impl ParameterExercise {
     /// Runs every trial with `values`, which has one entry per setting.
@@ -130,8 +134,8 @@ impl ParameterTrial {
             Some(ParamValue::Number(nodes)) => (*nodes).min(MAX_TRIAL_NODES),
             _ => 1,
         };
-        let probability = |per_thousand: u32| f64::from(per_thousand) / 1_000.0;
-        let mut availability = 0.0;
+        let uptime = u128::from(target.node_per_thousand);
+        let mut availability = Availability::default();
         let mut first_failing = None;
         for crashed in 0..=nodes {
             let mut scenario = scenario.clone();
@@ -140,20 +144,21 @@ impl ParameterTrial {
                 action: Action::Kill(NodeId(node as u8)),
             });
             scenario.schedule.splice(0..0, crashes);
+            let cases = binomial(nodes, crashed).round() as u128
+                * uptime.pow(nodes - crashed)
+                * (1_000 - uptime).pow(crashed);
             if self.reaches_goal(&scenario) {
-                availability += probability_exactly_up(
-                    nodes,
-                    nodes - crashed,
-                    probability(target.node_per_thousand),
-                );
+                availability.up += cases;
             } else {
+                availability.down += cases;
                 first_failing.get_or_insert(scenario);
             }
         }
+        let Availability { up, down } = availability;
         ParameterTrialResult {
-            passed: availability >= probability(target.cluster_per_thousand),
+            passed: 1_000 * up >= u128::from(target.cluster_per_thousand) * (up + down),
             scenario: Rc::new(first_failing.unwrap_or_else(|| scenario.clone())),
-            availability: Some((availability * BASIS_POINTS_PER_UNIT) as u32),
+            availability: Some(availability),
         }
     }
 }

@@ -6,6 +6,7 @@ use quorate_app::widgets::icons::{Icon, outline_icon};
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedString;
 use quorate_core::{key, msg};
+use quorate_render::plot::format_share;
 use quorate_session::Intent;
 use yew::prelude::*;
 
@@ -58,12 +59,9 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
         }
     };
     let trial_row = |(trial, result): (&ParameterTrial, &ParameterTrialResult)| {
-        let availability = result.availability.map(|basis_points| {
-            let percent = format!("{}.{:02}", basis_points / 100, basis_points % 100);
-            render(
-                &msg!("exercise.availability", share = percent.as_str()),
-                lang,
-            )
+        let availability = result.availability.map(|cases| {
+            let share = format_share(cases.up as f64, cases.down as f64);
+            render(&msg!("exercise.availability", share = share), lang)
         });
         let (class, icon) = if result.passed {
             ("success", Icon::Check)

@@ -3,7 +3,9 @@
 use std::io::{self, Write};
 
 use anyhow::{Error, Result, anyhow};
-use quorate_classroom::experiments::formulas::{FORMULAS, Formula, FormulaError, FormulaParam};
+use quorate_classroom::experiments::formulas::{
+    FORMULAS, Formula, FormulaError, FormulaParam, FormulaValue,
+};
 use quorate_core::i18n::{Lang, t};
 use serde_json::{Value, json};
 
@@ -21,7 +23,7 @@ pub struct Args {
     /// Formula to evaluate
     name: Option<String>,
     /// Set a parameter (repeatable)
-    #[arg(long, value_name = "KEY=VALUE", value_parser = key_value)]
+    #[arg(long, value_name = "KEY=VALUE", value_parser = key_value, requires = "name")]
     set: Vec<(String, String)>,
     /// Print JSON
     #[arg(long)]
@@ -33,7 +35,9 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         Some(name) => {
             let value = evaluate(name, &args.set)?;
             if args.json {
-                writeln!(out, "{}", json!({ "formula": name, "value": value }))?;
+                let (value, text) = (value.to_f64(), value.to_string());
+                let result = json!({ "formula": name, "value": value, "text": text });
+                writeln!(out, "{result}")?;
             } else {
                 writeln!(out, "{value}")?;
             }
@@ -44,7 +48,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     Ok(Status::Success)
 }
 
-fn evaluate(name: &str, assignments: &[(String, String)]) -> Result<f64> {
+fn evaluate(name: &str, assignments: &[(String, String)]) -> Result<FormulaValue> {
     let formula = Formula::find(name)
         .ok_or_else(|| unknown_name("formula", name, FORMULAS.iter().map(|known| known.id)))?;
     assignments
@@ -83,6 +87,7 @@ fn explain(formula: &Formula, error: FormulaError) -> Error {
             anyhow!("{id} must be {}", allowed.unwrap_or_default())
         }
         FormulaError::ExceedsNodeCount(id) => anyhow!("{id} cannot exceed the number of nodes"),
+        FormulaError::LeadWithPoisson => error.into(),
     }
 }
 

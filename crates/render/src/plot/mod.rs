@@ -1,5 +1,6 @@
 //! Line charts and CSV tables that compare an experiment's formulas with simulation results.
 
+mod number;
 mod scale;
 
 use std::iter::repeat;
@@ -13,6 +14,7 @@ use quorate_run::sweep::experiment::{Accuracy, AxisUnit, Curve, Estimate, Experi
 use crate::geometry::{Point, point};
 use crate::picture::{Anchor, ColorToken, DASH_PATTERN, Paint, Picture, TextStyle};
 use crate::text_metrics::text_width;
+pub use number::{format_measured, format_share, format_value};
 use scale::YScale;
 
 /// Plot width on a desktop.
@@ -52,25 +54,6 @@ pub struct PlotRow {
     pub measured: Option<Estimate>,
 }
 
-/// Formats a value compactly, for example 0.9914 as "99.14%".
-pub fn format_value(value: f64, unit: AxisUnit) -> String {
-    let (value, suffix) = match unit {
-        AxisUnit::Percent | AxisUnit::Nines => (value * 100.0, "%"),
-        AxisUnit::Plain => (value, ""),
-    };
-    let digits = match value {
-        value if value >= 100.0 || value.fract() == 0.0 => 0,
-        value if value >= 1.0 => 2,
-        _ => 3,
-    };
-    let value = format!("{value:.digits$}");
-    let value = match digits {
-        0 => &value,
-        _ => value.trim_end_matches('0').trim_end_matches('.'),
-    };
-    format!("{value}{suffix}")
-}
-
 /// Returns the stroke of a curve. Only exact formulas get a solid line.
 fn curve_paint(curve: &Curve) -> Paint {
     let line = |color| Paint::line(color, 2.5);
@@ -85,6 +68,7 @@ impl ExperimentPlot<'_> {
     pub fn rows(&self) -> Vec<PlotRow> {
         let summaries = self.summaries.iter().map(Some).chain(repeat(None));
         let x_values = (self.experiment.x_values)(self.slider_values);
+        let estimate = self.experiment.simulation.estimate;
         let row = |(x, summary): (u32, Option<&SweepSummary>)| {
             let curves = self.experiment.curves.iter();
             let summary = summary.filter(|summary| summary.runs > 0);
@@ -93,7 +77,9 @@ impl ExperimentPlot<'_> {
                 curves: curves
                     .map(|curve| (curve.evaluate)(self.slider_values, x))
                     .collect(),
-                measured: summary.map(self.experiment.simulation.estimate),
+                measured: estimate
+                    .zip(summary)
+                    .map(|(estimate, summary)| estimate(summary)),
             }
         };
         x_values.into_iter().zip(summaries).map(row).collect()
@@ -124,15 +110,19 @@ impl ExperimentPlot<'_> {
         let mut header = vec![t(self.lang, self.experiment.x_label)];
         let curves = self.experiment.curves.iter();
         header.extend(curves.map(|curve| t(self.lang, curve.name)));
-        header.extend([t(self.lang, key!("experiment.measured")), "±"]);
+        if self.experiment.simulation.estimate.is_some() {
+            header.extend([t(self.lang, key!("experiment.measured")), "±"]);
+        }
+        let columns = header.len();
         let mut out = String::new();
         push_row(&mut out, header);
         for row in self.rows() {
             let mut fields = vec![row.x.to_string()];
             fields.extend(row.curves.iter().map(f64::to_string));
-            fields.extend(row.measured.map_or_else(Default::default, |estimate| {
-                [estimate.value, estimate.standard_error].map(|value| value.to_string())
-            }));
+            if let Some(estimate) = row.measured {
+                fields.extend([estimate.value, estimate.standard_error].map(|it| it.to_string()));
+            }
+            fields.resize(columns, String::new());
             push_row(&mut out, fields);
         }
         out
@@ -175,7 +165,7 @@ impl ExperimentPlot<'_> {
                 ColorToken::Border,
                 1.0,
             );
-            let value = format_value(scale.tick_value(index), experiment.unit);
+            let value = scale.tick_label(index, experiment.unit, lang);
             picture.text(point(PLOT_LEFT - 7.0, y + 5.0), &value, right_aligned);
             if self.has_downtime_axis() {
                 picture.text(
@@ -249,6 +239,11 @@ impl ExperimentPlot<'_> {
             {
                 let ends = [value - 2.0 * standard_error, value + 2.0 * standard_error]
                     .map(|y_value| project(row.x, y_value));
+                // No number of nines stands for a sample without a failure, so it has only a range.
+                if experiment.unit == AxisUnit::Nines && value == 1.0 {
+                    picture.dashed_line(ends[0], ends[1], ColorToken::Success, 1.0);
+                    continue;
+                }
                 picture.line(ends[0], ends[1], ColorToken::Success, 2.0);
                 picture.circle(
                     project(row.x, value),
@@ -273,11 +268,15 @@ impl ExperimentPlot<'_> {
                     color,
                     ..centered.bold()
                 };
-                picture.text(
-                    point(vertex.x, vertex.y + y),
-                    &format_value(value, experiment.unit),
-                    style,
-                );
+                let label = format_value(value, experiment.unit);
+                let half_width = text_width(&label, FONT_SIZE) / 2.0;
+                // A label that would reach into the second axis goes to the left of its point.
+                let offset = if vertex.x + half_width > right {
+                    point(-half_width - 14.0, 0.0)
+                } else {
+                    point(0.0, y)
+                };
+                picture.text(vertex + offset, &label, style);
                 previous_value = value;
             }
         }
@@ -334,33 +333,17 @@ impl ExperimentPlot<'_> {
     }
 }
 
-/// Formats a measurement with its margin of two standard errors.
-pub fn format_measured(measured: Estimate, unit: AxisUnit) -> String {
-    let error = format_value(2.0 * measured.standard_error, unit);
-    format!("{} ± {error}", format_value(measured.value, unit))
-}
-
 /// Labels for the yearly downtime at 0%, 90%, 99%, ... availability.
-const DOWNTIME_LABELS: [TextKey; 6] = [
+const DOWNTIME_LABELS: [TextKey; 11] = [
     key!("experiment.downtime.0"),
     key!("experiment.downtime.1"),
     key!("experiment.downtime.2"),
     key!("experiment.downtime.3"),
     key!("experiment.downtime.4"),
     key!("experiment.downtime.5"),
+    key!("experiment.downtime.6"),
+    key!("experiment.downtime.7"),
+    key!("experiment.downtime.8"),
+    key!("experiment.downtime.9"),
+    key!("experiment.downtime.10"),
 ];
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn values_are_formatted_compactly() {
-        assert_eq!(format_value(0.99144, AxisUnit::Percent), "99.14%");
-        assert_eq!(format_value(0.9988, AxisUnit::Percent), "99.88%");
-        assert_eq!(format_value(0.00059, AxisUnit::Percent), "0.059%");
-        assert_eq!(format_value(1.0, AxisUnit::Percent), "100%");
-        assert_eq!(format_value(74.0, AxisUnit::Plain), "74");
-        assert_eq!(format_value(0.8333, AxisUnit::Plain), "0.833");
-    }
-}

@@ -1,8 +1,13 @@
 //! The y axis of a plot.
 
+use quorate_core::i18n::{Lang, render};
+use quorate_core::msg;
 use quorate_run::sweep::experiment::{Accuracy, AxisUnit, Experiment};
 
-use super::{DOWNTIME_LABELS, PlotRow};
+use super::{DOWNTIME_LABELS, PlotRow, format_value};
+
+/// From this many nines on, a percentage is too wide for the axis.
+const MIN_COUNTED_NINES: u32 = 5;
 
 /// The scale of the y axis.
 pub(super) enum YScale {
@@ -28,11 +33,16 @@ impl YScale {
         *steps
     }
 
-    /// Returns the value at the `n`th grid line.
-    pub(super) fn tick_value(&self, n: u32) -> f64 {
+    /// Returns the label of the `n`th grid line.
+    pub(super) fn tick_label(&self, n: u32, unit: AxisUnit, lang: Lang) -> String {
         match self {
-            YScale::Linear(_, step) => round_to_six_decimals(f64::from(n) * step),
-            YScale::Nines(_) => round_to_six_decimals(1.0 - libm::pow(10.0, -f64::from(n))),
+            YScale::Linear(_, step) => {
+                format_value(round_to_six_decimals(f64::from(n) * step), unit)
+            }
+            YScale::Nines(_) if n >= MIN_COUNTED_NINES => {
+                render(&msg!("experiment.nines", count = n), lang)
+            }
+            YScale::Nines(_) => format_value(1.0 - libm::pow(10.0, -f64::from(n)), unit),
         }
     }
 
@@ -48,7 +58,7 @@ impl YScale {
 
 /// Converts an availability to nines: 0.9 is 1 and 0.99 is 2.
 fn nines(availability: f64) -> f64 {
-    -libm::log10((1.0 - availability).clamp(1e-9, 1.0))
+    -libm::log10((1.0 - availability).clamp(f64::EPSILON, 1.0))
 }
 
 /// Returns the largest value that the y axis must cover. Curves that only show a formula claimed by
@@ -58,10 +68,13 @@ fn max_value(rows: &[PlotRow], experiment: &Experiment) -> f64 {
         let formula_max = experiment.curves.iter().zip(row.curves.clone());
         let formula_max = formula_max.filter(|(curve, _)| curve.accuracy != Accuracy::Claimed);
         let formula_max = formula_max.map(|(_, value)| value).fold(0.0, f64::max);
-        row.measured
-            .map_or(formula_max, |measured| formula_max.max(measured.value))
+        // A sample without a failure has infinitely many nines.
+        let measured = row.measured.map(|measured| measured.value);
+        let measured = measured.filter(|value| experiment.unit != AxisUnit::Nines || *value < 1.0);
+        formula_max.max(measured.unwrap_or(0.0))
     };
-    rows.iter().map(row_max).fold(1e-6, f64::max)
+    let max = rows.iter().map(row_max).fold(0.0, f64::max);
+    if max > 0.0 { max } else { 1.0 }
 }
 
 /// Rounds up to 1, 2, 2.5 or 5 times a power of ten.

@@ -4,7 +4,7 @@ use quorate_core::i18n::TextKey;
 
 use super::{Sweep, SweepSummary};
 
-/// A plot of one quantity, computed both by formulas and by simulation.
+/// A plot of one quantity, computed by formulas and, if possible, by simulation.
 ///
 /// The function pointers take the current slider values, in the order of `sliders`.
 pub struct Experiment {
@@ -24,6 +24,15 @@ pub struct Experiment {
     pub simulation: MonteCarlo,
 }
 
+impl Experiment {
+    /// Returns the highest value of the slider with this index, given the values of all sliders.
+    pub fn slider_max(&self, index: usize, values: &[u32]) -> u32 {
+        let slider = &self.sliders[index];
+        let limit = slider.limited_by.map(|other| values[other]);
+        limit.map_or(slider.max, |limit| limit.min(slider.max))
+    }
+}
+
 /// The unit and scale of the y axis.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AxisUnit {
@@ -41,6 +50,8 @@ pub struct Slider {
     pub min: u32,
     pub max: u32,
     pub default: u32,
+    /// The index of another slider, whose value this one cannot exceed.
+    pub limited_by: Option<usize>,
 }
 
 /// How well a curve describes the simulated system.
@@ -65,8 +76,9 @@ pub struct Curve {
 pub struct MonteCarlo {
     /// Builds the batch of runs, one per seed, for the given slider values and x.
     pub sweep: fn(&[u32], u32) -> Sweep,
-    /// Computes y from the results of those runs.
-    pub estimate: fn(&SweepSummary) -> Estimate,
+    /// Computes y from the results of those runs. `None` if runs cannot meet the assumptions of the
+    /// exact formula, and so serve only as examples.
+    pub estimate: Option<fn(&SweepSummary) -> Estimate>,
 }
 
 /// An estimate and its standard error.

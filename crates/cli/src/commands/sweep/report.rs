@@ -4,6 +4,7 @@ use std::fmt;
 use std::io::{self, Write};
 
 use quorate_core::ids::Micros;
+use quorate_render::plot::format_share;
 use quorate_run::sweep::{EncodedSweep, Totals};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -64,13 +65,19 @@ impl Shard {
             writeln!(out, "\n{assignment}")?;
         }
         writeln!(out, "runs:        {} (seeds {})", summary.runs, self.seeds)?;
-        writeln!(
-            out,
-            "requests:    {:.2}% of {} succeeded; all succeeded in {:.2}% of runs",
-            percent(summary.answered, summary.requests),
-            summary.requests,
-            percent(summary.fully_served_runs, summary.runs),
-        )?;
+        if summary.requests > 0 {
+            writeln!(
+                out,
+                "requests:    {} of {} succeeded; none failed in {} of runs",
+                share(summary.answered, summary.requests),
+                summary.requests,
+                share(summary.fully_served_runs, summary.runs),
+            )?;
+        }
+        if summary.in_flight > 0 {
+            let count = summary.in_flight;
+            writeln!(out, "in flight:   {count} requests at the end, not counted")?;
+        }
         if summary.answered > 0 {
             writeln!(
                 out,
@@ -81,8 +88,8 @@ impl Shard {
             )?;
         }
         if summary.reads > 0 {
-            let stale = percent(summary.stale_reads, summary.reads);
-            writeln!(out, "stale reads: {stale:.2}% of {}", summary.reads)?;
+            let stale = share(summary.stale_reads, summary.reads);
+            writeln!(out, "stale reads: {stale} of {}", summary.reads)?;
         }
         writeln!(out, "messages:    {:.1} per run", summary.messages)?;
         if let Some(capacity) = summary.capacity {
@@ -102,8 +109,8 @@ impl Shard {
     }
 }
 
-fn percent(part: u64, total: u64) -> f64 {
-    100.0 * part as f64 / total.max(1) as f64
+fn share(part: u64, total: u64) -> String {
+    format_share(part as f64, (total - part) as f64)
 }
 
 fn millis(time: Micros) -> f64 {
