@@ -2,10 +2,12 @@
 
 use std::num::NonZeroUsize;
 
-use anyhow::{Context, Error, Result, anyhow};
+use anyhow::{Context, Error, Result, anyhow, ensure};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
+use quorate_run::protocol_info;
+use quorate_sim::scenario::Scenario;
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
 /// One hour of simulated time.
@@ -69,6 +71,24 @@ where
 pub fn key_value(text: &str) -> Result<(String, String)> {
     let (key, value) = text.split_once('=').context("expected KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
+}
+
+/// Parses the address of the web app, to which a link's fragment is appended.
+pub fn page_url(text: &str) -> Result<String> {
+    ensure!(!text.contains('#'), "the address must not have a fragment");
+    Ok(text.to_owned())
+}
+
+/// Fails if the other parameters of a valid scenario leave this one without effect.
+pub fn ensure_param_applies(scenario: &Scenario, id: &str) -> Result<()> {
+    let mut params = protocol_info(scenario)
+        .into_iter()
+        .flat_map(|info| info.params);
+    ensure!(
+        !params.any(|param| param.id == id && param.hidden),
+        "'{id}' has no effect with the scenario's other parameters"
+    );
+    Ok(())
 }
 
 /// Returns the error for a name that is not in `known`, suggesting the most similar one.

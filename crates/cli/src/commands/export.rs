@@ -8,6 +8,7 @@ use quorate_core::ids::Micros;
 use quorate_render::export::{ExportFormat, FORMATS, RenderOptions, TimeSpan, export};
 use quorate_render::picture::Theme;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::cluster_view;
 
 use crate::args::{LangOption, UntilOption, millis, one_of};
 use crate::input::Input;
@@ -18,6 +19,13 @@ const LAYOUTS: [(&str, LayoutName); 3] = [
     ("ring", LayoutName::Ring),
     ("chart", LayoutName::Chart),
     ("logs", LayoutName::Logs),
+];
+
+/// The formats that show a span of time.
+const TIME_SPAN_FORMATS: [ExportFormat; 3] = [
+    ExportFormat::Sequence,
+    ExportFormat::Diagram,
+    ExportFormat::Json,
 ];
 
 /// Export a run as a diagram, a picture or data
@@ -36,20 +44,20 @@ pub struct Args {
     /// Output format
     #[arg(long, value_parser = one_of(FORMATS.map(|(format, name, _)| (name, format))))]
     format: ExportFormat,
-    /// Simulated time to start at, in milliseconds
-    #[arg(long, value_name = "MS", default_value = "0", value_parser = millis())]
-    from: Micros,
+    /// Simulated time to start at, in milliseconds, for `mermaid`, `svg` and `json` [default: 0]
+    #[arg(long, value_name = "MS", value_parser = millis())]
+    from: Option<Micros>,
     #[command(flatten)]
     until: UntilOption,
     #[command(flatten)]
     lang: LangOption,
-    /// Color theme of pictures
-    #[arg(long, default_value = "light", value_parser = one_of(THEMES))]
-    theme: Theme,
+    /// Color theme of `svg` and `stage` [default: light]
+    #[arg(long, value_parser = one_of(THEMES))]
+    theme: Option<Theme>,
     /// Arrangement of the nodes in the `stage` format [default: the file's `layout`]
     #[arg(long, value_parser = one_of(LAYOUTS))]
     layout: Option<LayoutName>,
-    /// Draw every message instead of summarizing heartbeats, retries and elections
+    /// Draw every message instead of summarizing heartbeats, retries and elections, in `mermaid` and `svg`
     #[arg(long)]
     all_messages: bool,
     /// Write to this file instead of standard output
@@ -57,15 +65,55 @@ pub struct Args {
     out: Option<PathBuf>,
 }
 
+impl Args {
+    /// Fails if an option is given that the format does not use.
+    fn check_options(&self) -> Result<()> {
+        use ExportFormat::{Diagram, Sequence, Stage};
+        let options: [(&str, bool, &[ExportFormat]); 4] = [
+            ("--from", self.from.is_some(), &TIME_SPAN_FORMATS),
+            ("--theme", self.theme.is_some(), &[Diagram, Stage]),
+            ("--layout", self.layout.is_some(), &[Stage]),
+            ("--all-messages", self.all_messages, &[Sequence, Diagram]),
+        ];
+        for (option, is_given, formats) in options {
+            let suitable = FORMATS
+                .iter()
+                .filter(|(format, ..)| formats.contains(format));
+            let names: Vec<&str> = suitable.map(|(_, name, _)| *name).collect();
+            ensure!(
+                !is_given || formats.contains(&self.format),
+                "{option} needs --format {}",
+                names.join(" or ")
+            );
+        }
+        Ok(())
+    }
+}
+
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
+    args.check_options()?;
     let lang = args.lang.lang;
     let (file, run) = args.scenario.simulate(args.until.until, lang)?;
-    let (from, to) = (args.from, run.position().at);
+    let (from, to) = (args.from.unwrap_or_default(), run.position().at);
     ensure!(from <= to, "--from is after the end of the run");
+    if let Some(layout) = args.layout {
+        let applies = cluster_view(&run).layouts().contains(&layout);
+        ensure!(applies, "this protocol has no '{}' layout", layout.name());
+    }
+    if TIME_SPAN_FORMATS.contains(&args.format)
+        && let Some(oldest) = run.trace().event(run.first_step())
+        && run.first_step() > 0
+        && from <= oldest.at
+    {
+        output::note(format_args!(
+            "warning: the run is too long to keep whole, so the export starts at {} ms",
+            oldest.at.0 / 1_000
+        ));
+    }
     let options = RenderOptions {
         span: TimeSpan { from, to },
         lang,
-        theme: args.theme,
+        theme: args.theme.unwrap_or(Theme::Light),
         layout: args.layout.or(file.layout).unwrap_or_default(),
         collapse_background: !args.all_messages,
         pending_quiz_at: None,

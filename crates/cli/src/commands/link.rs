@@ -8,7 +8,7 @@ use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::quiz::Narration;
 
 use crate::Status;
-use crate::args::LangOption;
+use crate::args::{LangOption, page_url};
 use crate::input::Input;
 use crate::output::note;
 
@@ -20,7 +20,7 @@ pub struct Args {
     /// Scenario file, or `-` for standard input
     scenario: Input,
     /// Address of the web app [default: print only the fragment]
-    #[arg(long, value_name = "URL")]
+    #[arg(long, value_name = "URL", value_parser = page_url)]
     page: Option<String>,
     #[command(flatten)]
     lang: LangOption,

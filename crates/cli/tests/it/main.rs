@@ -11,6 +11,7 @@ mod linearize;
 mod link;
 #[cfg(target_os = "linux")]
 mod long_running;
+mod options;
 mod raft_logs;
 mod run;
 mod stable_formats;

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use bytesize::ByteSize;
 use clap::value_parser;
 use quorate_check::cluster::budgets::Budgets;
@@ -15,6 +15,7 @@ use crate::args::{key_value, millis, unknown_name};
 use crate::input::Input;
 
 const MAX_STATES: i64 = 1_000_000_000;
+const DEFAULT_BEAM_WIDTH: u32 = 20_000;
 
 /// Model check a scenario or a built-in model
 ///
@@ -77,18 +78,13 @@ pub struct Args {
     /// Search strategy
     #[arg(long, default_value = "breadth", help_heading = "Search")]
     strategy: Strategy,
-    /// States kept per level by the beam search
-    #[arg(
-        long,
-        value_name = "N",
-        default_value_t = 20_000,
-        help_heading = "Search"
-    )]
+    /// States kept per level by the beam search [default: 20000]
+    #[arg(long, value_name = "N", help_heading = "Search")]
     #[arg(value_parser = value_parser!(u32).range(1..=MAX_STATES))]
-    width: u32,
-    /// Seed for the beam search
-    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Search")]
-    seed: u64,
+    width: Option<u32>,
+    /// Seed for the beam search [default: 0]
+    #[arg(long, value_name = "N", help_heading = "Search")]
+    seed: Option<u64>,
 
     /// Check only this property, which needs fewer states (repeatable)
     #[arg(
@@ -119,13 +115,30 @@ enum Strategy {
     Beam,
 }
 
+/// What the budgets that only some clusters can spend depend on.
+#[derive(Default)]
+pub struct FaultTargets {
+    pub has_admin_commands: bool,
+    /// The safety of the protocol depends on clocks.
+    pub has_clocks: bool,
+}
+
 impl Args {
+    /// Fails if an option belongs to another strategy.
+    pub fn check_strategy(&self) -> Result<()> {
+        ensure!(
+            matches!(self.strategy, Strategy::Beam) || (self.width, self.seed) == (None, None),
+            "--width and --seed need --strategy beam"
+        );
+        Ok(())
+    }
+
     pub fn strategy(&self) -> SearchStrategy {
         match self.strategy {
             Strategy::Breadth => SearchStrategy::BreadthFirst,
             Strategy::Beam => SearchStrategy::Beam {
-                seed: self.seed,
-                width: self.width,
+                seed: self.seed.unwrap_or(0),
+                width: self.width.unwrap_or(DEFAULT_BEAM_WIDTH),
             },
         }
     }
@@ -138,12 +151,35 @@ impl Args {
         }
     }
 
-    pub fn budgets(&self, defaults: Budgets) -> Budgets {
-        self.budgets
-            .iter()
-            .fold(defaults, |budgets, &(kind, limit)| {
-                budgets.with(kind, limit)
-            })
+    /// Applies the `--budget` options. Fails if one allows a fault that cannot occur.
+    pub fn budgets(&self, defaults: Budgets, targets: &FaultTargets) -> Result<Budgets> {
+        let set = |budgets: Budgets, &(kind, limit): &(BudgetKind, u8)| budgets.with(kind, limit);
+        let budgets = self.budgets.iter().fold(defaults, set);
+        for &(kind, _) in &self.budgets {
+            let (can_occur, requirement) = match kind {
+                BudgetKind::Admin => (targets.has_admin_commands, "a plan with admin commands"),
+                BudgetKind::Tick | BudgetKind::Skew if !targets.has_clocks => {
+                    (false, "a protocol whose safety depends on clocks")
+                }
+                BudgetKind::Skew => (budgets.get(BudgetKind::Tick) > 0, "a budget of ticks"),
+                _ => continue,
+            };
+            let (name, is_unused) = (kind.name(), budgets.get(kind) == 0);
+            ensure!(
+                can_occur || is_unused,
+                "--budget {name} needs {requirement}"
+            );
+        }
+        Ok(budgets)
+    }
+
+    /// Fails if `--budget` allows a fault in a model that injects none.
+    pub fn check_no_budgets(&self, model: &str) -> Result<()> {
+        ensure!(
+            self.budgets.iter().all(|(_, limit)| *limit == 0),
+            "--budget does not apply to '{model}', whose faults are fixed"
+        );
+        Ok(())
     }
 
     pub fn memory_limit(&self) -> u64 {

@@ -17,23 +17,27 @@ use anyhow::{Result, ensure};
 use quorate_check::cluster::scenario;
 use quorate_check::model_checker::Model as _;
 use quorate_core::i18n::Lang;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::{PropertyId, PropertyKind, Protocol as _};
 use quorate_run::any::AnyProtocol;
 use quorate_run::build_protocol;
 use quorate_run::search::{SearchJob, is_workload};
+use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
 pub use self::args::Args;
+use self::args::FaultTargets;
 use self::report::Report;
 use self::scope::Scope;
 use self::trace::DisplayLabels;
 use crate::Status;
-use crate::args::unknown_name;
+use crate::args::{ensure_param_applies, unknown_name};
 
 const DEFAULT_SCENARIO_STATES: u32 = 1_000_000;
 
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
+    args.check_strategy()?;
     match args.target.bare_name() {
         Some(name) if models::NAMES.contains(&name) || !Path::new(name).exists() => {
             ensure!(
@@ -54,6 +58,9 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
     }
     let protocol =
         build_protocol(&scenario).map_err(|message| args.target.error(&message, Lang::En))?;
+    for (key, _) in &args.set {
+        ensure_param_applies(&scenario, key)?;
+    }
     if !scenario.schedule.iter().any(is_workload) && !args.configures_single_pass() {
         return check_default_workload(&scenario, &protocol, args, out);
     }
@@ -69,9 +76,20 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         .map(parse_property)
         .collect::<Result<_>>()?;
 
-    let budgets = args.budgets(scenario::default_budgets());
+    let targets = FaultTargets {
+        has_admin_commands: scenario.schedule.iter().any(|entry| {
+            matches!(entry.action, Action::Admin { .. }) && args.from < Some(entry.at)
+        }),
+        has_clocks: protocol.capabilities().time_unit.is_some(),
+    };
+    let budgets = args.budgets(scenario::default_budgets(), &targets)?;
     let mut model = scenario::build_model(protocol, &scenario, budgets, &properties, args.from)?;
     if args.livelocks {
+        let mut checked = model.properties().into_iter();
+        ensure!(
+            checked.any(|id| id.kind() == PropertyKind::Eventually),
+            "--livelocks needs a liveness property, such as --property termination"
+        );
         model = model.with_liveness_in_all_states();
     }
     let (mut report, mut checker) =
@@ -104,7 +122,11 @@ fn check_default_workload(
 ) -> Result<Status> {
     let mut job = SearchJob::with_default_workload(scenario)
         .map_err(|message| args.target.error(&message, Lang::En))?;
-    job.budgets = args.budgets(job.budgets);
+    let targets = FaultTargets {
+        has_admin_commands: job.is_applicable(BudgetKind::Admin, scenario, protocol),
+        has_clocks: job.is_applicable(BudgetKind::Tick, scenario, protocol),
+    };
+    job.budgets = args.budgets(job.budgets, &targets)?;
     job.max_states = args.states.unwrap_or(job.max_states);
     let (mut report, counterexamples) = workload::check(&job, protocol, args)?;
     report.scope = Some(Scope::new(&report, scenario, None, None));

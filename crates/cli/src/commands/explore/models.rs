@@ -16,6 +16,7 @@ use quorate_protocol_api::Protocol;
 use quorate_protocols::bracha::Defects;
 use quorate_run::search::broadcast_model;
 
+use super::args::FaultTargets;
 use super::report::Report;
 use super::trace::{DebugLabels, DisplayLabels, Trace};
 use super::{Args, search};
@@ -32,6 +33,7 @@ type Parameter = (&'static str, RangeInclusive<u8>, u8);
 pub fn check(name: &str, args: &Args) -> Result<Report> {
     match name {
         "2pc" => {
+            args.check_no_budgets(name)?;
             let [managers, symmetry] =
                 read_parameters(args, [("rms", 1..=MAX_RMS, 3), ("symmetry", 0..=1, 0)])?;
             if symmetry == 1 {
@@ -44,6 +46,7 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
         "abd" => check_register(|servers| Abd { servers }, 2, args),
         "paxos-register" => check_register(|servers| Paxos { servers }, 3, args),
         "broadcast" => {
+            args.check_no_budgets(name)?;
             let [nodes, byzantine] =
                 read_parameters(args, [("nodes", 3..=4, 4), ("faulty", 1..=3, 1)])?;
             let disabled_rules = Defects {
@@ -72,7 +75,8 @@ fn check_register<P: Protocol>(
 ) -> Result<Report> {
     let parameters = [("servers", 1..=16, default_servers), ("clients", 1..=16, 2)];
     let [servers, clients] = read_parameters(args, parameters)?;
-    let model = register::model(protocol(servers), clients, args.budgets(Budgets::NONE));
+    let budgets = args.budgets(Budgets::NONE, &FaultTargets::default())?;
+    let model = register::model(protocol(servers), clients, budgets);
     Ok(search::check_cluster(model, args, DEFAULT_STATES, &DebugLabels)?.0)
 }
 

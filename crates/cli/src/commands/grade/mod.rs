@@ -16,7 +16,7 @@ use quorate_grader::gradebook::{Format, Gradebook, NoticeKind};
 use quorate_grader::progress::is_progress_file;
 use quorate_grader::task::{self, Seeds, Task};
 
-use crate::args::{JobsOption, LangOption, unknown_name};
+use crate::args::{JobsOption, LangOption, page_url, unknown_name};
 use crate::input::Input;
 use crate::{Status, interrupt, output, progress};
 
@@ -59,7 +59,7 @@ pub struct Args {
     #[arg(short, long, value_name = "FILE")]
     out: Option<PathBuf>,
     /// Address of the web app, for replay links [default: print only the fragment]
-    #[arg(long, value_name = "URL")]
+    #[arg(long, value_name = "URL", value_parser = page_url, conflicts_with = "totals")]
     page: Option<String>,
     #[command(flatten)]
     jobs: JobsOption,

@@ -38,8 +38,8 @@ pub struct Args {
     scenario: Input,
     #[command(flatten)]
     until: UntilOption,
-    /// Compare the run with the file's `expect` section
-    #[arg(long)]
+    /// Compare the run with the file's `expect` section, which also says when to stop
+    #[arg(long, conflicts_with = "until")]
     check: bool,
     #[command(flatten)]
     lang: LangOption,

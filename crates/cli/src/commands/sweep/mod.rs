@@ -12,12 +12,13 @@ use indicatif::ProgressBar;
 use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::params::ParamValue;
+use quorate_run::build_protocol;
 use quorate_run::sweep::{Sweep, Totals};
 use rayon::prelude::{ParallelBridge, ParallelIterator};
 
 use self::report::{Assignment, Shard};
 use self::seeds::SeedRange;
-use crate::args::{JobsOption, UntilOption};
+use crate::args::{JobsOption, UntilOption, ensure_param_applies};
 use crate::input::{Input, default_end};
 use crate::{Status, interrupt, output, progress};
 
@@ -38,13 +39,14 @@ pub struct Args {
     seeds: SeedRange,
     #[command(flatten)]
     until: UntilOption,
-    /// Probability that each node is up; the others are down from the start
+    /// Probability that each node is up, in steps of 0.1; the others are down from the start
     #[arg(long = "availability", value_name = "PERCENT")]
     #[arg(default_value = "100", value_parser = parse_percent)]
     availability_permille: u16,
     /// Repeat the sweep for each value of a parameter, such as nodes=3..9
     #[arg(long, value_name = "PARAM=FIRST..LAST", value_parser = parse_variation)]
-    vary: Option<Variation>,
+    // A list, so that a second `--vary` is rejected instead of replacing the first.
+    vary: Vec<Variation>,
     #[command(flatten)]
     jobs: JobsOption,
     /// Print one JSON object per sweep, which `quorate merge` can read
@@ -64,7 +66,16 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let mut sweep = Sweep::new(file.scenario(), until);
     sweep.up_permille = args.availability_permille;
     let definition = sweep.encode();
-    let (sweep_count, assignments) = assignments(args.vary.as_ref());
+    ensure!(args.vary.len() <= 1, "--vary can be given only once");
+    for Variation { parameter, values } in &args.vary {
+        let mut scenario = file.scenario();
+        for value in values.clone() {
+            scenario.set_param(parameter, ParamValue::Number(value));
+            build_protocol(&scenario).map_err(|message| args.scenario.error(&message, Lang::En))?;
+            ensure_param_applies(&scenario, parameter)?;
+        }
+    }
+    let (sweep_count, assignments) = assignments(args.vary.first());
     let pool = args.jobs.thread_pool()?;
     interrupt::install_handler()?;
 
@@ -142,7 +153,12 @@ fn parse_percent(text: &str) -> Result<u16> {
         (0.0..=100.0).contains(&percent),
         "expected a percentage from 0 to 100"
     );
-    Ok((percent * 10.0).round() as u16)
+    let permille = (percent * 10.0).round() as u16;
+    ensure!(
+        f64::from(permille) / 10.0 == percent,
+        "expected at most one decimal, such as 99.9"
+    );
+    Ok(permille)
 }
 
 fn parse_variation(text: &str) -> Result<Variation> {
