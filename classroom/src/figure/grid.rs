@@ -12,7 +12,7 @@ use quorate_sim::scenario::Scenario;
 use super::Question;
 
 /// The cluster sizes for which the answers are exact.
-const NODES: RangeInclusive<usize> = 3..=7;
+pub(super) const NODES: RangeInclusive<usize> = 3..=7;
 /// The values that a cell can have.
 const DIGITS: RangeInclusive<u32> = 1..=9;
 /// The length of the longest log that can be edited.

@@ -5,6 +5,8 @@
 //! all its safety rules, does what the answer claims. An [`Exercise`] asks one [`Question`] about a
 //! generated grid.
 
+#[cfg(feature = "ui")]
+mod assumptions;
 mod evidence;
 mod exercise;
 mod grid;

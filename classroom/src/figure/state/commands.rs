@@ -1,8 +1,9 @@
 //! Coordinates a figure with the run: each edit, exercise and piece of evidence has a run of its own.
 
+use quorate_core::msg;
 use quorate_grader::progress::Answer;
 use quorate_session::active_run::sandbox;
-use quorate_session::{ActiveRun, PresentIntent, Selection, View};
+use quorate_session::{ActiveRun, PresentIntent, Selection, ToastKind, View};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::cluster_sizes::NODES_PARAM;
@@ -11,7 +12,7 @@ use super::{figure_layout, has_started};
 use crate::activity::Activity;
 use crate::extension::Controller;
 use crate::figure::state::{Figure, FigureIntent};
-use crate::figure::{Cell, Evidence, Exercise, Grid, GridKind, Guess, InputError};
+use crate::figure::{Cell, Evidence, Exercise, Grid, GridKind, Guess, InputError, assumptions};
 use crate::practice::state::results;
 
 impl Controller<'_> {
@@ -54,6 +55,10 @@ impl Controller<'_> {
         let Some(grid) = grid.filter(|_| sandbox::is_idle(&active.initial_scenario)) else {
             return;
         };
+        if !assumptions::hold_for(&active.initial_scenario) {
+            let reason = msg!("figure.other_cluster");
+            return self.player.toasts.add(ToastKind::Info, reason, None);
+        }
         let mut questions = grid.kind().questions().iter();
         let asked = questions.find(|question| Some(question.id()) == question_id);
         let figure = Figure::new(grid);
@@ -99,7 +104,8 @@ impl Controller<'_> {
         self.player.side_panel.reset();
     }
 
-    /// Returns the scenario of a grid, with the settings of the figure that it was edited from.
+    /// Returns the scenario of a grid, with the settings of the figure that it was edited from
+    /// unless they would make its answers wrong.
     fn scenario_for(&self, grid: &Grid) -> Scenario {
         let (fresh, current) = (grid.scenario(), &*self.player.active_run.initial_scenario);
         let is_edit = self
@@ -110,10 +116,15 @@ impl Controller<'_> {
             return fresh;
         }
         let edited = Scenario {
-            initial_state: fresh.initial_state,
+            initial_state: fresh.initial_state.clone(),
             ..current.clone()
         };
-        sandbox::with_param(edited, NODES_PARAM, grid.rows().len() as u32)
+        let edited = sandbox::with_param(edited, NODES_PARAM, grid.rows().len() as u32);
+        if assumptions::hold_for(&edited) {
+            edited
+        } else {
+            fresh
+        }
     }
 
     fn edit_figure(&mut self, edit: impl FnOnce(&mut Grid) -> Result<Cell, InputError>) {

@@ -249,6 +249,12 @@ impl Scene<'_> {
         if !is_free || active.panels.protocol.id != RAFT {
             return None;
         }
+        // In a figure, every node votes.
+        let run = active.run();
+        let voters = run.cursor().monitor.voters(run.protocol());
+        if usize::from(voters.len()) < active.panels.cluster.nodes.len() {
+            return None;
+        }
         let terms = |log: &LogViewModel| log.entries.iter().map(|entry| entry.term).collect();
         let rows = active.panels.cluster.nodes.iter().map(|node| {
             let whole_log = node.view.log.as_ref().filter(|log| log.first_slot == 0)?;

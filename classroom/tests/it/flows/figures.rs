@@ -7,8 +7,9 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_render::picture::Shape;
 use quorate_session::{Intent, Panel, PresentIntent, Storage, View};
+use quorate_sim::scenario::{parse, permalink};
 
-use crate::flows::user::{TestUser, open_url, open_with_query};
+use crate::flows::user::{PAGE, TestUser, open_url, open_with_query};
 
 const FIGURE_8: &str = "124,12,12,1,13";
 
@@ -58,6 +59,48 @@ fn figure_waits_with_its_questions_and_survives_links_and_reloads() {
     let edited = logs("124,12,12,?,13");
     assert_eq!(figure(&open_url(&user.link())).grid(), &edited);
     assert_eq!(figure(&user.reload()).grid(), &edited);
+}
+
+/// Opens a link to an idle cluster of five nodes, whose file also has these fields.
+fn open_cluster(protocol: &str, fields: &str) -> TestUser {
+    let state = match protocol {
+        "raft" => r#""logs": [[1, 1], [1], [1], [1, 1], [1, 1]]"#,
+        _ => r#""acceptors": [{"promised": 1, "accepted": {"number": 1, "value": 7}}]"#,
+    };
+    let json = format!(
+        r#"{{"version": 2, "protocol": "{protocol}", "initial_state": {{{state}}}, {fields}}}"#
+    );
+    let file = parse::scenario_file(json.as_bytes()).expect("the file is valid");
+    open_url(&format!("{PAGE}#s={}", permalink::encode(&file.scenario())))
+}
+
+#[test]
+fn cluster_without_the_usual_majorities_and_rules_is_not_a_figure() {
+    for (protocol, fields) in [
+        ("raft", r#""params": {"learners": 2, "voters": 3}"#),
+        ("raft", r#""params": {"voters": 4}"#),
+        ("raft", r#""disabled_rules": ["no_log_check"]"#),
+        (
+            "paxos",
+            r#""params": {"quorums": "flexible", "q1": 2, "q2": 4}"#,
+        ),
+        ("paxos", r#""params": {"quorums": "weighted"}"#),
+    ] {
+        let user = open_cluster(protocol, fields);
+        assert!(user.session.classroom().figure().is_none(), "{fields}");
+        assert!(user.toast_key().is_some(), "{fields}");
+    }
+    let with_learners = open_cluster("raft", r#""params": {"learners": 2, "voters": 3}"#);
+    assert_eq!(with_learners.session.scene().editable_logs(), None);
+}
+
+#[test]
+fn nodes_that_are_added_to_a_figure_vote() {
+    let mut user = open_cluster("raft", r#""params": {"voters": 5}"#);
+    enter(&mut user, 0, 0, "1,1,1,1,1,1,1");
+    assert_eq!(figure(&user).grid().rows().len(), 7);
+    let run = user.session.active_run().run();
+    assert_eq!(run.cursor().monitor.voters(run.protocol()).len(), 7);
 }
 
 #[test]
