@@ -247,11 +247,13 @@ fn explain_refusal(rule: Rule) -> Option<LocalizedMsg> {
 
 impl Delivery {
     /// Returns the decisions of this step that a student can make. A decision is left out if the
-    /// scenario disables or overrides one of its rules, because the node then breaks the protocol.
+    /// scenario disables or overrides one of its rules, because the node then breaks the protocol,
+    /// or if both answers have the same effect.
     fn records(&self) -> impl DoubleEndedIterator<Item = &DecisionRecord> {
         self.step.decisions.iter().filter(|record| {
             let mut statuses = record.checks.iter().map(|check| check.status);
             record.can_override
+                && !value_question::is_moot(record)
                 && statuses.all(|status| matches!(status, RuleStatus::Passed | RuleStatus::Failed))
         })
     }

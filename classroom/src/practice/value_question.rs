@@ -3,8 +3,9 @@
 //! The handler decides this in two yes-or-no steps: whether the last promise's value replaces the one
 //! reported earlier, and whether it may propose its own value instead.
 
-use quorate_core::localized::LocalizedMsg;
+use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
+use quorate_core::op::Command;
 use quorate_protocol_api::rules::{DecisionPoint, DecisionRecord, Operand};
 use quorate_protocols::paxos::rules as paxos;
 
@@ -14,10 +15,32 @@ use super::simulation::Delivery;
 pub(super) const POINT: DecisionPoint = paxos::ADOPT_VALUE;
 
 /// Returns `true` if the promise competes with an earlier one, and completes the quorum of a proposer
-/// that has a value of its own.
+/// that has a third value of its own.
 pub(super) fn applies(delivery: &Delivery) -> bool {
-    let has_rival = |record: &DecisionRecord| !record.state().is_empty();
-    delivery.record(POINT).is_some_and(has_rival) && own_value(delivery).is_some()
+    let reported = delivery.record(POINT).map(values).unwrap_or_default();
+    let own = own_value(delivery).and_then(|own| value_in(own.values.first()?));
+    reported.len() == 2 && own.is_some_and(|own| !reported.contains(&own))
+}
+
+/// Returns `true` if the decision is between two equal values, so that neither answer is wrong.
+pub(super) fn is_moot(record: &DecisionRecord) -> bool {
+    [POINT, paxos::PROPOSE_OWN_VALUE].contains(&record.point)
+        && matches!(values(record)[..], [first, second] if first == second)
+}
+
+/// Returns the values that a decision chooses between, without their ballots.
+fn values(record: &DecisionRecord) -> Vec<Command> {
+    let operands = record.state().into_iter().chain(record.message());
+    operands
+        .filter_map(|operand| value_in(operand.values.first()?))
+        .collect()
+}
+
+fn value_in(label: &LocalizedMsg) -> Option<Command> {
+    label.args.iter().find_map(|(_, arg)| match arg {
+        MsgArg::Command(command) => Some(*command),
+        _ => None,
+    })
 }
 
 fn own_value(delivery: &Delivery) -> Option<Operand> {

@@ -5,12 +5,13 @@ use quorate_classroom::practice::{
 };
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::params::ParamValue;
+use quorate_protocols::paxos::rules as paxos;
 use quorate_protocols::raft::rules as raft;
 use quorate_protocols::vote::rules as vote;
 use quorate_run::{MessageId, catalog, open};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::{Scenario, parse};
 use quorate_test_support::{all_scenarios, tier};
 use quorate_view::rules::message_rules;
 
@@ -212,4 +213,22 @@ fn consequences_can_be_played_in_library_scenarios() {
         }
     }
     assert!(played >= 7, "only {played} questions");
+}
+
+/// In the file, two promises report 7 under different ballots to a proposer whose own value is 8.
+#[test]
+fn no_value_is_both_a_right_and_a_wrong_answer() {
+    let text = include_str!("../../fixtures/paxos-same-value.json");
+    for own_value in ["8", "7"] {
+        let text = text.replace("\"value\": 8", &format!("\"value\": {own_value}"));
+        let file = parse::scenario_file(text.as_bytes()).expect("the file is valid");
+        let questions = play(&file.scenario(), NodeId(0));
+        let last_request = file.schedule.last().expect("the file has a plan").at;
+        let mut asks_for_value = false;
+        for question in questions.iter().filter(|it| it.arrives_at > last_request) {
+            assert_ne!(question.record.point, paxos::ADOPT_VALUE);
+            asks_for_value |= question.record.point == paxos::PROPOSE_OWN_VALUE;
+        }
+        assert_eq!(asks_for_value, own_value == "8");
+    }
 }
