@@ -10,6 +10,7 @@ use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_run::RunPosition;
 use quorate_session::PresentIntent;
+use quorate_session::navigation::parse_query;
 use quorate_session::share::embed::{self, EmbedConfig, VERSION};
 use quorate_session::share::url::UrlFragment;
 use wasm_bindgen::{JsCast, JsValue};
@@ -106,6 +107,15 @@ impl ParentWindow {
             commands_this_frame: 0,
             _listener: listener,
         })
+    }
+
+    /// Returns `true` if the URL names a parent whose origin is invalid.
+    pub(crate) fn has_invalid_origin(&self) -> bool {
+        let query = window().location().search().unwrap_or_default();
+        let names_origin = parse_query(&query)
+            .get("embed")
+            .is_some_and(|it| !it.is_empty());
+        names_origin && self.origin.is_empty()
     }
 
     pub(crate) fn config(&self) -> EmbedConfig {

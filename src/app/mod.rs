@@ -23,6 +23,7 @@ use std::collections::BTreeMap;
 use gloo::events::EventListener;
 use gloo::render::AnimationFrame;
 use gloo::utils::document;
+use quorate_core::key;
 use quorate_render::export::options::ExportOptions;
 use quorate_session::download::DownloadIntent;
 use quorate_session::jobs::{JobId, JobOutput, JobResult};
@@ -156,7 +157,7 @@ impl Component for App {
         let saved = late::tools().and_then(|tools| (tools.take_saved_state)());
         let parent = ParentWindow::connect(scope);
         let start_ms = saved.as_ref().map(|saved| saved.presentation_start_ms);
-        let (session, effects) = Session::start(StartupParams {
+        let (mut session, effects) = Session::start(StartupParams {
             page: url::page(),
             link: UrlFragment::parse(&url::fragment()),
             query: parse_query(&url::page()),
@@ -171,6 +172,12 @@ impl Component for App {
             clock: performance_now,
             late: late::for_session(),
         });
+        if parent
+            .as_ref()
+            .is_some_and(ParentWindow::has_invalid_origin)
+        {
+            session.report_ignored("embed=…", key!("url.embed"));
+        }
         let focus = FocusTracker::default();
         let mut listeners = listen::global_listeners(scope, &focus);
         // An embedded app does not accept dropped files.

@@ -5,7 +5,7 @@
 //! - `exercise=QUESTION`: a question about the run's initial state, whose answers are then hidden
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
+use quorate_core::{key, msg};
 use quorate_grader::task;
 use quorate_session::View;
 use quorate_session::extension::{LinkParts, LinkPurpose, OpenedLink};
@@ -15,7 +15,7 @@ use quorate_sim::scenario::permalink;
 use super::Controller;
 use super::location::ContentNames;
 use crate::activity::{Activity, Scene};
-use crate::figure::state::Mode;
+use crate::figure::state::{Figure, Mode};
 use crate::homework::state::task::TaskAttempt;
 use crate::lecture::{Slide, SlideContent};
 use crate::lesson::state::position::CoursePosition;
@@ -24,6 +24,7 @@ use crate::lesson::{self, StepIndex};
 const QUESTION: &str = "question";
 const TASK: &str = "task";
 const EXERCISE: &str = "exercise";
+pub(super) const EXTRAS: [&str; 3] = [QUESTION, TASK, EXERCISE];
 
 pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentNames) -> LinkParts {
     let (position, slide) = (scene.position, scene.position.lecture_slide());
@@ -128,6 +129,17 @@ impl Controller<'_> {
             self.go_to_step(question);
             self.player.active_run.set_source_file(opened);
             self.player.history.clear_undo();
+        }
+        if is_fresh_visit {
+            let is_asking = self.classroom.figure().is_some_and(Figure::is_asking);
+            // A narration has the question in full.
+            let has_question = question.is_some() || link.fragment.narration.is_some();
+            for (name, is_found) in [(EXERCISE, is_asking), (QUESTION, has_question)] {
+                if let Some(value) = link.fragment.extra(name).filter(|_| !is_found) {
+                    let part = format!("{name}={value}");
+                    self.player.report_ignored(&part, key!("url.question"));
+                }
+            }
         }
         question
     }

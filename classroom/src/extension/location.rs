@@ -92,9 +92,11 @@ impl ContentNames {
             Some(parts.collect::<Vec<_>>().join("&")).filter(|params| !params.is_empty())
         };
         let position = &state.position;
-        if let (Some(presented), Some(name)) =
-            (&position.lecture_position, params(&["lecture", "minutes"]))
-        {
+        let lecture_name = match query::minutes(&parse_query(url)) {
+            Some(_) => params(&["lecture", "minutes"]),
+            None => params(&["lecture"]),
+        };
+        if let (Some(presented), Some(name)) = (&position.lecture_position, lecture_name) {
             self.record_lecture(presented.lecture.clone(), name);
         }
         if let Some(name) = params(&["lesson"])

@@ -18,6 +18,7 @@ mod sync;
 
 use std::rc::Rc;
 
+use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_session::extension::{
     Event, Extension, LinkParts, LinkPurpose, Place, SavedFields, Source,
@@ -220,5 +221,13 @@ impl Extension for Classroom {
 
     fn query_params(&self) -> &'static [&'static str] {
         &query::PARAMS
+    }
+
+    fn query_requirement(&self, name: &str) -> Option<TextKey> {
+        query::requirement(name)
+    }
+
+    fn link_extras(&self) -> &'static [&'static str] {
+        &links::EXTRAS
     }
 }

@@ -1,6 +1,8 @@
 //! Opens the content that a URL's query asks for.
 
 use quorate_content::Content;
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
 use quorate_grader::task::{self, Task};
 use quorate_session::startup::Query;
 
@@ -25,6 +27,18 @@ pub(super) const PARAMS: [&str; 9] = [
     "after",
     "round",
 ];
+
+/// Returns a sentence on when one of [`PARAMS`] applies.
+pub(super) fn requirement(name: &str) -> Option<TextKey> {
+    Some(match name {
+        "minutes" => key!("url.minutes"),
+        "challenge" => key!("url.challenge"),
+        "after" => key!("url.after"),
+        "round" => key!("url.round"),
+        _ if PARAMS.contains(&name) => key!("url.content"),
+        _ => return None,
+    })
+}
 
 impl Controller<'_> {
     /// Returns `false` if the query asks for nothing. `step` overrides the query's step.
@@ -105,8 +119,7 @@ impl QueryRequest<'_> {
         let step = step_index.unwrap_or(step_number.unwrap_or(1).saturating_sub(1));
         Some(match (get("lecture"), get("lesson"), get("open")) {
             (Some(lecture::BUILT_IN_ID), ..) => {
-                let minutes = get("minutes").and_then(|minutes| minutes.parse().ok());
-                QueryRequest::Lecture(lecture::built_in(minutes), step)
+                QueryRequest::Lecture(lecture::built_in(minutes(query)), step)
             }
             (Some(file), ..) => QueryRequest::File(file, step),
             (_, Some(name), _) => match built_in_lesson(name) {
@@ -131,6 +144,15 @@ impl QueryRequest<'_> {
             None => QueryRequest::Lesson(start.at_slide(step)),
         }
     }
+}
+
+/// Returns the length to which the query shortens the built-in lecture, if it can be that short.
+pub(super) fn minutes(query: &Query) -> Option<u32> {
+    let minutes = query.get("minutes")?.parse().ok()?;
+    let slides = crate::lecture::built_in().slides.iter();
+    let shortest = slides.filter_map(|slide| slide.shortest_version).min()?;
+    let is_built_in = query.get("lecture")? == lecture::BUILT_IN_ID;
+    (is_built_in && minutes >= shortest).then_some(minutes)
 }
 
 fn built_in_lesson(name: &str) -> Option<StepIndex> {

@@ -48,7 +48,7 @@ impl Controller<'_> {
         let view = self.player.view();
         let wants_sandbox = view == View::Explore
             || query::page(query).is_some()
-            || (view == View::Present && query.contains_key("sandbox"));
+            || (view == View::Present && query.get("sandbox").is_some_and(|flag| flag == "1"));
         if wants_sandbox {
             return;
         }

@@ -24,6 +24,7 @@ pub mod student;
 mod task_checks;
 mod tours;
 mod two_tabs;
+mod url_params;
 pub mod user;
 
 pub use quorate_session_harness::{browser_history, search_worker};

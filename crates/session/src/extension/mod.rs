@@ -10,6 +10,7 @@ mod opaque;
 
 use std::any::Any;
 
+use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 
 use crate::navigation::location::Location;
@@ -49,6 +50,12 @@ pub trait Extension: Any {
 
     /// Returns the names of the query parameters that [`Source::Query`] understands.
     fn query_params(&self) -> &'static [&'static str];
+
+    /// Returns a sentence on when one of those parameters applies, or `None` for any other name.
+    fn query_requirement(&self, name: &str) -> Option<TextKey>;
+
+    /// Returns the names of the [extras](UrlFragment::extras) that [`Source::Link`] understands.
+    fn link_extras(&self) -> &'static [&'static str];
 }
 
 /// The extension's fields in the JSON object that is saved before a reload.

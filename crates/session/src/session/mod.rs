@@ -5,6 +5,7 @@ mod navigation;
 mod open;
 mod tools;
 mod update;
+mod url_report;
 
 use std::any::Any;
 use std::ops::Deref;
@@ -17,6 +18,7 @@ use crate::navigation::history::History;
 use crate::share::embed;
 use crate::{BrowserEffect, Intent, Player, View};
 pub use tools::ToolRouter;
+use url_report::UncheckedUrl;
 
 /// The state of the application. It dereferences to its [`Player`], for reading.
 pub struct Session {
@@ -28,6 +30,7 @@ pub struct Session {
     browser_history: Option<History>,
     /// The URL that is being opened. The resulting location replaces the current history entry.
     opening_url: Option<String>,
+    unchecked_url: Option<UncheckedUrl>,
 }
 
 /// The parts of a session that the sandbox does without. A release build downloads their

@@ -151,6 +151,12 @@ impl Session {
         if let Some(url) = &opened_url {
             self.sync(Event::UrlOpened(url));
         }
+        // A file that has failed to open has its own error message.
+        if let Some(url) = self.unchecked_url.take()
+            && self.files.error().is_none()
+        {
+            self.check_query(&url, &self.location());
+        }
         let (visit, dialog) = (self.current_visit(), self.open_dialog());
         let Some(history) = &mut self.browser_history else {
             return Vec::new();
@@ -253,6 +259,7 @@ impl Session {
         self.player.modal = Modal::None;
         self.sync(Event::VisitLeft);
         self.player.files.cancel_fetch();
+        self.unchecked_url = None;
         self.player.files.set_error(None);
     }
 
@@ -288,7 +295,7 @@ impl Session {
         let query = parse_query(url);
         let view = View::from_query(&query);
         self.player.return_to_view(view.unwrap_or(View::Guided));
-        if let Some(fragment) = UrlFragment::from_url(url) {
+        if let Some(fragment) = UrlFragment::from_url(url).filter(UrlFragment::has_run) {
             return self.open_link_or_report(&fragment);
         }
         if self.offer_or_report(Source::Query(&query)) || self.fetch_named_file(&query) {

@@ -1,10 +1,11 @@
 //! Starts the session, and opens links and queries.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
+use quorate_core::{key, msg};
+use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::permalink;
 
-use super::Session;
+use super::{Session, UncheckedUrl};
 use crate::download::ContentDownload;
 use crate::extension::{OpenedLink, Source};
 use crate::share::links::PageUrls;
@@ -15,6 +16,7 @@ use crate::{BrowserEffect, Player, StartupParams, View};
 impl Session {
     /// Starts a session with whatever the URL asks for.
     pub fn start(mut params: StartupParams) -> (Session, Vec<BrowserEffect>) {
+        let without_run = params.link.take_if(|fragment| !fragment.has_run());
         let InitialState {
             view,
             active,
@@ -35,6 +37,7 @@ impl Session {
             download: ContentDownload::default(),
             browser_history,
             opening_url: Some(opening_url),
+            unchecked_url: None,
         };
         session
             .player
@@ -53,6 +56,14 @@ impl Session {
             (None, Ok(_)) => None,
         };
         session.open_start(&params, link);
+        if let Some(fragment) = &without_run {
+            session.open_link_or_report(fragment);
+        }
+        // After a reload, the URL is one that the session has written.
+        session.unchecked_url = params.saved_state.is_none().then(|| UncheckedUrl {
+            page: params.page.clone(),
+            fetched: session.files.fetched_url().map(str::to_owned),
+        });
         session.refresh();
         let effects = session.take_effects();
         (session, effects)
@@ -82,8 +93,9 @@ impl Session {
         } else if !is_opened && saved.is_none() && params.link.is_none() {
             self.fetch_named_file(query);
         }
-        if let Some(layout) = link.and_then(|link| link.fragment.layout) {
-            self.player.active_run.layout = layout;
+        if let Some(link) = link {
+            self.open_layout(link.fragment);
+            self.check_fragment(link.fragment);
         }
         self.leave_empty_guided_view();
     }
@@ -105,6 +117,17 @@ impl Session {
     }
 
     fn open_link(&mut self, fragment: &UrlFragment) -> Result<(), LocalizedMsg> {
+        if fragment.has_run() {
+            self.open_linked_run(fragment)?;
+        }
+        if let Some(lang) = fragment.lang {
+            self.player.override_lang(lang);
+        }
+        self.check_fragment(fragment);
+        Ok(())
+    }
+
+    fn open_linked_run(&mut self, fragment: &UrlFragment) -> Result<(), LocalizedMsg> {
         let (active, is_modified) = startup::open_link(fragment)?;
         self.player.load(active);
         self.player.history.clear_undo();
@@ -116,13 +139,21 @@ impl Session {
             fragment,
             is_modified,
         }));
-        if let Some(layout) = fragment.layout {
-            self.player.active_run.layout = layout;
-        }
-        if let Some(lang) = fragment.lang {
-            self.player.override_lang(lang);
-        }
+        self.open_layout(fragment);
         Ok(())
+    }
+
+    /// Switches to the layout that a link names.
+    fn open_layout(&mut self, fragment: &UrlFragment) {
+        let active = &mut self.player.active_run;
+        match fragment.layout {
+            // The flowchart is the default layout, and a protocol without one shows the ring in its place.
+            Some(LayoutName::Logs) if !active.panels.cluster.has_logs() => {
+                self.report_ignored("layout=logs", key!("url.layout"));
+            }
+            Some(layout) => active.layout = layout,
+            None => {}
+        }
     }
 
     pub(super) fn reject_link(&mut self, error: LocalizedMsg) {

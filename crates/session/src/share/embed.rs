@@ -76,6 +76,7 @@ pub fn parse_command(
         }
         "open" => {
             let fragment = string_field("run").and_then(|run| UrlFragment::parse(&run));
+            let fragment = fragment.filter(UrlFragment::has_run);
             let fragment = fragment.ok_or_else(|| msg!("embed.run"))?;
             return Ok(EmbedCommand::Open(Box::new(fragment)));
         }

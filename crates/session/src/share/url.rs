@@ -1,6 +1,6 @@
 //! Parses and formats the URL fragment, which is untrusted input.
 //!
-//! - `s=RUN`: the encoded run (required)
+//! - `s=RUN`: the encoded run, which all others but `lang` need
 //! - `at=STEP.MICROS`: the position in the run
 //! - `compare=SCENARIO`: a second run to compare with
 //! - `narration=NARRATION`: encoded narration
@@ -9,15 +9,16 @@
 //!
 //! Any other `NAME=VALUE` belongs to the extension.
 
-use quorate_core::i18n::Lang;
+use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_run::RunPosition;
 use quorate_sim::scenario::file::LayoutName;
 
 /// A parsed URL fragment.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct UrlFragment {
-    /// An encoded scenario, or an encoded run with its branches.
+    /// An encoded scenario, or an encoded run with its branches. Empty if the fragment has no run.
     pub scenario: String,
     /// The position to show.
     pub position: Option<RunPosition>,
@@ -33,29 +34,59 @@ pub struct UrlFragment {
     pub layout: Option<LayoutName>,
     /// Start playing instead of opening paused.
     pub play: bool,
+    /// The parts that cannot be honored, each with the reason.
+    pub rejected: Vec<(String, TextKey)>,
 }
 
 impl UrlFragment {
-    /// Parses a fragment, with or without its `#`. Returns `None` if it has no scenario.
+    /// Parses a fragment, with or without its `#`. Returns `None` if it has no parameters, like the
+    /// anchor `#main`.
     pub fn parse(fragment: &str) -> Option<UrlFragment> {
-        let mut parsed = UrlFragment::default();
-        for part in fragment.trim_start_matches('#').split('&') {
-            match part.split_once('=') {
-                Some(("s", scenario)) => parsed.scenario = scenario.to_owned(),
-                Some(("at", position)) => parsed.position = parse_position(position),
-                Some(("compare", setup)) => parsed.comparison = Some(setup.to_owned()),
-                Some(("narration", narration)) => parsed.narration = Some(narration.to_owned()),
-                Some(("lang", tag)) => {
-                    parsed.lang = Lang::ALL.into_iter().find(|lang| lang.file_stem() == tag);
-                }
-                Some(("layout", name)) => {
-                    parsed.layout = LayoutName::from_name(name);
-                }
-                Some((name, value)) => parsed.extras.push((name.to_owned(), value.to_owned())),
-                None => parsed.play |= part == "play",
-            }
+        let fragment = fragment.trim_start_matches('#');
+        if !fragment.contains('=') && fragment != "play" {
+            return None;
         }
-        (!parsed.scenario.is_empty()).then_some(parsed)
+        let parts = fragment.split('&').filter(|part| !part.is_empty());
+        let is_run = |part: &str| part.strip_prefix("s=").is_some_and(|run| !run.is_empty());
+        let has_run = parts.clone().any(is_run);
+        let mut parsed = UrlFragment::default();
+        for part in parts {
+            let result = if has_run || part.starts_with("lang=") {
+                parsed.read_part(part)
+            } else {
+                Err(key!("url.needs_run"))
+            };
+            let rejection = result.err().map(|reason| (part.to_owned(), reason));
+            parsed.rejected.extend(rejection);
+        }
+        Some(parsed)
+    }
+
+    fn read_part(&mut self, part: &str) -> Result<(), TextKey> {
+        match part.split_once('=') {
+            Some(("s", scenario)) => self.scenario = scenario.to_owned(),
+            Some(("at", position)) => {
+                self.position = Some(parse_position(position).ok_or(key!("url.at"))?);
+            }
+            Some(("compare", setup)) => self.comparison = Some(setup.to_owned()),
+            Some(("narration", narration)) => self.narration = Some(narration.to_owned()),
+            Some(("lang", tag)) => {
+                let lang = Lang::ALL.into_iter().find(|lang| lang.file_stem() == tag);
+                self.lang = Some(lang.ok_or(key!("url.lang"))?);
+            }
+            Some(("layout", name)) => {
+                self.layout = Some(LayoutName::from_name(name).ok_or(key!("url.layout"))?);
+            }
+            Some(("play", _)) => return Err(key!("url.play")),
+            Some((name, value)) => self.extras.push((name.to_owned(), value.to_owned())),
+            None if part == "play" => self.play = true,
+            None => return Err(key!("url.unknown")),
+        }
+        Ok(())
+    }
+
+    pub fn has_run(&self) -> bool {
+        !self.scenario.is_empty()
     }
 
     /// Returns the value of one of the extras.
@@ -148,6 +179,7 @@ mod tests {
                     narration: comparison.clone(),
                     extras: vec![("note".to_owned(), "a/1".to_owned())],
                     comparison,
+                    rejected: Vec::new(),
                 };
                 assert_eq!(UrlFragment::parse(&parsed.encode()), Some(parsed));
             }
@@ -171,15 +203,16 @@ mod tests {
     }
 
     #[test]
-    fn malformed_parts_are_ignored() {
+    fn malformed_parts_are_rejected() {
         assert_eq!(UrlFragment::parse(""), None);
         assert_eq!(UrlFragment::parse("#/old/route"), None);
-        assert_eq!(UrlFragment::parse("#s="), None);
+        assert!(UrlFragment::parse("#s=").is_some_and(|parsed| !parsed.has_run()));
         let malformed = "#x&at=-1&s=A&at=99999999999999999999.0&lang=<b>&layout=&lang";
         let malformed = UrlFragment::parse(malformed).expect("the fragment has a scenario");
         assert_eq!(
             (malformed.position, malformed.lang, malformed.layout),
             (None, None, None)
         );
+        assert_eq!(malformed.rejected.len(), 6);
     }
 }
