@@ -48,8 +48,8 @@ pub enum Exclusion {
     },
     /// The clients generate requests besides the planned ones.
     GeneratedRequests,
-    /// A request that is not retried goes to another node than its client's usual one. That node was
-    /// out of reach, or the request had to wait and kept an earlier choice.
+    /// A request that names no node goes to another one than in the search. The usual one was out of
+    /// reach, or the request had to wait and kept an earlier choice.
     ReroutedRequest,
     OverriddenRule,
     /// A node becomes Byzantine. The search tries only some of the ways to split its peers.
@@ -150,6 +150,10 @@ impl Usage {
         if let Some(from) = from {
             while stepper.step_if_due(&mut world, from, &mut NoopObserver) {}
         }
+        let mut start = world.clone();
+        while start.clients.len() < scenario.final_client_count(world.protocol.size()).into() {
+            start.add_client();
+        }
         let mut usage = Usage::default();
         if world.in_flight().any(|sent| !sent.overrides.is_empty()) {
             usage.note(Exclusion::OverriddenRule);
@@ -158,7 +162,7 @@ impl Usage {
             if let Some(entry) = stepper.next_action(&world)
                 && world.validate_action(&entry.action).is_ok()
             {
-                usage.add_action(entry.action, &world);
+                usage.add_action(entry.action, &start, &world);
             }
             let cuts = world.network.cut_count();
             stepper.step(&mut world, &mut usage);
@@ -182,8 +186,13 @@ impl Usage {
         usage
     }
 
-    /// Records an action that is about to be applied to `world`.
-    fn add_action(&mut self, action: Action, world: &World<AnyProtocol>) {
+    /// Records an action that is about to be applied to `world`. The search begins in `start`.
+    fn add_action(
+        &mut self,
+        action: Action,
+        start: &World<AnyProtocol>,
+        world: &World<AnyProtocol>,
+    ) {
         match action {
             Action::Kill(_) => self.count(BudgetKind::Kill),
             Action::Restart(_) => self.count(BudgetKind::Restart),
@@ -198,6 +207,22 @@ impl Usage {
                 self.note(Exclusion::ByzantineSplit);
             }
             Action::OverrideRule { .. } => self.note(Exclusion::OverriddenRule),
+            Action::Request {
+                client,
+                node: None,
+                replicas: Some(chosen),
+                ..
+            }
+            | Action::RequestOnce {
+                client,
+                node: None,
+                replicas: Some(chosen),
+                ..
+            } => {
+                if world.first_reachable(client, chosen) != start.first_reachable(client, chosen) {
+                    self.note(Exclusion::ReroutedRequest);
+                }
+            }
             Action::RequestOnce {
                 client, node: None, ..
             } => {
