@@ -7,12 +7,13 @@ use quorate_check::monitor::MonitorEvent;
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::replica_choice::are_enough;
+use quorate_sim::observer::SimEvent;
 
 use crate::probe::connectivity::Connectivity;
 use crate::record::{Operation, Trace};
 use crate::{Cursor, RunPosition};
 
-/// A request whose outcome stayed unknown although its client could reach a quorum.
+/// A request that timed out although its client could reach a quorum.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TimeoutWithQuorum {
     pub command: Command,
@@ -26,8 +27,14 @@ impl Cursor {
         trace: &Trace,
         events: &[MonitorEvent],
     ) -> Option<TimeoutWithQuorum> {
+        // With a rule broken, a client that gives up concludes that its write has failed.
+        let has_given_up = || {
+            let event = trace.event(self.world.steps() - 1);
+            event.is_some_and(|event| matches!(event.kind, SimEvent::ClientTimerFired(_)))
+        };
         let id = events.iter().find_map(|event| match *event {
             MonitorEvent::Completed(id, Response::Indeterminate) => Some(id),
+            MonitorEvent::Completed(id, Response::Failed) if has_given_up() => Some(id),
             _ => None,
         })?;
         let Operation {

@@ -102,6 +102,14 @@ fn timeout_without_a_quorum_in_reach_does_not_count_even_after_a_heal() {
 }
 
 #[test]
+fn timeout_counts_even_if_the_client_takes_it_for_a_failure() {
+    let mut scenario = slow_cluster("register");
+    scenario.disabled_rules = vec!["partial_write_fails".to_owned()];
+    let run = time_out(&scenario, |_| Vec::new());
+    assert_eq!(liveness(&run).status, PropertyStatus::NotGuaranteed);
+}
+
+#[test]
 fn retried_request_still_violates_liveness_after_a_timeout() {
     let mut run = time_out(&slow_cluster("raft"), |_| Vec::new());
     let retried = Action::Request {
