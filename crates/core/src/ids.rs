@@ -171,6 +171,20 @@ impl NodeSet {
         NodeSet(self.0 & !other.0)
     }
 
+    /// Returns the mask, in which bit `i` stands for `NodeId(i)`.
+    pub fn bits(self) -> u128 {
+        self.0
+    }
+
+    /// Iterates over all subsets, in ascending order of their masks. There are 2ⁿ of them.
+    pub fn subsets(self) -> impl Iterator<Item = NodeSet> {
+        // Subtracting the mask carries through the bits outside it, which counts within it.
+        let next = move |subset: &NodeSet| {
+            (*subset != self).then(|| NodeSet(subset.0.wrapping_sub(self.0) & self.0))
+        };
+        std::iter::successors(Some(NodeSet::EMPTY), next)
+    }
+
     /// Iterates over the nodes in ascending order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
         let mut remaining = self.0;
@@ -315,5 +329,12 @@ mod tests {
         assert_eq!(set.len(), 3);
         assert_eq!(set.without(NodeId(3)).len(), 2);
         assert_eq!(NodeSet::all(101).len(), 101);
+    }
+
+    #[test]
+    fn subsets_ascend_and_skip_other_nodes() {
+        let masks = |set: NodeSet| set.subsets().map(NodeSet::bits).collect::<Vec<_>>();
+        assert_eq!(masks(NodeSet::EMPTY), [0]);
+        assert_eq!(masks(NodeSet(0b1101)), [0, 1, 4, 5, 8, 9, 12, 13]);
     }
 }

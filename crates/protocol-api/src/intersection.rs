@@ -2,7 +2,7 @@
 //! an earlier quorum decided.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeSet;
 use quorate_core::key;
 
 use crate::quorum::Quorum;
@@ -65,7 +65,12 @@ impl QuorumIntersection {
 
     /// Returns whether any two quorums share an honest node.
     pub fn is_guaranteed(&self) -> bool {
-        self.min_intersection().len() > self.max_byzantine
+        let (first, second) = (&self.first.quorum, &self.second.quorum);
+        match self.max_byzantine {
+            // This is linear in the number of minimal quorums, and the general case is quadratic.
+            0 => first.disjoint_pair(second, self.nodes).is_none(),
+            faulty => self.min_intersection().len() > faulty,
+        }
     }
 
     /// Returns whether two quorums of the same kind, such as two read quorums, share an honest node.
@@ -89,16 +94,8 @@ impl QuorumIntersection {
 
     /// Returns one quorum of each kind such that their intersection is as small as possible.
     pub fn least_overlapping_pair(&self) -> (NodeSet, NodeSet) {
-        let candidates = match &self.first.quorum {
-            // Nodes with one vote are interchangeable, so there are only two cases: with and
-            // without the weighted node.
-            votes @ Quorum::Votes { .. } => {
-                let with_weighted = votes.minimal_from((0..self.nodes).map(NodeId));
-                let without_weighted = votes.minimal_from((1..self.nodes).chain(0..1).map(NodeId));
-                vec![with_weighted, without_weighted]
-            }
-            Quorum::Grid(grid) => grid.lines.clone(),
-        };
+        let (first, second) = (&self.first.quorum, &self.second.quorum);
+        let candidates = first.representatives(second, self.nodes);
         let pairs = candidates
             .into_iter()
             .map(|first| (first, self.least_overlapping_with(first)));
@@ -108,32 +105,14 @@ impl QuorumIntersection {
 
     /// Returns a quorum of the second kind that shares as few nodes with `group` as possible.
     pub fn least_overlapping_with(&self, group: NodeSet) -> NodeSet {
-        match &self.second.quorum {
-            votes @ Quorum::Votes { .. } => {
-                let weighted_count = u8::from(votes.is_weighted());
-                let weighted_first = || {
-                    (0..weighted_count)
-                        .chain((weighted_count..self.nodes).rev())
-                        .map(NodeId)
-                };
-                let outside = weighted_first().filter(|node| !group.contains(*node));
-                let inside = weighted_first().filter(|node| group.contains(*node));
-                votes.minimal_from(outside.chain(inside))
-            }
-            Quorum::Grid(grid) => {
-                let shared = |set: &&NodeSet| set.intersection(group).len();
-                *grid
-                    .lines
-                    .iter()
-                    .min_by_key(shared)
-                    .expect("there is at least one quorum")
-            }
-        }
+        self.second.quorum.least_overlapping_with(group, self.nodes)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use quorate_core::ids::NodeId;
+
     use super::*;
 
     fn subsets(nodes: u8) -> Vec<NodeSet> {

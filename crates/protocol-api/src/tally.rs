@@ -13,7 +13,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, RequestId};
 use quorate_core::{key, msg};
 
-use crate::quorum::{Quorum, majority};
+use crate::quorum::{Quorum, QuorumSets, majority};
 use crate::{Outbox, Protocol, Slot};
 
 /// The votes that one node has counted on one subject.
@@ -192,6 +192,14 @@ impl Tally {
         }
     }
 
+    /// Returns the quorums, if it matters which nodes vote rather than how many.
+    pub fn quorum_sets(&self) -> Option<&QuorumSets> {
+        match &self.requirement {
+            Requirement::Quorum(Quorum::Sets(sets)) => Some(sets),
+            _ => None,
+        }
+    }
+
     pub fn reply_of(&self, node: NodeId) -> Option<Reply> {
         let mut replies = self.replies.iter();
         replies.find_map(|&(sender, reply)| (sender == node).then_some(reply))
@@ -241,10 +249,9 @@ impl Tally {
                 ..
             } | Subject::ViewChange { .. }
         );
-        let is_grid = matches!(self.requirement, Requirement::Quorum(Quorum::Grid(_)));
         let count = self.count();
         !is_byzantine
-            && !is_grid
+            && self.quorum_sets().is_none()
             && count.required == Some(majority(count.total))
             && count.total > 2
     }
@@ -270,13 +277,11 @@ impl Tally {
             Requirement::Quorum(Quorum::Votes { required, .. }) => {
                 vec![count(self.voters, Some(*required))]
             }
-            Requirement::Quorum(Quorum::Grid(grid)) => {
-                let distance = |set: &&NodeSet| {
+            Requirement::Quorum(Quorum::Sets(sets)) => {
+                let closest = sets.best_by(|set| {
                     let is_refused = !set.intersection(self.no).is_empty();
                     (is_refused, set.difference(self.yes).len())
-                };
-                let closest = grid.lines.iter().min_by_key(distance);
-                let closest = *closest.expect("there is at least one quorum");
+                });
                 vec![count(closest, Some(closest.len()))]
             }
             Requirement::Joint { groups, .. } => groups

@@ -131,7 +131,7 @@ impl IntersectionAnimation {
         let mut nodes: Vec<NodeId> = NodeSet::all(self.pair.node_count()).iter().collect();
         let threshold = match group.quorum {
             Quorum::Votes { required, .. } => Some(required),
-            Quorum::Grid(_) => None,
+            Quorum::Sets(_) => None,
         };
         if threshold.is_some() {
             nodes.sort_by_key(|node| [group.yes, group.no].map(|set| !set.contains(*node)));

@@ -32,7 +32,7 @@ impl QuorumPicker {
     pub fn quorum_sizes(&self) -> [u8; 2] {
         [&self.rule.first.quorum, &self.rule.second.quorum].map(|quorum| match quorum {
             Quorum::Votes { required: size, .. } => *size,
-            Quorum::Grid(_) => quorum.min_size(),
+            Quorum::Sets(_) => quorum.min_size(),
         })
     }
 
@@ -40,7 +40,7 @@ impl QuorumPicker {
     pub fn weight(&self) -> u8 {
         match self.rule.first.quorum {
             Quorum::Votes { weight, .. } => weight,
-            Quorum::Grid(_) => 1,
+            Quorum::Sets(_) => 1,
         }
     }
 

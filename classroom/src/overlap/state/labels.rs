@@ -207,7 +207,9 @@ impl QuorumPicker {
         if self.kind() != QuorumSystemKind::Sizes || self.rule.max_byzantine > 0 {
             return None;
         }
-        let tolerated_failures = n - a.max(b);
+        let [f, g] =
+            [&self.rule.first, &self.rule.second].map(|kind| kind.quorum.tolerated_failures(n));
+        let tolerated_failures = f.min(g);
         Some(match self.rule.is_guaranteed() {
             false if n > MAX_NODES_TO_COUNT_PAIRS => return None,
             false => {
@@ -219,8 +221,8 @@ impl QuorumPicker {
                 )
             }
             true if a + b > n + 1 && self.run_rule.is_none() => msg!("intersection.smaller"),
-            true if a.abs_diff(b) > 1 => msg!("intersection.tolerates_each", f = n - a, g = n - b),
-            true if n > 2 && n.is_multiple_of(2) => {
+            true if a.abs_diff(b) > 1 => msg!("intersection.tolerates_each", f = f, g = g),
+            true if n > 2 && n.is_multiple_of(2) && a + b == n + 1 => {
                 msg!(
                     "intersection.tolerates_same_as_fewer",
                     n = n,
@@ -260,10 +262,10 @@ impl QuorumPicker {
                         total = rule.nodes - 1 + weight
                     )
                 }
-                Quorum::Grid(grid) if grid.orientation == Orientation::Rows => {
+                Quorum::Sets(sets) if sets.orientation() == Some(Orientation::Rows) => {
                     msg!("intersection.need.row", name = name)
                 }
-                Quorum::Grid(_) => msg!("intersection.need.column", name = name),
+                Quorum::Sets(_) => msg!("intersection.need.column", name = name),
             }
         })
     }

@@ -5,7 +5,8 @@ use quorate_app::widgets::field_value;
 use quorate_core::i18n::{render_capitalized, t};
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
+use quorate_protocol_api::quorum::{Quorum, majority};
 use quorate_session::Intent;
 use yew::prelude::*;
 
@@ -145,17 +146,12 @@ fn weight_slider(picker: &QuorumPicker, context: &AppContext) -> Html {
 fn cluster_size_buttons(picker: &QuorumPicker, context: &AppContext) -> Html {
     let step = |n: u8| {
         let is_current = n == picker.rule.nodes;
-        let quorum_size = if is_current {
-            picker
-                .rule
-                .first
-                .quorum
-                .min_size()
-                .max(picker.rule.second.quorum.min_size())
+        let tolerated = if is_current {
+            let tolerated = |kind: &NamedQuorum| kind.quorum.tolerated_failures(n);
+            tolerated(&picker.rule.first).min(tolerated(&picker.rule.second))
         } else {
-            n / 2 + 1
+            Quorum::of_size(majority(n)).tolerated_failures(n)
         };
-        let tolerated = usize::from(n.saturating_sub(quorum_size));
         html! {
             <Button id={format!("intersection-nodes-{n}")} key={n}
                 intent={Intent::from(IntersectionIntent::SetNodeCount(n))} pressed={is_current}>

@@ -9,7 +9,7 @@ use quorate_protocol_api::fields::FieldValue;
 use quorate_protocol_api::inspect::{Inspect, response_deadline};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::quorum::{Quorum, majority};
+use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::{PropertyId, Slot, choices, param, protocol_info, rule};
@@ -187,9 +187,9 @@ impl Config {
 
 /// Names a tally. The count of a grid quorum covers one row or column, so the name says so.
 pub(super) fn tally_title(tally: &Tally) -> LocalizedMsg {
-    match tally.requirement {
-        Requirement::Quorum(Quorum::Grid(_)) => msg!("paxos.counts.grid", title = tally.title()),
-        _ => tally.title(),
+    match tally.quorum_sets() {
+        Some(_) => msg!("paxos.counts.grid", title = tally.title()),
+        None => tally.title(),
     }
 }
 

@@ -4,10 +4,9 @@
 //! quorums of the same phase may be disjoint (Howard, Malkhi and Spiegelman, "Flexible Paxos",
 //! 2016).
 
-use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
-use quorate_protocol_api::quorum::{Grid, Orientation, Quorum, majority};
+use quorate_protocol_api::quorum::{Orientation, Quorum, QuorumSets, majority};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum QuorumSystem {
@@ -77,15 +76,12 @@ impl Quorums {
     }
 
     fn grid(&self, orientation: Orientation) -> Quorum {
-        let lines = match orientation {
-            Orientation::Rows => rows(self.nodes, self.allow_disjoint),
-            Orientation::Columns => columns(self.nodes),
+        let width = grid_width(self.nodes);
+        let nodes = match orientation {
+            Orientation::Rows if !self.allow_disjoint => self.nodes - self.nodes % width,
+            Orientation::Rows | Orientation::Columns => self.nodes,
         };
-        Quorum::Grid(Grid {
-            lines,
-            orientation,
-            width: grid_width(self.nodes),
-        })
+        QuorumSets::grid(nodes, width, orientation).into()
     }
 
     /// Returns the intersection requirement between Q1 and Q2.
@@ -104,24 +100,10 @@ pub fn grid_width(n: u8) -> u8 {
     (1..=n).find(|columns| columns * columns >= n).unwrap_or(1)
 }
 
-/// Returns the rows of the grid. An incomplete last row is included only if `include_partial` is
-/// set.
-fn rows(n: u8, include_partial: bool) -> Vec<NodeSet> {
-    let width = grid_width(n);
-    let starts = (0..n).step_by(width.into());
-    let rows = starts.map(|start| (start..n).take(width.into()).map(NodeId).collect());
-    rows.filter(|row: &NodeSet| include_partial || row.len() == width)
-        .collect()
-}
-
-fn columns(n: u8) -> Vec<NodeSet> {
-    let width = grid_width(n);
-    let column = |start| (start..n).step_by(width.into()).map(NodeId).collect();
-    (0..width).map(column).collect()
-}
-
 #[cfg(test)]
 mod tests {
+    use quorate_core::ids::{NodeId, NodeSet};
+
     use super::*;
 
     fn subsets(n: u8) -> Vec<NodeSet> {
@@ -186,6 +168,47 @@ mod tests {
                     assert_eq!(Some(quorum.min_size()), min_size, "{quorums:?} {quorum:?}");
                 }
             }
+        }
+    }
+
+    #[test]
+    fn smallest_blocking_set_matches_brute_force() {
+        for n in 1..=6 {
+            for quorums in systems(n) {
+                for quorum in [quorums.phase1(), quorums.phase2()] {
+                    for running in [NodeSet::all(n), NodeSet::all(n).without(NodeId(n / 2))] {
+                        let blocks = |failed: &NodeSet| !quorum.is_met(running.difference(*failed));
+                        let blocking = subsets(n).into_iter().filter(blocks);
+                        let found = quorum.smallest_blocking_set(running);
+                        assert!(blocks(&found), "{quorums:?}");
+                        let fewest = blocking.map(NodeSet::len).min();
+                        assert_eq!(Some(found.len()), fewest, "{quorums:?}");
+                    }
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn tolerance_and_overlap_are_known_for_clusters_of_any_size() {
+        for (nodes, system, tolerated) in [
+            (9, QuorumSystem::Grid, [2, 2]),
+            (5, QuorumSystem::Weighted { weight: 7 }, [0, 0]),
+            (101, QuorumSystem::Majority, [50, 50]),
+            // There are nine full rows and eleven columns.
+            (101, QuorumSystem::Grid, [8, 10]),
+            // Without node 1, a quorum takes 55 of the other 100.
+            (101, QuorumSystem::Weighted { weight: 9 }, [46, 46]),
+        ] {
+            let quorums = Quorums {
+                nodes,
+                system,
+                allow_disjoint: false,
+            };
+            let phases = [quorums.phase1(), quorums.phase2()];
+            let found = phases.map(|quorum| quorum.tolerated_failures(nodes));
+            assert_eq!(found, tolerated, "{quorums:?}");
+            assert!(quorums.intersection().is_guaranteed(), "{quorums:?}");
         }
     }
 

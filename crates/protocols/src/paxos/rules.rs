@@ -246,6 +246,9 @@ fn quorum_items(quorum: Quorum, nodes: u8) -> Vec<LocalizedMsg> {
                 weight = weight
             )]
         }
-        Quorum::Grid(grid) => grid.lines.iter().copied().filter_map(nodes_label).collect(),
+        Quorum::Sets(sets) => {
+            let minimal = sets.minimal().iter().copied();
+            minimal.filter_map(nodes_label).collect()
+        }
     }
 }

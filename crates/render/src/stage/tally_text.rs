@@ -4,7 +4,6 @@ use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Count, JointKind, Requirement, Subject, Tally};
 use quorate_view::spotlight::TallyVerdict;
 use quorate_view::{ClusterView, QuorumState, ShownTally, TallyView};
@@ -137,8 +136,8 @@ fn rows(shown: &ShownTally, lang: Lang) -> Vec<SeatRow> {
     }
 }
 
-/// Votes fill the seats from the left, in the order of their arrival. In a grid, each node has a
-/// fixed seat instead.
+/// Votes fill the seats from the left, in the order of their arrival. If it matters which nodes
+/// vote, each has a fixed seat instead.
 pub(super) fn row(shown: &ShownTally, count: Count, lang: Lang) -> SeatRow {
     let tally = &shown.tally;
     let grid_columns = grid_columns(tally);
@@ -215,10 +214,8 @@ fn empty_seat(tally: &Tally, node: NodeId) -> Seat {
     }
 }
 
-/// Returns the width of the grid whose rows or columns are the quorums.
+/// Returns the number of columns of fixed seats, if it matters which nodes vote.
 fn grid_columns(tally: &Tally) -> Option<usize> {
-    let Requirement::Quorum(Quorum::Grid(grid)) = &tally.requirement else {
-        return None;
-    };
-    Some(grid.width.into())
+    let width = tally.quorum_sets()?.grid_width();
+    Some(width.unwrap_or(tally.voters.len()).into())
 }

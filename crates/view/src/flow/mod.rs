@@ -19,7 +19,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::quorum::{Quorum, majority};
+use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
 use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_protocol_api::{MessageBody, Protocol as _};
@@ -69,13 +69,10 @@ impl FlowView {
         Some(FlowView {
             steps: phases.chain([key!("flow.step.recover")]).collect(),
             counting,
-            grid_width: info
-                .intersections
-                .iter()
-                .find_map(|quorums| match &quorums.first.quorum {
-                    Quorum::Grid(grid) => Some(grid.width),
-                    Quorum::Votes { .. } => None,
-                }),
+            grid_width: info.intersections.iter().find_map(|quorums| {
+                let width = quorums.first.quorum.grid_width();
+                width.or(quorums.second.quorum.grid_width())
+            }),
             sides: (0..spotlight.scenes.len())
                 .map(|side| Attempt::of_side(run, spotlight, side, counting))
                 .collect(),
@@ -127,9 +124,8 @@ impl ClusterView {
 fn threshold(run: &Run, info: &ProtocolInfo, spotlight: &Spotlight) -> Option<(u8, u8)> {
     let quorums = info.intersections.first()?;
     let quorum = &info.intersections.last()?.second.quorum;
-    let required = QuorumSize::votes_of(quorum);
-    let is_plain = *quorum == Quorum::of_size(required);
-    if !is_plain || info.quorum_depends_on_replies {
+    let required = quorum.size()?;
+    if info.quorum_depends_on_replies {
         return None;
     }
     let Some(members) = run.cursor().monitor.membership() else {

@@ -18,8 +18,8 @@ use crate::spotlight::ShownTally;
 pub(super) fn count(shown: &ShownTally, has_read_quorums: bool) -> Wordings {
     let (tally, node) = (&shown.tally, shown.tally.collector);
     let (votes, total) = match tally.requirement {
-        // The count of a grid covers only its most complete line.
-        Requirement::Quorum(Quorum::Grid(_)) => (tally.yes.len(), tally.voters.len()),
+        // The count of explicit sets covers only the most complete one.
+        Requirement::Quorum(Quorum::Sets(_)) => (tally.yes.len(), tally.voters.len()),
         _ => (tally.count().votes, tally.count().total),
     };
     let (count, short) = match tally.requirement {
@@ -66,7 +66,7 @@ fn needed(tally: &Tally, has_read_quorums: bool) -> Option<LocalizedMsg> {
     let count = tally.count().required?;
     Some(match (&tally.requirement, tally.subject) {
         (Requirement::Joint { .. }, _) => msg!("flow.needed.joint"),
-        (Requirement::Quorum(Quorum::Grid(grid)), _) => match grid.orientation {
+        (Requirement::Quorum(Quorum::Sets(sets)), _) => match sets.orientation()? {
             Orientation::Rows => msg!("flow.needed.row"),
             Orientation::Columns => msg!("flow.needed.column"),
         },

@@ -16,11 +16,11 @@ pub enum QuorumSize {
 }
 
 impl QuorumSize {
-    /// Returns the votes that a quorum takes, or the size of the smallest set in a grid.
+    /// Returns the votes that a quorum takes, or the size of the smallest of its sets.
     pub(crate) fn votes_of(quorum: &Quorum) -> u8 {
         match quorum {
             Quorum::Votes { required, .. } => *required,
-            Quorum::Grid(_) => quorum.min_size(),
+            Quorum::Sets(_) => quorum.min_size(),
         }
     }
 

@@ -348,7 +348,7 @@ fn check_top_bar(info: &ProtocolInfo, cluster: &ClusterView) -> Result<(), Strin
 /// Returns the thresholds that a tally's card marks. In a grid, that depends on the row.
 fn threshold(tally: &Tally) -> Option<QuorumSize> {
     match (&tally.requirement, &tally.counts()[..]) {
-        (Requirement::Quorum(Quorum::Grid(_)), _) => None,
+        (Requirement::Quorum(Quorum::Sets(_)), _) => None,
         (Requirement::Joint { kind, .. }, [first, second]) => Some(QuorumSize::Joint(
             [first.required?, second.required?],
             *kind,
