@@ -6,6 +6,8 @@
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::quorum::Quorum;
 use quorate_sim::action::{Action, LinkOverride};
 
 use super::connectivity::Connectivity;
@@ -199,7 +201,8 @@ impl Probe {
         }
         let is_fatal =
             |failed| !self.has_quorum(&connectivity, connectivity.running.difference(failed));
-        let fatal = minimal_subsets(running, is_fatal);
+        let mut fatal = minimal_subsets(running, is_fatal);
+        fatal.extend(self.blocking_sets(running));
         // An established leader may keep serving where no new one could be elected.
         let first = || self.world.protocol.default_node(ClientId(0));
         let leader = self.monitor.last_leader().unwrap_or_else(first);
@@ -218,6 +221,24 @@ impl Probe {
         failure_sets.sort_by_key(|failed| failed.len());
         failure_sets.dedup();
         failure_sets
+    }
+
+    /// Returns the fewest nodes whose failure leaves no side of the network with a quorum, for each
+    /// kind of quorum in which it matters which nodes fail. Elimination can miss these sets.
+    fn blocking_sets(&self, running: NodeSet) -> Vec<NodeSet> {
+        let sides = self.world.network.components();
+        let blocking_set = |quorum: Quorum| {
+            let on_side = |side: &NodeSet| quorum.smallest_blocking_set(side.intersection(running));
+            let sets = sides.iter().map(on_side);
+            sets.fold(NodeSet::EMPTY, NodeSet::union)
+        };
+        let rules = self.world.protocol.info().intersections.into_iter();
+        rules
+            .flat_map(|rule| [rule.first.quorum, rule.second.quorum])
+            .filter(|quorum| quorum.size().is_none())
+            .map(blocking_set)
+            .filter(|failed| !failed.is_empty())
+            .collect()
     }
 
     fn revive_action(&self, node: NodeId) -> Action {
