@@ -2,7 +2,7 @@
 
 use xshell::cmd;
 
-const CLASSROOM: &[&str] = &["classroom", "content", "grader", "python"];
+const CLASSROOM: &[&str] = &["analysis", "classroom", "content", "grader", "python"];
 
 /// Each crate, with the crates that it must not depend on, even indirectly. Its tests may.
 const FORBIDDEN: &[(&str, &[&str])] = &[
