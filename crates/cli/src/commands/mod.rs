@@ -8,6 +8,7 @@ mod formula;
 mod grade;
 mod linearize;
 mod link;
+mod quorums;
 mod raft_logs;
 mod run;
 mod sweep;
@@ -30,6 +31,7 @@ pub enum Command {
     Export(export::Args),
     Link(link::Args),
     Formula(formula::Args),
+    Quorums(quorums::Args),
     RaftLogs(raft_logs::Args),
     Completions(completions::Args),
 }
@@ -47,6 +49,7 @@ impl Command {
             Command::Export(args) => export::run(args, out),
             Command::Link(args) => link::run(args, out),
             Command::Formula(args) => formula::run(args, out),
+            Command::Quorums(args) => quorums::run(args, out),
             Command::RaftLogs(args) => raft_logs::run(args, out),
             Command::Completions(args) => completions::run(args, out),
         }

@@ -12,6 +12,7 @@ mod link;
 #[cfg(target_os = "linux")]
 mod long_running;
 mod options;
+mod quorums;
 mod raft_logs;
 mod run;
 mod stable_formats;
