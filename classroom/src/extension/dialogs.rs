@@ -18,6 +18,8 @@ pub const PROGRESS: Modal = file_dialog("Progress");
 pub const GRADING: Modal = file_dialog("Grading");
 /// The name of the quorum intersection overlay, which is not modal but is closed by Back.
 pub(super) const INTERSECTION: &str = "Intersection";
+/// The name of that overlay while it shows a design.
+pub(super) const DESIGN: &str = "Design";
 
 const fn dialog(name: &'static str) -> Modal {
     Modal::Extension {
@@ -42,6 +44,7 @@ pub(super) fn open_intent(name: &str) -> Option<ClassroomIntent> {
         "Progress" => ClassroomIntent::Progress(ProgressIntent::Open),
         "Grading" => ClassroomIntent::Grading(GradingIntent::Open),
         INTERSECTION => ClassroomIntent::Intersection(IntersectionIntent::OpenTutorial),
+        DESIGN => ClassroomIntent::Intersection(IntersectionIntent::OpenDesign),
         _ => return None,
     })
 }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_content::Content;
 use quorate_grader::task::Task;
-use quorate_session::extension::{Opaque, Place};
+use quorate_session::extension::{Opaque, Overlay, Place};
 use quorate_session::navigation::{param_name, parse_query, query_parts};
 use quorate_session::{Player, View};
 
@@ -14,14 +14,18 @@ use crate::landing::state::OpenPage;
 use crate::lecture::Lecture;
 use crate::lesson::Lesson;
 use crate::lesson::state::position::CoursePosition;
+use crate::overlap::design::Design;
 use crate::practice::state::Round;
 
 impl Classroom {
     pub(super) fn place(&self, player: &Player) -> Place {
         let scene = self.run.with(player.active_run());
-        let overlay = scene
-            .has_intersection_dialog()
-            .then_some(dialogs::INTERSECTION);
+        let overlay = scene.has_intersection_dialog().then(|| Overlay {
+            name: scene
+                .design()
+                .map_or(dialogs::INTERSECTION, |_| dialogs::DESIGN),
+            query: scene.design().map(Design::query),
+        });
         if let Some(OpenPage { page, .. }) = self.page {
             return Place {
                 content: Some(format!("page={}", page.name())),

@@ -35,6 +35,7 @@ use crate::landing::state::OpenPage;
 use crate::lecture::state::SlideControls;
 use crate::lecture::state::store::LectureStore;
 use crate::lesson::state::position::CoursePosition;
+use crate::overlap::design::Design;
 use crate::practice::state::Practice;
 use crate::practice::state::jobs::RunningJobs;
 use location::ContentNames;
@@ -54,6 +55,8 @@ pub struct Classroom {
     pub page: Option<OpenPage>,
     /// The point at which the experiments start, if a link has chosen one.
     pub experiment_start: Option<ExperimentStart>,
+    /// The quorum system that the user designed last, which outlives the overlay.
+    pub(crate) last_design: Option<Design>,
     pub slides: SlideControls,
     pub lectures: LectureStore,
     pub programs: ProgramStore,
@@ -74,6 +77,7 @@ impl Classroom {
             parked: Vec::new(),
             page: None,
             experiment_start: None,
+            last_design: None,
             slides: SlideControls::default(),
             lectures: LectureStore::load(storage.clone()),
             programs: ProgramStore::new(storage.clone()),
@@ -181,7 +185,10 @@ impl Extension for Classroom {
                 if saved.is_some() {
                     (active.layout, active.selection) = looks;
                 }
-                return Ok(controller.start(query, link, saved, is_home));
+                let is_opened = controller.start(query, link, saved, is_home);
+                // A design covers whatever else the URL asks for, and replaces the home screen.
+                let has_design = controller.open_linked_design(query);
+                return Ok(is_opened || (has_design && is_home));
             }
             Source::Query(query) => return Ok(controller.open_query(query, None)),
             Source::File { name, bytes } => return controller.open_file(name, bytes),

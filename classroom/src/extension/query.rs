@@ -13,10 +13,11 @@ use crate::lecture::Lecture;
 use crate::lecture::state::capture as lecture;
 use crate::lesson::StepIndex;
 use crate::lesson::state::position::CoursePosition;
+use crate::overlap::design::Field;
 use crate::practice::Topic;
 
 /// The query parameters that select the classroom's content.
-pub(super) const PARAMS: [&str; 9] = [
+pub(super) const PARAMS: [&str; 13] = [
     "page",
     "lesson",
     "lecture",
@@ -26,6 +27,10 @@ pub(super) const PARAMS: [&str; 9] = [
     "practice",
     "after",
     "round",
+    Field::Write.param(),
+    Field::Read.param(),
+    Field::Uptime.param(),
+    Field::ReadShare.param(),
 ];
 
 /// Returns a sentence on when one of [`PARAMS`] applies.
@@ -35,6 +40,8 @@ pub(super) fn requirement(name: &str) -> Option<TextKey> {
         "challenge" => key!("url.challenge"),
         "after" => key!("url.after"),
         "round" => key!("url.round"),
+        // A design shows each of its values in a field, with an error if it is invalid.
+        _ if Field::ALL.map(Field::param).contains(&name) => return None,
         _ if PARAMS.contains(&name) => key!("url.content"),
         _ => return None,
     })

@@ -126,6 +126,13 @@ fn companion(lesson_id: &str, context: &AppContext) -> Option<Html> {
             key!("landing.learn.overlap"),
             IntersectionIntent::OpenTutorial.into(),
         )),
+        "quorum-systems" => Some(row(
+            "design-open",
+            Icon::Intersection,
+            key!("intersection.rules.heading"),
+            key!("landing.learn.design"),
+            IntersectionIntent::OpenDesign.into(),
+        )),
         "performance" => Some(row(
             "experiments-open",
             Icon::Chart,

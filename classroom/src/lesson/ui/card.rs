@@ -24,6 +24,8 @@ use crate::practice::state::PracticeIntent;
 
 /// The lesson that links to the quorum intersection tutorial.
 const MAJORITY_LESSON_ID: &str = "majority";
+/// The lesson that links to the design of quorum systems.
+const QUORUM_SYSTEMS_LESSON_ID: &str = "quorum-systems";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct LessonCardProps {
@@ -304,6 +306,11 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             if lesson.id == MAJORITY_LESSON_ID {
                 <Button id="learn-intersection" class="outline" intent={Intent::from(IntersectionIntent::OpenTutorial)}>
                     { context.t(key!("intersection.why_three")) }
+                </Button>
+            }
+            if lesson.id == QUORUM_SYSTEMS_LESSON_ID {
+                <Button id="learn-design" class="outline" intent={Intent::from(IntersectionIntent::OpenDesign)}>
+                    { context.t(key!("intersection.rules.heading")) }
                 </Button>
             }
             { next_button }

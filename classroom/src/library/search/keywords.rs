@@ -115,6 +115,13 @@ pub(super) fn features() -> Vec<Feature> {
             intent: Intent::from(IntersectionIntent::OpenTutorial),
         },
         Feature {
+            id: "design",
+            name: key!("intersection.rules.heading"),
+            keywords: "grid weighted voting zones coterie load fault tolerance analyze \
+                网格 加权投票 权重 可用区 负载 容错 分析",
+            intent: Intent::from(IntersectionIntent::OpenDesign),
+        },
+        Feature {
             id: "lecture-editor",
             name: key!("lecture.create"),
             keywords: "slides presentation 幻灯片 讲稿",

@@ -1,10 +1,18 @@
 //! Opens and closes the overlay, and plays its example runs.
 
+use quorate_session::startup::Query;
+
 use super::{IntersectionIntent, IntersectionOverlay, example_run};
 use crate::activity::Scene;
 use crate::extension::{Controller, dialogs};
+use crate::overlap::design::Design;
 
-impl Scene<'_> {
+impl<'a> Scene<'a> {
+    /// Returns the quorum system that is being designed.
+    pub fn design(self) -> Option<&'a Design> {
+        self.intersection?.picker().design.as_ref()
+    }
+
     /// Returns `true` if the overlay is open, other than as a slide of a lecture.
     pub(crate) fn has_intersection_dialog(self) -> bool {
         let slide = self.position.lecture_slide();
@@ -13,11 +21,28 @@ impl Scene<'_> {
 }
 
 impl Controller<'_> {
+    /// Opens the design in a URL. Returns `false` if it has none.
+    pub(crate) fn open_linked_design(&mut self, query: &Query) -> bool {
+        // An embedded page has no room for the overlay.
+        let Some(design) = Design::from_query(query).filter(|_| self.player.embedded().is_none())
+        else {
+            return false;
+        };
+        self.classroom.last_design = Some(design);
+        self.on_intersection(IntersectionIntent::OpenDesign);
+        true
+    }
+
     pub(crate) fn on_intersection(&mut self, intent: IntersectionIntent) {
         let overlay = &mut self.classroom.run.intersection;
         match intent {
             IntersectionIntent::OpenTutorial => {
                 *overlay = Some(IntersectionOverlay::majority());
+                self.player.modal.close(dialogs::LIBRARY);
+            }
+            IntersectionIntent::OpenDesign => {
+                let design = self.classroom.last_design.clone().unwrap_or_default();
+                *overlay = Some(IntersectionOverlay::for_design(design));
                 self.player.modal.close(dialogs::LIBRARY);
             }
             IntersectionIntent::OpenForRun(rule) => {
@@ -41,7 +66,12 @@ impl Controller<'_> {
             }
             _ => {
                 if let Some(overlay) = overlay {
+                    // The tutorial's own changes must not replace the user's design.
+                    let is_edit = intent.edits_rule();
                     overlay.update(intent);
+                    if let Some(design) = overlay.picker().design.as_ref().filter(|_| is_edit) {
+                        self.classroom.last_design = Some(design.clone());
+                    }
                 }
             }
         }

@@ -7,10 +7,10 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::intersection::NamedQuorum;
-use quorate_protocol_api::quorum::{Orientation, Quorum};
+use quorate_protocol_api::quorum::{Orientation, Quorum, majority};
 
 use super::example_run::ExampleOutcome;
-use super::{QuorumPicker, QuorumSystemKind, TutorialStep};
+use super::{QuorumPicker, TutorialStep};
 
 /// With more nodes, the number of quorum pairs is too large to be meaningful.
 const MAX_NODES_TO_COUNT_PAIRS: u8 = 9;
@@ -143,19 +143,17 @@ impl QuorumPicker {
                 }
             }
             TutorialStep::CustomRule => {
-                let body = msg!("intersection.rules.hint");
-                let is_safe = Some(self.rule.is_guaranteed());
                 let is_user_picked = !self.tried.is_empty();
-                if is_user_picked {
-                    CardText {
-                        detail: Some(self.describe_rule()),
-                        ..result(body, self.describe_intersection(), is_safe)
-                    }
+                let (caption, detail) = if is_user_picked {
+                    (self.describe_intersection(), Some(self.describe_rule()))
                 } else {
-                    CardText {
-                        detail: self.size_consequence(),
-                        ..result(body, self.describe_rule(), is_safe)
-                    }
+                    (self.describe_rule(), self.consequence())
+                };
+                let is_stale = self.design.as_ref().is_some_and(|it| !it.is_valid());
+                let is_safe = Some(self.rule.is_guaranteed());
+                CardText {
+                    detail: is_stale.then(|| msg!("design.stale")).or(detail),
+                    ..result(msg!("intersection.rules.hint"), caption, is_safe)
                 }
             }
         }
@@ -177,63 +175,53 @@ impl QuorumPicker {
 
     /// Explains whether any two quorums must intersect, and why.
     fn describe_rule(&self) -> LocalizedMsg {
-        let (rule, [a, b]) = (&self.rule, self.quorum_sizes());
-        let (always_intersects, n) = (rule.is_guaranteed(), rule.nodes);
-        let (min_shared, f) = (rule.min_intersection().len(), rule.max_byzantine);
-        match self.kind() {
+        let rule = &self.rule;
+        let (always_intersects, n, f) = (rule.is_guaranteed(), rule.nodes, rule.max_byzantine);
+        let min_shared = || rule.min_intersection().len();
+        match self.quorum_sizes() {
             _ if f > 0 && always_intersects => {
-                msg!("intersection.byzantine", count = min_shared, f = f)
+                msg!("intersection.byzantine", count = min_shared(), f = f)
             }
-            _ if f > 0 => msg!("intersection.byzantine.few", count = min_shared, f = f),
-            QuorumSystemKind::Sizes if always_intersects => {
+            _ if f > 0 => msg!("intersection.byzantine.few", count = min_shared(), f = f),
+            Some([a, b]) if always_intersects => {
                 msg!("intersection.sum_greater", a = a, b = b, n = n)
             }
-            QuorumSystemKind::Sizes if a + b == n => {
-                msg!("intersection.sum_equal", a = a, b = b, n = n)
-            }
-            QuorumSystemKind::Sizes => msg!("intersection.sum_less", a = a, b = b, n = n),
-            QuorumSystemKind::Weights | QuorumSystemKind::Grid if always_intersects => {
-                msg!("intersection.must_overlap")
-            }
-            QuorumSystemKind::Weights | QuorumSystemKind::Grid => {
-                msg!("intersection.may_be_disjoint")
-            }
+            Some([a, b]) if a + b == n => msg!("intersection.sum_equal", a = a, b = b, n = n),
+            Some([a, b]) => msg!("intersection.sum_less", a = a, b = b, n = n),
+            None if always_intersects && self.design.is_some() => msg!("design.must_overlap"),
+            None if always_intersects => msg!("intersection.must_overlap"),
+            None => msg!("intersection.may_be_disjoint"),
         }
     }
 
-    /// Returns a consequence of the quorum sizes, such as the number of failures tolerated.
-    fn size_consequence(&self) -> Option<LocalizedMsg> {
-        let (n, [a, b]) = (self.rule.nodes, self.quorum_sizes());
-        if self.kind() != QuorumSystemKind::Sizes || self.rule.max_byzantine > 0 {
-            return None;
-        }
-        let [f, g] =
-            [&self.rule.first, &self.rule.second].map(|kind| kind.quorum.tolerated_failures(n));
-        let tolerated_failures = f.min(g);
-        Some(match self.rule.is_guaranteed() {
-            false if n > MAX_NODES_TO_COUNT_PAIRS => return None,
-            false => {
-                let disjoint_pairs = binomial(n, a) * binomial(n - a, b);
-                msg!(
-                    "intersection.pairs",
-                    disjoint = disjoint_pairs,
-                    total = binomial(n, a) * binomial(n, b)
-                )
-            }
-            true if a + b > n + 1 && self.run_rule.is_none() => msg!("intersection.smaller"),
-            true if a.abs_diff(b) > 1 => msg!("intersection.tolerates_each", f = f, g = g),
-            true if n > 2 && n.is_multiple_of(2) && a + b == n + 1 => {
-                msg!(
-                    "intersection.tolerates_same_as_fewer",
-                    n = n,
-                    f = tolerated_failures,
-                    fewer = n - 1
-                )
-            }
-            true if self.run_rule.is_none() => {
-                msg!("intersection.one_more", n = n, f = tolerated_failures)
-            }
-            true => msg!("intersection.tolerates", n = n, f = tolerated_failures),
+    /// Returns a consequence of the rule, such as the number of failures tolerated.
+    fn consequence(&self) -> Option<LocalizedMsg> {
+        let (rule, n) = (&self.rule, self.rule.nodes);
+        let [f, g] = [&rule.first, &rule.second].map(|kind| kind.quorum.tolerated_failures(n));
+        let tolerated = f.min(g);
+        // With an even number of nodes, a majority tolerates what it does with one node fewer.
+        let is_like_fewer = n > 2 && n.is_multiple_of(2) && tolerated == n - majority(n);
+        let is_design = self.design.is_some();
+        Some(match (rule.is_guaranteed(), self.quorum_sizes()) {
+            _ if rule.max_byzantine > 0 => return None,
+            (false, Some([a, b])) if n <= MAX_NODES_TO_COUNT_PAIRS => msg!(
+                "intersection.pairs",
+                disjoint = binomial(n, a) * binomial(n - a, b),
+                total = binomial(n, a) * binomial(n, b)
+            ),
+            (false, _) => return None,
+            // The table has the tolerance of a design.
+            (true, None) if is_design => return None,
+            (true, Some([a, b])) if a + b > n + 1 && is_design => msg!("intersection.smaller"),
+            (true, Some(_)) if is_like_fewer => msg!(
+                "intersection.tolerates_same_as_fewer",
+                n = n,
+                f = tolerated,
+                fewer = n - 1
+            ),
+            (true, _) if f != g => msg!("intersection.tolerates_each", f = f, g = g),
+            (true, _) if is_design => msg!("intersection.one_more", n = n, f = tolerated),
+            (true, _) => msg!("intersection.tolerates", n = n, f = tolerated),
         })
     }
 
@@ -262,10 +250,11 @@ impl QuorumPicker {
                         total = rule.nodes - 1 + weight
                     )
                 }
-                Quorum::Sets(sets) if sets.orientation() == Some(Orientation::Rows) => {
-                    msg!("intersection.need.row", name = name)
-                }
-                Quorum::Sets(_) => msg!("intersection.need.column", name = name),
+                Quorum::Sets(sets) => match sets.orientation() {
+                    Some(Orientation::Rows) => msg!("intersection.need.row", name = name),
+                    Some(Orientation::Columns) => msg!("intersection.need.column", name = name),
+                    None => name,
+                },
             }
         })
     }

@@ -1,7 +1,7 @@
 //! An interactive tutorial on quorum intersection, shown as an overlay.
 //!
 //! The user picks two quorums and sees which nodes they share: first any three of five nodes, then
-//! any two, then under custom quorum rules, which can be those of the active run.
+//! any two, then in a system of their own design, or in that of the active run.
 
 mod commands;
 mod custom_rule;
@@ -18,19 +18,22 @@ use quorate_core::msg;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::scenario::Scenario;
 
+use super::design::{Design, Field, Preset};
 pub use labels::CardText;
-pub use picker::{QuorumPicker, QuorumSystemKind, TutorialStep};
+pub use picker::{QuorumPicker, TutorialStep};
 
 /// The number of choices that can be undone.
 const MAX_HISTORY: usize = 100;
 
 /// A user command for the overlay.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum IntersectionIntent {
     /// Opens the tutorial at its first step: any three of five nodes.
     OpenTutorial,
     /// Opens the overlay with the active run's quorum rule of this index.
     OpenForRun(usize),
+    /// Opens the overlay with the quorum system that the user designed last.
+    OpenDesign,
     Close,
     /// Makes the next choice on the user's behalf.
     Forward,
@@ -50,11 +53,24 @@ pub enum IntersectionIntent {
     /// Pulls the two quorums apart on screen (`true`), or puts them back.
     Separate(bool),
     SetNodeCount(u8),
-    SetKind(QuorumSystemKind),
     SetFirstSize(u8),
     SetSecondSize(u8),
-    /// Sets the number of votes of the first node.
-    SetWeight(u8),
+    SetPreset(Preset),
+    /// Replaces the text in a field of the design.
+    Edit(Field, String),
+}
+
+impl IntersectionIntent {
+    fn edits_rule(&self) -> bool {
+        matches!(
+            self,
+            IntersectionIntent::SetNodeCount(_)
+                | IntersectionIntent::SetFirstSize(_)
+                | IntersectionIntent::SetSecondSize(_)
+                | IntersectionIntent::SetPreset(_)
+                | IntersectionIntent::Edit(..)
+        )
+    }
 }
 
 /// The quorum intersection overlay, with its undo history.
@@ -74,6 +90,10 @@ impl IntersectionOverlay {
     /// Starts with any three of five nodes.
     pub(crate) fn majority() -> IntersectionOverlay {
         IntersectionOverlay::new(QuorumPicker::new(TutorialStep::ThreeOfFive))
+    }
+
+    pub(crate) fn for_design(design: Design) -> IntersectionOverlay {
+        IntersectionOverlay::new(QuorumPicker::with_design(design))
     }
 
     /// Starts with the protocol's quorum rule of this index.

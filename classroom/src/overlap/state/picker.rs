@@ -5,14 +5,12 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::key;
-use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
-use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_protocols::paxos::quorums::QuorumSystem;
 
 use super::IntersectionIntent;
 use super::example_run::{ExampleRun, write_quorum};
+use crate::overlap::design::Design;
 use crate::overlap::picture::{
     INITIAL_PAUSE_MS, PARTITION_START_MS, SETTLED_MS, SHARED_MOVE_START_MS,
 };
@@ -45,14 +43,6 @@ impl TutorialStep {
     ];
 }
 
-/// The kind of quorum system in a custom rule.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum QuorumSystemKind {
-    Sizes,
-    Weights,
-    Grid,
-}
-
 /// Two quorums that the user picks under one quorum rule.
 #[derive(Clone, PartialEq, Debug)]
 pub struct QuorumPicker {
@@ -60,6 +50,8 @@ pub struct QuorumPicker {
     pub rule: QuorumIntersection,
     /// The index of the active run's quorum rule that `rule` came from, if any.
     pub run_rule: Option<usize>,
+    /// The design that `rule` came from, if any.
+    pub design: Option<Design>,
     /// The nodes picked so far for the first quorum.
     pub first: NodeSet,
     /// The nodes picked so far for the second quorum.
@@ -82,13 +74,13 @@ impl QuorumPicker {
                 QuorumIntersection::for_votes(3, 5)
             }
             TutorialStep::TwoOfFive => QuorumIntersection::for_votes(2, 5),
-            TutorialStep::CustomRule => read_write_rule(5, 4, 4),
+            TutorialStep::CustomRule => {
+                return QuorumPicker::with_design(Design::default().with_sizes(5, 4, 4));
+            }
         };
         let mut picker = QuorumPicker::with_rule(rule);
         picker.step = step;
-        if step != TutorialStep::CustomRule {
-            picker.reset();
-        }
+        picker.reset();
         if matches!(step, TutorialStep::Read | TutorialStep::Vote) {
             picker.first = write_quorum();
             picker.example_run = Some(Rc::new(ExampleRun::simulate(step, picker.first)));
@@ -103,6 +95,7 @@ impl QuorumPicker {
             step: TutorialStep::CustomRule,
             rule,
             run_rule: None,
+            design: None,
             first,
             second,
             tried: BTreeSet::new(),
@@ -122,7 +115,9 @@ impl QuorumPicker {
     }
 
     pub(super) fn apply(&mut self, intent: IntersectionIntent) {
-        let [first, second] = self.quorum_sizes();
+        let sizes = self
+            .quorum_sizes()
+            .filter(|_| self.step == TutorialStep::CustomRule);
         match intent {
             IntersectionIntent::GoTo(step) => *self = QuorumPicker::new(step),
             IntersectionIntent::ToggleNode(node) => self.toggle_node(node),
@@ -138,12 +133,20 @@ impl QuorumPicker {
             IntersectionIntent::TryRemaining => self.try_remaining(),
             IntersectionIntent::Reset => self.reset(),
             IntersectionIntent::Separate(apart) => self.separation_ms = apart.then_some(0.0),
-            IntersectionIntent::SetNodeCount(nodes) => self.set_nodes(nodes),
-            IntersectionIntent::SetKind(kind) => self.set_kind(kind),
-            IntersectionIntent::SetFirstSize(size) => self.set_sizes(self.rule.nodes, size, second),
-            IntersectionIntent::SetSecondSize(size) => self.set_sizes(self.rule.nodes, first, size),
-            IntersectionIntent::SetWeight(weight) => {
-                self.set_system(self.rule.nodes, QuorumSystem::Weighted { weight });
+            IntersectionIntent::SetNodeCount(nodes) if let Some(sizes) = sizes => {
+                self.set_nodes(nodes, sizes);
+            }
+            IntersectionIntent::SetFirstSize(size) if let Some([_, second]) = sizes => {
+                self.set_sizes(self.rule.nodes, size, second);
+            }
+            IntersectionIntent::SetSecondSize(size) if let Some([first, _]) = sizes => {
+                self.set_sizes(self.rule.nodes, first, size);
+            }
+            IntersectionIntent::SetPreset(preset) => {
+                self.edit_design(|design| design.with_preset(preset));
+            }
+            IntersectionIntent::Edit(field, text) => {
+                self.edit_design(|design| design.edited(&[(field, &text)]));
             }
             _ => {}
         }
@@ -300,6 +303,9 @@ impl QuorumPicker {
                 TutorialStep::ThreeOfFive if !self.is_exhausted() => self.try_remaining(),
                 TutorialStep::ThreeOfFive => *self = QuorumPicker::new(TutorialStep::TwoOfFive),
                 TutorialStep::TwoOfFive => *self = QuorumPicker::new(TutorialStep::CustomRule),
+                TutorialStep::CustomRule if self.quorum_sizes().is_none() => {
+                    *self = QuorumPicker::new(TutorialStep::Read);
+                }
                 // Show that smaller quorums suffice, and then that a sixth node adds no fault
                 // tolerance.
                 TutorialStep::CustomRule if self.rule.min_intersection().len() > 1 => {
@@ -360,15 +366,5 @@ impl QuorumPicker {
             || self
                 .separation_ms
                 .is_some_and(|elapsed_ms| elapsed_ms < SETTLED_MS)
-    }
-}
-
-/// Returns a rule with write and read quorums of the given sizes.
-fn read_write_rule(nodes: u8, write: u8, read: u8) -> QuorumIntersection {
-    QuorumIntersection {
-        first: NamedQuorum::new(key!("register.quorum.write"), Quorum::of_size(write)),
-        second: NamedQuorum::new(key!("register.quorum.read"), Quorum::of_size(read)),
-        nodes,
-        max_byzantine: 0,
     }
 }

@@ -5,10 +5,9 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::quorum::Quorum;
-use quorate_protocols::paxos::quorums::grid_width;
 
 use super::example_run::{ExampleOutcome, OTHER_VALUE, QUORUM_VALUE};
-use super::{QuorumPicker, QuorumSystemKind, TutorialStep};
+use super::{QuorumPicker, TutorialStep};
 use crate::overlap::picture::{Group, GroupPair, NodeText};
 
 /// The values that the two groups vote for.
@@ -16,11 +15,11 @@ const VALUES: [u32; 2] = [QUORUM_VALUE, OTHER_VALUE];
 
 impl QuorumPicker {
     pub fn render_data(&self) -> GroupPair {
-        let is_grid = self.kind() == QuorumSystemKind::Grid;
+        let (first, second) = (&self.rule.first.quorum, &self.rule.second.quorum);
         let nodes = NodeSet::all(self.rule.nodes).iter();
         GroupPair {
             nodes: nodes.map(|node| self.node_text(node)).collect(),
-            grid_columns: is_grid.then(|| grid_width(self.rule.nodes)),
+            grid_columns: first.grid_width().or(second.grid_width()),
             groups: self.groups(),
             separation_ms: self.separation_ms,
         }
@@ -41,8 +40,8 @@ impl QuorumPicker {
         let value = value.or(decided.map(|(_, value)| value));
         let version = stored.and_then(|stored| stored.version);
         let version = version.map(|it| msg!("register.version", n = it.timestamp, node = it.node));
-        let weight = (node == NodeId(0) && self.weight() > 1)
-            .then(|| msg!("intersection.node_votes", count = self.weight()));
+        let votes = self.rule.first.quorum.weight_of(NodeSet::EMPTY.with(node));
+        let weight = (votes > 1).then(|| msg!("intersection.node_votes", count = votes));
         NodeText {
             value: value.map(|value| msg!("intersection.node_value", value = write(value))),
             note: version.or(weight),

@@ -10,6 +10,7 @@ use quorate_render::geometry::{Point, point};
 use quorate_session::Intent;
 use yew::prelude::*;
 
+use super::design;
 use super::rules::rules;
 use crate::overlap::state::{CardText, IntersectionIntent, QuorumPicker, TutorialStep};
 
@@ -35,10 +36,12 @@ pub(crate) fn card(
         <section class="intersection-card">
             { step_nav(picker.step, context) }
             <h1 data-testid="intersection-heading">{ render(&card_text.heading, lang) }</h1>
-            { card_text.body.as_ref().map(|text| html! {
+            { card_text.body.as_ref().filter(|_| picker.design.is_none()).map(|text| html! {
                 <p class="intersection-text">{ inline_markup(&render(text, lang)) }</p>
             }) }
-            if picker.step == TutorialStep::CustomRule {
+            if let Some(design) = &picker.design {
+                { design::form(picker, design, context) }
+            } else if picker.step == TutorialStep::CustomRule {
                 { rules(picker, run_rules, context) }
             }
             if picker.is_done() {
@@ -176,9 +179,13 @@ fn next_button(picker: &QuorumPicker, context: &AppContext) -> Html {
             key!("intersection.two.next"),
             go_to(TutorialStep::CustomRule),
         ),
-        TutorialStep::CustomRule if picker.run_rule.is_none() => {
-            next(key!("intersection.rules.next"), go_to(TutorialStep::Read))
-        }
+        // The main action of a design is to run it.
+        TutorialStep::CustomRule if picker.design.is_some() => button(
+            "intersection-next",
+            "outline",
+            key!("intersection.rules.next"),
+            go_to(TutorialStep::Read),
+        ),
         TutorialStep::Read if picker.is_revealed() => {
             next(key!("intersection.read.next"), go_to(TutorialStep::Vote))
         }

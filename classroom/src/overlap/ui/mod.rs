@@ -2,6 +2,7 @@
 //! replaces the stage while open.
 
 mod card;
+mod design;
 mod picture;
 pub mod rules;
 mod summary;
@@ -68,7 +69,7 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
         TutorialStep::Vote => "vote",
     };
     html! {
-        <section class={classes!("intersection", step)} ref={root} tabindex="-1"
+        <section class={classes!("intersection", step, picker.design.as_ref().map(|_| "design"))} ref={root} tabindex="-1"
             aria-label={context.t(key!("intersection.title"))} data-testid="intersection" data-step={step}
             data-shared={picker.is_revealed().then(|| picker.shared().len().to_string())}>
             { card::card(picker, &props.run_rules, &text, &context) }
@@ -76,6 +77,7 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
                 <IntersectionPicture pair={picker.render_data()} viewport={Viewport::from_pixels(w, h)}
                     reduced_motion={props.reduced_motion} context={context.clone()} />
             </div>
+            { picker.design.as_ref().map(|design| design::facts(design, &context)) }
             <p class={classes!("intersection-caption", class)} aria-live="polite" data-testid="intersection-caption">
                 <span>{ inline_markup(&render(&text.caption, context.lang)) }</span>
                 { text.detail.as_ref().map(|detail| html! {

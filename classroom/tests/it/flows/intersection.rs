@@ -97,6 +97,16 @@ fn overlay_uses_quorum_sizes_of_run() {
     // With N = 3, W = 2 and R = 1, the read quorum can miss the write quorum.
     assert!(picker.shared().is_empty());
     assert_eq!(picker.card_text().is_safe, Some(false));
+    // Six nodes with quorums of five tolerate less than five nodes with quorums of three.
+    user.dispatch(Intent::from(IntersectionIntent::SetNodeCount(6)));
+    user.dispatch(Intent::from(IntersectionIntent::SetFirstSize(5)));
+    user.dispatch(Intent::from(IntersectionIntent::SetSecondSize(5)));
+    let detail = picker_of(&user.session)
+        .unwrap()
+        .card_text()
+        .detail
+        .unwrap();
+    assert_eq!(render(&detail, Lang::En), "6 nodes tolerate 1 failure.");
     // Restarting the run closes the overlay.
     user.dispatch(Intent::ResetRun);
     assert!(picker_of(&user.session).is_none());

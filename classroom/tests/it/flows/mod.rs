@@ -3,6 +3,7 @@
 
 mod clicker;
 mod content_undo;
+mod design;
 mod download;
 mod figures;
 mod files;

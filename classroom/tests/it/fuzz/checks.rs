@@ -211,6 +211,10 @@ fn run_classroom_queries(session: &Session) {
         let picker = overlay.picker();
         check_message(session, &picker.card_text().heading);
         black_box((picker.render_data(), picker.requirement_labels()));
+        if let Some(result) = picker.design.as_ref().map(|design| design.result()) {
+            assert_eq!(picker.rule, result.rule, "the picture and the table differ");
+            black_box((result.rows(), result.conditions()));
+        }
     }
     if *session.modal() == dialogs::PROGRESS {
         black_box(session.classroom().progress(session));

@@ -19,7 +19,8 @@ use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::library::state::LibraryIntent;
-use quorate_classroom::overlap::state::{IntersectionIntent, QuorumSystemKind, TutorialStep};
+use quorate_classroom::overlap::design::{Field, Preset};
+use quorate_classroom::overlap::state::{IntersectionIntent, TutorialStep};
 use quorate_classroom::practice::Topic;
 use quorate_classroom::practice::state::{Practice, PracticeIntent};
 use quorate_classroom::systems::SYSTEMS;
@@ -413,6 +414,7 @@ impl Generator<'_> {
         any_variant!(self, IntersectionIntent {
             1 => OpenTutorial,
             1 => OpenForRun(self.below(3)),
+            1 => OpenDesign,
             4 => Close,
             6 => Forward,
             2 => Back,
@@ -424,10 +426,22 @@ impl Generator<'_> {
             1 => Reset,
             1 => Separate(self.bool()),
             1 => SetNodeCount(3 + self.below(7) as u8),
-            1 => SetKind(any_variant!(self, QuorumSystemKind { 1 => Sizes, 1 => Weights, 1 => Grid, })),
             1 => SetFirstSize(self.index(nodes + 1) as u8),
             1 => SetSecondSize(self.index(nodes + 1) as u8),
-            1 => SetWeight(2 + self.below(6) as u8),
+            2 => SetPreset(*self.pick(&Preset::ALL)),
+            3 => Edit(*self.pick(&Field::ALL), self.design_text()),
         })
+    }
+
+    /// Returns a text that is valid in some of a design's fields, or the start of one.
+    fn design_text(&mut self) -> String {
+        let [expression, _] = self.pick(&Preset::ALL).expressions();
+        let text = *self.pick(&[expression, "1 or 7", "99.9", "100", "0", "3"]);
+        let length = if self.one_in(3) {
+            self.below(text.len())
+        } else {
+            text.len()
+        };
+        text[..length].to_owned()
     }
 }

@@ -128,8 +128,14 @@ pub struct Place {
     pub bookmark: Option<Opaque>,
     /// The title of the browser tab, if it is not the run's name.
     pub title: Option<String>,
-    /// The name of something that covers the stage and that the Back button closes, like a dialog.
-    pub overlay: Option<&'static str>,
+    pub overlay: Option<Overlay>,
+}
+
+/// Something that covers the stage and that the Back button closes, like a dialog.
+pub struct Overlay {
+    pub name: &'static str,
+    /// The query parameters that open it again, in addition to those of the place below it.
+    pub query: Option<String>,
 }
 
 /// What a link is for.

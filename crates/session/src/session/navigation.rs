@@ -81,7 +81,10 @@ impl Session {
             play: self.active_run.playing,
             ..links::fragment(&self.active_run, &parts)
         };
-        let link = fragment.link(&self.urls.with_query(&self.location().query()));
+        let page = self
+            .overlay_url()
+            .unwrap_or_else(|| self.urls.with_query(&self.location().query()));
+        let link = fragment.link(&page);
         let fields = self
             .extension
             .as_ref()
@@ -133,6 +136,15 @@ impl Session {
         }
     }
 
+    /// Returns the URL that opens the current location with its overlay, if that has parameters.
+    fn overlay_url(&self) -> Option<String> {
+        let query = self.place().overlay?.query?;
+        Some(
+            self.urls
+                .with_query(&format!("{}&{query}", self.location().query())),
+        )
+    }
+
     /// Returns the history to restore after a reload, with links in place of its runs.
     fn history_to_save(&self) -> Option<History> {
         let mut history = self.browser_history.clone()?;
@@ -158,6 +170,7 @@ impl Session {
             self.check_query(&url, &self.location());
         }
         let (visit, dialog) = (self.current_visit(), self.open_dialog());
+        let overlay_url = self.overlay_url();
         let Some(history) = &mut self.browser_history else {
             return Vec::new();
         };
@@ -178,7 +191,7 @@ impl Session {
             .modal
             .share_state()
             .filter(|state| state.tab != ShareTab::Files);
-        let dialog_url = shared.map(ShareState::own_link);
+        let dialog_url = shared.map(ShareState::own_link).or(overlay_url);
         let effects = history.sync(visit, dialog, dialog_url);
         effects.into_iter().map(BrowserEffect::History).collect()
     }
@@ -229,7 +242,7 @@ impl Session {
     }
 
     fn open_dialog(&self) -> Option<Dialog> {
-        Dialog::of(&self.modal).or_else(|| Some(Dialog(self.place().overlay?.to_owned())))
+        Dialog::of(&self.modal).or_else(|| Some(Dialog(self.place().overlay?.name.to_owned())))
     }
 
     /// Closes the topmost dialog. Unlike an intent, this is never postponed or refused.

@@ -1,0 +1,105 @@
+//! The words and numbers that report the analysis of a design.
+
+use quorate_analysis::QuorumFacts;
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::NodeSet;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::{key, msg};
+use quorate_render::plot::format_value;
+use quorate_run::sweep::experiment::AxisUnit;
+
+use super::DesignResult;
+
+/// A row of the table of facts.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FactRow {
+    pub name: TextKey,
+    pub hint: TextKey,
+    /// The values for reads and for writes, or one value for both.
+    pub own: Vec<LocalizedMsg>,
+    pub majority: LocalizedMsg,
+}
+
+/// Says whether two kinds of quorum always meet, and otherwise names two that do not.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Condition {
+    pub holds: bool,
+    pub text: LocalizedMsg,
+}
+
+impl DesignResult {
+    pub fn rows(&self) -> Vec<FactRow> {
+        let (own, majority) = (&self.analysis, &self.majority);
+        let row = |name, hint, value: fn(&QuorumFacts) -> LocalizedMsg| FactRow {
+            name,
+            hint,
+            own: vec![value(&own.read), value(&own.write)],
+            majority: value(&majority.write),
+        };
+        vec![
+            row(
+                key!("design.smallest"),
+                key!("design.smallest.hint"),
+                |facts| msg!("value.number", n = facts.smallest),
+            ),
+            row(
+                key!("design.minimal"),
+                key!("design.minimal.hint"),
+                |facts| msg!("value.number", n = facts.minimal_quorums as u64),
+            ),
+            row(
+                key!("design.tolerates"),
+                key!("design.tolerates.hint"),
+                |facts| msg!("value.number", n = facts.tolerated_failures()),
+            ),
+            row(
+                key!("design.blocked_by"),
+                key!("design.blocked_by.hint"),
+                |facts| node_list(facts.blocking_set),
+            ),
+            row(
+                key!("design.unavailability"),
+                key!("design.unavailability.hint"),
+                |facts| percent(facts.unavailability),
+            ),
+            FactRow {
+                name: key!("design.load"),
+                hint: key!("design.load.hint"),
+                own: vec![percent(own.load)],
+                majority: percent(majority.load),
+            },
+        ]
+    }
+
+    /// Returns whether reads meet writes, and whether writes meet writes.
+    pub fn conditions(&self) -> [Condition; 2] {
+        let reads = self.analysis.disjoint_read_and_write;
+        let writes = self.analysis.disjoint_writes;
+        [
+            Condition {
+                holds: reads.is_none(),
+                text: match reads {
+                    None => msg!("design.reads_meet"),
+                    Some((read, write)) => msg!("design.reads_miss", read = read, write = write),
+                },
+            },
+            Condition {
+                holds: writes.is_none(),
+                text: match writes {
+                    None => msg!("design.writes_meet"),
+                    Some((a, b)) => msg!("design.writes_miss", first = a, second = b),
+                },
+            },
+        ]
+    }
+}
+
+/// Lists nodes without a conjunction, which would not fit in a cell.
+fn node_list(nodes: NodeSet) -> LocalizedMsg {
+    let numbers = nodes.iter().map(|node| node.display_number().to_string());
+    msg!("value.text", text = numbers.collect::<Vec<_>>().join(", "))
+}
+
+fn percent(share: f64) -> LocalizedMsg {
+    msg!("value.text", text = format_value(share, AxisUnit::Percent))
+}

@@ -1,0 +1,157 @@
+//! Designing a quorum system.
+
+use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::overlap::design::{Design, Field, Preset};
+use quorate_classroom::overlap::state::{IntersectionIntent, QuorumPicker};
+use quorate_core::i18n::{Lang, render};
+use quorate_core::key;
+use quorate_session::Intent;
+use quorate_session::navigation::parse_query;
+
+use crate::flows::user::{TestUser, open_with_query};
+
+fn send(user: &mut TestUser, intent: IntersectionIntent) {
+    user.dispatch(Intent::from(intent));
+}
+
+fn type_in(user: &mut TestUser, field: Field, text: &str) {
+    send(user, IntersectionIntent::Edit(field, text.to_owned()));
+}
+
+fn open(preset: Preset) -> TestUser {
+    let mut user = open_with_query(&[("page", "learn")]);
+    send(&mut user, IntersectionIntent::OpenDesign);
+    send(&mut user, IntersectionIntent::SetPreset(preset));
+    user
+}
+
+fn picker(user: &TestUser) -> &QuorumPicker {
+    let overlay = user.session.scene().intersection;
+    overlay.expect("the overlay is open").picker()
+}
+
+fn design(user: &TestUser) -> &Design {
+    user.session.scene().design().expect("a design is shown")
+}
+
+/// Returns each row of the table, with bars between its values.
+fn table(user: &TestUser) -> Vec<String> {
+    let rows = design(user).result().rows().into_iter();
+    rows.map(|row| {
+        let cells = row.own.iter().chain([&row.majority]);
+        let cells: Vec<String> = cells.map(|cell| render(cell, Lang::En)).collect();
+        cells.join(" | ")
+    })
+    .collect()
+}
+
+#[test]
+fn grid_is_compared_with_a_majority_of_the_same_nodes() {
+    let mut user = open(Preset::Grid);
+    type_in(&mut user, Field::Uptime, "90");
+    assert_eq!(
+        table(&user),
+        [
+            "3 | 3 | 5",
+            "3 | 3 | 126",
+            "2 | 2 | 4",
+            "1, 2, 3 | 1, 4, 7 | 1, 2, 3, 4, 5",
+            "1.99% | 1.99% | 0.089%",
+            "33.33% | 55.56%",
+        ]
+    );
+    let conditions = design(&user).result().conditions();
+    assert_eq!(
+        conditions.map(|condition| render(&condition.text, Lang::En)),
+        [
+            "**Every read meets every write.**",
+            "**Two writes need not meet:** one goes to nodes 1, 2 and 3, the other to nodes 4, 5 and 6.",
+        ]
+    );
+}
+
+#[test]
+fn every_preset_is_valid_and_its_reads_meet_its_writes() {
+    for preset in Preset::ALL {
+        let user = open(preset);
+        assert!(design(&user).is_valid(), "{preset:?}");
+        assert_eq!(design(&user).preset(), Some(preset));
+        assert_eq!(picker(&user).card_text().is_safe, Some(true), "{preset:?}");
+    }
+}
+
+#[test]
+fn node_with_most_of_the_votes_tolerates_no_failure() {
+    let mut user = open(Preset::Weighted);
+    type_in(&mut user, Field::Write, "6 of (1,1,1,1,1,1,1, 2, 3, 4, 5)");
+    assert_eq!(table(&user)[2], "0 | 0 | 2");
+}
+
+#[test]
+fn steppers_and_expressions_follow_each_other() {
+    let mut user = open(Preset::Sizes);
+    send(&mut user, IntersectionIntent::SetFirstSize(5));
+    send(&mut user, IntersectionIntent::SetSecondSize(5));
+    let texts = [Field::Write, Field::Read].map(|field| design(&user).text(field));
+    assert_eq!(texts, ["5 of (1, 2, 3, 4, 5, 6)", ""]);
+    assert_eq!(table(&user)[2], "1 | 1 | 2");
+
+    type_in(&mut user, Field::Write, "1 and 2 or 1 and 3 or 2 and 3");
+    assert_eq!(picker(&user).quorum_sizes(), Some([2, 2]));
+    type_in(&mut user, Field::Read, "1 or 2");
+    assert_eq!(picker(&user).quorum_sizes(), None);
+}
+
+#[test]
+fn invalid_fields_keep_the_last_result_and_say_so() {
+    let mut user = open(Preset::Zones);
+    let (before, url) = (table(&user), user.url().to_owned());
+    type_in(&mut user, Field::Read, "1 or 13");
+    type_in(&mut user, Field::Uptime, "101");
+    let error = design(&user).error(Field::Read).unwrap();
+    assert_eq!(
+        render(error, Lang::En),
+        "Column 6: Nodes are numbered from 1 to 12."
+    );
+    assert!(design(&user).error(Field::Uptime).is_some());
+    assert_eq!((table(&user), user.url()), (before.clone(), &*url));
+    let detail = picker(&user).card_text().detail.unwrap();
+    assert_eq!(detail.key, key!("design.stale"));
+
+    type_in(&mut user, Field::Read, "");
+    type_in(&mut user, Field::Uptime, "90");
+    assert!(design(&user).is_valid());
+    assert_ne!(table(&user), before);
+}
+
+#[test]
+fn design_survives_a_link_a_reload_and_the_back_button() {
+    let mut user = open(Preset::Grid);
+    type_in(&mut user, Field::Uptime, "99.9");
+    type_in(&mut user, Field::ReadShare, "80");
+    let expected = design(&user).clone();
+
+    let query = parse_query(user.url());
+    let pairs: Vec<_> = query
+        .iter()
+        .map(|(name, value)| (&**name, &**value))
+        .collect();
+    let visitor = open_with_query(&pairs);
+    assert_eq!((design(&visitor), visitor.toast_key()), (&expected, None));
+
+    let mut user = user.reload();
+    assert_eq!(design(&user), &expected);
+    // The edits have added no entries to the history.
+    user.go_back();
+    assert!(user.session.scene().intersection.is_none());
+    assert!(user.url().ends_with("?page=learn"), "{}", user.url());
+    user.go_forward();
+    assert_eq!(design(&user), &expected);
+}
+
+#[test]
+fn link_with_an_invalid_expression_shows_the_error() {
+    let user = open_with_query(&[("write_quorums", "2 of (1")]);
+    assert_eq!(design(&user).text(Field::Write), "2 of (1");
+    assert!(design(&user).error(Field::Write).is_some());
+}
