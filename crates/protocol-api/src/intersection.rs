@@ -63,6 +63,12 @@ impl QuorumIntersection {
         }
     }
 
+    /// Returns whether it matters which nodes answer, rather than how many votes they have.
+    pub fn has_sets(&self) -> bool {
+        let mut kinds = [&self.first, &self.second].into_iter();
+        kinds.any(|kind| matches!(kind.quorum, Quorum::Sets(_)))
+    }
+
     /// Returns whether any two quorums share an honest node.
     pub fn is_guaranteed(&self) -> bool {
         let (first, second) = (&self.first.quorum, &self.second.quorum);

@@ -13,7 +13,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, RequestId};
 use quorate_core::{key, msg};
 
-use crate::quorum::{Quorum, QuorumSets, majority};
+use crate::quorum::{Orientation, Quorum, QuorumSets, majority};
 use crate::{Outbox, Protocol, Slot};
 
 /// The votes that one node has counted on one subject.
@@ -200,6 +200,31 @@ impl Tally {
         }
     }
 
+    /// Returns the quorum that lacks the fewest votes, if the quorums are explicit sets.
+    pub fn closest_quorum(&self) -> Option<NodeSet> {
+        let excluded = self.no.union(self.not_asked);
+        Some(self.quorum_sets()?.best_by(|set| {
+            let is_ruled_out = !set.intersection(excluded).is_empty();
+            (is_ruled_out, set.difference(self.yes).len(), set.len())
+        }))
+    }
+
+    /// Names such a set, as in "a read quorum".
+    pub fn quorum_name(&self) -> Option<TextKey> {
+        Some(match (self.quorum_sets()?.orientation(), self.subject) {
+            (Some(Orientation::Rows), _) => key!("quorums.a_row"),
+            (Some(Orientation::Columns), _) => key!("quorums.a_column"),
+            (None, Subject::Query { .. }) => key!("quorums.a_read"),
+            (None, _) => key!("quorums.a_write"),
+        })
+    }
+
+    /// Says which nodes have completed such a set, as in "Nodes 1, 4 and 7 form a read quorum".
+    pub fn formed_quorum(&self) -> Option<LocalizedMsg> {
+        let (nodes, quorum) = (self.closest_quorum()?, self.quorum_name()?);
+        (!self.is_short()).then(|| msg!("quorums.formed", nodes = nodes, quorum = quorum))
+    }
+
     pub fn reply_of(&self, node: NodeId) -> Option<Reply> {
         let mut replies = self.replies.iter();
         replies.find_map(|&(sender, reply)| (sender == node).then_some(reply))
@@ -236,7 +261,10 @@ impl Tally {
 
     /// Returns whether the tally has a threshold and has not met it.
     pub fn is_short(&self) -> bool {
-        self.count().missing() > 0
+        match self.quorum_sets() {
+            Some(sets) => !sets.is_met(self.yes),
+            None => self.count().missing() > 0,
+        }
     }
 
     /// Returns whether "a majority" describes the requirement. Three of four is one, but that is
@@ -250,10 +278,7 @@ impl Tally {
             } | Subject::ViewChange { .. }
         );
         let count = self.count();
-        !is_byzantine
-            && self.quorum_sets().is_none()
-            && count.required == Some(majority(count.total))
-            && count.total > 2
+        !is_byzantine && count.required == Some(majority(count.total)) && count.total > 2
     }
 
     /// Returns the number of votes that `nodes` have together.
@@ -265,7 +290,7 @@ impl Tally {
     }
 
     /// Returns one count per threshold: one for each group of a joint requirement, and
-    /// otherwise one. If the quorums are explicit sets, it is for the set closest to completion.
+    /// otherwise one. If the quorums are explicit sets, no number of votes is the required one.
     pub fn counts(&self) -> Vec<Count> {
         let count = |voters: NodeSet, required| Count {
             voters,
@@ -277,17 +302,12 @@ impl Tally {
             Requirement::Quorum(Quorum::Votes { required, .. }) => {
                 vec![count(self.voters, Some(*required))]
             }
-            Requirement::Quorum(Quorum::Sets(sets)) => {
-                let closest = sets.best_by(|set| {
-                    let is_refused = !set.intersection(self.no).is_empty();
-                    (is_refused, set.difference(self.yes).len())
-                });
-                vec![count(closest, Some(closest.len()))]
-            }
             Requirement::Joint { groups, .. } => groups
                 .map(|voters| count(voters, Some(majority(voters.len()))))
                 .to_vec(),
-            Requirement::Unknown => vec![count(self.voters, None)],
+            Requirement::Quorum(Quorum::Sets(_)) | Requirement::Unknown => {
+                vec![count(self.voters, None)]
+            }
         }
     }
 
@@ -297,8 +317,11 @@ impl Tally {
         furthest.expect("a tally has at least one count")
     }
 
-    /// Returns the nodes whose yes votes appear in the counts.
+    /// Returns the nodes whose yes votes count toward the quorum.
     pub fn counted_voters(&self) -> NodeSet {
+        if let Some(quorum) = self.closest_quorum() {
+            return quorum.intersection(self.yes);
+        }
         let voters = self.counts().into_iter().map(|count| count.voters);
         voters
             .fold(NodeSet::EMPTY, NodeSet::union)

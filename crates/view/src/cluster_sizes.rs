@@ -69,7 +69,7 @@ impl ClusterSizes {
                 SizedQuorum::First => &quorums.first,
                 SizedQuorum::Second => &quorums.second,
             };
-            Some(u32::from(QuorumSize::votes_of(&named.quorum)))
+            QuorumSize::votes_of(&named.quorum).map(u32::from)
         };
         let stepper = |(id, symbol, sized): (_, _, Option<SizedQuorum>)| {
             let mut params = protocol.params.iter();

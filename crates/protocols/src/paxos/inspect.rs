@@ -185,14 +185,6 @@ impl Config {
     }
 }
 
-/// Names a tally. The count of a grid quorum covers one row or column, so the name says so.
-pub(super) fn tally_title(tally: &Tally) -> LocalizedMsg {
-    match tally.quorum_sets() {
-        Some(_) => msg!("paxos.counts.grid", title = tally.title()),
-        None => tally.title(),
-    }
-}
-
 /// Formats an accepted value, such as `3.2: x = 7`.
 pub(super) fn accepted_label((ballot, log_command): AcceptedValue) -> LocalizedMsg {
     let label = log_command.command;

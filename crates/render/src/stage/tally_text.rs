@@ -150,10 +150,10 @@ pub(super) fn row(shown: &ShownTally, count: Count, lang: Lang) -> SeatRow {
             (group, arrival(node))
         });
     }
-    let mut votes = 0;
+    let (closest_quorum, mut votes) = (tally.closest_quorum(), 0);
     let mut seat = |node: NodeId| {
-        let is_needed = match grid_columns {
-            Some(_) => count.voters.contains(node),
+        let is_needed = match closest_quorum {
+            Some(quorum) => quorum.contains(node),
             None => count.required.is_some_and(|required| votes < required),
         };
         let seat = seat(shown, node);
@@ -177,7 +177,7 @@ fn seat(shown: &ShownTally, node: NodeId) -> Seat {
     let tally = &shown.tally;
     let fill = if tally.yes.contains(node) {
         match voter_fill(shown) {
-            // In a grid, a vote outside the row or column is not part of the quorum.
+            // With explicit sets, a vote may be outside the quorum.
             Fill::Solid(color) if !tally.counted_voters().contains(node) => Fill::Pale(color),
             fill => fill,
         }

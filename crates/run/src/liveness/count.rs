@@ -7,6 +7,7 @@ use quorate_core::op::Command;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::placement::PartialAccess;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::Tally;
@@ -85,6 +86,8 @@ pub struct QuorumShortage {
     pub reachable: NodeSet,
     pub voters: NodeSet,
     pub electorate: Electorate,
+    /// It matters which nodes are reachable, so their number explains nothing.
+    pub needs_sets: bool,
 }
 
 /// Which of the nodes have a vote.
@@ -137,6 +140,7 @@ impl Cursor {
             reachable: reach.reachable,
             voters,
             electorate: Electorate::Replicas,
+            needs_sets: false,
         })
     }
 
@@ -147,7 +151,7 @@ impl Cursor {
         protocol.partial_access(self.running(side), command.key()?)
     }
 
-    /// Returns the shortage in a network component, if counting its nodes explains why it cannot
+    /// Returns the shortage in a network component, if its nodes explain why it cannot
     /// serve. It does not if the protocol relies on an external service.
     pub fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
         let (protocol, monitor) = (&*self.world.protocol, &self.monitor);
@@ -158,7 +162,8 @@ impl Cursor {
         }
         let reachable = nodes.intersection(voters);
         // Equally many other nodes may be enough, for example if they have more weight.
-        if self.can_serve_with(reachable.len()) {
+        let needs_sets = self.needs_sets();
+        if !needs_sets && self.can_serve_with(reachable.len()) {
             return None;
         }
         Some(QuorumShortage {
@@ -169,6 +174,7 @@ impl Cursor {
             } else {
                 Electorate::AllNodes
             },
+            needs_sets,
         })
     }
 
@@ -180,10 +186,17 @@ impl Cursor {
         let is_majority = nodes.intersection(voters).len() >= majority;
         // Three of four nodes are a majority, but that is not why a Byzantine protocol needs three.
         let intersections = protocol.info().intersections;
-        intersections.iter().all(|rule| rule.max_byzantine == 0)
+        intersections
+            .iter()
+            .all(|rule| rule.max_byzantine == 0 && !rule.has_sets())
             && is_majority == self.monitor.can_serve(protocol, nodes)
             && self.can_serve_with(majority)
             && !self.can_serve_with(majority - 1)
+    }
+
+    fn needs_sets(&self) -> bool {
+        let intersections = self.world.protocol.info().intersections;
+        intersections.iter().any(QuorumIntersection::has_sets)
     }
 
     /// Returns whether the first `count` voters can serve.

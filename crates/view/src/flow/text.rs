@@ -5,8 +5,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Response};
 use quorate_core::{key, msg};
-use quorate_protocol_api::quorum::{Orientation, Quorum};
-use quorate_protocol_api::tally::{Reply, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Count, Reply, Requirement, Subject, Tally, VoteKind};
 
 use super::Wordings;
 use super::result::is_decided_alone;
@@ -17,11 +16,7 @@ use crate::spotlight::ShownTally;
 /// Says what the collector has received, and what it needs. A finished count is in the past tense.
 pub(super) fn count(shown: &ShownTally, has_read_quorums: bool) -> Wordings {
     let (tally, node) = (&shown.tally, shown.tally.collector);
-    let (votes, total) = match tally.requirement {
-        // The count of explicit sets covers only the most complete one.
-        Requirement::Quorum(Quorum::Sets(_)) => (tally.yes.len(), tally.voters.len()),
-        _ => (tally.count().votes, tally.count().total),
-    };
+    let Count { votes, total, .. } = tally.count();
     let (count, short) = match tally.requirement {
         Requirement::Joint { .. } => (tally.count_label(), tally.count_label()),
         _ => (
@@ -46,6 +41,9 @@ pub(super) fn count(shown: &ShownTally, has_read_quorums: bool) -> Wordings {
         (true, false) => msg!("flow.count.knows", node = node, count = count),
         (true, true) => msg!("flow.count.knew", node = node, count = count),
     };
+    if let Some((sentence, nodes)) = tally.formed_quorum().zip(tally.closest_quorum()) {
+        return vec![sentence, msg!("flow.count.quorum", nodes = nodes), short];
+    }
     let with_need = |count: LocalizedMsg| match needed(tally, has_read_quorums) {
         Some(needed) if shown.is_finished() => {
             msg!("flow.count.needed", count = count, needed = needed)
@@ -63,13 +61,12 @@ pub(super) fn count(shown: &ShownTally, has_read_quorums: bool) -> Wordings {
 }
 
 fn needed(tally: &Tally, has_read_quorums: bool) -> Option<LocalizedMsg> {
+    if let Some(quorum) = tally.quorum_name() {
+        return Some(quorum.into());
+    }
     let count = tally.count().required?;
     Some(match (&tally.requirement, tally.subject) {
         (Requirement::Joint { .. }, _) => msg!("flow.needed.joint"),
-        (Requirement::Quorum(Quorum::Sets(sets)), _) => match sets.orientation()? {
-            Orientation::Rows => msg!("flow.needed.row"),
-            Orientation::Columns => msg!("flow.needed.column"),
-        },
         (_, Subject::Query { .. }) if has_read_quorums => {
             msg!("flow.needed.read", count = count)
         }

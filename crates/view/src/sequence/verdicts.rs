@@ -1,5 +1,6 @@
 //! Adds the notes on how attempts end: decisions, elections, other quorums and too few votes.
 
+use std::cmp::Reverse;
 use std::rc::Rc;
 
 use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
@@ -135,9 +136,10 @@ impl StoryBuilder {
         let previous = story.last_failure.replace(tally.subject);
         story.failures += u32::from(!is_shared || previous != Some(tally.subject));
         // After a split vote, the last attempt to fail may have had the fewest votes.
+        let distance = |tally: &Tally| (tally.count().missing(), Reverse(tally.count().votes));
         let earlier = story.best_failure.take();
         let best = earlier
-            .filter(|best| best.count().missing() < tally.count().missing())
+            .filter(|best| distance(best) < distance(tally))
             .unwrap_or_else(|| Rc::new(tally.clone()));
         let (count, votes) = (story.failures, best.count_label());
         story.best_failure = Some(best);

@@ -16,17 +16,17 @@ pub enum QuorumSize {
 }
 
 impl QuorumSize {
-    /// Returns the votes that a quorum takes, or the size of the smallest of its sets.
-    pub(crate) fn votes_of(quorum: &Quorum) -> u8 {
+    /// Returns the votes that a quorum takes, unless it matters which nodes they come from.
+    pub(crate) fn votes_of(quorum: &Quorum) -> Option<u8> {
         match quorum {
-            Quorum::Votes { required, .. } => *required,
-            Quorum::Sets(_) => quorum.min_size(),
+            Quorum::Votes { required, .. } => Some(*required),
+            Quorum::Sets(_) => None,
         }
     }
 
     fn of(requirement: &Requirement) -> Option<QuorumSize> {
         match requirement {
-            Requirement::Quorum(quorum) => Some(QuorumSize::Votes(QuorumSize::votes_of(quorum))),
+            Requirement::Quorum(quorum) => QuorumSize::votes_of(quorum).map(QuorumSize::Votes),
             Requirement::Joint { groups, kind } => Some(QuorumSize::of_groups(*groups, *kind)),
             Requirement::Unknown => None,
         }
@@ -69,9 +69,12 @@ pub(super) fn sizes(run: &Run, shown: &[ShownTally]) -> Vec<QuorumSize> {
     sizes.sort();
     sizes.dedup();
     if sizes.is_empty() && !varies {
-        sizes.push(match run.cursor().monitor.membership() {
-            Some(members) => QuorumSize::of_majorities(members.voters, members.new_voters),
-            None => QuorumSize::Votes(QuorumSize::votes_of(&quorums.second.quorum)),
+        sizes.extend(match run.cursor().monitor.membership() {
+            Some(members) => Some(QuorumSize::of_majorities(
+                members.voters,
+                members.new_voters,
+            )),
+            None => QuorumSize::votes_of(&quorums.second.quorum).map(QuorumSize::Votes),
         });
     }
     sizes

@@ -129,6 +129,9 @@ pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
             msg!("status.reason.each_datacenter")
         }
         _ if tally.has_too_few_asked() => msg!("stage.verdict.too_few_chosen"),
+        _ if let Some(quorum) = tally.quorum_name() => {
+            msg!("status.reason.not_a_set", quorum = quorum)
+        }
         _ if tally.needs_majority() => msg!("status.reason.no_majority"),
         Some(required) if required == count.total => msg!("status.reason.all_needed"),
         Some(required) => msg!("status.reason.needed", count = required),
@@ -159,6 +162,7 @@ fn describe_shortage(
     // A tally beside this sentence may have fewer votes, so this count must not look like one.
     let count = shortage.reachable.len();
     let nodes = match shortage.electorate {
+        _ if shortage.needs_sets => msg!("status.reachable.set", nodes = shortage.reachable),
         Electorate::AllNodes => msg!("status.reachable.nodes", count = count),
         Electorate::Voters => msg!("status.reachable.voters", count = count),
         Electorate::Replicas => {

@@ -181,7 +181,14 @@ fn describe_commit(
 
 fn describe_quorum(tally: &Tally, request: LocalizedMsg, vocabulary: &Vocabulary) -> LocalizedMsg {
     let (votes, nodes) = (describe_votes(tally), tally.counted_voters());
-    if vocabulary.names_collector {
+    if let Some(quorum) = tally.quorum_name() {
+        msg!(
+            "status.quorum.set",
+            nodes = nodes,
+            quorum = quorum,
+            request = request
+        )
+    } else if vocabulary.names_collector {
         msg!(
             "status.quorum.at_node",
             node = tally.collector,

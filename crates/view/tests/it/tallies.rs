@@ -274,8 +274,7 @@ fn joint_consensus_has_a_count_for_each_configuration() {
 #[test]
 fn counts_follow_the_quorum_system() {
     // Each case is a protocol, its parameters, and the votes required and available to commit.
-    let cases: [(_, &[_], _); 4] = [
-        ("paxos", &[("nodes", "9"), ("quorums", "grid")], (3, 3)),
+    let cases: [(_, &[_], _); 3] = [
         (
             "paxos",
             &[("nodes", "5"), ("quorums", "weighted"), ("weight", "3")],
@@ -301,6 +300,22 @@ fn counts_follow_the_quorum_system() {
             "{params:?}"
         );
     }
+}
+
+#[test]
+fn grid_counts_a_column_instead_of_a_number_of_votes() {
+    let mut run = settled_run("paxos", &[("nodes", "9"), ("quorums", "grid")]);
+    run.act(write(None, 7)).expect("the client is idle");
+    advance_ms(&mut run, 500);
+    let tally = &cluster_view(&run).spotlight.tallies[0].tally;
+    assert!(tally.is_decision(), "{tally:?}");
+    assert_eq!((tally.count().required, tally.count().total), (None, 9));
+    let columns: Vec<u8> = tally
+        .counted_voters()
+        .iter()
+        .map(|node| node.0 % 3)
+        .collect();
+    assert_eq!(columns, [columns[0]; 3]);
 }
 
 #[test]

@@ -7,13 +7,12 @@ use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::DecisionLabels;
 use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
-use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, message_report, phase};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
 use crate::paxos::MAX_ELECTION_PERCENT;
-use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, accepted_label, property_text, tally_title};
+use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, accepted_label, property_text};
 
 impl Inspect for MultiPaxos {
     fn info(&self) -> ProtocolInfo {
@@ -116,10 +115,6 @@ impl Inspect for MultiPaxos {
             Message::CatchUp { .. } => message_report!(Notice, BACKGROUND, "message.catch_up"),
             Message::Decided { .. } => message_report!(Notice, CHOSEN, "message.catch_up_reply"),
         }
-    }
-
-    fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
-        tally_title(tally)
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {

@@ -7,13 +7,12 @@ use quorate_core::op::{Key, LogCommand};
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::DecisionLabels;
 use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
-use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, Slot, message_report, phase};
 
 use super::{Durable, Message, ProposerPhase, SinglePaxos, Timer, Volatile};
 use crate::paxos::Ballot;
-use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, accepted_label, property_text, tally_title};
+use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, accepted_label, property_text};
 
 impl Inspect for SinglePaxos {
     fn info(&self) -> ProtocolInfo {
@@ -147,10 +146,6 @@ impl Inspect for SinglePaxos {
                 command = log_command.command
             ),
         }
-    }
-
-    fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
-        tally_title(tally)
     }
 
     fn timer_label(&self, _: Timer) -> LocalizedMsg {

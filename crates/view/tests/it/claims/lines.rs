@@ -221,6 +221,10 @@ impl Evidence<'_> {
                         .all(|count| Some(count.votes) >= count.required),
                     "the votes are too few"
                 );
+                ensure!(
+                    tally.is_quorum(tally.counted_voters()),
+                    "the named nodes are no quorum"
+                );
             }
             Commit::RetriedAfter(other) => self.check_replacement(write, other)?,
             Commit::Stored | Commit::Indirect(_) => {

@@ -1,6 +1,6 @@
 //! Checks the reasons that a status gives for a request that has not succeeded.
 
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::RequestId;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
@@ -23,7 +23,11 @@ pub fn check_obstacle(
             check_tally(evidence, view)?;
             check_stage_agrees(evidence, view)?;
             let mut counts = view.tally.counts().into_iter();
-            let is_short = counts.any(|count| Some(count.votes) < count.required);
+            let lacks_votes = |set: &NodeSet| !set.difference(view.tally.yes).is_empty();
+            let is_short = match view.tally.quorum_sets() {
+                Some(sets) => sets.minimal().iter().all(lacks_votes),
+                None => counts.any(|count| Some(count.votes) < count.required),
+            };
             ensure!(is_short, "the votes are enough");
         }
         Obstacle::TooFewNodes(shortage)
@@ -75,6 +79,7 @@ fn check_shortage(run: &Run, shortage: QuorumShortage) -> Result<(), String> {
         reachable,
         voters,
         electorate,
+        ..
     } = shortage;
     let running = nodes_with_status(run, NodeStatus::Up).intersection(voters);
     let mut sides = run.cursor().world.network.components().into_iter();

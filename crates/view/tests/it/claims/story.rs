@@ -8,7 +8,6 @@ use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{ProtocolInfo, TallyView};
 use quorate_protocol_api::{Protocol, ProtocolEvent, Slot};
@@ -345,10 +344,9 @@ fn check_top_bar(info: &ProtocolInfo, cluster: &ClusterView) -> Result<(), Strin
     Ok(())
 }
 
-/// Returns the thresholds that a tally's card marks. In a grid, that depends on the row.
+/// Returns the thresholds that a tally's card marks.
 fn threshold(tally: &Tally) -> Option<QuorumSize> {
     match (&tally.requirement, &tally.counts()[..]) {
-        (Requirement::Quorum(Quorum::Sets(_)), _) => None,
         (Requirement::Joint { kind, .. }, [first, second]) => Some(QuorumSize::Joint(
             [first.required?, second.required?],
             *kind,
