@@ -8,6 +8,7 @@ use quorate_protocol_api::Protocol;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::quorum::expression::MAX_EXPRESSION_NODES;
 use quorate_sim::action::{Action, LinkOverride};
 
 use super::connectivity::Connectivity;
@@ -122,9 +123,7 @@ impl Probe {
             let mut repaired = connectivity.clone();
             repaired.running = connectivity.running.union(revivable);
             let interchangeable = repaired.is_cleanly_partitioned()
-                && cyclic_windows(revivable, first.len())
-                    .into_iter()
-                    .all(serves);
+                && choices(revivable, first.len()).into_iter().all(serves);
             candidates.push(self.combined_repair(
                 heal_links,
                 first,
@@ -310,6 +309,15 @@ fn minimal_subsets(nodes: NodeSet, is_sufficient: impl Fn(NodeSet) -> bool) -> V
     sets.sort_by_key(|set| (set.len(), *set));
     sets.dedup();
     sets
+}
+
+/// Returns the sets of `count` members of `nodes`. Among more nodes than an expression can name, the
+/// quorums are regular enough for consecutive members to stand for the rest.
+fn choices(nodes: NodeSet, count: u8) -> Vec<NodeSet> {
+    if nodes.len() > MAX_EXPRESSION_NODES {
+        return cyclic_windows(nodes, count);
+    }
+    nodes.subsets().filter(|set| set.len() == count).collect()
 }
 
 /// Returns every set of `count` consecutive members of `nodes`, wrapping around at the end.
