@@ -12,7 +12,7 @@ use yew::prelude::*;
 use super::SettingsForm;
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::number_field::NumberField;
-use crate::widgets::selected_index;
+use crate::widgets::{field_value, selected_index};
 
 pub fn params(form: &SettingsForm) -> Html {
     let lang = form.context.lang;
@@ -59,6 +59,23 @@ fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
         }
         // Programs are edited in their own panel.
         ParamKind::Program => Html::default(),
+        ParamKind::Quorums => {
+            let text = match &param.value {
+                ParamValue::Text(text) => text.clone(),
+                ParamValue::Number(number) => number.to_string(),
+            };
+            let onchange = on_intent
+                .reform(move |event: Event| Intent::SetText(param_id, field_value(&event)));
+            // The text is only the initial one, so that a rejected expression stays beside its error.
+            html! {
+                <div class={classes!("param", "expression", error.is_some().then_some("invalid"))} title={hint}>
+                    <label for={id.clone()}>{ label }</label>
+                    <textarea key={text.clone()} id={id.clone()} data-testid={id} rows="3" spellcheck="false"
+                        defaultvalue={text.clone()} {onchange} />
+                    { error_line }
+                </div>
+            }
+        }
         ParamKind::Choice(choices) => {
             let ids: Vec<&'static str> = choices.iter().map(|(choice, _)| *choice).collect();
             let is_chosen = |choice: &str| param.value == ParamValue::Text(choice.to_owned());

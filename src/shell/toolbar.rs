@@ -161,13 +161,18 @@ fn partition_prompt(props: &ToolbarProps, lang: Lang) -> Html {
 }
 
 fn replica_prompt(props: &ToolbarProps, lang: Lang) -> Html {
-    let Some(choice) = props.replica_choice else {
+    let Some(choice) = &props.replica_choice else {
         return Html::default();
     };
-    let (count, quorum) = (props.selected_nodes.len(), choice.label());
+    let chosen = props.selected_nodes;
+    let count = chosen.len();
     let prompt = match count {
-        0 => msg!("tools.choose_replicas", quorum = quorum),
-        _ => msg!("tools.chosen_replicas", count = count, quorum = quorum),
+        0 => msg!("tools.choose_replicas", quorum = choice.label()),
+        _ => msg!(
+            "tools.chosen_replicas",
+            count = count,
+            quorum = choice.verdict(chosen)
+        ),
     };
     html! {
         <div class="prompt" data-testid="replica-prompt">

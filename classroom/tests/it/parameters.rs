@@ -141,7 +141,7 @@ fn variants(protocol: &str) -> Vec<(String, ProtocolInfo)> {
                 variants.extend(info.map(|info| (format!("`{}: {max}`", param.id), info)));
                 continue;
             }
-            ParamKind::Number { .. } | ParamKind::Program => continue,
+            ParamKind::Number { .. } | ParamKind::Program | ParamKind::Quorums => continue,
         };
         for choice in choices {
             let value = ParamValue::Text(choice.to_owned());
@@ -204,6 +204,7 @@ fn render_row(param: &ParamSpec, infos: &[(String, ProtocolInfo)]) -> String {
         }
         ParamKind::Switch => "boolean".to_owned(),
         ParamKind::Program => "text of up to 20,000 characters, or a list of lines".to_owned(),
+        ParamKind::Quorums => "an [expression](protocols.md#any-quorum-system)".to_owned(),
         ParamKind::Choice(choices) => {
             let choices = choices
                 .iter()
@@ -214,6 +215,7 @@ fn render_row(param: &ParamSpec, infos: &[(String, ProtocolInfo)]) -> String {
     let default = match (&param.kind, &param.value) {
         (ParamKind::Switch, value) => (*value == ParamValue::switch(true)).to_string(),
         (ParamKind::Program, _) => "a majority-write program".to_owned(),
+        (ParamKind::Quorums, _) => "none".to_owned(),
         (_, ParamValue::Text(choice)) => format!("`{choice}`"),
         (_, ParamValue::Number(number)) => {
             let same = variant_param

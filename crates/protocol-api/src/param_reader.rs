@@ -16,6 +16,7 @@ use crate::initial_state::{Acceptor, InitialState};
 use crate::params::{
     DISABLED_RULES, INITIAL_STATE, ParamError, ParamKind, ParamSpec, ParamValue, Params,
 };
+use crate::quorum::QuorumSets;
 use crate::view_model::SafetyRule;
 
 /// The id of a parameter or rule in scenario files, and the text keys of its label and help.
@@ -267,17 +268,30 @@ impl<'a> ParamReader<'a> {
 
     /// Reads the source code of a program.
     pub fn program(&mut self, param_key: ParamKey, default: &str) -> Result<String, ParamError> {
+        Ok(self.text(param_key, ParamKind::Program, default))
+    }
+
+    /// Reads an expression for a quorum system, unless it is missing or blank.
+    pub fn quorums(&mut self, param_key: ParamKey) -> Result<Option<QuorumSets>, ParamError> {
+        let text = self.text(param_key, ParamKind::Quorums, "");
+        let sets = (!text.trim().is_empty()).then(|| text.parse::<QuorumSets>());
+        sets.transpose()
+            .map_err(|error| ParamError::new(param_key.id, error.message()))
+    }
+
+    fn text(&mut self, param_key: ParamKey, kind: ParamKind, default: &str) -> String {
         let text = match self.values.get(param_key.id) {
             None => default.to_owned(),
             Some(ParamValue::Text(text)) => text.clone(),
             Some(ParamValue::Number(number)) => number.to_string(),
         };
-        self.record(
-            param_key,
-            ParamKind::Program,
-            ParamValue::Text(text.clone()),
-        );
-        Ok(text)
+        self.record(param_key, kind, ParamValue::Text(text.clone()));
+        text
+    }
+
+    /// Returns whether the scenario gives this parameter a value, even its default.
+    pub fn is_set(&self, param_key: ParamKey) -> bool {
+        self.values.contains_key(param_key.id)
     }
 
     /// Hides the most recently read parameter from the settings form if the values of other

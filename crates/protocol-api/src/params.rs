@@ -26,6 +26,8 @@ pub enum ParamKind {
     Switch,
     /// Multi-line source code.
     Program,
+    /// An [expression](crate::quorum::expression) for a quorum system, or a blank for none.
+    Quorums,
 }
 
 /// The value of a switch that is on.

@@ -7,22 +7,36 @@ use quorate_core::msg;
 use quorate_core::op::Command;
 
 use crate::Protocol;
+use crate::quorum::Quorum;
 
 /// What a client may choose from for one command.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReplicaChoice {
     /// The replicas of the command's key.
     pub replicas: NodeSet,
-    /// The number of chosen replicas that must answer. A client may choose fewer.
-    pub required: u8,
-    /// The conventional name of that number, such as `W`.
-    pub symbol: &'static str,
+    /// The chosen replicas that must answer. A client may choose fewer.
+    pub quorum: Quorum,
+    pub is_write: bool,
 }
 
 impl ReplicaChoice {
-    /// Returns the required number with its name, such as "W = 2".
-    pub fn label(self) -> String {
-        format!("{} = {}", self.symbol, self.required)
+    /// Names the quorum, such as "W = 2" or "a write quorum".
+    pub fn label(&self) -> LocalizedMsg {
+        match (self.quorum.size(), self.is_write) {
+            (Some(size), true) => msg!("flow.needed.write", count = size),
+            (Some(size), false) => msg!("flow.needed.read", count = size),
+            (None, true) => msg!("quorums.a_write"),
+            (None, false) => msg!("quorums.a_read"),
+        }
+    }
+
+    /// Compares the `chosen` replicas with the quorum, such as "W = 2" or "not a write quorum".
+    pub fn verdict(&self, chosen: NodeSet) -> LocalizedMsg {
+        if self.quorum.size().is_some() || self.quorum.is_met(chosen) {
+            self.label()
+        } else {
+            msg!("status.reason.not_a_set", quorum = self.label())
+        }
     }
 }
 
@@ -46,5 +60,5 @@ pub fn validate_replicas(
 /// Returns whether the answers of these chosen replicas are enough for `command`.
 pub fn are_enough(protocol: &impl Protocol, command: Command, answering: NodeSet) -> bool {
     let choice = protocol.replica_choice(command);
-    choice.is_ok_and(|choice| answering.len() >= choice.required)
+    choice.is_ok_and(|choice| choice.quorum.is_met(answering))
 }

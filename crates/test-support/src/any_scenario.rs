@@ -33,7 +33,7 @@ fn random_value(param: &ParamSpec, rng: &mut KeyedRng) -> Option<ParamValue> {
             ParamValue::Text(choices[index].0.to_owned())
         }
         ParamKind::Switch => ParamValue::switch(rng.bernoulli_permille(500)),
-        ParamKind::Program => return None,
+        ParamKind::Program | ParamKind::Quorums => return None,
     })
 }
 

@@ -130,6 +130,7 @@ impl Generator<'_> {
             1 => SetParam(*self.pick(&["nodes", "read", "write", "f"]), self.below(9) as u32),
             1 => OpenMode("vote", self.pick::<&str>(&["coordinator", "peer", "unknown"])),
             1 => SetChoice({ choice = self.choice(session); choice.0 }, choice.1),
+            1 => SetText(*self.pick(&["write_quorums", "read_quorums"]), self.design_text()),
             1 => SetEnvironment(self.environment(session)),
             1 => ResetRun,
             2 => RestorePreviousRun,
@@ -434,7 +435,7 @@ impl Generator<'_> {
     }
 
     /// Returns a text that is valid in some of a design's fields, or the start of one.
-    fn design_text(&mut self) -> String {
+    pub fn design_text(&mut self) -> String {
         let [expression, _] = self.pick(&Preset::ALL).expressions();
         let text = *self.pick(&[expression, "1 or 7", "99.9", "100", "0", "3"]);
         let length = if self.one_in(3) {

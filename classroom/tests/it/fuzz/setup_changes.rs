@@ -148,6 +148,7 @@ fn setup_change<'a>(session: &Session, step: &'a Step) -> Option<&'a Intent> {
             | Intent::OpenMode(..)
             | Intent::SetParam(..)
             | Intent::SetChoice(..)
+            | Intent::SetText(..)
             | Intent::DisableRule(..)
             | Intent::SetEnvironment(_)
             | Intent::ResetRun

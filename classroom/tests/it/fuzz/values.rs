@@ -220,6 +220,7 @@ impl<'a> Generator<'a> {
             ParamKind::Choice(choices) => ParamValue::Text(self.pick(choices).0.to_owned()),
             ParamKind::Switch => ParamValue::switch(self.bool()),
             ParamKind::Program => ParamValue::Text(self.program().to_string()),
+            ParamKind::Quorums => ParamValue::Text(self.design_text()),
         };
         scenario.params.insert(param.id.to_owned(), value);
         Rc::new(scenario)

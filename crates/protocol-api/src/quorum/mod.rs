@@ -69,7 +69,7 @@ impl From<QuorumSets> for Quorum {
 
 impl Quorum {
     /// Returns the system in which any `required` nodes form a quorum.
-    pub fn of_size(required: u8) -> Quorum {
+    pub const fn of_size(required: u8) -> Quorum {
         Quorum::Votes {
             required,
             weight: 1,

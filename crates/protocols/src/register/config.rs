@@ -6,25 +6,27 @@ use quorate_core::ids::{MAX_NODES, Micros};
 use quorate_core::op::Key;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::{ProtocolDefinition, ProtocolPreset};
-use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::param_reader::{ParamKey, ParamReader};
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::quorum::{majority, must_intersect};
+use quorate_protocol_api::quorum::{Quorum, majority};
 use quorate_protocol_api::view_model::UnsafeSetting;
 use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule, unsafe_setting};
 
+use super::quorums::{ANY_NODE, Expressions, one_fewer};
 use super::replica_selection::mix;
 use super::{Placement, QuorumScope, Ring, rules};
 
 /// The configuration of a quorum register.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Register {
     pub nodes: u8,
     /// N, the number of replicas of each key.
     pub replicas: u8,
-    /// R, the read quorum. Unless the scope is global, R and W count within a data center.
-    pub read_quorum: u8,
-    /// W, the write quorum.
-    pub write_quorum: u8,
+    /// Any R replicas, or explicit sets. Unless the scope is global, R and W count within a data
+    /// center.
+    pub read_quorum: Quorum,
+    /// Any W replicas, or explicit sets.
+    pub write_quorum: Quorum,
     pub versioning: Versioning,
     /// A write first queries R replicas for the newest version, as in multi-writer ABD.
     pub query_before_write: bool,
@@ -152,26 +154,43 @@ pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
-    let nodes = reader.node_count(param!(register, nodes), 1..=MAX_NODES, 3)?;
+    let expressions = Expressions::read(reader)?;
+    let named = expressions.as_ref().map(Expressions::nodes);
+    let nodes = reader.node_count(
+        param!(register, nodes),
+        named.unwrap_or(1)..=MAX_NODES,
+        named.unwrap_or(3),
+    )?;
+    let has_sets = expressions.is_some();
     let replicas = reader.node_count(param!(register, replicas), 1..=nodes, nodes)?;
-    reader.hide_last_if(nodes == 1);
+    reader.hide_last_if(nodes == 1 || has_sets);
     let placement =
         choices!(register, placement: adjacent = Placement::Adjacent, ring = Placement::Ring);
     let placement = reader.choice(param!(register, placement), placement)?;
     reader.hide_last_if(replicas == nodes);
     let has_spare = reader.switch(param!(register, spare), false)?;
     reader.hide_last_if(replicas == nodes || placement != Placement::Ring);
-    let (wan_delay, scope) = read_datacenters(reader)?;
-    let mut read_quorum_size = |param| {
+    let (wan_delay, scope) = read_datacenters(reader, has_sets)?;
+    let mut read_quorum_size = |param: ParamKey| {
+        if has_sets && reader.is_set(param) {
+            return Err(ParamError::new(
+                param.id,
+                msg!("register.error.sets_exclude_sizes"),
+            ));
+        }
         let size = reader.node_count(param, 1..=replicas, majority(replicas))?;
-        reader.hide_last_if(scope != QuorumScope::Global);
-        Ok(match scope {
+        reader.hide_last_if(scope != QuorumScope::Global || has_sets);
+        Ok(Quorum::of_size(match scope {
             QuorumScope::Global => size,
             QuorumScope::Local | QuorumScope::Each => majority(nodes / 2),
-        })
+        }))
     };
-    let read_quorum = read_quorum_size(param!(register, read))?;
-    let write_quorum = read_quorum_size(param!(register, write))?;
+    let sizes = (
+        read_quorum_size(param!(register, read))?,
+        read_quorum_size(param!(register, write))?,
+    );
+    let (read_quorum, write_quorum) =
+        expressions.map_or(sizes, |it| (it.read.into(), it.write.into()));
     let versioning =
         choices!(register, versions: counter = Versioning::Counter, clock = Versioning::Clock);
     let versioning = reader.choice(param!(register, versions), versioning)?;
@@ -186,6 +205,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
     let selection = choices!(register, replica_selection: all = ReplicaSelection::All, random = ReplicaSelection::Random,
         least_loaded = ReplicaSelection::LeastLoaded, nearest = ReplicaSelection::Nearest);
     let selection = reader.choice(param!(register, replica_selection), selection)?;
+    reader.hide_last_if(has_sets);
     let extra_replicas =
         reader.node_count(param!(register, extra_replicas), 0..=replicas - 1, 0)?;
     reader.hide_last_if(selection == ReplicaSelection::All);
@@ -228,8 +248,10 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
 /// Reads the delay between the data centers, if there are two, and the scope of quorums.
 fn read_datacenters(
     reader: &mut ParamReader<'_>,
+    has_sets: bool,
 ) -> Result<(Option<Micros>, QuorumScope), ParamError> {
     let has_two = reader.number(param!(register, datacenters), 1..=2, 1)? == 2;
+    reader.hide_last_if(has_sets);
     let wan_delay = reader.duration(param!(register, wan_ms), 0..=1_000, DEFAULT_WAN_MS)?;
     reader.hide_last_if(!has_two);
     let scope = choices!(register, quorum_scope: global = QuorumScope::Global,
@@ -252,7 +274,7 @@ fn read_datacenters(
 }
 
 fn read_defects(reader: &mut ParamReader<'_>, register: &Register) -> Defects {
-    let (read_quorum, write_quorum) = (register.read_quorum, register.write_quorum);
+    let (read_quorum, write_quorum) = (&register.read_quorum, &register.write_quorum);
     let replicas = match register.scope {
         QuorumScope::Global => register.replicas,
         QuorumScope::Local | QuorumScope::Each => register.nodes / 2,
@@ -261,18 +283,23 @@ fn read_defects(reader: &mut ParamReader<'_>, register: &Register) -> Defects {
     // intersect.
     let affected_if =
         |is_unsafe: bool| -> &[PropertyId] { if is_unsafe { CONSISTENCY } else { &[] } };
+    let can_miss =
+        |read: &Quorum, write: &Quorum, nodes| read.disjoint_pair(write, nodes).is_some();
     let affected_by_single_reply =
-        affected_if(read_quorum > 1 && !must_intersect(replicas, 1, write_quorum));
+        affected_if(*read_quorum != ANY_NODE && can_miss(&ANY_NODE, write_quorum, replicas));
+    let is_short_write_missed =
+        |size| size > 1 && can_miss(read_quorum, &one_fewer(size), replicas);
     let affected_by_short_write =
-        affected_if(write_quorum > 1 && !must_intersect(replicas, read_quorum, write_quorum - 1));
+        affected_if(write_quorum.size().is_some_and(is_short_write_missed));
     // A faulty handover hides a write from one replica, which larger quorums can make up for.
+    let old_and_new_replicas = (replicas + 1).min(register.nodes);
     let affected_by_handover =
-        affected_if(!must_intersect(replicas + 1, read_quorum, write_quorum));
+        affected_if(can_miss(read_quorum, write_quorum, old_and_new_replicas));
     Defects {
         write_quorum_too_small: reader.conditional_rule_disabled(
             rule!(register, write_quorum_minus_one),
             affected_by_short_write,
-            register.scope != QuorumScope::Each,
+            register.scope != QuorumScope::Each && !register.has_sets(),
         ),
         trust_first_reply: reader
             .rule_disabled(rule!(register, first_reply), affected_by_single_reply),
@@ -282,7 +309,7 @@ fn read_defects(reader: &mut ParamReader<'_>, register: &Register) -> Defects {
         ),
         report_partial_as_failed: reader.rule_disabled(
             rule!(register, partial_write_fails, Timeout = 1),
-            affected_if(write_quorum > 1),
+            affected_if(*write_quorum != ANY_NODE),
         ),
         skip_version_check: reader.rule_disabled(
             rule!(register, no_version_check, Duplicate = 1),
@@ -308,8 +335,8 @@ impl Register {
         Register {
             nodes,
             replicas: nodes,
-            read_quorum: majority(nodes),
-            write_quorum: majority(nodes),
+            read_quorum: Quorum::of_size(majority(nodes)),
+            write_quorum: Quorum::of_size(majority(nodes)),
             versioning: Versioning::Counter,
             query_before_write: true,
             read_ahead: false,
@@ -334,6 +361,9 @@ impl Register {
 
     /// Rejects the combinations of parameters that make no sense.
     fn validate(&self) -> Result<(), ParamError> {
+        if let Some((id, reason)) = self.conflict_with_sets() {
+            return Err(ParamError::new(id, reason.into()));
+        }
         let (has_spare, has_datacenters) = (self.has_spare, self.wan_delay.is_some());
         let conflicts = [
             (
@@ -384,8 +414,20 @@ impl Register {
         let candidates = [
             (
                 self.scope == QuorumScope::Global
-                    && !must_intersect(self.replicas, self.read_quorum, self.write_quorum),
-                unsafe_setting!(register, quorums, ["read", "write"], CONSISTENCY),
+                    && self
+                        .read_quorum
+                        .disjoint_pair(&self.write_quorum, self.replicas)
+                        .is_some(),
+                if self.has_sets() {
+                    unsafe_setting!(
+                        register,
+                        disjoint_sets,
+                        ["write_quorums", "read_quorums"],
+                        CONSISTENCY
+                    )
+                } else {
+                    unsafe_setting!(register, quorums, ["read", "write"], CONSISTENCY)
+                },
             ),
             (
                 is_one_round && self.nodes > 1,
@@ -405,7 +447,7 @@ impl Register {
             ),
             // A read of all replicas sees whatever an earlier read has seen.
             (
-                !is_one_round && !self.write_back && self.read_quorum < self.replicas,
+                !is_one_round && !self.write_back && self.read_quorum.min_size() < self.replicas,
                 unsafe_setting!(register, no_write_back, ["write_back"], CONSISTENCY),
             ),
             (
@@ -428,21 +470,6 @@ impl Register {
             QuorumScope::Global | QuorumScope::Local => {
                 self.eligible_nodes(Ring::Initial, Key(0)).len()
             }
-        }
-    }
-
-    /// Returns the number of acknowledgments that a write waits for.
-    pub(crate) fn acks_needed(&self) -> u8 {
-        let shortfall = u8::from(self.defects.write_quorum_too_small);
-        self.write_quorum.saturating_sub(shortfall).max(1)
-    }
-
-    /// Returns the number of replies that a read waits for.
-    pub(crate) fn replies_needed(&self) -> u8 {
-        if self.defects.trust_first_reply {
-            1
-        } else {
-            self.read_quorum
         }
     }
 

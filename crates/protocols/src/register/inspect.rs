@@ -27,11 +27,16 @@ pub(super) const STORE_PHASE: usize = 2;
 
 impl Inspect for Register {
     fn info(&self) -> ProtocolInfo {
-        let write = (key!("register.quorum.write"), self.acks_needed());
-        let read = (key!("register.quorum.read"), self.replies_needed());
-        let overlap = |(first, first_size), (second, second_size)| QuorumIntersection {
-            first: NamedQuorum::new(first, Quorum::of_size(first_size)),
-            second: NamedQuorum::new(second, Quorum::of_size(second_size)),
+        let (write, read) = if self.has_sets() {
+            (key!("quorums.write"), key!("quorums.read"))
+        } else {
+            (key!("register.quorum.write"), key!("register.quorum.read"))
+        };
+        let write = NamedQuorum::new(write, self.acks_needed());
+        let read = NamedQuorum::new(read, self.replies_needed());
+        let overlap = |second: &NamedQuorum| QuorumIntersection {
+            first: write.clone(),
+            second: second.clone(),
             nodes: self.quorum_population(),
             max_byzantine: 0,
         };
@@ -47,7 +52,7 @@ impl Inspect for Register {
             ],
             unsafe_settings: self.unsafe_settings(),
             phases: PHASES.to_vec(),
-            intersections: vec![overlap(write, read), overlap(write, write)],
+            intersections: vec![overlap(&read), overlap(&write)],
             datacenters: self
                 .wan_delay
                 .map_or(Vec::new(), |_| self.halves().to_vec()),
@@ -91,14 +96,16 @@ impl Inspect for Register {
     fn key_placement(&self, durable: &Durable, key: Key) -> Option<KeyPlacement> {
         let replicas = self.replicas_of(durable.ring, key);
         let write_quorum = if self.query_before_write {
-            self.acks_needed().max(self.read_quorum)
-        } else {
             self.acks_needed()
+                .min_size()
+                .max(self.read_quorum.min_size())
+        } else {
+            self.acks_needed().min_size()
         };
         Some(KeyPlacement {
             replicas,
             substitutes: self.eligible_nodes(durable.ring, key).difference(replicas),
-            read_quorum: self.replies_needed(),
+            read_quorum: self.replies_needed().min_size(),
             write_quorum,
         })
     }
@@ -108,17 +115,17 @@ impl Inspect for Register {
             return None; // the replicas depend on how far the join has come
         }
         let nodes = group.intersection(self.eligible_nodes(Ring::Initial, key));
-        let can_query = |size| {
+        let can_query = |quorum: &Quorum| {
             let mut scopes = group
                 .iter()
                 .map(|coordinator| self.query_scope(coordinator));
-            scopes.any(|scope| scope.intersection(nodes).len() >= size)
+            scopes.any(|scope| quorum.is_met(scope.intersection(nodes)))
         };
         let can_store = group
             .iter()
             .any(|coordinator| self.completes_store(coordinator, nodes));
-        let can_write = can_store && (!self.query_before_write || can_query(self.read_quorum));
-        match (can_query(self.replies_needed()), can_write) {
+        let can_write = can_store && (!self.query_before_write || can_query(&self.read_quorum));
+        match (can_query(&self.replies_needed()), can_write) {
             (true, false) if self.write_back && !can_store => {
                 Some(PartialAccess::BlockedByWriteBack)
             }

@@ -2,7 +2,8 @@
 //!
 //! Each key has N replicas, and any node can coordinate a request. A write completes after W
 //! acknowledgments; a read waits for R replies and returns the newest version. With R + W > N,
-//! every read quorum intersects every write quorum (Gifford, 1979; Thomas, 1979).
+//! every read quorum intersects every write quorum (Gifford, 1979; Thomas, 1979). In place of R and W,
+//! the quorums can be any sets of nodes (`quorums`).
 //!
 //! Attiya, Bar-Noy and Dolev (ABD, 1990) make a single-writer register *atomic*, that is,
 //! linearizable: a read writes its result back to W replicas *before* it returns. In the
@@ -37,6 +38,7 @@ mod inspect;
 mod join;
 mod operation;
 mod placement;
+mod quorums;
 mod replica;
 mod replica_selection;
 pub mod rules;
@@ -61,6 +63,8 @@ use crate::StepContext;
 pub use config::{DEFINITION, Defects, Register, ReplicaSelection, Versioning, build};
 pub use operation::{OpPhase, Operation};
 pub use placement::{Placement, QuorumScope, Ring};
+use quorums::ANY_NODE;
+pub use quorums::{READ_QUORUMS, WRITE_QUORUMS};
 use version::{SiblingSet, Version, VersionedValue};
 
 // The delays of the background tasks, as percentages of the timeout.
@@ -196,7 +200,9 @@ impl Protocol for Register {
         Capabilities {
             max_response_time: Micros(attempts * (self.timeout.0 + queueing)),
             // The client may time out before the coordinator. With W = 1, no write is partial.
-            timed_out_write: if self.defects.report_partial_as_failed && self.write_quorum > 1 {
+            timed_out_write: if self.defects.report_partial_as_failed
+                && self.write_quorum != ANY_NODE
+            {
                 Response::Failed
             } else {
                 Response::Indeterminate
@@ -322,27 +328,31 @@ impl Protocol for Register {
     }
 
     fn replica_choice(&self, command: Command) -> Result<ReplicaChoice, LocalizedMsg> {
-        let (key, required, symbol) = match command {
+        let (key, quorum) = match command {
             _ if self.has_spare => return Err(msg!("register.error.replicas_with_spare")),
             _ if self.scope != QuorumScope::Global => {
                 return Err(msg!("register.error.replicas_with_scope"));
             }
-            Command::Write { key, .. } => (key, self.acks_needed(), "W"),
-            Command::Read { key } => (key, self.replies_needed(), "R"),
+            Command::Write { key, .. } => (key, self.acks_needed()),
+            Command::Read { key } => (key, self.replies_needed()),
             _ => return Err(msg!("register.error.replicas_with_command")),
         };
         Ok(ReplicaChoice {
             replicas: self.replicas_of(Ring::Initial, key),
-            required,
-            symbol,
+            quorum,
+            is_write: command.is_write(),
         })
     }
 
     /// Returns whether `group` contains a read quorum and a write quorum for every key, both before
     /// and after a join.
     fn can_serve(&self, group: NodeSet) -> bool {
-        let quorum = self.replies_needed().max(self.acks_needed());
-        let has_quorum = |nodes: NodeSet| nodes.intersection(group).len() >= quorum;
+        let quorums = [self.replies_needed(), self.acks_needed()];
+        let has_quorum = |nodes: NodeSet| {
+            quorums
+                .iter()
+                .all(|quorum| quorum.is_met(nodes.intersection(group)))
+        };
         let serves_ring = |ring| {
             let mut keys = (0..Key::COUNT).map(Key);
             keys.all(|key| has_quorum(self.eligible_nodes(ring, key)))

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
+use quorate_protocol_api::quorum::Quorum;
 
 use super::Register;
 use super::version::{Version, VersionedValue};
@@ -64,12 +65,12 @@ impl Operation {
         }
     }
 
-    /// Returns the number of replies that the current phase needs.
-    pub(crate) fn quorum(&self, config: &Register) -> u8 {
+    /// Returns the replies that the current phase needs.
+    pub(crate) fn quorum(&self, config: &Register) -> Quorum {
         match (self.phase, self.value) {
             (OpPhase::Store(_), _) => config.acks_needed(),
             (_, None) => config.replies_needed(),
-            (_, Some(_)) => config.read_quorum,
+            (_, Some(_)) => config.read_quorum.clone(),
         }
     }
 

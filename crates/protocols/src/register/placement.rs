@@ -126,9 +126,10 @@ impl Register {
 
     /// Returns whether the acknowledgments of `nodes` complete a store of `coordinator`.
     pub(super) fn completes_store(&self, coordinator: NodeId, nodes: NodeSet) -> bool {
-        let has_quorum = |group: NodeSet| group.intersection(nodes).len() >= self.acks_needed();
+        let quorum = self.acks_needed();
+        let has_quorum = |group: NodeSet| quorum.is_met(group.intersection(nodes));
         match self.scope {
-            QuorumScope::Global => nodes.len() >= self.acks_needed(),
+            QuorumScope::Global => quorum.is_met(nodes),
             QuorumScope::Local => has_quorum(self.datacenter_of(coordinator)),
             QuorumScope::Each => self.halves().into_iter().all(has_quorum),
         }

@@ -28,7 +28,10 @@ impl StepContext<'_, Register> {
         if self.config.selection == ReplicaSelection::All || op.chosen_replicas().is_some() {
             return candidates;
         }
-        let missing = op.quorum(self.config).saturating_sub(op.replied.len());
+        let missing = op
+            .quorum(self.config)
+            .min_size()
+            .saturating_sub(op.replied.len());
         let count = missing.saturating_add(self.config.extra_replicas);
         let ranked = self.ranked(op, candidates).into_iter();
         ranked.take(count.into()).collect()

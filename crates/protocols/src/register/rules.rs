@@ -4,6 +4,7 @@ use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Key, RequestId};
+use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::rules::{DecisionPoint, nodes_label};
 use quorate_protocol_api::{check, decision_point, define_rules};
 
@@ -79,15 +80,15 @@ impl StepContext<'_, Register> {
 
     pub(super) fn has_read_quorum(&mut self, op: &Operation) -> bool {
         let quorum = op.quorum(self.config);
-        check!(self.out, READ_QUORUM, op.replied.len() >= quorum,
-            state { "request" => op.command(), "replies" => nodes_label(op.replied), "R" => u32::from(quorum) },
+        check!(self.out, READ_QUORUM, quorum.is_met(op.replied),
+            state { "request" => op.command(), "replies" => nodes_label(op.replied), "R" => quorum_item(&quorum, op.replied) },
         )
     }
 
     pub(super) fn has_write_quorum(&mut self, op: &Operation) -> bool {
         let quorum = op.quorum(self.config);
         check!(self.out, WRITE_QUORUM, self.config.completes_store(self.me, op.replied),
-            state { "request" => op.command(), "acks" => nodes_label(op.replied), "W" => u32::from(quorum) },
+            state { "request" => op.command(), "acks" => nodes_label(op.replied), "W" => quorum_item(&quorum, op.replied) },
         )
     }
 
@@ -116,7 +117,7 @@ impl StepContext<'_, Register> {
             state {
                 "result" => config.value_label(op.key, result),
                 "replies" => reply_items(config, op),
-                "W" => u32::from(quorum),
+                "W" => quorum_item(&quorum, holders),
             },
         )
     }
@@ -127,6 +128,17 @@ impl StepContext<'_, Register> {
 pub(super) struct StoreId {
     pub request: RequestId,
     pub version: Version,
+}
+
+/// Formats the size of a quorum or, if it matters which nodes answer, the quorum closest to `nodes`.
+fn quorum_item(quorum: &Quorum, nodes: NodeSet) -> LocalizedMsg {
+    match quorum {
+        Quorum::Votes { required, .. } => msg!("value.number", n = *required),
+        Quorum::Sets(sets) => {
+            let closest = sets.best_by(|set| set.difference(nodes).len());
+            msg!("operand.quorum_example", nodes = closest)
+        }
+    }
 }
 
 /// Formats each reply of the query phase, such as "node 2: x = 7 (v2.1)".

@@ -31,7 +31,7 @@ impl StepContext<'_, Register> {
                 }
                 _ => (
                     replicas.intersection(config.query_scope(self.me)),
-                    Requirement::at_least(op.quorum(config)),
+                    Requirement::Quorum(op.quorum(config)),
                 ),
             };
             Some(Tally {

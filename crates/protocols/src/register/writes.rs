@@ -60,7 +60,7 @@ impl LocateWrites for Register {
     }
 
     fn is_read_quorum(&self, nodes: NodeSet) -> bool {
-        let has_quorum = |group: NodeSet| group.intersection(nodes).len() >= self.replies_needed();
+        let has_quorum = |group: NodeSet| self.replies_needed().is_met(group.intersection(nodes));
         match self.scope {
             QuorumScope::Local | QuorumScope::Each => self.halves().into_iter().any(has_quorum),
             // Substitutes can make up the rest of a sloppy quorum.

@@ -11,6 +11,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use quorate_check::consistency::{Consistency, ConsistencyMonitor};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 use quorate_protocols::register::{Durable, Message, Register, ReplicaSelection, Volatile};
 
@@ -197,8 +198,8 @@ fn reads_need_intersecting_quorums_and_write_back() {
         for write_quorum in 1..=3 {
             for write_back in [true, false] {
                 let config = Register {
-                    read_quorum,
-                    write_quorum,
+                    read_quorum: Quorum::of_size(read_quorum),
+                    write_quorum: Quorum::of_size(write_quorum),
                     write_back,
                     ..Register::atomic(3)
                 };
@@ -223,8 +224,8 @@ fn writes_need_intersecting_quorums_and_query_phase() {
     for query_phase in [true, false] {
         for (read_quorum, write_quorum) in [(2, 2), (3, 1), (1, 3), (1, 2)] {
             let config = Register {
-                read_quorum,
-                write_quorum,
+                read_quorum: Quorum::of_size(read_quorum),
+                write_quorum: Quorum::of_size(write_quorum),
                 query_before_write: query_phase,
                 ..Register::atomic(3)
             };
@@ -255,7 +256,7 @@ fn replica_selection_preserves_linearizability() {
             ..Register::atomic(3)
         };
         assert!(
-            check_linearizable(config, &WRITE_AND_TWO_READS).0,
+            check_linearizable(config.clone(), &WRITE_AND_TWO_READS).0,
             "{selection:?}"
         );
         assert!(

@@ -245,7 +245,7 @@ impl<'a> Situation<'a> {
             .protocol
             .replica_choice(self.request.command)
             .ok()?;
-        (chosen.len() < choice.required).then_some(Obstacle::TooFewChosen { chosen, choice })
+        (!choice.quorum.is_met(chosen)).then_some(Obstacle::TooFewChosen { chosen, choice })
     }
 
     /// Returns the write in doubt that has held up a read with enough replies.

@@ -59,7 +59,7 @@ fn variants(protocols: &[&str]) -> Vec<(String, Scenario)> {
                     choices.iter().skip(1).map(|(choice, _)| *choice).collect()
                 }
                 ParamKind::Switch => vec!["yes", "no"],
-                ParamKind::Number { .. } | ParamKind::Program => Vec::new(),
+                ParamKind::Number { .. } | ParamKind::Program | ParamKind::Quorums => Vec::new(),
             };
             for choice in choices {
                 let mut variant = base.clone();

@@ -13,6 +13,7 @@ mod manual_actions;
 mod model_checker;
 mod monitor;
 mod probe_accuracy;
+mod quorum_systems;
 mod replay;
 mod run_tree;
 mod schema;

@@ -294,6 +294,8 @@ pub enum Intent {
     SetParam(&'static str, u32),
     /// Sets a parameter to one of its options, or a switch to `yes` or `no`.
     SetChoice(&'static str, &'static str),
+    /// Sets a parameter to a text that the user has typed.
+    SetText(&'static str, String),
     /// Disables (`true`) or re-enables the protocol rule with this id.
     DisableRule(&'static str, bool),
     SetEnvironment(Environment),

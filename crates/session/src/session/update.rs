@@ -220,6 +220,9 @@ impl Session {
             Intent::SetParam(id, number) => {
                 player.change_setup(&SetupChange::Param(id, ParamValue::Number(number)))?;
             }
+            Intent::SetText(id, text) => {
+                player.change_setup(&SetupChange::Param(id, ParamValue::Text(text)))?;
+            }
             Intent::SetChoice(id, choice) => {
                 player.change_setup(&SetupChange::Param(id, ParamValue::Text(choice.into())))?;
             }

@@ -2,9 +2,11 @@
 
 use std::cmp::Reverse;
 
+use quorate_core::ids::NodeSet;
 use quorate_core::op::Key;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::liveness::{Doubt, Obstacle};
 use quorate_run::probe::{Diagnosis, Remedy, Repair};
@@ -186,6 +188,23 @@ fn dissent(vote: &ShownTally) -> Option<Dissent> {
     })
 }
 
+/// Returns the quorum behind the read that `line` reports, if it matters which nodes answer.
+fn read_quorum(line: &StatusLine, cluster: &ClusterView) -> Option<NodeSet> {
+    let StatusLine::Request {
+        id,
+        progress: RequestProgress::Read(_),
+        ..
+    } = *line
+    else {
+        return None;
+    };
+    let mut tallies = cluster.spotlight.tallies.iter().map(|shown| &shown.tally);
+    let query = tallies.find(|tally| {
+        tally.request == Some(id) && matches!(tally.subject, Subject::Query { .. })
+    })?;
+    query.closest_quorum().filter(|_| !query.is_short())
+}
+
 pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) -> Vec<Remark> {
     let spotlight = &cluster.spotlight;
     let dissent = spotlight.internal_vote().and_then(dissent);
@@ -200,9 +219,11 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
     let replies = lines
         .iter()
         .find_map(|line| DifferentReplies::behind(line, cluster));
-    replies
-        .map(Remark::Replies)
+    let read_quorum = lines.iter().find_map(|line| read_quorum(line, cluster));
+    read_quorum
+        .map(Remark::ReadQuorum)
         .into_iter()
+        .chain(replies.map(Remark::Replies))
         .chain(dissent.map(Remark::Dissent))
         .chain(lost_keys.map(Remark::LostKeys))
         .chain(doubt.map(Remark::InDoubt))

@@ -118,6 +118,8 @@ pub struct Dissent {
 /// A fact about the present that the lines do not give.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Remark {
+    /// These nodes have answered a read, and form one of its explicit quorums.
+    ReadQuorum(NodeSet),
     Replies(DifferentReplies),
     InDoubt(Doubt),
     Dissent(Dissent),

@@ -66,6 +66,12 @@ pub(super) fn describe_obstacle(
             reason = shortfall_reason(&view.tally)
         ),
         Obstacle::TooFewNodes(shortage) => describe_shortage(*shortage, request, tense),
+        Obstacle::TooFewChosen { chosen, choice } if choice.quorum.size().is_none() => msg!(
+            "status.too_few_chosen.set",
+            request = request,
+            nodes = *chosen,
+            quorum = choice.label()
+        ),
         Obstacle::TooFewChosen { chosen, choice } => msg!(
             "status.too_few_chosen",
             request = request,

@@ -86,6 +86,7 @@ impl Status {
 
     fn remarks_message(&self) -> Option<LocalizedMsg> {
         let remarks = self.remarks.iter().map(|remark| match *remark {
+            Remark::ReadQuorum(nodes) => msg!("status.read_quorum", nodes = nodes),
             Remark::Replies(ref replies) => replies.describe(),
             Remark::InDoubt(ref doubt) => describe_doubt(doubt),
             Remark::Dissent(dissent) => describe_dissent(dissent),

@@ -1,8 +1,8 @@
 //! Protocol configurations, and the workload that each protocol is tested with.
 
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Key};
-use quorate_protocol_api::quorum::{Threshold, majority};
+use quorate_protocol_api::quorum::{Quorum, QuorumSets, Threshold, majority};
 use quorate_protocols::common::LogLimits;
 use quorate_protocols::paxos::multi::MultiPaxos;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
@@ -170,8 +170,8 @@ pub fn any_atomic_register(seed: u64) -> Register {
     ];
     Register {
         replicas,
-        read_quorum: replicas - write_quorum + 1 + random_below(write_quorum),
-        write_quorum,
+        read_quorum: Quorum::of_size(replicas - write_quorum + 1 + random_below(write_quorum)),
+        write_quorum: Quorum::of_size(write_quorum),
         versioning: [Versioning::Counter, Versioning::Clock][usize::from(random_below(2))],
         read_repair: random_below(2) == 1,
         anti_entropy: random_below(2) == 1,
@@ -181,6 +181,45 @@ pub fn any_atomic_register(seed: u64) -> Register {
         timeout: Micros::from_millis([100, 250][usize::from(random_below(2))]),
         ..Register::atomic(nodes)
     }
+}
+
+/// Returns an atomic register with random explicit quorums, whose reads meet its writes. Its writes
+/// need not meet each other.
+pub fn any_register_with_sets(seed: u64) -> Register {
+    let mut rng = KeyedRng::new(seed, RngPurpose::Command, 6, 0);
+    let nodes = 3 + (seed % 4) as u8;
+    loop {
+        let [read, write] = [(); 2].map(|()| {
+            let expression = any_expression(&mut rng, nodes, 2);
+            expression
+                .parse::<QuorumSets>()
+                .expect("the expression is valid")
+        });
+        let meets_writes = |read: &NodeSet| {
+            let mut writes = write.minimal().iter();
+            writes.all(|write| !write.intersection(*read).is_empty())
+        };
+        if read.minimal().iter().all(meets_writes) {
+            return Register {
+                read_quorum: read.into(),
+                write_quorum: write.into(),
+                read_repair: rng.bernoulli_permille(500),
+                anti_entropy: rng.bernoulli_permille(500),
+                ..Register::atomic(nodes)
+            };
+        }
+    }
+}
+
+fn any_expression(rng: &mut KeyedRng, nodes: u8, depth: u8) -> String {
+    if depth == 0 {
+        return rng.between(1, nodes.into()).to_string();
+    }
+    let count = rng.between(2, 3);
+    let parts: Vec<String> = (0..count)
+        .map(|_| any_expression(rng, nodes, depth - 1))
+        .collect();
+    format!("{} of ({})", rng.between(1, count), parts.join(", "))
 }
 
 /// Returns a random atomic register with a spare. In every other one, work takes time.
@@ -202,7 +241,7 @@ pub fn run_join(register: Register, seed: u64) -> FaultRunOutcome {
         let command = AdminCommand::AddVoter(node);
         harness.act(Action::Admin { node, command });
     };
-    let run = FaultRun::new(register, register, seed).keys(Key::COUNT);
+    let run = FaultRun::new(register.clone(), register, seed).keys(Key::COUNT);
     run.fault_sequence(join).run_with_faults(300)
 }
 
@@ -210,8 +249,8 @@ pub fn run_join(register: Register, seed: u64) -> FaultRunOutcome {
 pub fn any_register_in_two_datacenters(seed: u64) -> Register {
     let per_datacenter = 1 + (seed % 3) as u8;
     Register {
-        read_quorum: majority(per_datacenter),
-        write_quorum: majority(per_datacenter),
+        read_quorum: Quorum::of_size(majority(per_datacenter)),
+        write_quorum: Quorum::of_size(majority(per_datacenter)),
         wan_delay: Some(Micros::from_millis(20)),
         scope: QuorumScope::Each,
         read_repair: seed.is_multiple_of(2),
@@ -220,5 +259,5 @@ pub fn any_register_in_two_datacenters(seed: u64) -> Register {
 }
 
 pub fn run_register(register: Register, seed: u64, faults: usize) -> FaultRunOutcome {
-    FaultRun::new(register, register, seed).run_with_faults(faults)
+    FaultRun::new(register.clone(), register, seed).run_with_faults(faults)
 }

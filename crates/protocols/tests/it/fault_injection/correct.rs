@@ -9,8 +9,8 @@ use quorate_test_support::{all_protocols, par_map, scenario_with, tier};
 
 use super::configs::{
     VARIANTS, any_atomic_register, any_joining_register, any_paxos, any_raft,
-    any_register_in_two_datacenters, any_vote, multi_paxos_run, raft_run, run_join, run_register,
-    run_vote, single_paxos_run,
+    any_register_in_two_datacenters, any_register_with_sets, any_vote, multi_paxos_run, raft_run,
+    run_join, run_register, run_vote, single_paxos_run,
 };
 use super::driver::{FaultRun, FaultRunOutcome};
 use super::raft_faults;
@@ -194,7 +194,28 @@ fn targets() -> Vec<Target> {
             },
             |seed| {
                 let register = any_atomic_register(seed);
-                let run = FaultRun::new(register, register, seed).choosing_replicas();
+                let run = FaultRun::new(register.clone(), register, seed).choosing_replicas();
+                let outcome = run.run_with_faults(500);
+                let run = &outcome.description;
+                assert_eq!(outcome.consistency, Consistency::Consistent, "{run}");
+                outcome
+            },
+        )
+        .progress(|average| average.writes > 5.0),
+        Target::new(
+            "register",
+            Runs {
+                quick: 30,
+                soak: 2_000,
+            },
+            |seed| {
+                let register = any_register_with_sets(seed);
+                let run = FaultRun::new(register.clone(), register, seed);
+                let run = if seed % 3 == 0 {
+                    run.choosing_replicas()
+                } else {
+                    run
+                };
                 let outcome = run.run_with_faults(500);
                 let run = &outcome.description;
                 assert_eq!(outcome.consistency, Consistency::Consistent, "{run}");
@@ -347,7 +368,7 @@ fn old_message_targets() -> Vec<Target> {
         }),
         Target::new("register", runs(4), |seed| {
             let register = any_atomic_register(seed);
-            FaultRun::new(register, register, seed)
+            FaultRun::new(register.clone(), register, seed)
                 .keys(Key::COUNT)
                 .run_with_old_messages(EPISODES)
         }),

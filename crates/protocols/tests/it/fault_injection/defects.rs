@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use quorate_core::ids::Micros;
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::quorum::Quorum;
 use quorate_protocols::paxos::quorums::QuorumSystem;
 use quorate_protocols::raft::{self, Raft, ReadMode};
 use quorate_protocols::register::{self, Register, Versioning};
@@ -55,7 +56,7 @@ fn defects() -> Vec<Defect> {
     const LOST_AND_REPLACED: &[PropertyId] = &[PropertyId::DecisionDurability, PropertyId::Agreement];
     let (majority, grid) = (QuorumSystem::Majority, QuorumSystem::Grid);
     let (sizes, weighted) = (QuorumSystem::Sizes { q1: 2, q2: 4 }, QuorumSystem::Weighted { weight: 3 });
-    let atomic = short_timeout_register();
+    let atomic = short_timeout_register;
 
     vec![
         vote(Coordinator, "count_replies_only", &[0, 4, 15]),
@@ -71,13 +72,13 @@ fn defects() -> Vec<Defect> {
         register_rule("no_version_comparison", &[0, 1]),
         register_rule("partial_write_fails", &[0]),
         register_rule("no_version_check", &[4]),
-        weak_register("disjoint quorums", Register { read_quorum: 1, write_quorum: 2, ..atomic }, &[1]),
-        weak_register("no write-back", Register { write_back: false, ..atomic }, &[11]),
-        weak_register("no write-back, W = N", Register { write_back: false, write_quorum: 3, ..atomic }, &[2]),
-        weak_register("no query phase", Register { query_before_write: false, ..atomic }, &[2]),
-        weak_register("read-ahead", Register { query_before_write: false, read_ahead: true, ..atomic }, &[2]),
-        weak_register("clock versions", Register { query_before_write: false, versioning: Versioning::Clock, ..atomic }, &[0]),
-        weak_register("sloppy quorums", Register { nodes: 5, replicas: 3, sloppy: true, ..atomic }, &[0]),
+        weak_register("disjoint quorums", Register { read_quorum: Quorum::of_size(1), write_quorum: Quorum::of_size(2), ..atomic() }, &[1]),
+        weak_register("no write-back", Register { write_back: false, ..atomic() }, &[11]),
+        weak_register("no write-back, W = N", Register { write_back: false, write_quorum: Quorum::of_size(3), ..atomic() }, &[2]),
+        weak_register("no query phase", Register { query_before_write: false, ..atomic() }, &[2]),
+        weak_register("read-ahead", Register { query_before_write: false, read_ahead: true, ..atomic() }, &[2]),
+        weak_register("clock versions", Register { query_before_write: false, versioning: Versioning::Clock, ..atomic() }, &[0]),
+        weak_register("sloppy quorums", Register { nodes: 5, replicas: 3, sloppy: true, ..atomic() }, &[0]),
 
         paxos(Decrees::Single, majority, "forget_promise", ALL, 2_100, &[3, 40, 286]),
         paxos(Decrees::Multi, majority, "forget_promise", ALL, 700, &[0, 11, 80]),
@@ -136,18 +137,18 @@ fn redundant_register_rules_violate_nothing() {
         (1, 3, "no_version_comparison"),
     ] {
         let config = Register {
-            read_quorum,
-            write_quorum,
+            read_quorum: Quorum::of_size(read_quorum),
+            write_quorum: Quorum::of_size(write_quorum),
             defects: register_defects(rule),
             ..Register::atomic(3)
         };
         assert_eq!(
-            register_protected_properties(config, rule),
+            register_protected_properties(&config, rule),
             Properties::new(),
             "{rule}"
         );
         for seed in tier::seeds(10, 60) {
-            let outcome = run_register(config, seed, FAULTS);
+            let outcome = run_register(config.clone(), seed, FAULTS);
             assert!(outcome.violated.is_empty(), "{outcome:?}");
             assert!(outcome.answered, "{outcome:?}");
         }
@@ -260,10 +261,10 @@ fn register_defects(disabled: &str) -> register::Defects {
     }
 }
 
-fn register_protected_properties(config: Register, rule: &str) -> Properties {
+fn register_protected_properties(config: &Register, rule: &str) -> Properties {
     let (read, write) = (
-        config.read_quorum.to_string(),
-        config.write_quorum.to_string(),
+        config.read_quorum.min_size().to_string(),
+        config.write_quorum.min_size().to_string(),
     );
     let scenario = scenario_with("register", &[("read", &read), ("write", &write)]);
     protected_properties(&scenario, rule).expect("the rule exists")
@@ -276,7 +277,7 @@ fn register_rule(rule: &str, pinned: &'static [u64]) -> Defect {
     };
     let expected = Properties::from([PropertyId::Linearizable, PropertyId::SequentiallyConsistent]);
     assert_eq!(
-        register_protected_properties(config, rule),
+        register_protected_properties(&config, rule),
         expected,
         "{rule}"
     );
@@ -289,7 +290,7 @@ fn register_rule(rule: &str, pinned: &'static [u64]) -> Defect {
 fn weak_register(name: &str, config: Register, pinned: &'static [u64]) -> Defect {
     Defect {
         name: format!("register, {name}"),
-        run: Box::new(move |seed| assert_answered(run_register(config, seed, FAULTS))),
+        run: Box::new(move |seed| assert_answered(run_register(config.clone(), seed, FAULTS))),
         expected: Properties::from([PropertyId::Linearizable]),
         pinned,
         soak_runs: 100,

@@ -20,8 +20,8 @@ fn latency_matches_round_trip_count() {
         ),
         (
             Register {
-                read_quorum: 1,
-                write_quorum: 3,
+                read_quorum: Quorum::of_size(1),
+                write_quorum: Quorum::of_size(3),
                 ..Register::atomic(3)
             },
             40,
@@ -29,8 +29,8 @@ fn latency_matches_round_trip_count() {
         ),
         (
             Register {
-                read_quorum: 1,
-                write_quorum: 1,
+                read_quorum: Quorum::of_size(1),
+                write_quorum: Quorum::of_size(1),
                 ..Register::atomic(3)
             },
             20,
@@ -38,7 +38,7 @@ fn latency_matches_round_trip_count() {
         ),
     ];
     for (config, write, read) in table {
-        let mut cluster = TestCluster::new(config);
+        let mut cluster = TestCluster::new(config.clone());
         cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 7 });
         cluster.run_ms(write);
         assert!(
@@ -65,7 +65,7 @@ fn coordinator_contacts_only_needed_replicas() {
         let mut cluster = TestCluster::new(Register {
             selection,
             extra_replicas,
-            ..base
+            ..base.clone()
         });
         cluster.request(ClientId(1), NodeId(0), Command::Read { key: X });
         cluster.run_ms(15);
@@ -77,7 +77,10 @@ fn coordinator_contacts_only_needed_replicas() {
     }
     // Random and least-loaded selection spread requests over different replicas.
     for selection in [ReplicaSelection::Random, ReplicaSelection::LeastLoaded] {
-        let mut cluster = TestCluster::new(Register { selection, ..base });
+        let mut cluster = TestCluster::new(Register {
+            selection,
+            ..base.clone()
+        });
         let mut sets = Vec::new();
         for _ in 0..8 {
             cluster.request(ClientId(1), NodeId(0), Command::Read { key: X });
@@ -260,8 +263,8 @@ fn replicas_are_consecutive_on_the_ring() {
     // Any four of five nodes include two of each key's three replicas, but not always all three.
     assert!(!register.can_serve(group(&[1, 2, 3, 4])));
     let majorities = Register {
-        read_quorum: 2,
-        write_quorum: 2,
+        read_quorum: Quorum::of_size(2),
+        write_quorum: Quorum::of_size(2),
         ..register
     };
     assert!(majorities.can_serve(group(&[1, 2, 3, 4])));

@@ -7,6 +7,7 @@ mod versions;
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 use quorate_protocols::register::version::{Version, VersionedValue};
 use quorate_protocols::register::{Message, Register, ReplicaSelection, Timer, Versioning};
@@ -38,7 +39,7 @@ impl TestCluster {
             ..catalog::default_for_protocol("register")
         };
         TestCluster {
-            harness: FaultHarness::new(register, &scenario),
+            harness: FaultHarness::new(register.clone(), &scenario),
             register,
         }
     }

@@ -33,14 +33,14 @@ fn stale_replica_needs_read_repair_or_anti_entropy() {
         write_back: false,
         ..Register::atomic(3)
     };
-    let mut cluster = with_stale_replica(no_repair);
+    let mut cluster = with_stale_replica(no_repair.clone());
     assert_eq!(cluster.read(NodeId(0)).0, 7);
     cluster.run_ms(20_000);
     assert_eq!(cluster.stored_values(), [7, 7, 4], "node 3 stays stale");
 
     let mut cluster = with_stale_replica(Register {
         read_repair: true,
-        ..no_repair
+        ..no_repair.clone()
     });
     assert_eq!(
         cluster.read(NodeId(0)),
@@ -71,8 +71,8 @@ fn stale_replica_needs_read_repair_or_anti_entropy() {
 fn hinted_handoff_delivers_sloppy_writes() {
     let config = Register {
         replicas: 3,
-        read_quorum: 2,
-        write_quorum: 2,
+        read_quorum: Quorum::of_size(2),
+        write_quorum: Quorum::of_size(2),
         sloppy: true,
         ..Register::atomic(5)
     };
