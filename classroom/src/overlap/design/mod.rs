@@ -2,6 +2,7 @@
 
 mod presets;
 mod report;
+mod run;
 
 use std::rc::Rc;
 

@@ -1,5 +1,8 @@
 //! Opens and closes the overlay, and plays its example runs.
 
+use std::rc::Rc;
+
+use quorate_session::View;
 use quorate_session::startup::Query;
 
 use super::{IntersectionIntent, IntersectionOverlay, example_run};
@@ -33,6 +36,21 @@ impl Controller<'_> {
         true
     }
 
+    fn run_design(&mut self) {
+        let design = self.scene().design().cloned();
+        let Some(scenario) = design.as_ref().and_then(Design::scenario) else {
+            return;
+        };
+        self.classroom.last_design = design;
+        self.classroom.run.intersection = None;
+        self.close_navigation();
+        if self.player.view() == View::Guided {
+            self.switch_view(View::Explore);
+        }
+        self.player.open_scenario(Rc::new(scenario));
+        self.follow_run();
+    }
+
     pub(crate) fn on_intersection(&mut self, intent: IntersectionIntent) {
         let overlay = &mut self.classroom.run.intersection;
         match intent {
@@ -41,7 +59,14 @@ impl Controller<'_> {
                 self.player.modal.close(dialogs::LIBRARY);
             }
             IntersectionIntent::OpenDesign => {
-                let design = self.classroom.last_design.clone().unwrap_or_default();
+                let mut design = self.classroom.last_design.clone().unwrap_or_default();
+                if overlay
+                    .as_ref()
+                    .is_some_and(|open| open.picker().run_rule.is_some())
+                {
+                    design =
+                        design.with_quorums_of(&self.player.active_run.focused().initial_scenario);
+                }
                 *overlay = Some(IntersectionOverlay::for_design(design));
                 self.player.modal.close(dialogs::LIBRARY);
             }
@@ -52,6 +77,7 @@ impl Controller<'_> {
                     Err(error) => self.player.toasts.error(error),
                 }
             }
+            IntersectionIntent::RunDesign => self.run_design(),
             IntersectionIntent::Close => *overlay = None,
             IntersectionIntent::OpenRun => {
                 if let Some(scenario) = overlay

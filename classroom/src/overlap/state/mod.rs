@@ -46,6 +46,8 @@ pub enum IntersectionIntent {
     TrySecond(NodeSet),
     /// Opens the run that demonstrates the outcome.
     OpenRun,
+    /// Opens the textbook register with the quorums of the design.
+    RunDesign,
     /// Animates through all second quorums not tried yet.
     TryRemaining,
     /// Clears both quorums.

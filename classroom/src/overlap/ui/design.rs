@@ -133,6 +133,10 @@ pub(super) fn facts(design: &Design, context: &AppContext) -> Html {
             { field_error(design, Field::Uptime, context) }
             { field_error(design, Field::ReadShare, context) }
             { for result.conditions().map(condition) }
+            <Button id="design-run" class="primary" intent={Intent::from(IntersectionIntent::RunDesign)}
+                hint={context.t(key!("design.run.hint"))} disabled={!design.is_valid()}>
+                { context.t(key!("design.run")) }
+            </Button>
         </section>
     }
 }

@@ -155,3 +155,29 @@ fn link_with_an_invalid_expression_shows_the_error() {
     assert_eq!(design(&user).text(Field::Write), "2 of (1");
     assert!(design(&user).error(Field::Write).is_some());
 }
+
+#[test]
+fn run_has_the_quorums_of_the_design_and_leads_back_to_it() {
+    for query in [("page", "learn"), ("lesson", "quorum-systems")] {
+        let mut user = open_with_query(&[query]);
+        send(&mut user, IntersectionIntent::OpenDesign);
+        type_in(&mut user, Field::Write, "1 and");
+        send(&mut user, IntersectionIntent::RunDesign);
+        assert!(!design(&user).is_valid(), "an invalid design does not run");
+
+        send(&mut user, IntersectionIntent::SetPreset(Preset::Grid));
+        let rule = design(&user).result().rule.clone();
+        send(&mut user, IntersectionIntent::RunDesign);
+        assert!(user.session.scene().intersection.is_none());
+        assert!(user.url().ends_with("?view=explore"), "{}", user.url());
+        assert!(user.session.is_idle_sandbox());
+
+        let mut user = user.reload();
+        let panels = &user.session.active_run().panels;
+        assert_eq!(panels.protocol.intersections[0], rule);
+        assert!(panels.protocol.unsafe_settings[0].is_by_design);
+        send(&mut user, IntersectionIntent::OpenForRun(0));
+        send(&mut user, IntersectionIntent::OpenDesign);
+        assert_eq!(design(&user).preset(), Some(Preset::Grid));
+    }
+}

@@ -423,6 +423,7 @@ impl Generator<'_> {
             6 => ToggleNode(NodeId(self.below(nodes) as u8)),
             1 => TrySecond(self.subset(nodes)),
             1 => OpenRun,
+            2 => RunDesign,
             1 => TryRemaining,
             1 => Reset,
             1 => Separate(self.bool()),

@@ -59,7 +59,7 @@ pub(crate) fn from_preset(mut scenario: Scenario) -> Scenario {
 }
 
 /// Returns the sandbox of one of a protocol's presets, or else the protocol's own sandbox.
-pub(crate) fn preset_scenario(protocol: &str, preset_id: &str) -> Scenario {
+pub fn preset_scenario(protocol: &str, preset_id: &str) -> Scenario {
     let definition = registry::definition(protocol).into_iter();
     let mut presets = definition.flat_map(catalog::default_presets);
     let preset = presets.find(|(preset, _)| preset.id == preset_id);
