@@ -31,6 +31,7 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
     let active = session.active_run();
     Ok(match words {
         ["protocol", id] => vec![choose_protocol(id)?],
+        ["quorums", expressions @ ..] => set_quorums(&expressions.join(" ")),
         ["set", name, value] => {
             let mut params = active.panels.protocol.params.iter();
             let param = params.find(|param| param.id == *name);
@@ -96,6 +97,16 @@ fn choose_protocol(id: &str) -> Result<Intent, String> {
         Some(preset) => Intent::OpenMode(choice.protocol.id, preset.id),
         None => Intent::OpenSandbox(choice.protocol.id),
     })
+}
+
+/// Enters the write quorums and, after a slash, the read quorums.
+fn set_quorums(expressions: &str) -> Vec<Intent> {
+    let params = ["write_quorums", "read_quorums"].into_iter();
+    let texts = expressions.split('/').map(str::to_owned);
+    params
+        .zip(texts)
+        .map(|(id, text)| Intent::SetText(id, text))
+        .collect()
 }
 
 fn send(
