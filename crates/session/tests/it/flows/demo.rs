@@ -217,11 +217,19 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
     }
     let status = status_text(&presenter.user.session);
     let lines: Vec<&str> = status.lines().collect();
+    let reasons = [
+        "only 3 of 7",
+        "only 3 nodes",
+        "has lost its place",
+        "No node has stored",
+    ];
     assert!(
         matches!(lines[..], [first, second]
             if first.contains(&format!("x = {committed} got 4 of 7"))
-                && second.contains(&format!("x = {blocked} "))
-                && (second.contains(": no majority") && second.contains("only 3 of 7") || second.contains("only 3 nodes"))),
+                && second.contains(&format!("x = {blocked}"))
+                && reasons.iter().any(|reason| second.contains(reason))
+                // Too few nodes hold a write up, but do not end it.
+                && second.starts_with("Will never commit") != second.contains("only 3")),
         "{status}: {}",
         presenter.context()
     );
