@@ -17,8 +17,8 @@ use super::error::{at_path, push_segment, sanitize};
 const MAX_DEPTH: usize = 16;
 /// The maximum number of values in a file. The longest action list needs about half as many.
 const MAX_VALUES: usize = 200_000;
-/// The maximum length of a string, in bytes.
-const MAX_STRING_BYTES: usize = 8_000;
+/// The maximum length of a string, in bytes. The longest program has 20,000 characters.
+const MAX_STRING_BYTES: usize = 80_000;
 /// The maximum number of fields in an object.
 const MAX_FIELDS: usize = 100;
 

@@ -77,7 +77,7 @@ fn limits_are_enforced() {
         error_text(&many)
     );
     let long = format!("\"{}\"", "x".repeat(MAX_STRING_BYTES + 1));
-    assert!(error_text(&long).contains("8000"), "{}", error_text(&long));
+    assert!(error_text(&long).contains("80000"), "{}", error_text(&long));
     let fields: Vec<String> = (0..=MAX_FIELDS).map(|n| format!("\"f{n}\":1")).collect();
     assert!(error_text(&format!("{{{}}}", fields.join(","))).contains("100"));
 }
