@@ -86,7 +86,7 @@ impl Controller<'_> {
         }
         let mut warnings = lecture.find_no_ops(deadline);
         warnings.extend(lecture.verify(deadline));
-        self.classroom.lectures.add(lecture);
+        self.classroom.lectures.add(lecture)?;
         self.open_lecture_editor();
         self.warn_author(first_warning(warnings, bytes));
         Ok(())

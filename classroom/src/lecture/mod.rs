@@ -164,6 +164,12 @@ impl Slide {
         Some(self.captions.first()?.at).filter(|at| *at < ask_at)
     }
 
+    /// Returns the time at which the slide starts: that of its first caption or of its question.
+    pub fn start(&self) -> Option<Micros> {
+        let ask_at = self.content.step()?.question.ask_at;
+        Some(self.lead_in_start().unwrap_or(ask_at))
+    }
+
     /// Returns the slide's speaker notes, falling back to those of its step.
     pub fn notes(&self) -> Option<&LocalizedString> {
         let step_notes = || self.content.step()?.notes.as_ref();
@@ -193,6 +199,18 @@ impl Lecture {
             self.slides.retain(is_included);
         }
         self
+    }
+
+    /// Validates the lecture, and checks that the run of each slide can be opened.
+    fn check(&self) -> Result<(), LocalizedMsg> {
+        self.validate()?;
+        for (index, slide) in self.slides.iter().enumerate() {
+            if let SlideContent::Custom(step) = &slide.content {
+                let path = format!("/slides/{index}/content/run");
+                quorate_run::open(&step.scenario).map_err(|error| prefix_path(error, &path))?;
+            }
+        }
+        Ok(())
     }
 
     /// Simulates the custom slides and returns a message, with the slide number, for each assertion
@@ -229,13 +247,7 @@ pub fn built_in() -> &'static Lecture {
 /// field.
 pub fn parse(file: &[u8]) -> Result<Lecture, LocalizedMsg> {
     let lecture: Lecture = parse::deserialize(file)?;
-    lecture.validate()?;
-    for (index, slide) in lecture.slides.iter().enumerate() {
-        if let SlideContent::Custom(step) = &slide.content {
-            let path = format!("/slides/{index}/content/run");
-            quorate_run::open(&step.scenario).map_err(|error| prefix_path(error, &path))?;
-        }
-    }
+    lecture.check()?;
     Ok(lecture)
 }
 

@@ -65,6 +65,7 @@ fn own_lectures(session: &Session, context: &AppContext) -> Html {
         <section class="landing-card">
             <h3>{ context.t(key!("landing.teach.own")) }</h3>
             <ol>{ for rows }</ol>
+            { lecture::ui::unreadable_notices(&session.classroom().lectures.unreadable(), context) }
             <p class="landing-buttons">
                 { context.button("lecture-create", "", key!("lecture.create"), LectureIntent::Open(true).into()) }
             </p>

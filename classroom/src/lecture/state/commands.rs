@@ -37,6 +37,13 @@ impl Controller<'_> {
     }
 
     pub(crate) fn on_lecture(&mut self, intent: LectureIntent) -> Result<(), LocalizedMsg> {
+        let result = self.apply_lecture_intent(intent);
+        // The editor covers the toasts, so it shows the error itself.
+        self.classroom.lectures.error = result.clone().err();
+        result
+    }
+
+    fn apply_lecture_intent(&mut self, intent: LectureIntent) -> Result<(), LocalizedMsg> {
         match intent {
             LectureIntent::AddSlide => self.add_slide()?,
             LectureIntent::Open(true) => self.open_lecture_editor(),
@@ -55,7 +62,11 @@ impl Controller<'_> {
             LectureIntent::Save => self
                 .player
                 .effects
-                .extend(self.classroom.lectures.export(self.player.lang())),
+                .extend(self.classroom.lectures.export(self.player.lang())?),
+            LectureIntent::SaveUnreadable(index) => {
+                let save = self.classroom.lectures.export_unreadable(index);
+                self.player.effects.extend(save);
+            }
             LectureIntent::Edit(edit) => {
                 let opens_editor = matches!(edit, LectureEdit::SelectLecture(_));
                 self.classroom.lectures.edit(edit)?;
@@ -70,6 +81,7 @@ impl Controller<'_> {
     pub(crate) fn open_lecture_editor(&mut self) {
         self.classroom.lectures.sync_from_storage();
         self.classroom.lectures.dismiss_conflict();
+        self.classroom.lectures.error = None;
         self.player.active_run.playing = false;
         self.player.files.set_error(None);
         self.player.modal = dialogs::LECTURE_EDITOR;

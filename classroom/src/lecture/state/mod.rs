@@ -4,6 +4,7 @@ pub(crate) mod capture;
 mod clicker;
 mod commands;
 mod conflict;
+mod repair;
 mod slide_edit;
 mod stops;
 pub mod store;

@@ -13,6 +13,7 @@ use super::conflict::{self, Conflict};
 use crate::lecture::{self, Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide};
 
 const STORAGE_KEY: &str = "quorate-lectures";
+const UNREADABLE_FILE_NAME: &str = "quorate-unreadable-lecture.json";
 
 /// A user command for the lecture editor.
 #[derive(Clone, PartialEq, Debug)]
@@ -25,6 +26,8 @@ pub enum LectureIntent {
     Present(usize),
     /// Saves the lecture as a file.
     Save,
+    /// Saves the stored entry with this index, which cannot be read, as a file.
+    SaveUnreadable(usize),
     Edit(LectureEdit),
 }
 
@@ -51,7 +54,8 @@ pub enum LectureEdit {
 
 type LectureList = Vec<Rc<Lecture>>;
 
-/// The user's lectures. Every change is written to storage immediately.
+/// The user's lectures. Every change is written to storage immediately, or else refused because
+/// the lecture would not open again.
 pub struct LectureStore {
     storage: Rc<dyn Storage>,
     /// All of the user's lectures. The one being edited comes first.
@@ -62,12 +66,14 @@ pub struct LectureStore {
     selected_slide: usize,
     /// The JSON last read from or written to storage, used to detect changes by other tabs.
     last_stored: Option<String>,
-    /// Entries that this version of the app cannot parse. They are written back unchanged.
-    unparsed: Vec<Value>,
+    /// Entries that this version of the app cannot read, and why. They are written back unchanged.
+    unreadable: Vec<(Value, LocalizedMsg)>,
     /// The last write failed because storage is disabled or full.
     write_failed: bool,
     /// How the latest conflict with another tab was resolved.
     conflict: Option<Conflict>,
+    /// Why the latest command was not carried out in full.
+    pub(super) error: Option<LocalizedMsg>,
 }
 
 impl LectureStore {
@@ -78,9 +84,10 @@ impl LectureStore {
             undo_stack: Vec::new(),
             selected_slide: 0,
             last_stored: None,
-            unparsed: Vec::new(),
+            unreadable: Vec::new(),
             write_failed: false,
             conflict: None,
+            error: None,
         };
         lectures.sync_from_storage();
         lectures
@@ -114,13 +121,37 @@ impl LectureStore {
         self.conflict = None;
     }
 
+    /// Returns why the latest command was not carried out in full.
+    pub fn error(&self) -> Option<&LocalizedMsg> {
+        self.error.as_ref()
+    }
+
+    /// Returns, for each stored entry that cannot be read, the reason.
+    pub fn unreadable(&self) -> Vec<LocalizedMsg> {
+        let entries = self.unreadable.iter();
+        entries.map(|(_, reason)| reason.clone()).collect()
+    }
+
     /// Returns the effect that saves the current lecture as a file.
-    pub(crate) fn export(&self, lang: Lang) -> Option<BrowserEffect> {
-        let lecture = self.selected()?;
-        let text = serde_json::to_string_pretty(&**lecture).expect("a lecture is plain data");
-        Some(BrowserEffect::SaveFile {
+    pub(crate) fn export(&self, lang: Lang) -> Result<Option<BrowserEffect>, LocalizedMsg> {
+        let Some(lecture) = self.selected() else {
+            return Ok(None);
+        };
+        Ok(Some(BrowserEffect::SaveFile {
             name: format!("{}.json", lecture.title.in_lang(lang)),
-            text: text + "\n",
+            text: lecture.to_file()?,
+        }))
+    }
+
+    /// Returns the effect that saves an unreadable entry as it is, so that it can be fixed by hand.
+    pub(crate) fn export_unreadable(&self, index: usize) -> Option<BrowserEffect> {
+        let (entry, _) = self.unreadable.get(index)?;
+        Some(BrowserEffect::SaveFile {
+            name: UNREADABLE_FILE_NAME.to_owned(),
+            text: match entry {
+                Value::String(text) => text.clone(),
+                entry => format!("{entry:#}\n"),
+            },
         })
     }
 
@@ -130,20 +161,23 @@ impl LectureStore {
 
     /// Reloads the lectures if another tab has changed them, which clears the undo stack.
     pub(crate) fn sync_from_storage(&mut self) {
-        let last_stored = self.storage.get(STORAGE_KEY);
-        if last_stored.is_none() || last_stored == self.last_stored {
+        let stored = self.storage.get(STORAGE_KEY);
+        let Some(stored) = stored.filter(|text| Some(text) != self.last_stored.as_ref()) else {
             return;
-        }
+        };
         let current_title = self.selected().map(|lecture| lecture.title.clone());
-        let values = last_stored
-            .as_ref()
-            .and_then(|text| serde_json::from_str::<Vec<Value>>(text).ok());
+        // Text that is not a list becomes an entry of the list, so that saving keeps it.
+        let entries: Vec<Value> =
+            serde_json::from_str(&stored).unwrap_or_else(|_| vec![stored.as_str().into()]);
         self.lectures.clear();
-        self.unparsed.clear();
-        for value in values.unwrap_or_default() {
-            match lecture::parse(value.to_string().as_bytes()) {
+        self.unreadable.clear();
+        for entry in entries {
+            let json = entry
+                .as_str()
+                .map_or_else(|| entry.to_string(), str::to_owned);
+            match Lecture::from_stored(&json) {
                 Ok(lecture) => self.lectures.push(Rc::new(lecture)),
-                Err(_) => self.unparsed.push(value),
+                Err(reason) => self.unreadable.push((entry, reason)),
             }
         }
         // The other tab may have been editing a different lecture. Move the lecture that this tab
@@ -156,7 +190,7 @@ impl LectureStore {
             self.lectures[..=index].rotate_right(1);
         }
         self.undo_stack.clear();
-        self.last_stored = last_stored;
+        self.last_stored = Some(stored);
     }
 
     /// Appends a slide to the current lecture, unless it is full.
@@ -166,19 +200,20 @@ impl LectureStore {
         let lecture = self.selected_mut();
         check_room(lecture, 1)?;
         lecture.slides.push(slide);
-        self.selected_slide = lecture.slides.len() - 1;
-        self.commit(before);
+        let index = lecture.slides.len() - 1;
+        self.commit(before)?;
+        self.selected_slide = index;
         Ok(())
     }
 
     /// Adds a lecture from a file and makes it current. An identical lecture is not duplicated.
-    pub(crate) fn add(&mut self, lecture: Lecture) {
+    pub(crate) fn add(&mut self, lecture: Lecture) -> Result<(), LocalizedMsg> {
         self.sync_from_storage();
         let before = self.lectures.clone();
         self.lectures.retain(|existing| **existing != lecture);
         self.lectures.insert(0, Rc::new(lecture));
         self.selected_slide = 0;
-        self.commit(before);
+        self.commit(before)
     }
 
     pub(crate) fn edit(&mut self, change: LectureEdit) -> Result<(), LocalizedMsg> {
@@ -197,6 +232,7 @@ impl LectureStore {
                 Conflict::Reject => return Ok(()),
             }
         }
+        let mut is_shortened = false;
         match change {
             LectureEdit::SelectLecture(index) => {
                 if index < self.lectures.len() {
@@ -231,7 +267,11 @@ impl LectureStore {
             LectureEdit::SetClosing(lang, text) => {
                 let lecture = self.selected_mut();
                 let mut old = std::mem::take(&mut lecture.closing).into_iter();
-                let lines = text.lines().filter(|line| !line.trim().is_empty());
+                let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+                is_shortened = lines.clone().count() > MAX_TAKEAWAYS
+                    || lines
+                        .clone()
+                        .any(|line| line.chars().count() > MAX_LINE_LEN);
                 for line in lines.take(MAX_TAKEAWAYS) {
                     let mut localized = old.next().unwrap_or_default();
                     set_translation(
@@ -243,8 +283,9 @@ impl LectureStore {
                 }
             }
             LectureEdit::SelectSlide(index) => self.selected_slide = index,
-            LectureEdit::ReplaceSlide(index, slide) => {
+            LectureEdit::ReplaceSlide(index, mut slide) => {
                 if let Some(old) = self.selected_mut().slides.get_mut(index) {
+                    slide.follow_edit(old);
                     *old = *slide;
                 }
             }
@@ -264,7 +305,11 @@ impl LectureStore {
                 return Ok(());
             }
         }
-        self.commit(before);
+        self.commit(before)?;
+        if is_shortened {
+            let (lines, max) = (MAX_TAKEAWAYS as u32, MAX_LINE_LEN as u32);
+            return Err(msg!("lecture.closing_shortened", lines = lines, max = max));
+        }
         Ok(())
     }
 
@@ -284,12 +329,22 @@ impl LectureStore {
         Rc::make_mut(&mut self.lectures[0])
     }
 
-    /// Records an undo step and saves, if the lectures differ from `before`.
-    fn commit(&mut self, before: LectureList) {
+    /// Records an undo step and saves, if the lectures differ from `before`. Returns to `before` if
+    /// the current lecture would not open again.
+    fn commit(&mut self, before: LectureList) -> Result<(), LocalizedMsg> {
+        let current = self.lectures.first_mut();
+        if let Some(lecture) = current.filter(|it| !it.slides.is_empty() && !before.contains(it)) {
+            Rc::make_mut(lecture).repair();
+            if let Err(reason) = lecture.to_file() {
+                (self.lectures, self.conflict) = (before, None);
+                return Err(msg!("lecture.change_refused", reason = reason));
+            }
+        }
         if before != self.lectures {
             self.undo_stack.push(before);
             self.save();
         }
+        Ok(())
     }
 
     fn save(&mut self) {
@@ -299,7 +354,8 @@ impl LectureStore {
             .iter()
             .filter(|lecture| !lecture.slides.is_empty());
         let values = lectures.filter_map(|lecture| serde_json::to_value(&**lecture).ok());
-        let values: Vec<Value> = values.chain(self.unparsed.iter().cloned()).collect();
+        let unreadable = self.unreadable.iter().map(|(entry, _)| entry.clone());
+        let values: Vec<Value> = values.chain(unreadable).collect();
         let text = Value::from(values).to_string();
         self.write_failed = !self.storage.set(STORAGE_KEY, &text);
         if !self.write_failed {
@@ -308,7 +364,7 @@ impl LectureStore {
     }
 }
 
-/// Fails if `count` more slides would exceed the limit. Such a lecture could not be loaded again.
+/// Fails if `count` more slides would exceed the limit.
 fn check_room(lecture: &Lecture, count: usize) -> Result<(), LocalizedMsg> {
     if lecture.slides.len() + count > MAX_SLIDES {
         return Err(msg!("error.too_many", max = MAX_SLIDES as u32));

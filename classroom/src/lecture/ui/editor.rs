@@ -30,8 +30,10 @@ pub(crate) struct LectureEditorProps {
     pub unsaved: bool,
     /// The notice about an edit that conflicted with a change in another tab.
     pub conflict: Option<TextKey>,
-    /// Why the last file failed to load.
+    /// Why the last file failed to load, or the last command was refused.
     pub error: Option<LocalizedMsg>,
+    /// For each stored lecture that cannot be read, the reason.
+    pub unreadable: Vec<LocalizedMsg>,
 }
 
 /// The editor dialog. It is a component so that text being typed survives re-renders of the parent.
@@ -67,11 +69,12 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
                             ) }
                         </div>
                     }
-                    { props.error.as_ref().map(|reason| html! {
+                    if let Some(error) = &props.error {
                         <p class="files-error" role="alert" data-testid="lecture-error">
-                            { render(&msg!("file.rejected", reason = reason.clone()), context.lang) }
+                            { render(error, context.lang) }
                         </p>
-                    }) }
+                    }
+                    { unreadable_notices(&props.unreadable, context) }
                     if let Some(notice) = props.conflict {
                         <p class="files-error" role="alert" data-testid="lecture-conflict">{ context.t(notice) }</p>
                     }
@@ -116,6 +119,20 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
             }
         </Dialog>
     }
+}
+
+/// Reports each stored lecture that cannot be read, and offers it as a download.
+pub(crate) fn unreadable_notices(reasons: &[LocalizedMsg], context: &AppContext) -> Html {
+    let notice = |(index, reason): (usize, &LocalizedMsg)| {
+        let save = Intent::from(LectureIntent::SaveUnreadable(index));
+        html! {
+            <p class="files-error" data-testid="lecture-unreadable">
+                { render(&msg!("lecture.unreadable", reason = reason.clone()), context.lang) }{ " " }
+                { context.button("lecture-save-unreadable", "small", key!("editor.download"), save) }
+            </p>
+        }
+    };
+    reasons.iter().enumerate().map(notice).collect()
 }
 
 fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> Html {

@@ -7,7 +7,7 @@ pub(crate) mod speaker;
 
 use quorate_app::app::App;
 use quorate_core::i18n::{Lang, t};
-use quorate_core::key;
+use quorate_core::{key, msg};
 use quorate_run::registry;
 use quorate_session::View;
 use yew::prelude::*;
@@ -16,6 +16,7 @@ use crate::extension::{ClassroomSession as _, dialogs};
 use crate::lecture::Slide;
 use crate::lesson::LessonStep;
 use editor::LectureEditor;
+pub(crate) use editor::unreadable_notices;
 use presentation::{SlideList, closing_slide};
 pub(crate) use presentation::{question_card, slide_counter, slide_text};
 
@@ -24,6 +25,13 @@ pub(crate) fn overlays(app: &App) -> Html {
     let (session, classroom) = (app.session(), app.session().classroom());
     let lectures = &classroom.lectures;
     let is_editing = *session.modal() == dialogs::LECTURE_EDITOR;
+    let file_error = session.files().error().cloned();
+    let file_error = file_error.map(|reason| msg!("file.rejected", reason = reason));
+    let error = lectures
+        .error()
+        .cloned()
+        .or(file_error)
+        .filter(|_| is_editing);
     html! {
         <>
             if let Some(lecture) = classroom.closing_lecture() {
@@ -32,7 +40,7 @@ pub(crate) fn overlays(app: &App) -> Html {
             <SlideList open={*session.modal() == dialogs::SLIDE_LIST} position={classroom.run.position.clone()} />
             <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()}
                 slide={lectures.selected_slide()} can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
-                conflict={lectures.conflict_notice()} error={session.files().error().cloned().filter(|_| is_editing)} />
+                conflict={lectures.conflict_notice()} {error} unreadable={lectures.unreadable()} />
             if session.view() == View::Present { { speaker::sender(app) } }
         </>
     }

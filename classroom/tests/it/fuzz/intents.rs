@@ -361,6 +361,7 @@ impl Generator<'_> {
             2 => Open(self.bool()),
             1 => Present(self.below(4)),
             1 => Save,
+            1 => SaveUnreadable(0),
             10 => Edit(self.lecture_edit(session)),
         })
     }
