@@ -25,12 +25,20 @@ impl Slide {
         self.minutes = (minutes > 0).then_some(minutes);
     }
 
-    /// Moves the start of a custom run, and its end if that would be earlier.
+    /// Moves the start of a custom run. The caption that is shown at that time moves there, earlier
+    /// ones are removed, and the question and the end move if they would be earlier.
     pub(crate) fn set_start(&mut self, at: Micros) {
-        self.start_event = None;
-        if let SlideContent::Custom(step) = &mut self.content {
-            step.question.ask_at = at;
-            step.set_end(step.question.until);
+        let has_lead_in = self.lead_in_start().is_some();
+        let SlideContent::Custom(step) = &mut self.content else {
+            return;
+        };
+        if !has_lead_in || step.question.ask_at < at {
+            step.set_question_time(at);
+        }
+        let shown = self.captions.iter().rposition(|caption| caption.at <= at);
+        if let Some(shown) = shown.or(has_lead_in.then_some(0)) {
+            self.captions.drain(..shown);
+            self.captions[0].at = at;
         }
     }
 
@@ -55,6 +63,12 @@ impl Slide {
 }
 
 impl LessonStep {
+    /// Moves the question, and the end of the run if that would be earlier.
+    pub(crate) fn set_question_time(&mut self, at: Micros) {
+        self.question.ask_at = at;
+        self.set_end(self.question.until);
+    }
+
     /// Moves the end of the run, but not before its start.
     pub(crate) fn set_end(&mut self, at: Micros) {
         self.question.until = at.max(self.question.ask_at);
@@ -83,6 +97,28 @@ impl LessonStep {
     pub(crate) fn toggle_correct(&mut self, index: usize) {
         for (number, option) in self.question.options.iter_mut().enumerate() {
             option.correct = number == index && !option.correct;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::lecture;
+
+    #[test]
+    fn slide_starts_at_the_chosen_time_with_the_caption_of_that_time() {
+        for original in &lecture::built_in().slides {
+            for at in (0..60).map(|tenths| Micros::from_millis(100 * tenths)) {
+                let mut slide = original.clone();
+                slide.set_start(at);
+                assert_eq!(slide.start(), Some(at));
+                assert!(slide.captions.is_sorted_by_key(|caption| caption.at));
+                let mut captions = original.captions.iter();
+                if let Some(shown) = captions.rfind(|caption| caption.at <= at) {
+                    assert_eq!(slide.captions[0].en, shown.en);
+                }
+            }
         }
     }
 }
