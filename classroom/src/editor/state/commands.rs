@@ -8,6 +8,7 @@ use quorate_grader::program_file::{self, Header};
 use quorate_grader::task;
 use quorate_python::protocol as scripted;
 use quorate_run::{Run, catalog};
+use quorate_session::files::OpenedScenario;
 use quorate_session::{BrowserEffect, Intent, Modal, ToastKind, View};
 use quorate_sim::scenario::Scenario;
 
@@ -186,7 +187,10 @@ impl Controller<'_> {
         let old = self.continue_with(scenario, run);
         self.follow_view();
         self.classroom.run.editor.is_from_file = is_from_file;
-        self.player.active_run.set_source_file(old.source_file);
+        let file = old.file().map(|file| file.without_claims());
+        self.player
+            .active_run
+            .set_source_file(file.map(OpenedScenario::unchecked));
         self.player.active_run.playing = true;
         self.player.active_run.inherit_selection(old.selection);
         if let Some(setup) = old.comparison.setup() {

@@ -285,7 +285,8 @@ impl ExportOptions {
     }
 }
 
-/// Serializes the run as a scenario file whose schedule includes the user's manual actions.
+/// Serializes the run as a scenario file whose schedule includes the user's manual actions. Only
+/// an unchanged run keeps what `source_file` says about it.
 pub fn scenario_text(
     run: &Run,
     source_file: Option<&ScenarioFile>,
@@ -295,6 +296,8 @@ pub fn scenario_text(
     let mut file = ScenarioFile::from_scenario(run.scenario());
     if let Some(source_file) = source_file {
         file.title.clone_from(&source_file.title);
+    }
+    if let Some(source_file) = source_file.filter(|source| source.scenario() == run.scenario()) {
         file.description.clone_from(&source_file.description);
         file.captions.clone_from(&source_file.captions);
         file.question.clone_from(&source_file.question);

@@ -200,6 +200,18 @@ impl ScenarioFile {
         }
     }
 
+    /// Returns a copy without its statements about what happens, for a run that has been changed.
+    pub fn without_claims(&self) -> ScenarioFile {
+        ScenarioFile {
+            description: None,
+            known_failure: false,
+            captions: Vec::new(),
+            question: None,
+            expect: None,
+            ..self.clone()
+        }
+    }
+
     /// Validates the texts, the quiz and the expectations. The scenario itself is validated by
     /// [`Scenario::validate`].
     pub fn validate(&self) -> Result<(), LocalizedMsg> {
