@@ -10,7 +10,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
-use quorate_run::BranchId;
+use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::file::Caption;
 use quorate_view::blocktree::ANIMATION_DURATION;
 
@@ -25,23 +25,24 @@ const NARRATION_TAIL: Micros = Micros::from_millis(2_000);
 pub(crate) struct CaptionCache(Cell<Option<CachedCaptions>>);
 
 struct CachedCaptions {
-    /// The cache key: the branch, and the number of actions in its schedule.
-    key: (BranchId, usize),
+    /// The cache key. A branch's id would not do, since a new branch can get that of a deleted one.
+    schedule: Vec<TimedAction>,
     captions: Rc<[Caption]>,
 }
 
 impl CaptionCache {
     fn get_or_insert_with(
         &self,
-        key: (BranchId, usize),
+        schedule: &[TimedAction],
         generate: impl FnOnce() -> Rc<[Caption]>,
     ) -> Rc<[Caption]> {
-        let cached = self.0.take().filter(|cached| cached.key == key);
-        let captions = cached.map_or_else(generate, |cached| cached.captions);
-        self.0.set(Some(CachedCaptions {
-            key,
-            captions: captions.clone(),
-        }));
+        let cached = self.0.take().filter(|cached| cached.schedule == schedule);
+        let cached = cached.unwrap_or_else(|| CachedCaptions {
+            schedule: schedule.to_vec(),
+            captions: generate(),
+        });
+        let captions = cached.captions.clone();
+        self.0.set(Some(cached));
         captions
     }
 }
@@ -210,13 +211,9 @@ impl<'a> Narration<'a> {
 
     pub(super) fn generated(self) -> Rc<[Caption]> {
         let active = self.active;
-        let key = (
-            active.run().current_branch_id(),
-            active.run().schedule().len(),
-        );
         active
             .caption_cache
-            .get_or_insert_with(key, || self.generate())
+            .get_or_insert_with(active.run().schedule(), || self.generate())
     }
 
     fn generate(self) -> Rc<[Caption]> {
