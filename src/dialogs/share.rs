@@ -32,6 +32,9 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
                 if let Some(notice) = state.one_side_notice() {
                     <p class="share-one-side" data-testid="share-one-side">{ render(notice, context.lang) }</p>
                 }
+                if let Some(omission) = state.omission.as_ref().filter(|_| state.tab != ShareTab::Files) {
+                    <p data-testid="share-omission">{ render(omission, context.lang) }</p>
+                }
                 { match state.tab {
                     ShareTab::Link => link_tab(context, state),
                     ShareTab::Slides => slides_tab(context, state),

@@ -11,6 +11,7 @@ use quorate_session::View;
 use quorate_session::extension::{LinkParts, LinkPurpose, OpenedLink};
 use quorate_session::navigation::location::Location;
 use quorate_sim::scenario::permalink;
+use quorate_sim::scenario::quiz::Narration;
 
 use super::Controller;
 use super::location::ContentNames;
@@ -51,6 +52,14 @@ pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentN
         LinkPurpose::Sharing if is_at_step => slide.and_then(Slide::narration),
         _ => None,
     };
+    let encoded_narration = narration.as_ref().and_then(permalink::encode_narration);
+    let omission = narration.and_then(|narration| {
+        if encoded_narration.is_none() && narration != Narration::default() {
+            return Some(msg!("share.without_narration"));
+        }
+        let is_left_out = position.step()?.has_question() && narration.question.is_none();
+        is_left_out.then(|| msg!("share.without_question"))
+    });
     let task = scene
         .activity
         .task()
@@ -65,8 +74,9 @@ pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentN
         extras: extras
             .filter_map(|(name, value)| Some((name.to_owned(), value?)))
             .collect(),
-        narration: narration.as_ref().and_then(permalink::encode_narration),
+        narration: encoded_narration,
         query: hosted_lesson_query(scene, names),
+        omission,
     }
 }
 

@@ -12,12 +12,12 @@ use std::fmt;
 use std::sync::LazyLock;
 
 use quorate_content::bundle;
-use quorate_content::validate::prefix_path;
+use quorate_content::validate::{MAX_LINE_LEN, prefix_path};
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
 use quorate_run::{Deadline, Run};
-use quorate_sim::scenario::file::{Caption, LayoutName};
+use quorate_sim::scenario::file::{Caption, LayoutName, validate_text};
 use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{VERSION, parse};
 use serde::de::value::MapAccessDeserializer;
@@ -136,26 +136,41 @@ impl Slide {
         }
     }
 
-    /// Returns the title, captions and question to embed in a link to a custom slide.
+    /// Returns the title, captions and question to embed in a link to a custom slide. A question is
+    /// left out unless the recipient could answer it.
     ///
-    /// Returns `None` for a built-in step, which is linked by name, and for texts that would fail
-    /// validation.
+    /// Returns `None` for a built-in step, which is linked by name.
     pub fn narration(&self) -> Option<Narration> {
         let SlideContent::Custom(step) = &self.content else {
             return None;
         };
-        let narration = Narration {
-            title: Some(step.card.clone()).filter(|card| !card.is_empty()),
-            captions: self.captions.clone(),
-            question: step
-                .has_question()
-                .then(|| step.question.without_assertions()),
-            ..Narration::default()
+        let mut question = step.question.without_assertions();
+        let mut card = step.card.clone();
+        let options = question.options.iter_mut().map(|option| &mut option.text);
+        let texts = [
+            &mut card,
+            &mut question.prompt,
+            &mut question.outcome,
+            &mut question.explanation,
+        ];
+        // Only a lecture's texts may have line breaks.
+        for text in texts.into_iter().chain(options) {
+            (text.en, text.zh) = (text.en.replace('\n', " "), text.zh.replace('\n', " "));
+        }
+        let question = Some(question).filter(|question| question.validate().is_ok());
+        let (title, description) = if validate_text("", &card.en, &card.zh, MAX_LINE_LEN).is_ok() {
+            (Some(card), None)
+        } else {
+            // A question needs a title.
+            let prompt = question.as_ref().map(|question| question.prompt.clone());
+            (prompt, Some(card).filter(|card| !card.is_empty()))
         };
-        // Validate, because the step's introductory text becomes the title, which has a lower
-        // length limit.
-        let is_valid = narration.clone().into_file(step.scenario.clone()).is_ok();
-        is_valid.then_some(narration)
+        Some(Narration {
+            title,
+            description,
+            captions: self.captions.clone(),
+            question,
+        })
     }
 
     /// Returns the time of the first caption, if that comes before the question.

@@ -141,11 +141,11 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
             <h2 class="question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { props.figure.clone() }
             { outcome(step, position.answer, context) }
-            <div>
+            <div hidden={step.question.outcome.is_empty()}>
                 <h3>{ context.t(key!("learn.happened")) }</h3>
                 <p data-testid="lesson-outcome">{ inline_markup(step.question.outcome.in_lang(lang)) }</p>
             </div>
-            <div>
+            <div hidden={step.question.explanation.is_empty()}>
                 <h3>{ context.t(key!("learn.explanation")) }</h3>
                 <p>{ inline_markup(step.question.explanation.in_lang(lang)) }</p>
                 { step.experiment().map(|experiment| html! {

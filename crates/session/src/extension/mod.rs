@@ -158,4 +158,6 @@ pub struct LinkParts {
     pub narration: Option<String>,
     /// The query of the page that the link points to.
     pub query: Option<String>,
+    /// Tells the user what the link leaves out.
+    pub omission: Option<LocalizedMsg>,
 }

@@ -65,6 +65,8 @@ pub struct ShareState {
     pub qr_enlarged: bool,
     /// No caption or question lies ahead of the cursor.
     is_at_end: bool,
+    /// See [`LinkParts::omission`].
+    pub omission: Option<LocalizedMsg>,
     pub copy_status: CopyStatus,
     /// Says which side of a comparison a file keeps.
     one_side_notice: Option<LocalizedMsg>,
@@ -102,6 +104,7 @@ impl ShareState {
             with_layout: true,
             qr_enlarged: false,
             is_at_end: !player.narration().can_go_forward(),
+            omission: parts.omission.clone(),
             copy_status: CopyStatus::NotCopied,
             one_side_notice: active.one_side_notice(),
         }
@@ -256,6 +259,7 @@ mod tests {
             with_layout: true,
             qr_enlarged: false,
             is_at_end: false,
+            omission: None,
             copy_status: CopyStatus::NotCopied,
             one_side_notice: None,
         }

@@ -23,7 +23,7 @@ const MAX_EXPLANATION_CHARS: usize = 400;
 /// Options are labeled A to D.
 pub const MAX_OPTIONS: usize = 4;
 
-// The schema is that of scenario files, whose quiz must be complete.
+// The schema is that of scenario files, whose quiz needs a prompt and options.
 /// A multiple-choice question about a run.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -42,11 +42,11 @@ pub struct Quiz {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub options: Vec<QuizOption>,
     /// The outcome of the run.
-    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph", !default, !skip_serializing_if))]
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     pub outcome: LocalizedString,
     /// The explanation of the outcome.
-    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph", !default, !skip_serializing_if))]
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     pub explanation: LocalizedString,
 }
@@ -82,7 +82,7 @@ impl Quiz {
         quiz
     }
 
-    /// Validates a complete quiz, which has all its texts and exactly one correct option.
+    /// Validates a complete quiz, which has a prompt and exactly one correct option.
     pub fn validate(&self) -> Result<(), LocalizedMsg> {
         ensure_field("/question/ask_at", self.ask_at < self.until, || {
             msg!("lesson.quiz_too_late")
@@ -116,12 +116,14 @@ impl Quiz {
     ) -> Result<(), LocalizedMsg> {
         ensure_time_in_range("/question/until", self.until, Micros::ZERO, MAX_TIME)?;
         check_text("/question/prompt", &self.prompt, MAX_LINE_CHARS)?;
-        check_text("/question/outcome", &self.outcome, MAX_EXPLANATION_CHARS)?;
-        check_text(
-            "/question/explanation",
-            &self.explanation,
-            MAX_EXPLANATION_CHARS,
-        )?;
+        for (path, text) in [
+            ("/question/outcome", &self.outcome),
+            ("/question/explanation", &self.explanation),
+        ] {
+            if !text.is_empty() {
+                check_text(path, text, MAX_EXPLANATION_CHARS)?;
+            }
+        }
         for (index, option) in self.options.iter().enumerate() {
             let path = format!("/question/options/{index}");
             check_text(&format!("{path}/text"), &option.text, MAX_LINE_CHARS)?;
