@@ -118,7 +118,11 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
     } else {
         (None, key!("share.enlarge"))
     };
-    let status = copy_status(state.copy_status).unwrap_or(key!("share.description"));
+    let description = state
+        .omission
+        .is_none()
+        .then_some(key!("share.description"));
+    let status = copy_status(state.copy_status).or(description);
     let option = |id: &'static str, on: bool, intent: fn(bool) -> ShareIntent, label: String| {
         html! {
             <Switch {id} {on} onchange={context.callback(Intent::Share(intent(!on)))}>{ label }</Switch>
@@ -146,7 +150,7 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
                         </Button>
                     }
                 </div>
-                <p class="share-status" role="status" data-testid="share-status">{ t(lang, status) }</p>
+                <p class="share-status" role="status" data-testid="share-status">{ status.map(|key| t(lang, key)) }</p>
                 if !is_reachable_url(&link) {
                     <p class="share-unreachable" data-testid="share-unreachable">
                         { inline_markup(t(lang, key!("share.local_only"))) }

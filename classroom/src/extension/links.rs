@@ -60,10 +60,17 @@ pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentN
         let is_left_out = position.step()?.has_question() && narration.question.is_none();
         is_left_out.then(|| msg!("share.without_question"))
     });
-    let task = scene
-        .activity
-        .task()
-        .and_then(|attempt| task::to_link(&attempt.task));
+    let attempt = scene.activity.task();
+    let task = attempt.and_then(|attempt| task::to_link(&attempt.task));
+    // The run on screen executes the user's program, which may be a solution.
+    let substitute = attempt
+        .filter(|_| matches!(purpose, LinkPurpose::Sharing))
+        .map(|attempt| attempt.task.scenario(&attempt.task.starter.program));
+    let omission = match (&substitute, &task) {
+        (Some(_), Some(_)) => Some(msg!("share.without_program")),
+        (Some(_), None) => Some(msg!("share.without_task")),
+        (None, _) => omission,
+    };
     let figure = scene
         .activity
         .figure()
@@ -71,6 +78,7 @@ pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentN
     let exercise = figure.map(|figure| figure.exercise.question.id().to_owned());
     let extras = [(QUESTION, question), (TASK, task), (EXERCISE, exercise)].into_iter();
     LinkParts {
+        substitute,
         extras: extras
             .filter_map(|(name, value)| Some((name.to_owned(), value?)))
             .collect(),

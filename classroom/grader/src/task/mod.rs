@@ -170,6 +170,11 @@ fn encode_without_answers(file: &[u8]) -> Option<String> {
     for key in ["solution", "wrong"] {
         json.as_object_mut()?.remove(key);
     }
+    // A run that was saved from the app has the program that it ran, which the task never uses.
+    let params = json.pointer_mut("/run/params");
+    if let Some(params) = params.and_then(serde_json::Value::as_object_mut) {
+        params.remove(PROGRAM_PARAM);
+    }
     permalink::encode_json(json.to_string().into_bytes())
 }
 

@@ -12,6 +12,7 @@ use std::any::Any;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
+use quorate_sim::scenario::Scenario;
 
 use crate::navigation::location::Location;
 use crate::share::url::UrlFragment;
@@ -152,6 +153,8 @@ pub enum LinkPurpose<'a> {
 /// The extension's part of a link.
 #[derive(Default)]
 pub struct LinkParts {
+    /// The scenario that the link opens instead of the run, which must stay private.
+    pub substitute: Option<Scenario>,
     /// See [`UrlFragment::extras`].
     pub extras: Vec<(String, String)>,
     /// The encoded narration, for a run that has none from a file.

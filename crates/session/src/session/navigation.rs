@@ -62,7 +62,11 @@ impl Session {
 
     /// Returns a link to the current position in the run.
     pub fn link(&self) -> String {
-        let parts = self.link_parts(&self.active_run, LinkPurpose::Recovery);
+        self.link_for(LinkPurpose::Recovery)
+    }
+
+    pub(super) fn link_for(&self, purpose: LinkPurpose<'_>) -> String {
+        let parts = self.link_parts(&self.active_run, purpose);
         links::fragment(&self.active_run, &parts).link(&self.urls.page_for(&parts))
     }
 

@@ -8,7 +8,7 @@ use quorate_run::Run;
 use super::Session;
 use crate::active_run::sandbox;
 use crate::active_run::setup::SetupChange;
-use crate::extension::Event;
+use crate::extension::{Event, LinkPurpose};
 use crate::input::{clients, commands, keyboard_selection};
 use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
@@ -200,8 +200,9 @@ impl Session {
                     .add(ToastKind::Info, msg!("toast.update"), reload);
             }
             // Put a link in the address bar, so that the new version reopens the current position.
+            // It stays there, and may be copied.
             Intent::InstallUpdate => {
-                self.opening_url = Some(self.link());
+                self.opening_url = Some(self.link_for(LinkPurpose::Sharing));
                 self.player.effects.push(BrowserEffect::InstallUpdate);
             }
 

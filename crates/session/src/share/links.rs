@@ -1,5 +1,7 @@
 //! Builds links to the current state of a run.
 
+use quorate_sim::scenario::permalink;
+
 use super::is_reachable_url;
 use super::url::UrlFragment;
 use crate::extension::LinkParts;
@@ -67,6 +69,13 @@ fn parse_public(input: &str) -> Option<String> {
 
 /// Returns the URL fragment for the current position in the run.
 pub(crate) fn fragment(active: &ActiveRun, parts: &LinkParts) -> UrlFragment {
+    if let Some(scenario) = &parts.substitute {
+        return UrlFragment {
+            scenario: permalink::encode(scenario),
+            extras: parts.extras.clone(),
+            ..UrlFragment::default()
+        };
+    }
     let run_link = active.run_link();
     let file = active.source_file.as_ref();
     let narration = file.and_then(|file| file.narration.as_ref());

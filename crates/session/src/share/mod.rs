@@ -89,15 +89,20 @@ impl ShareState {
             ..links::fragment(active, parts)
         };
         let own_page = player.urls.page_for(parts);
+        let (current_branch_only, branch_count) = if parts.substitute.is_some() {
+            (fragment.scenario.clone(), 1)
+        } else {
+            let tree = active.run().to_tree();
+            let count = tree.branches.len();
+            (permalink::encode_run(&tree.active_branch_only()), count)
+        };
         ShareState {
             tab,
             fragment,
             public_page: player.urls.public().unwrap_or(&own_page).to_owned(),
             own_page,
-            current_branch_only: permalink::encode_run(
-                &active.run().to_tree().active_branch_only(),
-            ),
-            branch_count: active.run().branch_summaries().len(),
+            current_branch_only,
+            branch_count,
             with_branches: true,
             with_narration: true,
             with_lang: true,
