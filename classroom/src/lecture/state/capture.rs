@@ -33,8 +33,9 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
         active, position, ..
     } = scene;
     if let Some(step) = scene.shown_step().filter(|_| active.is_focused()) {
-        return position.lecture_slide().cloned().unwrap_or_else(|| {
-            Slide::new(match position.built_in_step() {
+        return position.lecture_slide().cloned().unwrap_or_else(|| Slide {
+            captions: active.file_captions().to_vec(),
+            ..Slide::new(match position.built_in_step() {
                 Some(step_index) => SlideContent::BuiltIn(step_index),
                 None => SlideContent::Custom(Box::new(step.clone())),
             })
