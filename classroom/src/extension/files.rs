@@ -31,9 +31,8 @@ impl Controller<'_> {
                 return self.open_task_for_grading(bytes).map(|()| true);
             }
             if progress::is_progress_file(bytes) {
-                return self
-                    .import_progress(StudentProgress::parse(bytes)?)
-                    .map(|()| true);
+                self.import_progress(StudentProgress::parse(bytes)?);
+                return Ok(true);
             }
         }
         let deadline = Deadline::after(CHECK_TIME_MS, self.player.clock);

@@ -3,6 +3,7 @@
 //! [`Classroom`] is the session's [`Extension`]. Each call from the session pairs it with the player in
 //! a `Controller`, to which every feature adds its commands.
 
+mod buffered_storage;
 pub mod dialogs;
 mod files;
 mod intent;
@@ -40,6 +41,7 @@ use crate::practice::state::Practice;
 use crate::practice::state::jobs::RunningJobs;
 use location::ContentNames;
 
+pub(crate) use buffered_storage::BufferedStorage;
 pub use intent::ClassroomIntent;
 
 /// The state of all classroom features.
@@ -59,6 +61,8 @@ pub struct Classroom {
     pub(crate) last_design: Option<Design>,
     pub slides: SlideControls,
     pub lectures: LectureStore,
+    /// The storage for programs and progress.
+    pub(crate) storage: Rc<BufferedStorage>,
     pub programs: ProgramStore,
     pub grading: ClassGrading,
     pub completed_lessons: CompletedSet,
@@ -71,6 +75,8 @@ pub struct Classroom {
 
 impl Classroom {
     pub fn new(storage: Rc<dyn Storage>) -> Classroom {
+        let lectures = LectureStore::load(storage.clone());
+        let storage = Rc::new(BufferedStorage::new(storage));
         Classroom {
             run: RunState::new(progress::resume(&*storage), Activity::Sandbox),
             run_id: None,
@@ -79,7 +85,8 @@ impl Classroom {
             experiment_start: None,
             last_design: None,
             slides: SlideControls::default(),
-            lectures: LectureStore::load(storage.clone()),
+            lectures,
+            storage: storage.clone(),
             programs: ProgramStore::new(storage.clone()),
             grading: ClassGrading::default(),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),
@@ -223,7 +230,7 @@ impl Extension for Classroom {
     }
 
     fn save(&self, _: &Player) -> SavedFields {
-        saved_state::save(&self.run)
+        saved_state::save(self)
     }
 
     fn query_params(&self) -> &'static [&'static str] {

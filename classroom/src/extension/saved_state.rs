@@ -9,7 +9,8 @@ use quorate_session::startup::Query;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Controller, query};
+use super::buffered_storage::PendingWrite;
+use super::{Classroom, Controller, query};
 use crate::activity::{Activity, RunState};
 use crate::homework::state::progress;
 use crate::homework::state::task::SavedTaskAttempt;
@@ -28,9 +29,13 @@ struct SavedClassroom {
     draft: Option<String>,
     /// The name of the page from which the run was opened, and the id of the row there.
     opened_from: Option<(String, Option<String>)>,
+    /// The work that browser storage has rejected.
+    #[serde(default)]
+    pending_writes: Vec<PendingWrite>,
 }
 
-pub(super) fn save(state: &RunState) -> SavedFields {
+pub(super) fn save(classroom: &Classroom) -> SavedFields {
+    let state = &classroom.run;
     let lecture = state.position.lecture();
     let saved = SavedClassroom {
         position: state.position.save(),
@@ -40,6 +45,7 @@ pub(super) fn save(state: &RunState) -> SavedFields {
         opened_from: state
             .opened_from
             .map(|from| (from.page.name(), from.target.map(str::to_owned))),
+        pending_writes: classroom.storage.pending_writes(),
     };
     match serde_json::to_value(saved) {
         Ok(Value::Object(fields)) => fields,
@@ -60,7 +66,9 @@ impl Controller<'_> {
         else {
             return;
         };
-        self.classroom.run.position = saved.position(question, &*self.player.storage);
+        self.classroom.storage.flush(saved.pending_writes.clone());
+        self.on_storage_change();
+        self.classroom.run.position = saved.position(question, &*self.classroom.storage);
         self.player.active_run.initial_scenario = self.scene().base_scenario();
         let state = &mut self.classroom.run;
         state.opened_from = saved.opened_from();

@@ -18,7 +18,7 @@ impl Controller<'_> {
         is_home: bool,
     ) -> bool {
         if is_home && !query::names_content(query) && query::page(query).is_none() {
-            let is_returning = progress::saved_step(&*self.player.storage).is_some();
+            let is_returning = progress::saved_step(&*self.classroom.storage).is_some();
             if is_returning {
                 self.start_at_saved_step(query);
             }

@@ -97,7 +97,7 @@ impl Controller<'_> {
             ProgramIntent::Download => {
                 let header = Header {
                     task: slot.task_id().map(str::to_owned),
-                    student: progress::student(&*self.player.storage),
+                    student: progress::student(&*self.classroom.storage),
                 };
                 self.player.effects.push(BrowserEffect::SaveFile {
                     name: program_file::file_name(slot.task_id()),

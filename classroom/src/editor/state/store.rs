@@ -7,7 +7,9 @@
 
 use std::rc::Rc;
 
-use quorate_session::Storage;
+use quorate_session::Storage as _;
+
+use crate::extension::BufferedStorage;
 
 /// The storage key of a slot's current version, without the task id.
 const CURRENT_KEY: &str = "quorate-current-program";
@@ -40,22 +42,17 @@ impl ProgramSlot {
 
 /// Reads storage on every access, because other tabs may change it at any time.
 pub struct ProgramStore {
-    storage: Rc<dyn Storage>,
-    /// The last write failed because storage is disabled or full.
-    write_failed: bool,
+    storage: Rc<BufferedStorage>,
 }
 
 impl ProgramStore {
-    pub(crate) fn new(storage: Rc<dyn Storage>) -> ProgramStore {
-        ProgramStore {
-            storage,
-            write_failed: false,
-        }
+    pub(crate) fn new(storage: Rc<BufferedStorage>) -> ProgramStore {
+        ProgramStore { storage }
     }
 
     /// Returns `true` if the last change could not be written to storage.
     pub fn is_unsaved(&self) -> bool {
-        self.write_failed
+        self.storage.is_unsaved()
     }
 
     pub(crate) fn current(&self, slot: &ProgramSlot) -> Option<String> {
@@ -104,7 +101,7 @@ impl ProgramStore {
         others.retain(|version| version != current);
         let others = serde_json::to_string(&others).expect("strings are serializable");
         // The previous current version may be among the others, so they must be stored first.
-        self.write_failed = !(self.storage.set(&slot.key(OTHERS_KEY), &others)
-            && self.storage.set(&slot.key(CURRENT_KEY), current));
+        self.storage.set(&slot.key(OTHERS_KEY), &others);
+        self.storage.set(&slot.key(CURRENT_KEY), current);
     }
 }

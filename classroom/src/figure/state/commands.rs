@@ -208,7 +208,7 @@ impl Controller<'_> {
                 self.new_practice_seed(),
                 [question],
                 answer,
-                &*self.player.storage,
+                &*self.classroom.storage,
             );
         }
     }

@@ -3,8 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_grader::progress::{ProgramConflict, StudentProgress};
 use quorate_session::Storage;
 
@@ -41,10 +39,6 @@ impl CompletedSet {
 
     pub fn count(&self) -> usize {
         self.ids.len()
-    }
-
-    pub(crate) fn ids(&self) -> impl Iterator<Item = String> {
-        self.ids.iter().cloned()
     }
 
     pub(crate) fn insert(&mut self, id: &str, storage: &dyn Storage) {
@@ -108,11 +102,10 @@ pub(crate) fn import(
     imported: StudentProgress,
     storage: &dyn Storage,
     programs: &mut ProgramStore,
-) -> Result<usize, LocalizedMsg> {
+) -> usize {
     let mut merged = collect(storage, programs);
     let conflicts = merged.merge(imported, StepIndex::from_name);
     let conflict_count = conflicts.len();
-    let mut is_stored = true;
 
     let task_programs = merged.programs.into_iter();
     let task_programs = task_programs.map(|(id, text)| (ProgramSlot::Task(id), text));
@@ -121,11 +114,9 @@ pub(crate) fn import(
         // Merging replaces only blank programs and starter programs.
         let old = programs.current(&slot).unwrap_or_default();
         programs.replace(&slot, &old, &text);
-        is_stored &= !programs.is_unsaved();
     }
     for ProgramConflict { task, imported } in conflicts {
         programs.add(&task.map_or(ProgramSlot::Own, ProgramSlot::Task), &imported);
-        is_stored &= !programs.is_unsaved();
     }
 
     let practice = serde_json::to_string(&merged.practice).ok();
@@ -136,11 +127,11 @@ pub(crate) fn import(
         (LESSONS_KEY, Some(join_ids(&merged.lessons))),
         (TASKS_KEY, Some(join_ids(&merged.solved_tasks))),
     ] {
-        is_stored &= value.is_none_or(|value| storage.set(key, &value));
+        if let Some(value) = value {
+            storage.set(key, &value);
+        }
     }
-    is_stored
-        .then_some(conflict_count)
-        .ok_or_else(|| msg!("progress.not_stored"))
+    conflict_count
 }
 
 /// Returns the lesson step saved by an earlier visit.

@@ -24,7 +24,10 @@ pub(crate) fn check_caption(app: &App) -> Option<Html> {
 pub(crate) fn dialogs(app: &App) -> Html {
     let (session, classroom) = (app.session(), app.session().classroom());
     let (grading, error) = (&classroom.grading, session.files().error().cloned());
-    let progress = (*session.modal() == dialogs::PROGRESS).then(|| classroom.progress(session));
+    let progress = (*session.modal() == dialogs::PROGRESS).then(|| classroom.progress());
+    let warnings = progress
+        .as_ref()
+        .map(|_| classroom.progress_warnings(session.lang()));
     let form = (*session.modal() == dialogs::GRADING).then(|| GradingForm {
         tasks: grading.tasks(),
         selected_task: grading.selected_task(),
@@ -35,7 +38,7 @@ pub(crate) fn dialogs(app: &App) -> Html {
         error: error.clone(),
         is_dragging: session.files().is_dragging,
     });
-    html! { <><ProgressDialog {progress} {error} /><GradingDialog {form} /></> }
+    html! { <><ProgressDialog {progress} warnings={warnings.unwrap_or_default()} {error} /><GradingDialog {form} /></> }
 }
 
 /// Reads what was dropped as the submissions of a class. Returns `false` if it is something else.

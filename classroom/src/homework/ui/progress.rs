@@ -17,6 +17,7 @@ use crate::homework::state::progress::ProgressIntent;
 pub(crate) struct ProgressDialogProps {
     /// `None` while the dialog is closed.
     pub progress: Option<StudentProgress>,
+    pub warnings: Vec<LocalizedMsg>,
     /// Why the last file was rejected.
     pub error: Option<LocalizedMsg>,
 }
@@ -38,6 +39,9 @@ pub(crate) fn ProgressDialog(props: &ProgressDialogProps) -> Html {
                         <input type="text" data-testid="progress-student" autocomplete="name"
                             value={progress.student.clone().unwrap_or_default()} onchange={on_name} />
                     </label>
+                    for warning in &props.warnings {
+                        <p class="files-error" data-testid="progress-warning">{ render(warning, context.lang) }</p>
+                    }
                     <div class="button-row">
                         <Button id="progress-download" class="primary" intent={Intent::from(ProgressIntent::Download)}>
                             { context.t(key!("progress.download")) }

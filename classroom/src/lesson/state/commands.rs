@@ -100,7 +100,7 @@ impl Controller<'_> {
             position.answer = Some(answer);
             self.player.active_run.playing = true;
             if self.player.embedded().is_none() {
-                progress::save_step(position, &*self.player.storage);
+                progress::save_step(position, &*self.classroom.storage);
             }
         }
     }
@@ -114,7 +114,7 @@ impl Controller<'_> {
         self.close_navigation();
         self.player.side_panel.reset();
         if self.player.embedded().is_none() {
-            progress::save_step(&position, &*self.player.storage);
+            progress::save_step(&position, &*self.classroom.storage);
         }
         let paused = self.player.view() == View::Present
             || self.player.embedded().is_some()
@@ -126,7 +126,7 @@ impl Controller<'_> {
         if position.built_in_step().is_some() {
             self.classroom
                 .completed_lessons
-                .insert(&position.lesson.id, &*self.player.storage);
+                .insert(&position.lesson.id, &*self.classroom.storage);
         }
         self.classroom.run.position = position;
         if self.classroom.run.activity.challenge().is_some() {

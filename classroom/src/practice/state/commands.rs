@@ -93,7 +93,7 @@ impl Controller<'_> {
         // A presentation is for the audience, so the presenter's own mistakes do not shape it.
         let missed = match self.player.view() {
             View::Present => Vec::new(),
-            View::Guided | View::Explore => results::missed_rules(topic, &*self.player.storage),
+            View::Guided | View::Explore => results::missed_rules(topic, &*self.classroom.storage),
         };
         let first = QuestionRequest {
             after_lesson,
@@ -213,7 +213,7 @@ impl Controller<'_> {
             if let Some(result) = round.score(&turn, response)
                 && self.player.view() != View::Present
             {
-                results::record(seed, result, &*self.player.storage);
+                results::record(seed, result, &*self.classroom.storage);
             }
         }
         self.play_feedback()

@@ -154,7 +154,7 @@ fn progress_file_moves_work_to_another_device_without_losing_any() {
         );
     }
     assert_eq!(phone.session.classroom().completed_lessons.count(), 2);
-    let progress = phone.session.classroom().progress(&phone.session);
+    let progress = phone.session.classroom().progress();
     assert_eq!(progress.student.as_deref(), Some("Ann"));
     assert_eq!(progress.programs[&task::all()[1].id], second_program);
 }
@@ -166,13 +166,13 @@ fn full_storage_is_reported_and_the_progress_file_has_the_program() {
     let typed = user.type_line("# typed");
     assert!(user.session.classroom().programs.is_unsaved());
     assert_eq!(
-        user.session.classroom().progress(&user.session).programs["durability"],
+        user.session.classroom().progress().programs["durability"],
         typed
     );
 
     let (_, file) = user.download(DOWNLOAD_PROGRESS.into());
     open_progress(&mut user, &file);
-    assert_eq!(user.toast_key(), Some(key!("file.rejected")));
+    assert_eq!(user.toast_key(), Some(key!("progress.not_stored")));
 }
 
 #[test]
@@ -183,11 +183,5 @@ fn progress_file_named_in_a_url_is_not_imported() {
     let mut user = open_with_query(&[("open", "course/week-1.json")]);
     open_progress(&mut user, &file);
     assert!(user.session.files().error().is_some());
-    assert!(
-        user.session
-            .classroom()
-            .progress(&user.session)
-            .programs
-            .is_empty()
-    );
+    assert!(user.session.classroom().progress().programs.is_empty());
 }

@@ -217,7 +217,7 @@ fn run_classroom_queries(session: &Session) {
         }
     }
     if *session.modal() == dialogs::PROGRESS {
-        black_box(session.classroom().progress(session));
+        black_box(session.classroom().progress());
     }
 }
 

@@ -1,29 +1,35 @@
 //! Saves and opens progress files, and follows the progress that other tabs make.
 
+use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_grader::progress::{FILE_NAME, StudentProgress};
-use quorate_session::{BrowserEffect, Modal, Player, ToastKind};
+use quorate_grader::task;
+use quorate_session::{BrowserEffect, Modal, Storage as _, ToastKind};
 
+use crate::editor::state::ProgramSlot;
 use crate::extension::{Classroom, Controller, dialogs, storage_keys};
 use crate::homework::state::progress::{self, ProgressIntent};
 
 impl Classroom {
     /// Returns the contents of the progress file.
-    pub fn progress(&self, player: &Player) -> StudentProgress {
-        let mut progress = progress::collect(&*player.storage, &self.programs);
-        // The file is the only way to keep work that storage has rejected.
-        progress.lessons.extend(self.completed_lessons.ids());
-        progress.solved_tasks.extend(self.solved_tasks.ids());
-        let scene = self.run.with(player.active_run());
-        let unsaved = scene.editor_text();
-        if let Some(text) = unsaved.filter(|_| self.programs.is_unsaved()) {
-            match scene.program_slot().task_id() {
-                Some(id) => drop(progress.programs.insert(id.to_owned(), text.to_owned())),
-                None => progress.own_program = Some(text.to_owned()),
+    pub fn progress(&self) -> StudentProgress {
+        progress::collect(&*self.storage, &self.programs)
+    }
+
+    /// Returns what a student should know before relying on the progress file or on this browser.
+    pub fn progress_warnings(&self, lang: Lang) -> Vec<LocalizedMsg> {
+        let mut warnings = Vec::new();
+        if self.storage.is_unsaved() {
+            warnings.push(msg!("progress.not_stored"));
+        }
+        for id in self.programs.task_ids() {
+            if self.programs.versions(&ProgramSlot::Task(id.clone())).len() > 1 {
+                let title = task::find(&id).map_or(id.as_str(), |task| task.title.in_lang(lang));
+                warnings.push(msg!("progress.other_versions", task = title));
             }
         }
-        progress
+        warnings
     }
 }
 
@@ -32,10 +38,10 @@ impl Controller<'_> {
     pub(crate) fn on_storage_change(&mut self) {
         self.classroom
             .completed_lessons
-            .sync_from_storage(&*self.player.storage);
+            .sync_from_storage(&*self.classroom.storage);
         self.classroom
             .solved_tasks
-            .sync_from_storage(&*self.player.storage);
+            .sync_from_storage(&*self.classroom.storage);
         // Reloading an open lecture would discard the text that is being typed.
         if self.player.modal != dialogs::LECTURE_EDITOR {
             self.classroom.lectures.sync_from_storage();
@@ -47,14 +53,14 @@ impl Controller<'_> {
             ProgressIntent::Open => self.player.open_file_dialog(dialogs::PROGRESS),
             ProgressIntent::Close => self.player.modal.close(dialogs::PROGRESS),
             ProgressIntent::SetStudent(name) => {
-                self.player
+                self.classroom
                     .storage
                     .set(storage_keys::STUDENT_KEY, name.trim());
             }
             ProgressIntent::Download => {
                 // Another tab may have made its version current.
                 self.select_program_version();
-                let text = self.classroom.progress(self.player).to_json();
+                let text = self.classroom.progress().to_json();
                 self.player.effects.push(BrowserEffect::SaveFile {
                     name: FILE_NAME.to_owned(),
                     text,
@@ -63,21 +69,17 @@ impl Controller<'_> {
         }
     }
 
-    pub(crate) fn import_progress(
-        &mut self,
-        imported: StudentProgress,
-    ) -> Result<(), LocalizedMsg> {
+    pub(crate) fn import_progress(&mut self, imported: StudentProgress) {
         let (lessons, programs) = (imported.lessons.len(), imported.programs.len());
         let programs = programs + usize::from(imported.own_program.is_some());
         let slot = self.scene().program_slot();
         let program_before = self.classroom.programs.current(&slot);
         let conflicts = progress::import(
             imported,
-            &*self.player.storage,
+            &*self.classroom.storage,
             &mut self.classroom.programs,
         );
         self.on_storage_change();
-        let conflicts = conflicts?;
 
         let is_in_task = self.classroom.run.activity.task().is_some();
         let program = self.classroom.programs.current(&slot);
@@ -97,6 +99,10 @@ impl Controller<'_> {
             count => msg!("progress.opened_with_versions", count = count as u32),
         };
         self.player.toasts.add(ToastKind::Info, notice, None);
-        Ok(())
+        if self.classroom.storage.is_unsaved() {
+            self.player
+                .toasts
+                .add_persistent(msg!("progress.not_stored"));
+        }
     }
 }

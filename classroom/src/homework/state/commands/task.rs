@@ -77,7 +77,7 @@ impl Controller<'_> {
             if attempt.solved {
                 self.classroom
                     .solved_tasks
-                    .insert(&attempt.task.id, &*self.player.storage);
+                    .insert(&attempt.task.id, &*self.classroom.storage);
             }
         }
     }
