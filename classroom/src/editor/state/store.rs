@@ -79,6 +79,15 @@ impl ProgramStore {
         self.write(slot, text, self.versions(slot));
     }
 
+    /// Keeps `text` as a version, without changing the current one.
+    pub(crate) fn add_other(&mut self, slot: &ProgramSlot, text: &str) {
+        let current = self.current(slot);
+        self.add(slot, text);
+        if let Some(current) = current {
+            self.add(slot, &current);
+        }
+    }
+
     /// Makes `text` the current version in place of the version `old`, if there is one.
     pub(crate) fn replace(&mut self, slot: &ProgramSlot, old: &str, text: &str) {
         let mut others = self.versions(slot);

@@ -94,10 +94,10 @@ pub(crate) fn collect(storage: &dyn Storage, programs: &ProgramStore) -> Student
     }
 }
 
-/// Adds the contents of a progress file to storage. Its programs become the current versions.
+/// Adds the contents of a progress file to storage.
 ///
-/// Returns the number of programs for which there already was different work, which is kept as another
-/// version.
+/// Returns the number of programs for which there already was different work. That work stays current,
+/// since the file may be older, and the file's program becomes another version.
 pub(crate) fn import(
     imported: StudentProgress,
     storage: &dyn Storage,
@@ -116,7 +116,7 @@ pub(crate) fn import(
         programs.replace(&slot, &old, &text);
     }
     for ProgramConflict { task, imported } in conflicts {
-        programs.add(&task.map_or(ProgramSlot::Own, ProgramSlot::Task), &imported);
+        programs.add_other(&task.map_or(ProgramSlot::Own, ProgramSlot::Task), &imported);
     }
 
     let practice = serde_json::to_string(&merged.practice).ok();

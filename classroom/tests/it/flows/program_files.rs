@@ -144,13 +144,13 @@ fn progress_file_moves_work_to_another_device_without_losing_any() {
     let from_phone = phone.type_line("# phone");
     for _ in 0..2 {
         open_progress(&mut phone, &file);
-        assert_eq!(phone.editor_text(), from_laptop);
+        assert_eq!(phone.editor_text(), from_phone);
         assert_eq!(
             phone
                 .session
                 .scene()
                 .other_program_versions(&phone.session.classroom().programs),
-            [&*from_phone]
+            [&*from_laptop]
         );
     }
     assert_eq!(phone.session.classroom().completed_lessons.count(), 2);
