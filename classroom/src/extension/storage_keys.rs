@@ -4,5 +4,3 @@
 pub(crate) const COURSE_POSITION_KEY: &str = "quorate-course-position";
 /// Key of the name that downloaded programs and progress files carry.
 pub(crate) const STUDENT_KEY: &str = "quorate-student";
-/// Key of the results of practice rounds, as JSON.
-pub(crate) const PRACTICE_KEY: &str = "quorate-practice";

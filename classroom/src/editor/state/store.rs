@@ -61,7 +61,12 @@ impl ProgramStore {
 
     pub(crate) fn versions(&self, slot: &ProgramSlot) -> Vec<String> {
         let others = self.storage.get(&slot.key(OTHERS_KEY));
-        let others = others.and_then(|json| serde_json::from_str::<Vec<String>>(&json).ok());
+        // A damaged list becomes a version, so that the user can see it and download it.
+        let parse = |json: String| {
+            let versions = serde_json::from_str::<Vec<String>>(&json);
+            versions.unwrap_or_else(|_| vec![json])
+        };
+        let others = others.map(parse);
         let others = others.into_iter().flatten();
         self.current(slot).into_iter().chain(others).collect()
     }

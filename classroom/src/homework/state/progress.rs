@@ -10,6 +10,7 @@ use crate::editor::state::{ProgramSlot, ProgramStore};
 use crate::extension::storage_keys;
 use crate::lesson::StepIndex;
 use crate::lesson::state::position::CoursePosition;
+use crate::practice::state::results;
 
 /// Storage key of the completed lessons.
 pub(crate) const LESSONS_KEY: &str = "quorate-completed-lessons";
@@ -68,6 +69,8 @@ pub enum ProgressIntent {
     /// Sets the name that downloaded programs and progress files carry.
     SetStudent(String),
     Download,
+    /// Saves the stored practice results that cannot be read as a file.
+    DownloadUnreadable,
 }
 
 pub(crate) fn student(storage: &dyn Storage) -> Option<String> {
@@ -81,8 +84,6 @@ pub(crate) fn collect(storage: &dyn Storage, programs: &ProgramStore) -> Student
         let program = programs.current(&ProgramSlot::Task(id.clone()))?;
         Some((id, program))
     });
-    let practice = storage.get(storage_keys::PRACTICE_KEY);
-    let practice = practice.and_then(|json| serde_json::from_str(&json).ok());
     StudentProgress {
         student: student(storage),
         lessons: CompletedSet::load(LESSONS_KEY, storage).ids,
@@ -90,7 +91,7 @@ pub(crate) fn collect(storage: &dyn Storage, programs: &ProgramStore) -> Student
         solved_tasks: CompletedSet::load(TASKS_KEY, storage).ids,
         programs: task_programs.collect(),
         own_program: programs.current(&ProgramSlot::Own),
-        practice: practice.unwrap_or_default(),
+        practice: results::load(storage),
     }
 }
 
@@ -119,11 +120,10 @@ pub(crate) fn import(
         programs.add_other(&task.map_or(ProgramSlot::Own, ProgramSlot::Task), &imported);
     }
 
-    let practice = serde_json::to_string(&merged.practice).ok();
+    results::save(&merged.practice, storage);
     for (key, value) in [
         (storage_keys::STUDENT_KEY, merged.student),
         (storage_keys::COURSE_POSITION_KEY, merged.resume_at),
-        (storage_keys::PRACTICE_KEY, practice),
         (LESSONS_KEY, Some(join_ids(&merged.lessons))),
         (TASKS_KEY, Some(join_ids(&merged.solved_tasks))),
     ] {

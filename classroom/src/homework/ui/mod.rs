@@ -28,6 +28,7 @@ pub(crate) fn dialogs(app: &App) -> Html {
     let warnings = progress
         .as_ref()
         .map(|_| classroom.progress_warnings(session.lang()));
+    let has_unreadable = progress.is_some() && classroom.unreadable_progress().is_some();
     let form = (*session.modal() == dialogs::GRADING).then(|| GradingForm {
         tasks: grading.tasks(),
         selected_task: grading.selected_task(),
@@ -38,7 +39,12 @@ pub(crate) fn dialogs(app: &App) -> Html {
         error: error.clone(),
         is_dragging: session.files().is_dragging,
     });
-    html! { <><ProgressDialog {progress} warnings={warnings.unwrap_or_default()} {error} /><GradingDialog {form} /></> }
+    html! {
+        <>
+            <ProgressDialog {progress} warnings={warnings.unwrap_or_default()} {has_unreadable} {error} />
+            <GradingDialog {form} />
+        </>
+    }
 }
 
 /// Reads what was dropped as the submissions of a class. Returns `false` if it is something else.

@@ -18,6 +18,8 @@ pub(crate) struct ProgressDialogProps {
     /// `None` while the dialog is closed.
     pub progress: Option<StudentProgress>,
     pub warnings: Vec<LocalizedMsg>,
+    /// Some stored practice results cannot be read.
+    pub has_unreadable: bool,
     /// Why the last file was rejected.
     pub error: Option<LocalizedMsg>,
 }
@@ -41,6 +43,17 @@ pub(crate) fn ProgressDialog(props: &ProgressDialogProps) -> Html {
                     </label>
                     for warning in &props.warnings {
                         <p class="files-error" data-testid="progress-warning">{ render(warning, context.lang) }</p>
+                    }
+                    if props.has_unreadable {
+                        <p class="files-error" data-testid="progress-unreadable">
+                            { context.t(key!("progress.unreadable")) }{ " " }
+                            { context.button(
+                                "progress-download-unreadable",
+                                "small",
+                                key!("editor.download"),
+                                Intent::from(ProgressIntent::DownloadUnreadable),
+                            ) }
+                        </p>
                     }
                     <div class="button-row">
                         <Button id="progress-download" class="primary" intent={Intent::from(ProgressIntent::Download)}>

@@ -6,12 +6,32 @@ use quorate_protocol_api::rules::Rule;
 use quorate_session::Storage;
 
 use super::DecisionResult;
-use crate::extension::storage_keys::PRACTICE_KEY;
 use crate::practice::Topic;
 
-fn load(storage: &dyn Storage) -> PracticeResults {
+/// Storage key of the results, as JSON.
+const PRACTICE_KEY: &str = "quorate-practice";
+/// Storage key of the results that could not be read when new ones were saved.
+const UNREADABLE_KEY: &str = "quorate-unreadable-practice";
+
+pub(crate) fn load(storage: &dyn Storage) -> PracticeResults {
     let json = storage.get(PRACTICE_KEY).unwrap_or_default();
     serde_json::from_str(&json).unwrap_or_default()
+}
+
+pub(crate) fn save(results: &PracticeResults, storage: &dyn Storage) {
+    if let Some(text) = unreadable(storage) {
+        storage.set(UNREADABLE_KEY, &text);
+    }
+    let json = serde_json::to_string(results).expect("practice results are serializable");
+    storage.set(PRACTICE_KEY, &json);
+}
+
+/// Returns the stored results that cannot be read.
+pub(crate) fn unreadable(storage: &dyn Storage) -> Option<String> {
+    let is_unreadable = |json: &String| serde_json::from_str::<PracticeResults>(json).is_err();
+    let current = storage.get(PRACTICE_KEY).filter(is_unreadable);
+    let texts = storage.get(UNREADABLE_KEY).into_iter().chain(current);
+    texts.reduce(|earlier, later| format!("{earlier}\n{later}"))
 }
 
 /// Adds an answer to the stored results. A revealed answer is not recorded.
@@ -36,8 +56,7 @@ pub(crate) fn record_answer<'a>(
     for id in ids {
         results.record(round_seed.into(), id, answer);
     }
-    let json = serde_json::to_string(&results).expect("practice results are serializable");
-    storage.set(PRACTICE_KEY, &json);
+    save(&results, storage);
 }
 
 /// Returns the topic's rules that the user got wrong in the latest round that asked about them,

@@ -170,7 +170,7 @@ impl Generator<'_> {
                 1 => KeepVersion,
                 1 => RestoreVersions(ProgramSlot::Own, vec![self.text()]),
             })),
-            3 => Progress(any_variant!(self, ProgressIntent { 2 => Open, 2 => Close, 1 => SetStudent(self.text()), 1 => Download, })),
+            3 => Progress(any_variant!(self, ProgressIntent { 2 => Open, 2 => Close, 1 => SetStudent(self.text()), 1 => Download, 1 => DownloadUnreadable, })),
             3 => Task(self.task_intent()),
         })
     }

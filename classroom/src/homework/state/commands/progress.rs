@@ -10,11 +10,19 @@ use quorate_session::{BrowserEffect, Modal, Storage as _, ToastKind};
 use crate::editor::state::ProgramSlot;
 use crate::extension::{Classroom, Controller, dialogs, storage_keys};
 use crate::homework::state::progress::{self, ProgressIntent};
+use crate::practice::state::results;
+
+const UNREADABLE_FILE_NAME: &str = "quorate-unreadable-practice.json";
 
 impl Classroom {
     /// Returns the contents of the progress file.
     pub fn progress(&self) -> StudentProgress {
         progress::collect(&*self.storage, &self.programs)
+    }
+
+    /// Returns the stored practice results that cannot be read.
+    pub fn unreadable_progress(&self) -> Option<String> {
+        results::unreadable(&*self.storage)
     }
 
     /// Returns what a student should know before relying on the progress file or on this browser.
@@ -65,6 +73,14 @@ impl Controller<'_> {
                     name: FILE_NAME.to_owned(),
                     text,
                 });
+            }
+            ProgressIntent::DownloadUnreadable => {
+                if let Some(text) = self.classroom.unreadable_progress() {
+                    let name = UNREADABLE_FILE_NAME.to_owned();
+                    self.player
+                        .effects
+                        .push(BrowserEffect::SaveFile { name, text });
+                }
             }
         }
     }
