@@ -51,9 +51,13 @@ impl Controller<'_> {
         let (header, text) = Header::split(&file);
         let scene = self.classroom.run.with(&self.player.active_run);
         let current_task = scene.activity.task().map(|attempt| &attempt.task);
-        let task = match header.task {
-            Some(id) if current_task.is_none_or(|task| task.id != id) => task::built_in_by_id(&id),
+        let task = match &header.task {
+            Some(id) if current_task.is_none_or(|task| task.id != *id) => task::built_in_by_id(id),
             _ => current_task.cloned(),
+        };
+        let notice = match header.task.filter(|_| task.is_none()) {
+            Some(id) => msg!("editor.task_not_open", task = id),
+            None => msg!("file.opened"),
         };
         let attempt = task.map(TaskAttempt::new);
         let slot = attempt.as_ref().map_or(ProgramSlot::Own, TaskAttempt::slot);
@@ -67,7 +71,7 @@ impl Controller<'_> {
         self.open_program(attempt, text);
         self.classroom.run.editor.is_from_file = true;
         self.player.modal = Modal::None;
-        self.player.toasts.offer_previous_run(msg!("file.opened"));
+        self.player.toasts.offer_previous_run(notice);
         Ok(())
     }
 
