@@ -157,14 +157,17 @@ impl Activity {
 impl Controller<'_> {
     /// Switches between a lesson and a sandbox, after the view, the run or the course position has
     /// changed. A lesson's run is a sandbox in the Explore view. A lecture continues even if the
-    /// presenter opens another run.
+    /// presenter opens another run. The end of a lesson has no run of its own, so it continues in a
+    /// presentation only if that starts there.
     pub(crate) fn follow_view(&mut self) {
         let (active, state) = (&self.player.active_run, &mut self.classroom.run);
         if let Activity::Sandbox | Activity::Lesson = state.activity {
-            let step = state.position.step();
-            let is_in_course = self.player.view() != View::Explore
-                && (state.position.lecture().is_some()
-                    || step.is_none_or(|step| step.scenario == *active.initial_scenario));
+            let is_in_course = match (self.player.view(), state.position.step()) {
+                (View::Explore, _) => false,
+                _ if state.position.lecture().is_some() => true,
+                (_, Some(step)) => step.scenario == *active.initial_scenario,
+                (view, None) => view == View::Guided || state.activity.is_lesson(),
+            };
             state.activity = if is_in_course {
                 Activity::Lesson
             } else {

@@ -24,7 +24,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_session::extension::{
     Event, Extension, LinkParts, LinkPurpose, Place, SavedFields, Source,
 };
-use quorate_session::{ActiveRun, Intent, Player, RunId, Session, Storage};
+use quorate_session::{ActiveRun, Intent, Player, RunId, Session, Storage, View};
 
 use crate::activity::{Activity, RunState, Scene};
 use crate::editor::state::ProgramStore;
@@ -154,9 +154,14 @@ impl Controller<'_> {
         self.classroom.run.with(&self.player.active_run)
     }
 
-    /// Returns the state for another run at the same position in the course.
+    /// Returns the state for another run at the same position in the course. A lecture ends with its
+    /// presentation.
     pub(crate) fn new_state(&self, activity: Activity) -> RunState {
-        RunState::new(self.position().clone(), activity)
+        let mut position = self.position().clone();
+        if self.player.view() != View::Present {
+            position.end_lecture();
+        }
+        RunState::new(position, activity)
     }
 
     pub(crate) fn position(&self) -> &CoursePosition {

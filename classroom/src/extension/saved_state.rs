@@ -123,9 +123,10 @@ impl SavedClassroom {
     }
 }
 
-/// The serialized form of an [`Activity`] that the view and the course position do not imply.
+/// The serialized form of an [`Activity`] that the link does not imply.
 #[derive(Serialize, Deserialize)]
 enum SavedActivity {
+    Lesson,
     /// The index into the lesson's challenges.
     Challenge(usize),
     /// Stored as JSON, so that the rest is restored even if this part has changed in a new version
@@ -137,9 +138,8 @@ enum SavedActivity {
 impl SavedActivity {
     fn capture(activity: &Activity) -> Option<SavedActivity> {
         Some(match activity {
-            Activity::Sandbox | Activity::Lesson | Activity::Figure(_) => {
-                return None;
-            }
+            Activity::Sandbox | Activity::Figure(_) => return None,
+            Activity::Lesson => SavedActivity::Lesson,
             Activity::Challenge(attempt) => SavedActivity::Challenge(attempt.index()),
             Activity::Practice(practice) => {
                 SavedActivity::Practice(serde_json::to_string(practice).ok()?)
@@ -151,6 +151,7 @@ impl SavedActivity {
     /// Rebuilds the activity of a run that has been opened from the saved link and position.
     fn restore(&self, state: &RunState) -> Option<Activity> {
         match self {
+            SavedActivity::Lesson => Some(Activity::Lesson),
             SavedActivity::Challenge(index) => {
                 ChallengeAttempt::new(&state.position.lesson, *index).map(Activity::Challenge)
             }

@@ -41,6 +41,7 @@ impl Controller<'_> {
         self.player.side_panel.reset();
         if self.player.view() != View::Explore {
             self.player.return_to_view(View::Explore);
+            self.classroom.run.position.end_lecture();
             self.follow_view();
         }
     }

@@ -8,6 +8,7 @@ use super::LearnIntent;
 use super::challenge::ChallengeAttempt;
 use super::position::{Answer, CoursePosition};
 use super::step::open_step;
+use crate::activity::Activity;
 use crate::extension::Controller;
 use crate::homework::state::progress;
 use crate::lecture::state::SlideControls;
@@ -129,8 +130,8 @@ impl Controller<'_> {
                 .insert(&position.lesson.id, &*self.classroom.storage);
         }
         self.classroom.run.position = position;
-        if self.classroom.run.activity.challenge().is_some() {
-            self.end_activity();
+        if let Activity::Sandbox | Activity::Challenge(_) = self.classroom.run.activity {
+            self.classroom.run.activity = Activity::Lesson;
         }
         self.follow_view();
         self.player.active_run.comparison.close();

@@ -67,9 +67,11 @@ fn activity_matches_view(session: &Session) {
             "a page covers a lesson or a presentation"
         );
     }
+    // The end of a lesson has no run, so a presentation may be about something else.
+    let is_after_lesson = view == View::Present && position.step().is_none();
     match activity {
         Activity::Sandbox => assert!(
-            view == View::Explore || !is_in_course,
+            view == View::Explore || !is_in_course || is_after_lesson,
             "the lesson is inactive"
         ),
         Activity::Lesson => assert!(
