@@ -112,6 +112,11 @@ impl Controller<'_> {
         link: OpenedLink<'_>,
         is_fresh_visit: bool,
     ) -> Option<CoursePosition> {
+        // A link says which task its program belongs to, even if that program was running before.
+        if self.scene().activity.task().is_some() {
+            self.end_activity();
+        }
+        self.classroom.run.editor.discard();
         if let Some(question_id) = link.fragment.extra(EXERCISE)
             && self.classroom.figure().is_some()
         {

@@ -9,6 +9,7 @@ use quorate_sim::scenario::Scenario;
 
 use super::{Controller, dialogs};
 use crate::activity::{Activity, NewRun, RunState};
+use crate::homework::state::task::TaskAttempt;
 use crate::lecture::state::SlideControls;
 
 impl Controller<'_> {
@@ -46,6 +47,10 @@ impl Controller<'_> {
                 .practice_jobs
                 .sync(practice, &mut player.job_ids, &mut player.effects);
         }
+        self.classroom
+            .run
+            .editor
+            .follow_run(&self.player.active_run);
         let mut constraints = self.scene().constraints(self.player);
         let chrome = &mut constraints.chrome;
         chrome.section = Some(self.classroom.section(self.player).id());
@@ -117,13 +122,29 @@ impl Controller<'_> {
             let (_, state) = parked.remove(index);
             return self.switch_state(state);
         }
-        let challenge = self.classroom.run.activity.challenge();
-        let state = match challenge.filter(|_| active.what_if().is_some()) {
-            Some(attempt) => self.new_state(Activity::Challenge(attempt.ungraded())),
-            None => self.new_state(Activity::Sandbox),
-        };
-        self.switch_state(state);
+        self.switch_state(self.state_for_new_run());
         self.recognize_figure(None);
+    }
+
+    /// Returns the state of a run that the player has opened. Work on a program continues as long
+    /// as that program runs, such as in a cluster of another size.
+    fn state_for_new_run(&self) -> RunState {
+        let (active, old) = (&self.player.active_run, &self.classroom.run);
+        let is_what_if = active.what_if().is_some();
+        let is_same_program = old.editor.continues_in(active);
+        let mut state = self.new_state(match &old.activity {
+            Activity::Challenge(attempt) if is_what_if => Activity::Challenge(attempt.ungraded()),
+            Activity::Task(attempt) if is_same_program => Activity::Task(TaskAttempt {
+                has_user_setup: attempt.has_user_setup || !is_what_if,
+                check: None,
+                ..attempt.clone()
+            }),
+            _ => Activity::Sandbox,
+        });
+        if is_same_program && (old.is_own_program || old.activity.task().is_some()) {
+            (state.editor, state.is_own_program) = (old.editor.clone(), old.is_own_program);
+        }
+        state
     }
 
     fn switch_state(&mut self, state: RunState) {

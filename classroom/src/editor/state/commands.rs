@@ -173,6 +173,7 @@ impl Controller<'_> {
     pub(crate) fn run_pending_draft(&mut self) {
         let (active, state) = (&self.player.active_run, &mut self.classroom.run);
         let scenario = match state.activity.task() {
+            Some(attempt) if attempt.has_user_setup => (*active.initial_scenario).clone(),
             Some(attempt) => attempt.task.scenario.clone(),
             // Drop the actions of a counterexample to the old program, since the user did not
             // schedule them.

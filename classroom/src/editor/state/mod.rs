@@ -46,6 +46,7 @@ pub enum ProgramIntent {
 }
 
 /// Editor contents that differ from the running program.
+#[derive(Clone)]
 pub struct Draft {
     pub text: Rc<str>,
     /// The line number and the reason why the draft cannot run.
@@ -54,8 +55,10 @@ pub struct Draft {
     remaining_ms: f64,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct ProgramEditor {
+    /// The program that was running at the last synchronization with the player.
+    running: Option<Rc<str>>,
     draft: Option<Draft>,
     /// The text was opened from a file and has not been edited.
     pub(crate) is_from_file: bool,
@@ -64,6 +67,17 @@ pub struct ProgramEditor {
 impl ProgramEditor {
     pub fn draft(&self) -> Option<&Draft> {
         self.draft.as_ref()
+    }
+
+    pub(crate) fn follow_run(&mut self, active: &ActiveRun) {
+        if self.running.as_deref() != active.program() {
+            self.running = active.program().map(Rc::from);
+        }
+    }
+
+    /// Returns `true` if `next` executes the same program as the run that it has replaced.
+    pub(crate) fn continues_in(&self, next: &ActiveRun) -> bool {
+        self.running.is_some() && self.running.as_deref() == next.program()
     }
 
     pub(crate) fn edit(&mut self, text: Rc<str>) {

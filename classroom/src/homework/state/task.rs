@@ -19,6 +19,8 @@ pub struct TaskAttempt {
     pub hints: usize,
     /// The program in the editor has passed all checks. Unlike `check`, this survives a reload.
     pub solved: bool,
+    /// The user has changed the settings of the task's run. The checks do not use them.
+    pub(crate) has_user_setup: bool,
     /// The latest check of the program in the editor.
     pub check: Option<TaskCheck>,
 }
@@ -29,6 +31,7 @@ impl TaskAttempt {
             task,
             hints: 0,
             solved: false,
+            has_user_setup: false,
             check: None,
         }
     }
@@ -76,6 +79,7 @@ impl TaskAttempt {
             index: self.task.built_in_index().unwrap_or(task::all().len()),
             hints: self.hints,
             solved: self.solved,
+            has_user_setup: self.has_user_setup,
         }
     }
 }
@@ -89,6 +93,8 @@ pub(crate) struct SavedTaskAttempt {
     /// The number of hints requested.
     hints: usize,
     solved: bool,
+    #[serde(default)]
+    has_user_setup: bool,
 }
 
 impl SavedTaskAttempt {
@@ -99,6 +105,7 @@ impl SavedTaskAttempt {
             task: task::built_in(self.index).or(loaded_task)?,
             hints: self.hints,
             solved: self.solved,
+            has_user_setup: self.has_user_setup,
             check: None,
         })
     }

@@ -127,9 +127,11 @@ impl Controller<'_> {
     ) -> Result<(), LocalizedMsg> {
         let run = quorate_run::open(&scenario)?;
         self.replace_program_run(scenario, run);
-        let attempt = self.classroom.run.activity.task_mut();
-        if let Some(check) = attempt.and_then(|attempt| attempt.check.as_mut()) {
-            check.watched = watched;
+        if let Some(attempt) = self.classroom.run.activity.task_mut() {
+            attempt.has_user_setup = false;
+            if let Some(check) = &mut attempt.check {
+                check.watched = watched;
+            }
         }
         Ok(())
     }
