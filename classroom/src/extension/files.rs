@@ -99,7 +99,7 @@ impl Controller<'_> {
 }
 
 /// Checks a lesson's assertions by simulation, and returns the position of its first step.
-fn check_lesson(lesson: Content<Lesson>, deadline: Deadline) -> CoursePosition {
+pub(super) fn check_lesson(lesson: Content<Lesson>, deadline: Deadline) -> CoursePosition {
     let mut position = CoursePosition::start(lesson);
     position.failed_assertions = verify_steps(&position.lesson, deadline).into();
     position

@@ -106,12 +106,8 @@ fn hosted_lesson_query(scene: Scene<'_>, names: &ContentNames) -> Option<String>
 
 impl Controller<'_> {
     /// Opens the task, exercise and question of the link whose run is active. After a reload, which
-    /// is not a fresh visit, the user's progress in them is kept. Returns the question.
-    pub(super) fn open_link(
-        &mut self,
-        link: OpenedLink<'_>,
-        is_fresh_visit: bool,
-    ) -> Option<CoursePosition> {
+    /// is not a fresh visit, the user's progress in them is kept.
+    pub(super) fn open_link(&mut self, link: OpenedLink<'_>, is_fresh_visit: bool) {
         // A link says which task its program belongs to, even if that program was running before.
         if self.scene().activity.task().is_some() {
             self.end_activity();
@@ -143,11 +139,10 @@ impl Controller<'_> {
             Some(Err(error)) => self.reject_link(error),
             None => {}
         }
+        // A narration has the question in full.
+        let has_question = question.is_some() || link.fragment.narration.is_some();
         // Actions and branches may have changed the answer.
-        if let Some(question) = question
-            .clone()
-            .filter(|_| is_fresh_visit && !link.is_modified)
-        {
+        if let Some(question) = question.filter(|_| is_fresh_visit && !link.is_modified) {
             let opened = self.player.active_run.source_file.take();
             self.go_to_step(question);
             self.player.active_run.set_source_file(opened);
@@ -155,8 +150,6 @@ impl Controller<'_> {
         }
         if is_fresh_visit {
             let is_asking = self.classroom.figure().is_some_and(Figure::is_asking);
-            // A narration has the question in full.
-            let has_question = question.is_some() || link.fragment.narration.is_some();
             for (name, is_found) in [(EXERCISE, is_asking), (QUESTION, has_question)] {
                 if let Some(value) = link.fragment.extra(name).filter(|_| !is_found) {
                     let part = format!("{name}={value}");
@@ -164,7 +157,6 @@ impl Controller<'_> {
                 }
             }
         }
-        question
     }
 
     /// Returns the question that a link includes or names, as a position in a lesson.

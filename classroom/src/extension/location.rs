@@ -106,11 +106,15 @@ impl ContentNames {
         if let Some(name) = params(&["lesson"])
             && query::names_lesson_file(&parse_query(url))
         {
-            insert(&mut self.lessons, position.lesson.clone(), name);
+            self.record_lesson(position.lesson.clone(), name);
         }
         if let (Some(attempt), Some(name)) = (state.activity.task(), params(&["task"])) {
             insert(&mut self.tasks, attempt.task.clone(), name);
         }
+    }
+
+    pub(super) fn record_lesson(&mut self, lesson: Content<Lesson>, name: String) {
+        insert(&mut self.lessons, lesson, name);
     }
 
     pub(crate) fn record_lecture(&mut self, lecture: Rc<Lecture>, name: String) {

@@ -202,9 +202,10 @@ impl Extension for Classroom {
                 let has_design = controller.open_linked_design(query);
                 return Ok(is_opened || (has_design && is_home));
             }
-            Source::Query(query) => return Ok(controller.open_query(query, None)),
+            Source::Query(query) => return Ok(controller.open_query(query)),
+            Source::Reload(query) => return Ok(controller.fetch_named_file(query)),
             Source::File { name, bytes } => return controller.open_file(name, bytes),
-            Source::Link(link) => _ = controller.open_link(link, true),
+            Source::Link(link) => controller.open_link(link, true),
             Source::Bookmark(bookmark) => {
                 let start: &CoursePosition = bookmark.get().expect("a bookmark is a position");
                 controller.go_to_step(start.clone());

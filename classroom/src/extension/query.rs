@@ -48,13 +48,13 @@ pub(super) fn requirement(name: &str) -> Option<TextKey> {
 }
 
 impl Controller<'_> {
-    /// Returns `false` if the query asks for nothing. `step` overrides the query's step.
-    pub(super) fn open_query(&mut self, query: &Query, step: Option<usize>) -> bool {
+    /// Returns `false` if the query asks for nothing.
+    pub(super) fn open_query(&mut self, query: &Query) -> bool {
         if let Some(page) = page(query) {
             self.open_page(page.into());
             return true;
         }
-        let Some(request) = QueryRequest::parse(query, step) else {
+        let Some(request) = QueryRequest::parse(query) else {
             return false;
         };
         match request {
@@ -74,6 +74,11 @@ impl Controller<'_> {
             }
         }
         true
+    }
+
+    /// Returns `false` if the query names no file.
+    pub(super) fn fetch_named_file(&mut self, query: &Query) -> bool {
+        matches!(QueryRequest::parse(query), Some(QueryRequest::File(..))) && self.open_query(query)
     }
 }
 
@@ -108,10 +113,10 @@ enum QueryRequest<'a> {
 
 impl QueryRequest<'_> {
     /// Parses `open=FILE`, or `lesson=`, `lecture=` or `task=` with a file or a built-in name.
-    /// `step=` counts from 1, and `minutes=` shortens the built-in lecture. `step_index` overrides
-    /// `step=` and counts from 0. `practice=PROTOCOL` starts a round, whose seed is `round=`.
+    /// `step=` counts from 1, and `minutes=` shortens the built-in lecture.
+    /// `practice=PROTOCOL` starts a round, whose seed is `round=`.
     /// `after=` limits it to the rules that are taught up to the lesson with that number.
-    fn parse(query: &Query, step_index: Option<usize>) -> Option<QueryRequest<'_>> {
+    fn parse(query: &Query) -> Option<QueryRequest<'_>> {
         let get = |name: &str| query.get(name).map(String::as_str);
         if let Some(topic) = get("practice").and_then(Topic::from_id) {
             let after_lesson = get("after").and_then(|number| number.parse().ok());
@@ -123,7 +128,7 @@ impl QueryRequest<'_> {
             });
         }
         let step_number = get("step").and_then(|number| number.parse::<usize>().ok());
-        let step = step_index.unwrap_or(step_number.unwrap_or(1).saturating_sub(1));
+        let step = step_number.unwrap_or(1).saturating_sub(1);
         Some(match (get("lecture"), get("lesson"), get("open")) {
             (Some(lecture::BUILT_IN_ID), ..) => {
                 QueryRequest::Lecture(lecture::built_in(minutes(query)), step)

@@ -3,25 +3,33 @@
 
 use std::rc::Rc;
 
-use quorate_session::Storage;
+use quorate_core::msg;
+use quorate_run::Deadline;
+use quorate_session::View;
 use quorate_session::extension::SavedFields;
-use quorate_session::startup::Query;
+use quorate_session::files::CHECK_TIME_MS;
+use quorate_sim::scenario::parse;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::buffered_storage::PendingWrite;
-use super::{Classroom, Controller, query};
+use super::files::check_lesson;
+use super::{Classroom, Controller};
 use crate::activity::{Activity, RunState};
-use crate::homework::state::progress;
 use crate::homework::state::task::SavedTaskAttempt;
 use crate::landing::state::{OpenPage, Page};
+use crate::lecture::Lecture;
 use crate::lesson::state::challenge::ChallengeAttempt;
 use crate::lesson::state::position::{CoursePosition, SavedPosition};
-use crate::{articles, lecture};
+use crate::{articles, lesson};
 
 #[derive(Serialize, Deserialize)]
 struct SavedClassroom {
     position: SavedPosition,
+    /// The current lesson as JSON, unless it is built in.
+    lesson: Option<String>,
+    /// The query parameters that open the current lesson.
+    lesson_query: Option<String>,
     /// The lecture being presented, as JSON.
     lecture: Option<String>,
     activity: Option<SavedActivity>,
@@ -36,9 +44,12 @@ struct SavedClassroom {
 
 pub(super) fn save(classroom: &Classroom) -> SavedFields {
     let state = &classroom.run;
-    let lecture = state.position.lecture();
+    let (lesson, lecture) = (&state.position.lesson, state.position.lecture());
+    let loaded_lesson = lesson.built_in_index().is_none().then_some(&**lesson);
     let saved = SavedClassroom {
         position: state.position.save(),
+        lesson: loaded_lesson.and_then(|lesson| serde_json::to_string(lesson).ok()),
+        lesson_query: classroom.content_names.lesson(lesson),
         lecture: lecture.and_then(|lecture| serde_json::to_string(lecture).ok()),
         activity: SavedActivity::capture(&state.activity),
         draft: state.editor.draft().map(|draft| draft.text.to_string()),
@@ -54,40 +65,51 @@ pub(super) fn save(classroom: &Classroom) -> SavedFields {
 }
 
 impl Controller<'_> {
-    /// Restores the state of the run that was reopened from its link. `question` is that link's.
-    pub(super) fn restore(
-        &mut self,
-        fields: &SavedFields,
-        question: Option<CoursePosition>,
-        query: &Query,
-    ) {
+    /// Restores the state of the run that was reopened from its link, or says that it cannot.
+    pub(super) fn restore(&mut self, fields: &SavedFields) {
         // There are no fields if the page was reloaded before the classroom had been downloaded.
-        let Ok(saved) = serde_json::from_value::<SavedClassroom>(Value::Object(fields.clone()))
-        else {
+        if fields.is_empty() {
             return;
-        };
+        }
+        let saved = serde_json::from_value(Value::Object(fields.clone()));
+        if !saved.is_ok_and(|saved| self.restore_from(&saved)) {
+            if self.player.view() == View::Guided {
+                self.enter_view(View::Explore);
+            }
+            self.player
+                .toasts
+                .add_persistent(msg!("toast.not_restored"));
+        }
+    }
+
+    /// Returns `false` if the position or the activity is lost.
+    fn restore_from(&mut self, saved: &SavedClassroom) -> bool {
         self.classroom.storage.flush(saved.pending_writes.clone());
         self.on_storage_change();
-        self.classroom.run.position = saved.position(question, &*self.classroom.storage);
-        self.player.active_run.initial_scenario = self.scene().base_scenario();
         let state = &mut self.classroom.run;
         state.opened_from = saved.opened_from();
-        // A figure is part of the link.
-        if state.activity.figure().is_none() {
-            let activity = saved
-                .activity
-                .as_ref()
-                .and_then(|saved| saved.restore(state));
-            state.activity = activity.unwrap_or_default();
-        }
         if let Some(draft) = saved.draft.as_deref() {
             state.editor.edit(draft.into());
         }
-        self.follow_view();
-        // The link holds only one question of a lesson file. The query may name the whole file.
-        if saved.step_in_file().is_some() && query::names_lesson_file(query) {
-            self.open_query(query, saved.step_in_file());
+        // Without its position, a challenge would be looked up in another lesson.
+        let Some(position) = saved.position(Deadline::after(CHECK_TIME_MS, self.player.clock))
+        else {
+            return false;
+        };
+        if let Some(query) = saved.lesson_query.clone() {
+            let names = &mut self.classroom.content_names;
+            names.record_lesson(position.lesson.clone(), query);
         }
+        state.position = position;
+        let activity = saved.activity.as_ref().map(|saved| saved.restore(state));
+        let is_lost = matches!(activity, Some(None));
+        // A figure is part of the link.
+        if state.activity.figure().is_none() {
+            state.activity = activity.flatten().unwrap_or_default();
+        }
+        self.player.active_run.initial_scenario = self.scene().base_scenario();
+        self.follow_view();
+        !is_lost
     }
 }
 
@@ -101,25 +123,20 @@ impl SavedClassroom {
         })
     }
 
-    /// Returns the current step if the lesson came from a file.
-    fn step_in_file(&self) -> Option<usize> {
-        self.position.loaded_step_index()
-    }
-
-    /// Restores the position in the course. A lesson loaded from a file is not saved, so
-    /// `question`, the question contained in the link, is used in its place.
-    fn position(&self, question: Option<CoursePosition>, storage: &dyn Storage) -> CoursePosition {
-        let lecture = self.lecture.as_ref();
-        let lecture = lecture.and_then(|text| lecture::parse(text.as_bytes()).ok());
-        let lecture = Rc::new(lecture.unwrap_or_else(|| lecture::built_in().clone()));
-        let position = match question {
-            Some(question) if self.step_in_file().is_some() => {
-                let saved = self.position.with_step_index(question.step_index);
-                saved.restore(Some(question.lesson), Some(lecture))
-            }
-            _ => self.position.restore(None, Some(lecture)),
+    /// Returns `None` if the lesson or the lecture is missing or cannot be read.
+    fn position(&self, deadline: Deadline) -> Option<CoursePosition> {
+        let lecture = self.lecture.as_deref();
+        let lecture = lecture.and_then(|json| Lecture::from_stored(json).ok().map(Rc::new));
+        let Some(json) = &self.lesson else {
+            return self.position.restore(None, lecture);
         };
-        position.unwrap_or_else(|| progress::resume(storage))
+        // The question of a scenario is held as a lesson, but need not be valid as a lesson file.
+        let lesson = parse::deserialize(json.as_bytes()).and_then(lesson::open);
+        let start = check_lesson(lesson.ok()?, deadline);
+        Some(CoursePosition {
+            failed_assertions: start.failed_assertions,
+            ..self.position.restore(Some(start.lesson), lecture)?
+        })
     }
 }
 

@@ -24,15 +24,12 @@ impl Controller<'_> {
             }
             return is_returning;
         }
-        let question = match link {
+        match link {
             Some(link) => self.open_link(link, saved.is_none()),
-            None => {
-                self.start_at_saved_step(query);
-                None
-            }
-        };
+            None => self.start_at_saved_step(query),
+        }
         if let Some(saved) = saved {
-            self.restore(saved, question, query);
+            self.restore(saved);
             self.classroom.page = query::page(query).map(Into::into);
             return true;
         }
@@ -40,7 +37,7 @@ impl Controller<'_> {
         let opens_query =
             link.is_none_or(|link| !link.is_modified && query::names_lesson_file(query));
         // If the named content does not exist, the saved step has taken the place of the home screen.
-        (opens_query && self.open_query(query, None)) || is_home
+        (opens_query && self.open_query(query)) || is_home
     }
 
     /// Shows the step at which the user left off, unless the URL asks for a sandbox.

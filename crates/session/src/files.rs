@@ -1,5 +1,7 @@
 //! Opening and saving files.
 
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hasher as _};
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
@@ -86,6 +88,9 @@ impl OpenedScenario {
     }
 }
 
+/// A hash of the contents of each file that was fetched and opened, by URL.
+pub(crate) type FileHashes = BTreeMap<String, u64>;
+
 #[derive(Default)]
 pub struct FileState {
     /// The export format that was requested last, and a counter that increases with each request.
@@ -94,6 +99,8 @@ pub struct FileState {
     /// A file is being dragged over the page.
     pub is_dragging: bool,
     fetched_url: Option<String>,
+    /// Includes the file that is being fetched only if a reload has restored it.
+    pub(crate) hashes: FileHashes,
 }
 
 impl FileState {
@@ -112,6 +119,7 @@ impl FileState {
 
     /// Returns the effect that fetches a file which the page's URL names.
     pub fn fetch(&mut self, url: &str) -> BrowserEffect {
+        self.hashes.remove(url);
         self.fetched_url = Some(url.to_owned());
         BrowserEffect::Fetch(url.to_owned())
     }
@@ -121,10 +129,38 @@ impl FileState {
         self.fetched_url.as_deref()
     }
 
+    /// Returns `true` if an earlier version of the file that is being fetched is on screen.
+    pub(crate) fn is_refetching(&self) -> bool {
+        self.shown_hash().is_some()
+    }
+
+    /// Returns `true` if the file that was fetched is on screen already.
+    pub(crate) fn is_shown(&self, bytes: &[u8]) -> bool {
+        self.shown_hash().is_some_and(|shown| shown == hash(bytes))
+    }
+
+    fn shown_hash(&self) -> Option<u64> {
+        self.hashes.get(self.fetched_url.as_ref()?).copied()
+    }
+
+    /// Records that a file has been opened, which ends any fetch.
+    pub(crate) fn on_opened(&mut self, bytes: &[u8]) {
+        self.error = None;
+        if let Some(url) = self.fetched_url.take() {
+            self.hashes.insert(url, hash(bytes));
+        }
+    }
+
     /// Stops waiting for the file named in the page's URL. Returns `true` if a fetch was pending.
     pub(crate) fn cancel_fetch(&mut self) -> bool {
         self.fetched_url.take().is_some()
     }
+}
+
+fn hash(bytes: &[u8]) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    hasher.write(bytes);
+    hasher.finish()
 }
 
 /// Returns the effect that saves the run as a scenario file.

@@ -222,18 +222,6 @@ pub struct SavedPosition {
 }
 
 impl SavedPosition {
-    /// Returns the step index if the position is in a loaded lesson.
-    pub(crate) fn loaded_step_index(self) -> Option<usize> {
-        let is_loaded = lesson::built_in(self.step.lesson).is_none();
-        is_loaded.then_some(self.step.step)
-    }
-
-    /// Returns the same state at another step of the lesson.
-    pub(crate) fn with_step_index(mut self, step_index: usize) -> SavedPosition {
-        self.step.step = step_index;
-        self
-    }
-
     /// Rebuilds the position from the saved indices and the given content. Returns `None` if a
     /// required lesson or lecture is missing.
     pub fn restore(

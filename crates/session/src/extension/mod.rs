@@ -99,6 +99,8 @@ pub enum Source<'a> {
     Link(OpenedLink<'a>),
     /// The query of a URL without a link.
     Query(&'a Query),
+    /// The query of the URL that was reloaded. If it names a file, that must be fetched again.
+    Reload(&'a Query),
     /// A file that was picked, dropped or fetched.
     File { name: &'a str, bytes: &'a [u8] },
     /// An earlier [`Place::bookmark`], whose run is no longer in memory.

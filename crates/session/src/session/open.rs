@@ -8,6 +8,7 @@ use quorate_sim::scenario::permalink;
 use super::{Session, UncheckedUrl};
 use crate::download::ContentDownload;
 use crate::extension::{OpenedLink, Source};
+use crate::navigation::parse_query;
 use crate::share::links::PageUrls;
 use crate::share::url::UrlFragment;
 use crate::startup::{self, InitialState, Query};
@@ -64,6 +65,10 @@ impl Session {
             page: params.page.clone(),
             fetched: session.files.fetched_url().map(str::to_owned),
         });
+        if let Some(saved) = &params.saved_state {
+            session.refetch_named_file();
+            session.player.files.hashes.clone_from(&saved.file_hashes);
+        }
         session.refresh();
         let effects = session.take_effects();
         (session, effects)
@@ -167,6 +172,18 @@ impl Session {
             Some(Ok(setup)) => self.player.compare_with(&setup),
             Some(Err(error)) => self.reject_link(error),
             None => {}
+        }
+    }
+
+    /// Fetches the file that a reloaded URL names. It replaces the restored state only if it has
+    /// changed. A URL with a link has a run of its own.
+    fn refetch_named_file(&mut self) {
+        let Some(url) = self.opening_url.as_ref().filter(|url| !url.contains('#')) else {
+            return;
+        };
+        let query = parse_query(url);
+        if !self.offer_or_report(Source::Reload(&query)) {
+            self.fetch_named_file(&query);
         }
     }
 

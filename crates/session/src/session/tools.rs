@@ -96,17 +96,21 @@ impl Session {
 
     fn open_file(&mut self, name: &str, bytes: &[u8]) -> Result<(), LocalizedMsg> {
         self.player.files.is_dragging = false;
-        if !self.offer(Source::File { name, bytes })? {
+        if !self.files.is_shown(bytes) && !self.offer(Source::File { name, bytes })? {
             let opened = OpenedScenario::read(bytes, self.clock)?;
             self.player.open_file(opened);
         }
-        self.player.files.set_error(None);
-        self.player.files.cancel_fetch();
+        self.player.files.on_opened(bytes);
         self.player.modal.close_share();
         Ok(())
     }
 
     fn report_file_error(&mut self, error: LocalizedMsg) {
+        if self.files.is_refetching() {
+            self.player.files.cancel_fetch();
+            let text = msg!("file.not_reloaded", reason = error);
+            return self.player.toasts.add_persistent(text);
+        }
         // If the file was named in the URL, report the error in a dialog, so that the user does not
         // mistake the default run for the file.
         if self.player.files.cancel_fetch() && self.embedded().is_none() {

@@ -5,6 +5,7 @@ use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
 use crate::extension::SavedFields;
+use crate::files::FileHashes;
 use crate::navigation::HistoryEntry;
 use crate::navigation::history::History;
 use crate::playback::speed::Speed;
@@ -27,6 +28,8 @@ pub struct SavedState {
     /// When the presentation started, in milliseconds since the Unix epoch.
     pub presentation_start_ms: f64,
     pub(crate) history: Option<History>,
+    #[serde(default)]
+    pub(crate) file_hashes: FileHashes,
     #[serde(flatten)]
     pub(crate) extension: SavedFields,
 }
@@ -54,6 +57,7 @@ impl SavedState {
                 .map(|tour| tour.end),
             presentation_start_ms,
             history,
+            file_hashes: player.files.hashes.clone(),
             extension,
         }
     }
