@@ -62,6 +62,7 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
     let save_on = |target: &EventTarget, event: &'static str| {
         let scope = scope.clone();
         EventListener::new(target, event, move |_| {
+            dialog::commit_focused_field();
             if let Some(app) = scope.get_component()
                 && !crash::has_panicked()
             {
