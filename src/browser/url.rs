@@ -82,10 +82,29 @@ fn state_of(entry: &HistoryEntry) -> JsValue {
     entry.index.map_or(JsValue::NULL, JsValue::from)
 }
 
-/// Opens this page in a popup, with `query` as its query. Opening it again reuses that window.
+/// The query parameter that holds the [`window_name`] of a popup's opener.
+pub const OPENER_PARAM: &str = "opener";
+
+/// Returns the name that tells this window from the app's other windows. It survives a reload, but
+/// a duplicate of the tab may have the same one.
+pub fn window_name() -> String {
+    if window().name().unwrap_or_default().is_empty() {
+        rename_window();
+    }
+    window().name().unwrap_or_default()
+}
+
+pub fn rename_window() {
+    _ = window().set_name(&format!("quorate-{}", js_sys::Date::now() as u64));
+}
+
+/// Opens this page in a popup, with `query` and this window's name as its query. Opening it again
+/// reuses that window.
 pub(crate) fn open_window(query: &str) {
     let path = window().location().pathname().unwrap_or_default();
-    let (url, name) = (format!("{path}?{query}"), format!("quorate-{query}"));
+    let opener = String::from(js_sys::encode_uri_component(&window_name()));
+    let url = format!("{path}?{query}&{OPENER_PARAM}={opener}");
+    let name = format!("{opener}-{query}");
     let features = "popup,width=1280,height=720";
     _ = window().open_with_url_and_target_and_features(&url, &name, features);
 }

@@ -1,7 +1,7 @@
 //! The speaker window: notes, the next slide, elapsed time and a preview of the presentation.
 //!
 //! It is the same app opened with `?speaker`, and communicates with the presentation window over a
-//! `BroadcastChannel`.
+//! `BroadcastChannel`. The channel is named after that window, so that each presentation has its own.
 
 mod sender;
 
@@ -12,7 +12,7 @@ use gloo::timers::callback::Interval;
 use gloo::utils::window;
 use js_sys::Date;
 use quorate_app::app::is_app_shortcut;
-use quorate_app::browser::prefs;
+use quorate_app::browser::{prefs, url};
 use quorate_app::context::AppContext;
 use quorate_app::stage::{StageHandle, StageView};
 use quorate_app::widgets::inline_markup;
@@ -22,6 +22,7 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
 use quorate_core::{key, msg};
 use quorate_run::Run;
+use quorate_session::navigation::parse_query;
 use quorate_session::{PanelData, Selection, Theme};
 use quorate_sim::scenario::{Scenario, parse};
 use serde::{Deserialize, Serialize};
@@ -44,6 +45,8 @@ const CHANNEL: &str = "quorate-lecture";
 pub enum SpeakerMessage {
     /// Presentation to speaker: the presentation has started. Answered with [`SpeakerMessage::RequestState`].
     PresentationStarted,
+    /// Presentation to presentation: the answer to a duplicate of the tab that has started presenting.
+    ChannelTaken,
     /// Presentation to speaker: the content has changed.
     Content(Box<PresentationContent>),
     /// Presentation to speaker: the position has changed.
@@ -85,8 +88,11 @@ pub(crate) struct SpeakerChannel {
 
 impl SpeakerChannel {
     /// Returns `None` if `BroadcastChannel` is unavailable or forbidden.
-    pub(crate) fn open(on_message: impl Fn(SpeakerMessage) + 'static) -> Option<SpeakerChannel> {
-        let channel = BroadcastChannel::new(CHANNEL).ok()?;
+    pub(crate) fn open(
+        presentation_window: &str,
+        on_message: impl Fn(SpeakerMessage) + 'static,
+    ) -> Option<SpeakerChannel> {
+        let channel = BroadcastChannel::new(&format!("{CHANNEL} {presentation_window}")).ok()?;
         let listener = EventListener::new(&channel, "message", move |event| {
             let event = event.dyn_ref::<MessageEvent>();
             let text = event.and_then(|event| event.data().as_string());
@@ -144,7 +150,11 @@ impl Component for SpeakerView {
         let lang = prefs::language();
         prefs::apply(lang, Theme::Dark);
         let on_message = ctx.link().callback(Msg::Received);
-        let channel = SpeakerChannel::open(move |message| on_message.emit(message)).map(Rc::new);
+        let opener = parse_query(&url::page())
+            .remove(url::OPENER_PARAM)
+            .unwrap_or_default();
+        let channel =
+            SpeakerChannel::open(&opener, move |message| on_message.emit(message)).map(Rc::new);
         if let Some(channel) = &channel {
             channel.send(&SpeakerMessage::RequestState);
         }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorate_app::app::App;
+use quorate_app::browser::url;
 use quorate_core::i18n::render;
 use quorate_session::{Intent, Session};
 use quorate_sim::scenario::Scenario;
@@ -67,7 +68,9 @@ impl Component for Sender {
 
     fn create(ctx: &Context<Self>) -> Self {
         let scope = ctx.link().clone();
-        let channel = SpeakerChannel::open(move |message| scope.send_message(message));
+        let channel = SpeakerChannel::open(&url::window_name(), move |message| {
+            scope.send_message(message);
+        });
         let sender = Sender {
             channel,
             is_connected: false,
@@ -88,7 +91,14 @@ impl Component for Sender {
                     .on_intent
                     .emit(SlideIntent::SpeakerKey(key, shift).into());
             }
-            _ => {}
+            SpeakerMessage::PresentationStarted => self.send(&SpeakerMessage::ChannelTaken),
+            SpeakerMessage::ChannelTaken => {
+                // The speaker window may have heard from this tab, so make it ask the other again.
+                self.send(&SpeakerMessage::PresentationStarted);
+                url::rename_window();
+                *self = <Sender as Component>::create(ctx);
+            }
+            SpeakerMessage::Content(_) | SpeakerMessage::State(_) => {}
         }
         false
     }
