@@ -7,7 +7,9 @@
 mod commands;
 mod view;
 
-use quorate_core::ids::Micros;
+use std::collections::BTreeMap;
+
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::LogViewModel;
@@ -62,6 +64,8 @@ pub struct Figure {
     pub cursor: Option<Cell>,
     /// The grids before each edit.
     edits: Vec<Grid>,
+    /// The last log that each node had, for those that are now unknown.
+    known_logs: BTreeMap<NodeId, Vec<u32>>,
     /// The user had not seen the answers when the question was asked.
     is_scored: bool,
 }
@@ -109,6 +113,7 @@ impl Figure {
             error: None,
             cursor: None,
             edits: Vec::new(),
+            known_logs: BTreeMap::new(),
             is_scored: false,
         }
     }
@@ -153,6 +158,17 @@ impl Figure {
         }
     }
 
+    /// Returns the intent that makes a node's log unknown, or brings back the log that it had.
+    pub fn toggle_unknown(&self, node: NodeId) -> FigureIntent {
+        let is_unknown = self.grid().rows().get(node.index()) == Some(&None);
+        let text = match self.known_logs.get(&node) {
+            _ if !is_unknown => "?".to_owned(),
+            Some(log) if !log.is_empty() => log.iter().map(u32::to_string).collect(),
+            _ => "-".to_owned(),
+        };
+        FigureIntent::Enter(Cell { node, column: 0 }, text)
+    }
+
     /// Reverts the last edit. Returns `false` if there is none.
     pub(crate) fn undo(&mut self) -> bool {
         let Some(grid) = self.edits.pop() else {
@@ -168,6 +184,9 @@ impl Figure {
     }
 
     fn set_grid(&mut self, grid: Grid, cursor: Option<Cell>) {
+        let rows = (0..).map(NodeId).zip(self.exercise.solution.grid.rows());
+        let logs = rows.filter_map(|(node, row)| Some((node, row.clone()?)));
+        self.known_logs.extend(logs);
         self.exercise.solution = Solution::new(grid);
         (self.mode, self.error, self.cursor) = (Mode::Editing, None, cursor);
         self.open_answerable_question();
@@ -190,7 +209,10 @@ impl Figure {
     pub(crate) fn ask(&mut self) {
         if self.exercise.key().is_some() {
             let mode = Mode::Asking(self.exercise.blank_guess());
-            *self = Figure::with_mode(self.exercise.clone(), mode);
+            *self = Figure {
+                known_logs: std::mem::take(&mut self.known_logs),
+                ..Figure::with_mode(self.exercise.clone(), mode)
+            };
         }
     }
 

@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::extension::ClassroomSession as _;
 use crate::figure::state::{Figure, FigureIntent, Mode};
-use crate::figure::{Cell, Evidence, GridKind, Guess, Question};
+use crate::figure::{Evidence, GridKind, Guess, Question};
 
 /// Renders the questions about the figure or, in a live run, an offer to ask them.
 pub(crate) fn questions(session: &Session, context: &AppContext) -> Html {
@@ -209,8 +209,7 @@ fn evidence_button(index: usize, evidence: &Evidence, context: &AppContext) -> H
 /// Renders a switch for each log that makes it unknown, since a numeric keypad has no `?`.
 fn unknown_rows(figure: &Figure, context: &AppContext) -> Html {
     let toggles = (0..).map(NodeId).zip(figure.grid().rows()).map(|(node, row)| {
-        let text = if row.is_some() { "?" } else { "-" };
-        let intent = Intent::from(FigureIntent::Enter(Cell { node, column: 0 }, text.to_owned()));
+        let intent = Intent::from(figure.toggle_unknown(node));
         let number = node.display_number();
         html! {
             <Button id={format!("unknown-{number}")} class="small" {intent} pressed={row.is_none()}>{ number }</Button>

@@ -202,3 +202,16 @@ fn clicker_reveals_an_exercise_and_then_asks_another_question() {
     user.present(PresentIntent::Forward);
     assert!(figure(&user).is_asking() && figure(&user).exercise.question != question);
 }
+
+#[test]
+fn leaving_a_log_unknown_twice_brings_it_back() {
+    let mut user = open_figure("raft-logs-figure-8c");
+    let nodes = (0..5).map(NodeId);
+    for (press, node) in nodes.clone().chain(nodes).enumerate() {
+        let toggle = figure(&user).toggle_unknown(node);
+        send(&mut user, toggle);
+        let is_unknown = figure(&user).grid().rows()[node.index()].is_none();
+        assert_eq!(is_unknown, press < 5);
+    }
+    assert_eq!(*figure(&user).grid(), logs(FIGURE_8));
+}
