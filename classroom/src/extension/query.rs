@@ -123,7 +123,7 @@ impl QueryRequest<'_> {
             return Some(QueryRequest::Round {
                 topic,
                 after_lesson: after_lesson
-                    .filter(|number| Topic::for_lesson(*number) == Some(topic)),
+                    .filter(|number| topic.last_lesson_up_to(*number).is_some()),
                 seed: get("round").and_then(|seed| seed.parse().ok()),
             });
         }

@@ -54,6 +54,11 @@ impl Topic {
         }
     }
 
+    /// Returns the last built-in lesson on this topic whose number is at most `number`.
+    pub fn last_lesson_up_to(self, number: u8) -> Option<u8> {
+        (1..=number).rfind(|number| Topic::for_lesson(*number) == Some(self))
+    }
+
     /// Returns the rules that this topic's rounds ask about.
     pub fn rules(self) -> Vec<Rule> {
         let mut rules: Vec<Rule> = self.drills().iter().map(|drill| drill.rule).collect();
@@ -64,7 +69,7 @@ impl Topic {
 
     /// Returns the drills for the rules that are taught up to this lesson, or else all drills.
     pub(super) fn taught_drills(self, last_lesson: Option<u8>) -> Vec<&'static Drill> {
-        let last_lesson = last_lesson.filter(|number| Topic::for_lesson(*number) == Some(self));
+        let last_lesson = last_lesson.and_then(|number| self.last_lesson_up_to(number));
         let drills = self.drills().iter();
         drills
             .filter(|drill| last_lesson.is_none_or(|last| drill.lesson <= last))

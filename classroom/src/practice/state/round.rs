@@ -67,7 +67,8 @@ impl Round {
 
     /// Returns the intent that starts another round on the same rules.
     pub fn restart_intent(&self) -> PracticeIntent {
-        match self.after_lesson {
+        let lesson = self.after_lesson;
+        match lesson.and_then(|number| self.topic.last_lesson_up_to(number)) {
             Some(number) => PracticeIntent::ReviewLesson(number),
             None => PracticeIntent::StartRound(self.topic),
         }
