@@ -140,9 +140,12 @@ impl Task {
     pub fn verify(&self) -> Vec<LocalizedMsg> {
         let error = |path: &str, reason| msg!("error.param", field = path, reason = reason);
         let mut errors = Vec::new();
-        let report = self.grade_until_failure(&self.solution, DEFAULT_SEED);
-        if let Some((_, failure)) = report.first_failure() {
-            errors.push(error("/solution", failure.reason.clone()));
+        // A published task has no solution.
+        if !self.solution.is_empty() {
+            let report = self.grade_until_failure(&self.solution, DEFAULT_SEED);
+            if let Some((_, failure)) = report.first_failure() {
+                errors.push(error("/solution", failure.reason.clone()));
+            }
         }
         for (path, failing) in self.failing_programs() {
             let is_named = |id: &String| failing.check.as_ref().is_none_or(|named| named == id);

@@ -114,3 +114,15 @@ fn surviving_mutants_are_listed_unless_skipped() {
         .stdout(contains("self.disk").not());
     check(&["--no-mutants"]).stdout("<stdin>: ok\n");
 }
+
+#[test]
+fn task_without_its_answers_passes_with_a_warning() {
+    let mut task = parse_json(&read(repo_path("static/tasks/01-durability.json")));
+    for answers in ["solution", "wrong"] {
+        task.as_object_mut().unwrap().remove(answers);
+    }
+    check_directory(&[("published.json", &task.to_string())])
+        .success()
+        .stdout(contains("warning: The task has no solution"))
+        .stdout(contains("mutants").not());
+}

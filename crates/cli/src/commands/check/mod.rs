@@ -72,7 +72,12 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
                     writeln!(out, "  {}", render(failure, lang))?;
                 }
                 mutation.print(out)?;
-                warnings.extend(verification.no_ops.iter().map(|no_op| render(no_op, lang)));
+                warnings.extend(
+                    verification
+                        .warnings
+                        .iter()
+                        .map(|warning| render(warning, lang)),
+                );
                 if let Some(id) = &verification.id {
                     warnings.extend(id_conflict(id, verification.shadows_built_in, &seen_ids));
                     seen_ids.push((id, input));

@@ -23,8 +23,8 @@ pub struct DocumentId {
 pub struct Verification {
     /// Expectations that are not met.
     pub failures: Vec<LocalizedMsg>,
-    /// Actions and settings that have no effect.
-    pub no_ops: Vec<LocalizedMsg>,
+    /// Actions and settings that have no effect, and what could not be verified.
+    pub warnings: Vec<LocalizedMsg>,
     pub id: Option<DocumentId>,
     /// A different built-in document has the same id.
     pub shadows_built_in: bool,
@@ -54,7 +54,7 @@ fn verify_scenario(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
     }
     Ok(Verification {
         failures,
-        no_ops: find_no_ops(&file, Deadline::NEVER),
+        warnings: find_no_ops(&file, Deadline::NEVER),
         ..Verification::default()
     })
 }
@@ -65,7 +65,7 @@ fn verify_lesson(bytes: &[u8], path: Option<&Path>) -> Result<Verification, Loca
     failures.extend(path.and_then(|path| missing_next_lesson(&lesson, path)));
     Ok(Verification {
         failures,
-        no_ops: lesson.find_no_ops(Deadline::NEVER),
+        warnings: lesson.find_no_ops(Deadline::NEVER),
         shadows_built_in: lesson::all()
             .iter()
             .any(|built_in| built_in.id == lesson.id && *built_in != lesson),
@@ -92,7 +92,7 @@ fn verify_lecture(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
     let lecture = lecture::parse(bytes)?;
     Ok(Verification {
         failures: lecture.verify(Deadline::NEVER),
-        no_ops: lecture.find_no_ops(Deadline::NEVER),
+        warnings: lecture.find_no_ops(Deadline::NEVER),
         ..Verification::default()
     })
 }
@@ -100,12 +100,13 @@ fn verify_lecture(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
 fn verify_task(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
     let task = task::parse(bytes)?;
     let failures = task.verify();
+    let unverified = task.solution.is_empty().then(|| msg!("grader.no_solution"));
     // Built-in tasks are embedded without their answers.
     let mut without_answers = task.clone();
     without_answers.solution.clear();
     without_answers.wrong.clear();
     Ok(Verification {
-        no_ops: Vec::new(),
+        warnings: unverified.into_iter().collect(),
         shadows_built_in: task::find(&task.id).is_some_and(|built_in| *built_in != without_answers),
         id: Some(DocumentId {
             kind: FileKind::Task,
