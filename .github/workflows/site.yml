@@ -24,9 +24,15 @@ jobs:
         run: cargo quorate check --no-mutants course
       - name: Build the app
         run: cargo xtask build
-      - name: Add the course
+      - name: Add the course, without the answers to its tasks
         if: hashFiles('course/**') != ''
-        run: cp -r course dist/course
+        run: |
+          cp -r course dist/course
+          find course -type f -iname '*.json' | while read -r file; do
+            if jq -e 'has("solution") or has("wrong")' "$file" > /dev/null; then
+              jq 'del(.solution, .wrong, .run.params.program)' "$file" > "dist/$file"
+            fi
+          done
       - uses: actions/upload-pages-artifact@7b1f4a764d45c48632c6b24a0339c27f5614fb0b # v4.0.0
         with:
           path: dist
