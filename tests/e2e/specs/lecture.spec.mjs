@@ -272,3 +272,38 @@ test("a lecture hosted next to the app opens by URL", SOAK, async ({ page, serve
   await waitForFrames(page, 20);
   expect(await page.evaluate(() => document.fullscreenElement)).toBeNull();
 });
+
+test("each presenting tab has its own speaker window", SOAK, async ({ page, context }) => {
+  await page.goto("?lecture=quorums&step=2");
+  await expectText(page.getByTestId("step-counter"), "2 / 16");
+  const speaker = await openSpeakerWindow(page);
+  await expectText(speaker.getByTestId("speaker-slide"), "Slide 2 of 16");
+
+  // A duplicate of a tab starts with the same window name.
+  const name = await page.evaluate(() => window.name);
+  const duplicate = await context.newPage();
+  await duplicate.addInitScript((name) => {
+    window.name ||= name;
+  }, name);
+  await duplicate.goto(new URL("?lecture=quorums&step=9", page.url()).href);
+  await expect.poll(() => duplicate.evaluate(() => window.name), FAST_POLL).not.toBe(name);
+  const otherSpeaker = await openSpeakerWindow(duplicate);
+  await expectText(otherSpeaker.getByTestId("speaker-slide"), "Slide 9 of 16");
+
+  await page.reload();
+  await expectText(page.getByTestId("step-counter"), "2 / 16");
+  await press(speaker, "4", "Enter");
+  await expectText(speaker.getByTestId("speaker-slide"), "Slide 4 of 16");
+  await expectText(duplicate.getByTestId("step-counter"), "9 / 16");
+  await expectText(otherSpeaker.getByTestId("speaker-slide"), "Slide 9 of 16");
+});
+
+test("a reload keeps the notes that are being typed", async ({ page }) => {
+  await page.goto("?page=teach");
+  await page.getByTestId("lecture-create").click();
+  await page.getByTestId("lecture-add-built-in").click();
+  await page.getByTestId("slide-notes").fill("Still typing");
+  await page.reload();
+  await page.getByTestId("user-lecture-1").click();
+  await expect(page.getByTestId("slide-notes")).toHaveValue("Still typing");
+});
