@@ -1,6 +1,7 @@
 //! End-to-end user flows without a browser: lessons, lectures, challenges, homework, links and
 //! embedding. Time advances frame by frame, as in the app.
 
+mod activity_state;
 mod clicker;
 mod content_undo;
 mod design;
@@ -11,6 +12,7 @@ mod grading;
 mod intersection;
 mod keys;
 mod landing;
+mod lecture_storage;
 mod lectures;
 mod lessons;
 mod library;
@@ -20,6 +22,7 @@ mod practice;
 mod program_files;
 mod programs;
 mod runs;
+mod shared_content;
 mod slides;
 pub mod student;
 mod task_checks;

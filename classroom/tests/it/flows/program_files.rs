@@ -4,10 +4,11 @@ use quorate_classroom::editor::state::ProgramIntent;
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::homework::state::progress::ProgressIntent;
 use quorate_classroom::homework::state::task::TaskIntent;
+use quorate_core::i18n::Lang;
 use quorate_core::key;
 use quorate_grader::task;
-use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
+use quorate_session::{Intent, Storage as _};
 
 use super::student::Student as _;
 use super::user::{Launch, TestUser, launch, open_with_query};
@@ -184,4 +185,66 @@ fn progress_file_named_in_a_url_is_not_imported() {
     open_progress(&mut user, &file);
     assert!(user.session.files().error().is_some());
     assert!(user.session.classroom().progress().programs.is_empty());
+}
+
+#[test]
+fn opening_an_older_progress_file_does_not_change_what_is_handed_in() {
+    let mut user = open_with_query(FIRST_TASK);
+    user.type_line("# old");
+    let (_, old_file) = user.download(DOWNLOAD_PROGRESS.into());
+    user.type_line("# new");
+    open_progress(&mut user, &old_file);
+    assert!(user.download(DOWNLOAD_PROGRESS.into()).1.contains("# new"));
+    let warnings = user.session.classroom().progress_warnings(Lang::En);
+    assert_eq!(warnings[0].key, key!("progress.other_versions"));
+}
+
+#[test]
+fn work_that_full_storage_rejects_is_in_the_downloads_even_after_a_reload() {
+    let mut user = open_with_query(FIRST_TASK);
+    user.storage.full.set(true);
+    user.dispatch(ProgressIntent::SetStudent("Ann".into()).into());
+    user.type_line("# first task");
+    user.dispatch(TaskIntent::Start(1).into());
+    user.type_line("# second task");
+    let mut user = user.reload();
+    let (_, file) = user.download(DOWNLOAD_PROGRESS.into());
+    for text in ["Ann", "# first task", "# second task"] {
+        assert!(file.contains(text), "{text}");
+    }
+    let (_, program) = user.download(ProgramIntent::Download.into());
+    assert!(program.contains("# Student: Ann"));
+
+    user.storage.full.set(false);
+    user.type_line("# more");
+    let next_visit = user.open_tab(FIRST_TASK);
+    assert!(next_visit.editor_text().contains("# first task"));
+}
+
+#[test]
+fn damaged_list_of_versions_is_kept_as_a_version() {
+    let mut user = open_with_query(FIRST_TASK);
+    let damaged = "[\"# cut off";
+    let key = "quorate-other-programs-durability";
+    user.storage.set(key, damaged);
+    user.type_line("# typed");
+    user.dispatch(ProgramIntent::SwitchVersion.into());
+    assert_eq!(user.editor_text(), damaged);
+}
+
+#[test]
+fn unreadable_practice_results_are_kept_and_offered_as_a_file() {
+    let mut user = open_with_query(FIRST_TASK);
+    let (_, file) = user.download(DOWNLOAD_PROGRESS.into());
+    user.storage.set("quorate-practice", "[{cut off");
+    open_progress(&mut user, &file);
+    let (_, text) = user.download(ProgressIntent::DownloadUnreadable.into());
+    assert_eq!(text, "[{cut off");
+}
+
+#[test]
+fn program_of_a_task_that_is_not_open_says_so() {
+    let mut user = open_with_query(FIRST_TASK);
+    open_program(&mut user, "# Quorate task: week-4\nclass Node:\n    pass\n");
+    assert_eq!(user.toast_key(), Some(key!("editor.task_not_open")));
 }

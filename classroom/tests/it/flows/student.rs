@@ -5,6 +5,7 @@ use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::extension::jobs::Job;
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_run::worker_protocol::from_bytes;
+use quorate_session::files::FilesIntent;
 use quorate_session::{Intent, View, jobs};
 use quorate_sim::scenario::file::Caption;
 
@@ -24,6 +25,9 @@ pub trait Student {
     fn editor_text(&self) -> &str;
     /// Appends a line to the program in the editor, and returns the new text.
     fn type_line(&mut self, line: &str) -> String;
+    /// Replaces the program in the editor, and waits until it runs.
+    fn run_program(&mut self, program: &str);
+    fn open_file(&mut self, name: &str, text: &str);
     fn dispatch_learn(&mut self, intent: LearnIntent);
     fn step_index(&self) -> usize;
 }
@@ -46,6 +50,18 @@ impl Student for TestUser {
         let text = format!("{}{line}\n", self.editor_text());
         self.dispatch(Intent::from(ProgramIntent::Edit(text.as_str().into())));
         text
+    }
+
+    fn run_program(&mut self, program: &str) {
+        self.dispatch(Intent::from(ProgramIntent::Edit(program.into())));
+        self.wait_for("the program to run", |session| {
+            session.active_run().program() == Some(program)
+        });
+    }
+
+    fn open_file(&mut self, name: &str, text: &str) {
+        let read = FilesIntent::Read(name.into(), text.as_bytes().into());
+        self.dispatch(Intent::Files(read));
     }
 
     fn dispatch_learn(&mut self, intent: LearnIntent) {

@@ -1,0 +1,177 @@
+//! Every lecture that the editor stores or saves opens again, and stored data is never discarded.
+
+use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
+use quorate_classroom::lecture::{self, Lecture, Slide, SlideContent};
+use quorate_classroom::lesson::LessonStep;
+use quorate_core::i18n::Lang;
+use quorate_core::ids::Micros;
+use quorate_run::Deadline;
+use quorate_session::Storage as _;
+use serde_json::json;
+
+use super::student::Student as _;
+use super::user::{TestUser, open_with_query};
+
+const STORAGE_KEY: &str = "quorate-lectures";
+
+/// An edit of the slide with this index.
+type SlideEdit = (usize, fn(&mut Slide));
+
+/// Edits of the built-in lecture after which version 1.4 could not read it.
+const BREAKING_EDITS: [SlideEdit; 3] = [
+    (5, |slide| {
+        step_of(slide).question.until = Micros::from_millis(4_000);
+    }),
+    (1, |slide| drop(slide.captions.pop())),
+    (0, |slide| step_of(slide).card.en = "pasted\ttab".to_owned()),
+];
+
+fn step_of(slide: &mut Slide) -> &mut LessonStep {
+    match &mut slide.content {
+        SlideContent::Custom(step) => step,
+        SlideContent::BuiltIn(_) => panic!("the slide has no step of its own"),
+    }
+}
+
+fn edit(user: &mut TestUser, edit: LectureEdit) {
+    user.dispatch(LectureIntent::Edit(edit).into());
+}
+
+fn lectures(user: &TestUser) -> Vec<Lecture> {
+    let lectures = user.session.classroom().lectures.lectures().iter();
+    lectures.map(|lecture| (**lecture).clone()).collect()
+}
+
+fn edit_built_in_lecture((index, change): SlideEdit) -> TestUser {
+    let mut user = open_with_query(&[("view", "explore")]);
+    edit(&mut user, LectureEdit::AppendBuiltIn);
+    let mut slide = lectures(&user)[0].slides[index].clone();
+    change(&mut slide);
+    edit(&mut user, LectureEdit::ReplaceSlide(index, slide.into()));
+    user
+}
+
+/// Checks that the only lecture is in storage and in its file, and that its assertions hold.
+#[track_caller]
+fn assert_reopens(user: &mut TestUser) {
+    let shown = lectures(user);
+    assert_eq!(shown.len(), 1);
+    assert!(lectures(&user.open_tab(&[])) == shown, "it was not stored");
+    let (_, file) = user.download(LectureIntent::Save.into());
+    let parsed = lecture::parse(file.as_bytes()).expect("the file is valid");
+    assert!(parsed == shown[0], "the file differs");
+    assert_eq!(parsed.verify(Deadline::NEVER), []);
+}
+
+#[test]
+fn edited_lecture_reopens_and_its_assertions_hold() {
+    let later_end: SlideEdit = (1, |slide| {
+        step_of(slide).question.until = Micros::from_millis(9_000);
+    });
+    let earlier_end: SlideEdit = (1, |slide| {
+        step_of(slide).question.until = Micros::from_millis(1_400);
+    });
+    for slide_edit in BREAKING_EDITS.into_iter().chain([later_end, earlier_end]) {
+        let mut user = edit_built_in_lecture(slide_edit);
+        assert!(lectures(&user)[0].slides != lecture::built_in().slides);
+        assert_reopens(&mut user);
+    }
+}
+
+#[test]
+fn edit_that_no_file_can_hold_is_refused() {
+    let mut user = edit_built_in_lecture((0, |slide| slide.captions[0].en = "x".repeat(601)));
+    assert!(user.toast_key().is_some());
+    edit(&mut user, LectureEdit::SetTitle(Lang::En, "x".repeat(121)));
+    assert!(lectures(&user)[0].slides == lecture::built_in().slides);
+    assert_reopens(&mut user);
+}
+
+#[test]
+fn changing_the_correct_answer_drops_its_assertions() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    let file = include_str!("../../../../static/lessons/03-partitions.json");
+    user.open_file("lesson.json", file);
+    user.dispatch(LectureIntent::AddSlide.into());
+    let mut slide = lectures(&user)[0].slides[0].clone();
+    let options = &mut step_of(&mut slide).question.options;
+    assert!(options.iter().all(|option| option.asserts.is_some()));
+    let wrong = options.iter().position(|option| !option.correct);
+    for (index, option) in options.iter_mut().enumerate() {
+        option.correct = Some(index) == wrong;
+    }
+    edit(&mut user, LectureEdit::ReplaceSlide(0, slide.into()));
+    assert_reopens(&mut user);
+}
+
+#[test]
+fn slide_of_a_file_with_a_long_description_reopens() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    let description = "x".repeat(600);
+    let file = json!({
+        "version": 2, "protocol": "vote", "title": {"en": "Long"}, "description": {"en": description},
+        "question": {
+            "ask_at": "1s", "until": "2s", "prompt": {"en": "Why?"},
+            "options": [{"text": {"en": "Yes"}, "correct": true}, {"text": {"en": "No"}}],
+            "outcome": {"en": "Something."}, "explanation": {"en": "Because."},
+        },
+    });
+    user.open_file("long.json", &file.to_string());
+    user.dispatch(LectureIntent::AddSlide.into());
+    assert_reopens(&mut user);
+    assert!(
+        user.storage
+            .get(STORAGE_KEY)
+            .unwrap()
+            .contains(&description)
+    );
+}
+
+#[test]
+fn lectures_that_version_1_4_could_not_read_come_back() {
+    for (index, change) in BREAKING_EDITS {
+        let mut stored = lecture::built_in().clone();
+        change(&mut stored.slides[index]);
+        assert!(lecture::parse(json!(stored).to_string().as_bytes()).is_err());
+        let earlier_visit = open_with_query(&[]);
+        let text = json!([stored]).to_string();
+        earlier_visit.storage.set(STORAGE_KEY, &text);
+
+        let mut user = earlier_visit.open_tab(&[]);
+        assert_reopens(&mut user);
+        let mut recovered = lectures(&user).remove(0);
+        assert_eq!(recovered.slides.len(), stored.slides.len());
+        let (recovered, stored) = (&mut recovered.slides[index], &mut stored.slides[index]);
+        assert_eq!(recovered.captions, stored.captions);
+        assert_eq!(step_of(recovered).question, step_of(stored).question);
+    }
+}
+
+#[test]
+fn unreadable_data_is_kept_reported_and_offered_as_a_file() {
+    let from_later_version = r#"[{"version": 3, "slides": "my notes"}]"#;
+    for stored in ["[{my notes", from_later_version] {
+        let earlier_visit = open_with_query(&[]);
+        earlier_visit.storage.set(STORAGE_KEY, stored);
+        let mut user = earlier_visit.open_tab(&[]);
+        user.dispatch(LectureIntent::AddSlide.into());
+
+        let mut user = user.open_tab(&[]);
+        assert_eq!(lectures(&user).len(), 1);
+        assert_eq!(user.session.classroom().lectures.unreadable().len(), 1);
+        let (_, file) = user.download(LectureIntent::SaveUnreadable(0).into());
+        assert!(file.contains("my notes"), "{file}");
+    }
+}
+
+#[test]
+fn closing_lines_that_do_not_fit_are_reported() {
+    let mut user = edit_built_in_lecture((0, |_| {}));
+    edit(
+        &mut user,
+        LectureEdit::SetClosing(Lang::En, "1\n2\n3\n4".into()),
+    );
+    assert!(user.session.classroom().lectures.error().is_some());
+    assert_eq!(lectures(&user)[0].closing[2].en, "3");
+}
