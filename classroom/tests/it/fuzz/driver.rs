@@ -14,6 +14,7 @@ use quorate_session::{
 };
 
 use super::checks;
+use super::stored_work::StoredWork;
 use crate::flows::browser_history::BrowserHistory;
 use crate::flows::user::{CLASSROOM, MemoryStorage, PAGE, decode_gbk, parse_fragment};
 
@@ -99,6 +100,7 @@ pub struct Driver {
     pub session: Session,
     start: Start,
     storage: Rc<MemoryStorage>,
+    stored_work: StoredWork,
     effects: Vec<BrowserEffect>,
     history: BrowserHistory,
 }
@@ -116,6 +118,7 @@ impl Driver {
             session,
             start: start.clone(),
             storage,
+            stored_work: StoredWork::default(),
             effects,
             history,
         }
@@ -132,6 +135,7 @@ impl Driver {
             self.effects.extend(history.finish_going_back(session));
         }
         let back_count = history.back_count();
+        self.stored_work.before_step(&step, session);
         let is_user_navigation = matches!(
             step,
             Step::FollowLink(_) | Step::FollowOwnLink | Step::GoInHistory(_)
@@ -167,6 +171,8 @@ impl Driver {
                 Vec::new()
             }
         };
+        self.stored_work
+            .after_step(&self.session, &self.storage, &effects);
         self.effects.extend(self.history.perform(effects));
         checks::after_step(&self.session);
         if self.start.embedded.is_some() && !is_user_navigation {

@@ -71,6 +71,9 @@ impl Generator<'_> {
         if self.one_in(25) {
             return self.setup_intent(session);
         }
+        if let Some(intent) = self.work_intent(session) {
+            return intent;
+        }
         let (job, choice);
         any_variant!(self, Intent {
             12 => Select(self.selection(session)),

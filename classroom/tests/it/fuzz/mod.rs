@@ -13,6 +13,7 @@ mod intents;
 mod jobs;
 mod setup_changes;
 mod shrink;
+mod stored_work;
 mod values;
 mod workers;
 

@@ -25,6 +25,7 @@ const TEXTS: &[&str] = &[
     "Week 3",
     "法定人数",
     "one\ntwo\n\nthree\nfour",
+    "pasted\ttab\u{7}",
     "**<b>\"{n}\" & `",
     "https://course.example/q/?lesson=partitions#at",
 ];
