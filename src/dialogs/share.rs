@@ -30,10 +30,10 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
             if let Some(state) = state {
                 { tabs(state.tab, context) }
                 if let Some(notice) = state.one_side_notice() {
-                    <p class="share-one-side" data-testid="share-one-side">{ render(notice, context.lang) }</p>
+                    <p class="share-omission" data-testid="share-one-side">{ render(notice, context.lang) }</p>
                 }
                 if let Some(omission) = state.omission.as_ref().filter(|_| state.tab != ShareTab::Files) {
-                    <p data-testid="share-omission">{ render(omission, context.lang) }</p>
+                    <p class="share-omission" data-testid="share-omission">{ render(omission, context.lang) }</p>
                 }
                 { match state.tab {
                     ShareTab::Link => link_tab(context, state),
