@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::{BranchId, Deadline, Replay, Run};
 use quorate_sim::action::Action;
@@ -88,11 +89,11 @@ impl SecondRun {
 }
 
 impl ActiveRun {
-    /// Synchronizes the second run and updates its panels. Returns `true` if they changed.
+    /// Moves the second run to the cursor and updates its panels. Returns `true` if they changed.
     ///
     /// With `pauses_at_violation`, both runs pause at a new violation in the second.
     pub(crate) fn refresh_comparison(&mut self, pauses_at_violation: bool, clock: Clock) -> bool {
-        self.comparison.sync(&self.run, self.playing, clock);
+        self.comparison.sync_time(&self.run, self.playing, clock);
         let hidden = self.hidden();
         let Some(second) = &mut self.comparison.second else {
             return false;
@@ -207,36 +208,46 @@ impl Comparison {
         clock: Clock,
     ) -> Result<(), LocalizedMsg> {
         self.second = Some(Box::new(SecondRun::open(scenario, compared_branch)?));
-        self.sync(first, false, clock);
+        self.sync_time(first, false, clock);
         if let Some(second) = &mut self.second {
             second.active_run.refresh(clock);
         }
         Ok(())
     }
 
-    /// Gives the second run its actions from `first`, and moves it to the same time. A comparison of
-    /// branches closes unless they are still two.
-    pub(crate) fn sync(&mut self, first: &Run, is_playing: bool, clock: Clock) {
+    /// Gives the second run its actions from `first`. The comparison closes if two branches have
+    /// become one, and with an error if the second setup cannot have these actions.
+    pub(crate) fn sync_actions(&mut self, first: &Run) -> Result<(), LocalizedMsg> {
+        let second = self.second.as_mut();
+        let Some(second) = second.filter(|second| second.synced_revision != first.revision())
+        else {
+            return Ok(());
+        };
+        let old = &second.active_run.initial_scenario;
+        let scenario = match second.compared_branch {
+            None => Some(with_setup(old, &first.scenario())),
+            Some(branch) if branch == first.current_branch_id() => None,
+            Some(branch) => first.branch_scenario(branch),
+        };
+        match scenario {
+            Some(scenario) if scenario == **old => second.synced_revision = first.revision(),
+            Some(scenario) => match SecondRun::open(scenario, second.compared_branch) {
+                Ok(rebuilt) => **second = rebuilt,
+                Err(reason) => {
+                    self.close();
+                    return Err(msg!("compare.closed", reason = reason));
+                }
+            },
+            None => self.close(),
+        }
+        Ok(())
+    }
+
+    /// Moves the second run to the time of `first`.
+    pub(crate) fn sync_time(&mut self, first: &Run, is_playing: bool, clock: Clock) {
         let Some(second) = &mut self.second else {
             return;
         };
-        if second.synced_revision != first.revision() {
-            let old = &second.active_run.initial_scenario;
-            let scenario = match second.compared_branch {
-                None => Some(with_setup(old, &first.scenario())),
-                Some(branch) if branch == first.current_branch_id() => None,
-                Some(branch) => first.branch_scenario(branch),
-            };
-            let Some(scenario) = scenario else {
-                return self.close();
-            };
-            if scenario != **old
-                && let Ok(rebuilt) = SecondRun::open(scenario, second.compared_branch)
-            {
-                **second = rebuilt;
-            }
-            second.synced_revision = first.revision();
-        }
         // The user may have stepped to one of several events at this time.
         if !is_playing && !second.is_behind && second.active_run.now() == first.position().at {
             return;

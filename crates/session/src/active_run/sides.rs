@@ -128,8 +128,9 @@ impl ActiveRun {
                 }
             };
             match (action, side) {
-                // A scenario that names a rule of another protocol is invalid.
+                // These would make that side's scenario invalid.
                 (Action::OverrideRule { .. }, Side::First) => return Err(reason),
+                _ if action.chosen_replicas().is_some() => return Err(reason),
                 // That side has nothing to repair.
                 (Action::Restart(_) | Action::Resume(_) | Action::HealAll, _) => {}
                 _ => {

@@ -48,7 +48,7 @@ impl Player {
             self.toasts.add_persistent(storm);
             has_changed = true;
         }
-        active.comparison.sync(&active.run, true, self.clock);
+        active.comparison.sync_time(&active.run, true, self.clock);
         has_changed || active.next_caption_at() != next_caption
     }
 
@@ -113,6 +113,10 @@ impl Player {
             let stop = self.tour_stop().or(self.active_run.next_stop());
             stop.is_none_or(|stop| stop.pauses_at_violation)
         };
+        let active = &mut self.active_run;
+        if let Err(error) = active.comparison.sync_actions(&active.run) {
+            self.toasts.error(error);
+        }
         let second_changed = self
             .active_run
             .refresh_comparison(pauses_at_violation, self.clock);

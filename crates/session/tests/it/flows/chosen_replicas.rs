@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::key;
+use quorate_run::BranchId;
 use quorate_session::{
     Intent, PointerMode, RequestDraft, RequestKind, Selection, Side, Tool, View,
 };
@@ -80,6 +81,18 @@ fn other_protocol_refuses_the_choice() {
     user.dispatch(WRITE_TO);
     assert_eq!(user.toast_key(), Some(key!("replicas.unsupported")));
     assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+}
+
+#[test]
+fn comparison_ends_on_a_branch_whose_choice_the_second_side_cannot_replay() {
+    let mut user = open_register();
+    user.dispatch(WRITE_TO);
+    user.press_keys(&["1", "2", "3", "Enter", "z", "c"]);
+    user.dispatch(Intent::OpenSandbox("raft"));
+    user.dispatch(Intent::SwitchBranch(BranchId(0)));
+    assert_eq!(choices(&user), [[1, 2, 3]]);
+    assert!(user.session.active_run().comparison.second().is_none());
+    assert_eq!(user.toast_key(), Some(key!("compare.closed")));
 }
 
 #[test]
