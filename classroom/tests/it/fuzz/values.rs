@@ -157,12 +157,18 @@ impl<'a> Generator<'a> {
             3 => Request {
                 client: self.client(session),
                 node: self.bool().then(|| self.node(session)),
-                command: self.command()
+                command: self.command(),
+                replicas: None
             },
             1 => FireTimer { node: self.node(session), timer: self.below(3) as u8 },
             1 => Admin { node: self.node(session), command: self.admin_command(session) },
             1 => LoseDisk(self.node(session)),
-            1 => RequestOnce { client: self.client(session), node: None, command: self.command() },
+            1 => RequestOnce {
+                client: self.client(session),
+                node: None,
+                command: self.command(),
+                replicas: self.bool().then(|| self.nodes(session))
+            },
             1 => PlaceClient { client: self.client(session), node: self.node(session) },
             1 => Equivocate { node: self.node(session), to: self.endpoint_set(session) },
         })
