@@ -3,6 +3,7 @@
 use gloo::utils::{document, document_element, window};
 use js_sys::{Function, Promise, Reflect};
 use quorate_session::files::FilesIntent;
+use quorate_session::jobs::{Job, JobId};
 use quorate_session::navigation::HistoryEffect;
 use quorate_session::share::ShareIntent;
 use quorate_session::{BrowserEffect, Intent};
@@ -12,7 +13,7 @@ use yew::prelude::*;
 
 use super::embedded::LastPosted;
 use super::presentation::PresentationMode;
-use super::{App, Msg, focus};
+use super::{App, Msg, focus, late};
 use crate::browser::{clipboard, crash, dom, download, file_io, prefs, url};
 
 impl App {
@@ -76,9 +77,8 @@ impl App {
             BrowserEffect::OpenWindow(query) => url::open_window(query),
             BrowserEffect::InstallUpdate => dom::notify_boot_script("quorate-take-update"),
             BrowserEffect::StartJob(id, job) => {
-                let on_result = move |result| Msg::JobEnded(id, Box::new(result));
-                let handle = self.workers.start(job, self.scope.callback(on_result));
-                self.jobs.insert(id, handle);
+                let tools = late::tools().expect("only late code starts a job");
+                (tools.start_job)(self, id, job);
             }
             BrowserEffect::ResumeJob(id) => {
                 if let Some(job) = self.jobs.get(&id) {
@@ -88,6 +88,12 @@ impl App {
             BrowserEffect::CancelJob(id) => _ = self.jobs.remove(&id),
             BrowserEffect::ForwardKey(key) => self.forward_key(&key),
         }
+    }
+
+    pub(super) fn start_job(&mut self, id: JobId, job: Box<Job>) {
+        let on_result = move |result| Msg::JobEnded(id, Box::new(result));
+        let handle = self.workers.start(job, self.scope.callback(on_result));
+        self.jobs.insert(id, handle);
     }
 
     /// Returns a callback that wraps the result of an asynchronous operation in an intent and

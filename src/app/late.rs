@@ -6,6 +6,7 @@ use std::pin::Pin;
 use std::sync::OnceLock;
 
 use quorate_session::SavedState;
+use quorate_session::jobs::{Job, JobId};
 use yew::prelude::*;
 
 use super::{App, reload};
@@ -25,6 +26,7 @@ pub struct Late {
 pub struct Tools {
     session: quorate_session::ToolRouter,
     pub(crate) serve_jobs: fn(),
+    pub(super) start_job: fn(&mut App, JobId, Box<Job>),
     /// The app starts with all its code if there is saved state.
     pub(super) take_saved_state: fn() -> Option<SavedState>,
     pub(super) embedded: fn(&App) -> Html,
@@ -38,6 +40,7 @@ impl Tools {
     pub const ALL: Tools = Tools {
         session: quorate_session::ToolRouter::ALL,
         serve_jobs: worker::serve_jobs,
+        start_job: App::start_job,
         take_saved_state: reload::take_saved_state,
         embedded: App::render_embedded,
         panels: App::panels,

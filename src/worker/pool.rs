@@ -28,8 +28,8 @@ pub struct WorkerPool(Rc<RefCell<Pool>>);
 
 /// A job in the pool. Dropping the handle cancels the job.
 pub struct JobHandle {
-    pool: WorkerPool,
-    id: Id,
+    resume: Callback<()>,
+    cancel: Callback<()>,
 }
 
 /// Identifies a job. A worker is identified by its first job.
@@ -91,8 +91,8 @@ impl WorkerPool {
             pool.schedule_soon();
         }
         JobHandle {
-            pool: self.clone(),
-            id,
+            resume: pool.callback(move |pool, ()| pool.resume(id)),
+            cancel: pool.callback(move |pool, ()| pool.cancel(id)),
         }
     }
 }
@@ -106,27 +106,33 @@ impl PartialEq for WorkerPool {
 impl JobHandle {
     /// Runs the next slice of a resumable job, unless a slice is running already.
     pub fn resume(&self) {
-        let mut pool = self.pool.0.borrow_mut();
-        if let Some(worker) = pool.workers.get_mut(&self.id)
-            && std::mem::take(&mut worker.is_suspended)
-        {
-            worker.handle.request(&Request::Resume);
-        }
+        self.resume.emit(());
     }
 }
 
 impl Drop for JobHandle {
     fn drop(&mut self) {
-        let is_other = |assignment: &Assignment| assignment.id != self.id;
-        let mut pool = self.pool.0.borrow_mut();
-        pool.queue.retain(|(assignment, _)| is_other(assignment));
-        pool.workers
-            .retain(|_, worker| worker.assignment.as_ref().is_none_or(is_other));
-        pool.schedule_soon();
+        self.cancel.emit(());
     }
 }
 
 impl Pool {
+    fn resume(&mut self, id: Id) {
+        if let Some(worker) = self.workers.get_mut(&id)
+            && std::mem::take(&mut worker.is_suspended)
+        {
+            worker.handle.request(&Request::Resume);
+        }
+    }
+
+    fn cancel(&mut self, id: Id) {
+        let is_other = |assignment: &Assignment| assignment.id != id;
+        self.queue.retain(|(assignment, _)| is_other(assignment));
+        self.workers
+            .retain(|_, worker| worker.assignment.as_ref().is_none_or(is_other));
+        self.schedule_soon();
+    }
+
     /// Returns a callback that runs `action` on the pool, if it still exists.
     fn callback<T>(&self, action: impl Fn(&mut Pool, T) + 'static) -> Callback<T> {
         let this = self.this.clone();
