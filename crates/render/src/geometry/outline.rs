@@ -19,7 +19,7 @@ pub enum Outline {
     Polygon(Vec<Point>),
     /// A small symbol with this shape and size, repeated at several positions.
     Markers(MarkerShape, f64, Vec<Point>),
-    /// Path data on a 16×16 grid, scaled to the rectangle.
+    /// Path data on a 160×160 grid, scaled to the rectangle.
     Icon(&'static str, Rect),
     /// Raw SVG path data, which a canvas also accepts.
     Path(String),
@@ -139,19 +139,19 @@ fn closed_path(corners: impl Iterator<Item = Point>) -> String {
     path
 }
 
-/// Scales an icon's path data from a 16×16 grid to `bounds`. The data must consist of absolute
-/// commands and coordinate pairs, with all tokens separated by spaces.
+/// Scales an icon's path data from a 160×160 grid to `bounds`. The data must consist of absolute
+/// commands and pairs of integers, with all tokens separated by spaces.
 fn icon_path(icon: &str, bounds: Rect) -> String {
     let mut path = String::new();
     let mut pending_x = None;
     for token in icon.split(' ') {
-        match (token.parse::<f64>(), pending_x.take()) {
+        match (token.parse::<u8>().map(f64::from), pending_x.take()) {
             (Err(_), _) => path.push_str(token),
             (Ok(x), None) => pending_x = Some(x),
             (Ok(y), Some(x)) => {
                 let p = point(
-                    bounds.x + x * bounds.w / 16.0,
-                    bounds.y + y * bounds.h / 16.0,
+                    bounds.x + x * bounds.w / 160.0,
+                    bounds.y + y * bounds.h / 160.0,
                 );
                 let _ = write!(path, "{:.2} {:.2} ", p.x, p.y);
             }
@@ -167,7 +167,7 @@ mod tests {
     #[test]
     fn icon_is_scaled_to_its_bounds() {
         let bounds = Rect::from_center(point(50.0, 20.0), 32.0, 32.0);
-        let icon = Outline::Icon("M 0 8 L 16 16 Z", bounds);
+        let icon = Outline::Icon("M 0 80 L 160 160 Z", bounds);
         assert_eq!(icon.svg_path(), "M34.00 20.00 L66.00 36.00 Z");
     }
 

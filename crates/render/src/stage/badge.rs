@@ -44,32 +44,29 @@ impl Badge {
         }
     }
 
-    /// Returns the badge's color and its icon on a 16×16 grid. The crown and mask icons are filled,
+    /// Returns the badge's color and its icon on a 160×160 grid. The crown and mask icons are filled,
     /// and the others are stroked.
     fn color_and_icon(self) -> (ColorToken, &'static str) {
         match self {
-            Badge::Down => (
-                ColorToken::Muted,
-                "M 4.5 4.5 L 11.5 11.5 M 11.5 4.5 L 4.5 11.5",
-            ),
-            Badge::Paused => (ColorToken::Pending, "M 6 4.5 L 6 11.5 M 10 4.5 L 10 11.5"),
-            Badge::Refusing => (ColorToken::Danger, "M 4 8 L 12 8"),
+            Badge::Down => (ColorToken::Muted, "M 45 45 L 115 115 M 115 45 L 45 115"),
+            Badge::Paused => (ColorToken::Pending, "M 60 45 L 60 115 M 100 45 L 100 115"),
+            Badge::Refusing => (ColorToken::Danger, "M 40 80 L 120 80"),
             Badge::Leader => (
                 ColorToken::Accent,
-                "M 3.6 11.4 L 3.2 5.6 L 6 7.8 L 8 4.2 L 10 7.8 L 12.8 5.6 L 12.4 11.4 Z",
+                "M 36 114 L 32 56 L 60 78 L 80 42 L 100 78 L 128 56 L 124 114 Z",
             ),
-            Badge::ClockSkew => (ColorToken::Pending, "M 8 4.4 L 8 8 L 10.8 9.8"),
-            Badge::Attacker => (ColorToken::Danger, "M 8 4 L 8 8.6 M 8 11.8 L 8 11.9"),
+            Badge::ClockSkew => (ColorToken::Pending, "M 80 44 L 80 80 L 108 98"),
+            Badge::Attacker => (ColorToken::Danger, "M 80 40 L 80 86 M 80 118 L 80 119"),
             Badge::Waiting => (
                 ColorToken::Pending,
-                "M 4.6 8 L 4.7 8 M 8 8 L 8.1 8 M 11.3 8 L 11.4 8",
+                "M 46 80 L 47 80 M 80 80 L 81 80 M 113 80 L 114 80",
             ),
             Badge::Byzantine => (
                 ColorToken::Danger,
-                "M 2.4 6 C 4.8 4.4 6.6 5.2 8 6 C 9.4 5.2 11.2 4.4 13.6 6 C 13.6 9.6 11.8 11.2 10 10.9 \
-                 C 8.9 10.7 8.5 9.7 8 9.7 C 7.5 9.7 7.1 10.7 6 10.9 C 4.2 11.2 2.4 9.6 2.4 6 Z \
-                 M 6.7 7.8 C 6.7 6.3 4.5 6.3 4.5 7.8 C 4.5 9.3 6.7 9.3 6.7 7.8 Z \
-                 M 11.5 7.8 C 11.5 6.3 9.3 6.3 9.3 7.8 C 9.3 9.3 11.5 9.3 11.5 7.8 Z",
+                "M 24 60 C 48 44 66 52 80 60 C 94 52 112 44 136 60 C 136 96 118 112 100 109 \
+                 C 89 107 85 97 80 97 C 75 97 71 107 60 109 C 42 112 24 96 24 60 Z \
+                 M 67 78 C 67 63 45 63 45 78 C 45 93 67 93 67 78 Z \
+                 M 115 78 C 115 63 93 63 93 78 C 93 93 115 93 115 78 Z",
             ),
         }
     }
