@@ -1,20 +1,30 @@
 //! A value that the session carries for an extension without knowing its type.
 
 use std::any::Any;
-use std::fmt::Debug;
+use std::fmt::{self, Debug, Formatter};
 use std::rc::Rc;
 
-/// A type-erased value that can still be cloned, compared and printed.
-#[derive(Clone, Debug)]
+/// A type-erased value that can still be cloned, compared and, in a debug build, printed.
+#[derive(Clone)]
 pub struct Opaque(Rc<dyn Value>);
 
-trait Value: Any + Debug {
+trait Value: Any {
     fn equals(&self, other: &dyn Any) -> bool;
+    fn print(&self, f: &mut Formatter<'_>) -> fmt::Result;
 }
 
 impl<T: Any + Debug + PartialEq> Value for T {
     fn equals(&self, other: &dyn Any) -> bool {
         other.downcast_ref() == Some(self)
+    }
+
+    fn print(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        // The vtable would otherwise keep `Debug` for all of the extension's types in the first download.
+        if cfg!(debug_assertions) {
+            self.fmt(f)
+        } else {
+            f.write_str("..")
+        }
     }
 }
 
@@ -27,6 +37,12 @@ impl Opaque {
     pub fn get<T: Any>(&self) -> Option<&T> {
         let value: &dyn Any = &*self.0;
         value.downcast_ref()
+    }
+}
+
+impl Debug for Opaque {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        Value::print(&*self.0, f)
     }
 }
 
