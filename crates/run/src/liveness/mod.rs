@@ -15,7 +15,7 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::placement::PartialAccess;
-use quorate_protocol_api::replica_choice::ReplicaChoice;
+use quorate_protocol_api::replica_choice::{ReplicaChoice, are_enough};
 use quorate_protocol_api::view_model::TallyView;
 use quorate_sim::world::SimNode;
 
@@ -150,6 +150,7 @@ impl<'a> Situation<'a> {
             // A read may need fewer nodes than a write.
             None => self.shortage.is_some() && self.request.command.is_write(),
         };
+        let by_count = by_count || self.lacks_chosen_replicas();
         self.prediction(by_count).unwrap_or(by_count)
     }
 
@@ -236,6 +237,22 @@ impl<'a> Situation<'a> {
             .or_else(|| self.undelivered())
             .or(shortage.map(|shortage| self.too_few_nodes(shortage)))
             .filter(|obstacle| !understates_reach(obstacle))
+    }
+
+    /// Returns whether too few of the request's chosen replicas have answered or still can.
+    fn lacks_chosen_replicas(&self) -> bool {
+        let running = self.run.cursor.running(self.side);
+        let can_answer = |node: &NodeId| {
+            let is_heard = |view: &TallyView| {
+                view.tally.yes.union(view.possible).contains(*node)
+                    || view.tally.reply_of(*node).is_some()
+            };
+            running.contains(*node) || self.open_tally().is_some_and(is_heard)
+        };
+        self.request.replicas.is_some_and(|chosen| {
+            let answering = chosen.iter().filter(can_answer).collect();
+            !are_enough(self.run.protocol(), self.request.command, answering)
+        })
     }
 
     fn too_few_chosen(&self) -> Option<Obstacle> {
