@@ -3,6 +3,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::RequestId;
+use quorate_protocol_api::params::{NO, YES};
 use quorate_run::registry;
 use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, PendingTool, RequestDraft, RequestKind, Selection, Session, View};
@@ -36,7 +37,11 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
             let mut params = active.panels.protocol.params.iter();
             let param = params.find(|param| param.id == *name);
             let param = param.ok_or_else(|| format!("there is no parameter {name}"))?;
-            vec![Intent::SetParam(param.id, number(value)?)]
+            vec![match *value {
+                YES => Intent::SetChoice(param.id, YES),
+                NO => Intent::SetChoice(param.id, NO),
+                _ => Intent::SetParam(param.id, number(value)?),
+            }]
         }
         ["break", name] => {
             let mut rules = active.panels.protocol.rules.iter();
