@@ -212,7 +212,7 @@ fn everyday_questions_have_an_answer_among_the_first_three_results() {
             "lesson-partitions",
         ),
         ("Aurora", "preset-register-aurora"),
-        ("Gifford", "preset-textbook"),
+        ("Gifford", "preset-register-textbook-newest-wins"),
         ("ABD", "preset-register-textbook-write-back"),
         ("read repair", "preset-register-textbook-newest-wins"),
         ("what is split brain?", "lesson-partitions"),
