@@ -134,7 +134,7 @@ impl Probability {
         }
     }
 
-    /// Returns the nearest number that is 0 or 1 only if the probability is.
+    /// Returns an approximation that is 0 or 1 only if the probability is.
     pub fn value(self) -> f64 {
         if self.yes == Weight::ZERO {
             0.0
@@ -143,7 +143,8 @@ impl Probability {
         } else if self.yes < self.no {
             self.yes.value().max(f64::MIN_POSITIVE)
         } else {
-            (1.0 - self.no.value()).min(1.0 - f64::EPSILON / 2.0)
+            // Some JSON parsers read the very last number below 1 as 1.
+            (1.0 - self.no.value()).min(1.0 - f64::EPSILON)
         }
     }
 }
