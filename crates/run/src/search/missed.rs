@@ -4,13 +4,14 @@
 //! counterexample. Its result must then say so, and name the bounds that the run goes beyond.
 
 use quorate_check::cluster::budgets::Budgets;
-use quorate_core::ids::Micros;
+use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::{PropertyId, PropertyKind, Protocol as _};
 use quorate_sim::action::Action;
+use quorate_sim::client::RetryPolicy;
 use quorate_sim::observer::{NoopObserver, Observer, SentMessage, SimEvent};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::stepper::Stepper;
@@ -51,6 +52,9 @@ pub enum Exclusion {
     /// A request that names no node goes to another one than in the search. The usual one was out of
     /// reach, or the request had to wait and kept an earlier choice.
     ReroutedRequest,
+    /// A client's timeout expires for a request that it does not retry, although it safely could.
+    /// The clients of a search always do.
+    UnretriedRequest,
     OverriddenRule,
     /// A node becomes Byzantine. The search tries only some of the ways to split its peers.
     ByzantineSplit,
@@ -76,6 +80,7 @@ impl Exclusion {
             ),
             Exclusion::GeneratedRequests => msg!("search.missed.generated_requests"),
             Exclusion::ReroutedRequest => msg!("search.missed.rerouted_request"),
+            Exclusion::UnretriedRequest => msg!("search.missed.unretried_request"),
             Exclusion::OverriddenRule => msg!("search.missed.overridden_rule"),
             Exclusion::ByzantineSplit => msg!("search.missed.byzantine_split"),
             Exclusion::Timing => msg!("search.missed.timing"),
@@ -139,6 +144,8 @@ struct Usage {
     unsupported: Vec<Exclusion>,
     /// The requests whose clients have chosen a node for them, but not sent them yet.
     queued: Vec<RequestId>,
+    /// The clients that will not retry their pending request, unlike in a search.
+    not_retrying: Vec<ClientId>,
 }
 
 impl Usage {
@@ -164,6 +171,7 @@ impl Usage {
             {
                 usage.add_action(entry.action, &start, &world);
             }
+            usage.not_retrying = clients_not_retrying(&world);
             let cuts = world.network.cut_count();
             stepper.step(&mut world, &mut usage);
             usage.check_sent_requests(&world);
@@ -288,11 +296,27 @@ impl Usage {
     }
 }
 
+/// Returns the clients whose pending request is safe to retry, but is sent only once.
+fn clients_not_retrying(world: &World<AnyProtocol>) -> Vec<ClientId> {
+    let pending = world.clients.iter().filter_map(|it| it.client.pending);
+    pending
+        .filter(|it| {
+            it.retry_policy == RetryPolicy::Never && world.protocol.is_retryable(it.command)
+        })
+        .map(|it| it.id.client)
+        .collect()
+}
+
 impl Observer<AnyProtocol> for Usage {
     fn on_event(&mut self, _: Micros, event: SimEvent<AnyProtocol>) {
         match event {
             SimEvent::TimerFired(..) => self.count(BudgetKind::Timeout),
-            SimEvent::ClientTimerFired(_) => self.count(BudgetKind::Retry),
+            SimEvent::ClientTimerFired(client) => {
+                self.count(BudgetKind::Retry);
+                if self.not_retrying.contains(&client) {
+                    self.note(Exclusion::UnretriedRequest);
+                }
+            }
             SimEvent::Started | SimEvent::Arrived(_) | SimEvent::Action(_) => {}
         }
     }
