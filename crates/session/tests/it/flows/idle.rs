@@ -58,13 +58,12 @@ fn home_screen_rests_once_a_restarted_proposer_has_aborted() {
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
     user.wait_until_settled("the hold");
     assert_eq!(count_open_votes(&user.session), 5);
-    user.dispatch(Intent::ApplyAction(Action::Restart(NodeId(0))));
-    user.wait_for("the last frame", |session| !session.is_busy());
-    assert_eq!(count_open_votes(&user.session), 0);
-    // The abort answers no client, so playback holds before the write times out.
     assert!(user.session.active_run().hold().is_some());
-    user.dispatch(Intent::Play(true));
+    user.dispatch(Intent::ApplyAction(Action::Restart(NodeId(0))));
+    // The abort answers no client, but nothing is left to repair, so the write times out.
     user.wait_for("the timeout", |session| !session.is_busy());
+    assert_eq!(count_open_votes(&user.session), 0);
+    assert!(user.session.active_run().hold().is_none());
     assert_eq!(user.session.active_run().run.next_event_at(), None);
     assert_frames_change_nothing(&mut user, "after the abort");
 }
