@@ -251,7 +251,8 @@ impl FateTracker {
             self.writes.indices_from(slot),
             |write, placement| {
                 if placement.slot == slot {
-                    value.request != Some(write.id) && !placement.is_passed_over
+                    let is_news = !placement.is_passed_over || write.replaced_by.is_none();
+                    value.request != Some(write.id) && is_news
                 } else {
                     may_supersede
                         && placement.slot > slot
@@ -262,7 +263,9 @@ impl FateTracker {
             },
             |write, position| {
                 if write.placements[position].slot == slot {
-                    write.pass_over(position, now);
+                    if !write.placements[position].is_passed_over {
+                        write.pass_over(position, now);
+                    }
                     write.replaced_by = Some(value.command);
                 } else {
                     write.placements[position].is_superseded = true;
