@@ -82,10 +82,9 @@ impl StoryBuilder {
                 let request = log_command.request;
                 request.is_some()
                     && log_command.command.is_write()
-                    // Below a later decision, it would seem to be about that one.
-                    && self.stories_since_fault().all(|(_, story)| {
-                        story.topic.request() != request && !story.ended_in(NoteKind::Decision)
-                    })
+                    && self
+                        .stories_since_fault()
+                        .all(|(_, story)| story.topic.request() != request)
             }
             _ => false,
         });

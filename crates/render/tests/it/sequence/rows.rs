@@ -247,7 +247,10 @@ fn background_message_is_shown_if_it_repairs_a_node() {
     advance_ms(&mut run, 2_000);
     let rows = rows_of(&run, Detail::Summary);
     let last = super::texts(&rows).pop();
-    assert_eq!(last.as_deref(), Some("> Node 5 catches up"));
+    assert_eq!(
+        last.as_deref(),
+        Some("> Node 5 catches up on earlier writes")
+    );
 }
 
 #[test]
