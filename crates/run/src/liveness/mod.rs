@@ -171,21 +171,23 @@ impl<'a> Situation<'a> {
         let is_paused = |node: &SimNode<_>| node.status == NodeStatus::Paused;
         let probed = diagnosis.probed_request(request.id);
         // A request that the nodes have dropped is stuck only while a fault is in its way.
-        let is_hindered = is_stuck_by_count
-            || is_blocked
-            || self.shortage.is_some()
-            || world.nodes.iter().any(is_paused)
-            || self.run.doubt_about(request).is_some()
-            || probed.is_some_and(|probed| probed.rescue.is_some());
+        let is_hindered = || {
+            is_stuck_by_count
+                || is_blocked
+                || self.shortage.is_some()
+                || world.nodes.iter().any(is_paused)
+                || self.run.doubt_about(request).is_some()
+                || probed.is_some_and(|probed| probed.rescue.is_some())
+        };
         match probed.map(|probed| probed.unaided) {
-            Some(WriteFate::Pending) => Some(is_hindered),
+            Some(WriteFate::Pending) => Some(is_hindered()),
             // The write may be about to lose to a competing one, which is no fault of the cluster.
             Some(WriteFate::Discarded) => Some(is_stuck_by_count || is_blocked),
             Some(WriteFate::Committed | WriteFate::Lost) => Some(false),
             None if is_blocked || self.doubt().is_some() => Some(true),
             None if diagnosis.request == Some(request.command) => {
                 let can_be_helped = !world.network.is_healthy() || diagnosis.remedy().is_some();
-                Some(diagnosis.stranded && (is_hindered || can_be_helped))
+                Some(diagnosis.stranded && (can_be_helped || is_hindered()))
             }
             None => None,
         }
