@@ -88,6 +88,7 @@ pub const PAGE: &[Metric] = &[
     metric("stall_links", "Longest main-thread stall, links, ms", STALL_MS),
     metric("stall_files", "Longest main-thread stall, files, ms", STALL_MS),
     metric("stall_programs", "Longest main-thread stall, programs, ms", STALL_MS),
+    metric("stall_designs", "Longest main-thread stall, quorum systems, ms", STALL_MS),
     metric("stall_load", "Longest main-thread stall, a minute under load, ms", STALL_MS),
     metric("slowest_check", "Slowest check of a task's reference solution, s", Some(AtMost(10.0))),
     metric("slowest_rule_search", "Slowest search for a broken rule's counterexample, s", Some(AtMost(10.0))),

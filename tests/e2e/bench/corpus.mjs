@@ -84,3 +84,10 @@ class Node:
 `,
   ),
 };
+
+const TWELVE_NODES = "1,2,3,4,5,6,7,8,9,10,11,12,";
+
+/** Expressions for writes and reads that have nearly the greatest length, and 792 minimal quorums each. */
+export const DESIGNS = {
+  tie_breaker: [`217 of (${TWELVE_NODES.repeat(36)}1)`, `217 of (${TWELVE_NODES.repeat(36)}12)`],
+};

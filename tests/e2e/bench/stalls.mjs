@@ -12,7 +12,7 @@ import {
   waitForRun,
 } from "../support/app.mjs";
 import { report, withNewPage } from "./common.mjs";
-import { FILES, LINKS, PROGRAMS, SHARDED_CLUSTER } from "./corpus.mjs";
+import { DESIGNS, FILES, LINKS, PROGRAMS, SHARDED_CLUSTER } from "./corpus.mjs";
 
 const REPLAY_MS = 2_500;
 const PLAYBACK_MS = 1_500;
@@ -60,6 +60,16 @@ async function playOneMinute(page, scenario) {
   await waitForRun(page, (run) => run.at >= 60_000_000, 300_000);
 }
 
+/** Enters a quorum system, which the page analyzes, and runs it. */
+async function runDesign(page, [write, read]) {
+  await page.getByTestId("learn").click();
+  await page.getByTestId("design-open").click();
+  await page.getByTestId("design-write_quorums").fill(write);
+  await page.getByTestId("design-read_quorums").fill(read);
+  await page.getByTestId("design-run").click();
+  await page.getByTestId("write-A").click();
+}
+
 async function measureInput(page, open, input) {
   const browser = page.context().browser();
   await openApp(page);
@@ -74,6 +84,7 @@ export async function measureStalls(browser, baseURL) {
     ["links", LINKS, openLink],
     ["files", FILES, openScenario],
     ["programs", PROGRAMS, openScenario],
+    ["designs", DESIGNS, runDesign],
     ["load", { sharded: SHARDED_CLUSTER, hot_key: withOneKey(SHARDED_CLUSTER) }, playOneMinute],
   ];
   for (const [group, inputs, open] of groups) {
