@@ -165,7 +165,10 @@ fn run_has_the_quorums_of_the_design_and_leads_back_to_it() {
         send(&mut user, IntersectionIntent::RunDesign);
         assert!(!design(&user).is_valid(), "an invalid design does not run");
 
-        send(&mut user, IntersectionIntent::SetPreset(Preset::Grid));
+        send(
+            &mut user,
+            IntersectionIntent::SetPreset(Preset::RowAndColumn),
+        );
         let rule = design(&user).result().rule.clone();
         send(&mut user, IntersectionIntent::RunDesign);
         assert!(user.session.scene().intersection.is_none());
@@ -178,6 +181,6 @@ fn run_has_the_quorums_of_the_design_and_leads_back_to_it() {
         assert!(panels.protocol.unsafe_settings[0].is_by_design);
         send(&mut user, IntersectionIntent::OpenForRun(0));
         send(&mut user, IntersectionIntent::OpenDesign);
-        assert_eq!(design(&user).preset(), Some(Preset::Grid));
+        assert_eq!(design(&user).preset(), Some(Preset::RowAndColumn));
     }
 }

@@ -52,6 +52,18 @@ fn conflicting_parameters_are_rejected_with_a_reason() {
 }
 
 #[test]
+fn expression_is_limited_only_by_its_own_length() {
+    let of_length = |length| parse(&format!(r#""write_quorums": "{:>length$}""#, "1 or 2"), "");
+    let scenario = of_length(1_000).unwrap();
+    assert_eq!(
+        permalink::decode(&permalink::encode(&scenario)).unwrap(),
+        scenario
+    );
+    let error = of_length(1_001).unwrap_err();
+    assert!(error.contains("Column 1001"), "{error}");
+}
+
+#[test]
 fn only_reads_that_can_miss_writes_are_unsafe() {
     let unsafe_settings = |params: &str| {
         let scenario = parse(params, "").unwrap();
@@ -71,7 +83,7 @@ fn search_finds_a_stale_read_only_if_reads_can_miss_writes() {
         {"at": "100ms", "action": {"request_once":
             {"client": "A", "node": 1, "command": {"write": {"key": "x", "value": 7}}}}},
         {"at": "900ms", "action": {"request_once":
-            {"client": "B", "node": 4, "command": {"read": {"key": "x"}}}}}]"#;
+            {"client": "B", "node": 3, "command": {"read": {"key": "x"}}}}}]"#;
     let search = |scenario: &Scenario| {
         run_search(&SearchJob {
             budgets: Budgets::NONE,
@@ -80,11 +92,18 @@ fn search_finds_a_stale_read_only_if_reads_can_miss_writes() {
             ..SearchJob::for_scenario(scenario, Micros::ZERO).unwrap()
         })
     };
-    let (counterexamples, coverage) = search(&parse(&format!("{ROWS}, {COLUMNS}"), plan).unwrap());
+    // The two write quorums do not meet each other.
+    let writes = r#""write_quorums": "1 or 2 and 3""#;
+    let meeting = parse(
+        &format!(r#"{writes}, "read_quorums": "1 and (2 or 3)""#),
+        plan,
+    )
+    .unwrap();
+    let (counterexamples, coverage) = search(&meeting);
     assert_eq!(counterexamples, []);
     assert!(coverage.is_exhaustive(0), "{coverage:?}");
 
-    let disjoint = parse(ROWS, plan).unwrap();
+    let disjoint = parse(writes, plan).unwrap();
     let (counterexamples, _) = search(&disjoint);
     assert_eq!(counterexamples[0].property, PropertyId::Linearizable);
     assert_replays(&disjoint, Micros::ZERO, &counterexamples[0]);

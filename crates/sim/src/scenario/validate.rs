@@ -8,7 +8,6 @@ use quorate_core::op::{Command, Key};
 use quorate_protocol_api::initial_state::{
     Acceptor, InitialState, MAX_INITIAL_ENTRIES, MAX_INITIAL_TERM,
 };
-use quorate_protocol_api::params::ParamValue;
 
 use super::{Scenario, VERSION};
 use crate::action::{Action, TimedAction};
@@ -92,7 +91,7 @@ impl Scenario {
     }
 
     /// Checks the ids of the protocol, parameters and rules. Error messages quote unknown ids, so
-    /// their size must be limited.
+    /// their size must be limited. The values of the parameters are left to the protocol.
     fn validate_ids(&self) -> Result<(), LocalizedMsg> {
         const MAX_ID_LEN: usize = 60;
         let check_id = |path: &'static str, text: &str| {
@@ -104,15 +103,8 @@ impl Scenario {
         check_id("/protocol", &self.protocol)?;
         ensure_at_most("/params", self.params.len(), MAX_ID_LEN)?;
         ensure_at_most("/disabled_rules", self.disabled_rules.len(), MAX_ID_LEN)?;
-        for (id, value) in self.params.iter() {
+        for id in self.params.keys() {
             check_id("/params", id)?;
-            if let ParamValue::Text(text) = value {
-                // A multi-line value is a program, which the compiler validates.
-                if text.contains('\n') {
-                    continue;
-                }
-                check_id("/params", text)?;
-            }
         }
         let mut rules = self.disabled_rules.iter();
         rules.try_for_each(|rule| check_id("/disabled_rules", rule))
@@ -285,6 +277,8 @@ pub fn ensure_time_in_range(
 
 #[cfg(test)]
 mod tests {
+    use quorate_protocol_api::params::ParamValue;
+
     use super::*;
 
     fn rejected_path(change: impl FnOnce(&mut Scenario)) -> String {
@@ -328,9 +322,9 @@ mod tests {
             rejected_path(|scenario| scenario.disabled_rules.push("\n".to_owned())),
             "Verbatim(\"/disabled_rules\")"
         );
-        let text = ParamValue::Text(long);
+        let value = ParamValue::Number(1);
         assert_eq!(
-            rejected_path(|scenario| drop(scenario.params.insert("mode".to_owned(), text))),
+            rejected_path(|scenario| drop(scenario.params.insert(long, value))),
             "Verbatim(\"/params\")"
         );
         let delay = Delay::Uniform {
