@@ -169,6 +169,7 @@ impl<'a> Situation<'a> {
         let is_blocked = diagnosis.blocked && !is_spared;
         let world = &self.run.cursor.world;
         let is_paused = |node: &SimNode<_>| node.status == NodeStatus::Paused;
+        let chosen = request.replicas.unwrap_or(NodeSet::EMPTY);
         let probed = diagnosis.probed_request(request.id);
         // A request that the nodes have dropped is stuck only while a fault is in its way.
         let is_hindered = || {
@@ -176,6 +177,7 @@ impl<'a> Situation<'a> {
                 || is_blocked
                 || self.shortage.is_some()
                 || world.nodes.iter().any(is_paused)
+                || !chosen.difference(self.run.running_nodes()).is_empty()
                 || self.run.doubt_about(request).is_some()
                 || probed.is_some_and(|probed| probed.rescue.is_some())
         };
