@@ -250,7 +250,11 @@ fn lost_settings(protocol: &ProtocolInfo, wanted: &Scenario, actual: &Scenario) 
         is_lost(&|other| other.seed != wanted.seed).then_some(key!("settings.seed")),
     ];
     params
-        .map(|param| param.name)
+        .map(|param| match param.id {
+            // The old protocol's word, such as "Miners", would not fit the new one.
+            NODES_PARAM => key!("settings.node_count"),
+            _ => param.name,
+        })
         .chain(rules.map(|rule| rule.name))
         .chain(environment.into_iter().flatten())
         .collect()
