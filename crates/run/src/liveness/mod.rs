@@ -17,7 +17,6 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::placement::PartialAccess;
 use quorate_protocol_api::replica_choice::{ReplicaChoice, are_enough};
 use quorate_protocol_api::view_model::TallyView;
-use quorate_sim::world::SimNode;
 
 use crate::probe::Diagnosis;
 use crate::{RequestState, Run, WriteFate};
@@ -168,15 +167,15 @@ impl<'a> Situation<'a> {
         let is_spared = is_partial && self.shortage.is_none();
         let is_blocked = diagnosis.blocked && !is_spared;
         let world = &self.run.cursor.world;
-        let is_paused = |node: &SimNode<_>| node.status == NodeStatus::Paused;
+        let mut nodes = world.nodes.iter();
         let chosen = request.replicas.unwrap_or(NodeSet::EMPTY);
         let probed = diagnosis.probed_request(request.id);
         // A request that the nodes have dropped is stuck only while a fault is in its way.
-        let is_hindered = || {
+        let mut is_hindered = || {
             is_stuck_by_count
                 || is_blocked
                 || self.shortage.is_some()
-                || world.nodes.iter().any(is_paused)
+                || nodes.any(|node| node.status == NodeStatus::Paused)
                 || !chosen.difference(self.run.running_nodes()).is_empty()
                 || self.run.doubt_about(request).is_some()
                 || probed.is_some_and(|probed| probed.rescue.is_some())
