@@ -6,13 +6,17 @@ use anyhow::{Context, Result};
 
 use crate::{Status, output};
 
+static INSTALLED: AtomicBool = AtomicBool::new(false);
 static REQUESTED: AtomicBool = AtomicBool::new(false);
 
 /// Makes the first Ctrl-C set [`is_requested`] and the second exit immediately.
 ///
 /// Call this after reading the input, so that Ctrl-C still ends a command that is waiting on
-/// standard input.
+/// standard input. Later calls do nothing.
 pub fn install_handler() -> Result<()> {
+    if INSTALLED.swap(true, Ordering::Relaxed) {
+        return Ok(());
+    }
     ctrlc::set_handler(|| {
         if REQUESTED.swap(true, Ordering::Relaxed) {
             std::process::exit(Status::Interrupted as i32);

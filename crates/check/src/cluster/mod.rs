@@ -185,6 +185,13 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         self
     }
 
+    /// Returns whether the initial state has cut links that may heal.
+    pub fn can_heal(&self) -> bool {
+        let has_cuts =
+            |state: &GlobalState| !self.fault_states.resolve(state.faults).cuts.is_empty();
+        self.may_heal && self.initial_state.as_ref().is_some_and(has_cuts)
+    }
+
     pub fn protocol(&self) -> &P {
         &self.cache.protocol
     }

@@ -126,6 +126,29 @@ fn search_from_a_partition_heals_it() {
     );
 }
 
+/// With healed links, this many states do not reach the depth of the counterexample.
+#[test]
+fn search_from_a_partition_also_tries_to_keep_it() {
+    let file = scenario("raft-early-membership-change");
+    let report = quorate(&[
+        "explore", &file, "--json", "--from", "490", "--states", "100000",
+    ])
+    .args(["--property", "durability", "--first"])
+    .args([
+        "--budget",
+        "kills=0",
+        "--budget",
+        "restarts=0",
+        "--budget",
+        "admin=1",
+    ])
+    .assert()
+    .code(1)
+    .json();
+    assert_eq!(report["findings"][0]["steps"], 14);
+    assert_eq!(report["complete"], false);
+}
+
 #[test]
 fn complete_search_states_its_scope_and_what_the_run_needs_beyond_it() {
     let file = scenario("vote-forget-on-restart");

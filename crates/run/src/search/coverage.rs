@@ -41,7 +41,8 @@ impl StopReason {
 /// The result of one search pass.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PassReport {
-    /// The index into [`Coverage::cases`], or `None` if the pass started in a library scenario.
+    /// The index into [`Coverage::cases`], or `None` if the pass covers no case, because it started
+    /// in a library scenario or did not let cut links heal.
     pub case: Option<usize>,
     pub group: PropertyGroup,
     pub strategy: PassStrategy,
@@ -114,8 +115,8 @@ impl Coverage {
         })
     }
 
-    /// Combines the passes that have the same group and strategy, except those that started in a
-    /// library scenario. The stop reason is that of the last pass that left states unchecked.
+    /// Combines the passes that have the same group and strategy, except those that cover no
+    /// case. The stop reason is that of the last pass that left states unchecked.
     pub fn totals(&self) -> Vec<PassReport> {
         let mut totals: Vec<PassReport> = Vec::new();
         for pass in self.passes.iter().filter(|pass| pass.case.is_some()) {

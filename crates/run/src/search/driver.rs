@@ -247,8 +247,7 @@ impl CounterexampleSearch {
             PropertyGroup::Liveness => model.with_liveness_in_all_states(),
             PropertyGroup::Safety | PropertyGroup::Linearizability => model,
         };
-        // A library scenario reaches its violation without another repair.
-        let model = if pass.is_in_library {
+        let model = if pass.keeps_cuts {
             model.without_healing()
         } else {
             model
@@ -293,10 +292,19 @@ impl CounterexampleSearch {
     fn finish_pass(&mut self, active: &ActivePass, reason: StopReason) {
         active.add_to(&mut self.coverage, reason);
         self.exercised.extend(active.exercised_properties());
-        // The remaining passes for the same case and properties are then redundant.
+        let finished = &active.pass;
         if reason.is_conclusive() {
-            self.pending_passes
-                .retain(|pass| (pass.case, pass.group) != (active.pass.case, active.pass.group));
+            // The remaining passes for the same case and properties are then redundant.
+            self.pending_passes.retain(|pass| {
+                (pass.case, pass.group) != (finished.case, finished.group)
+                    || finished.keeps_cuts && !pass.keeps_cuts
+            });
+        } else if active.checker.model().can_heal() {
+            // The healed cluster has far more states, which can crowd out a bug of the cut one.
+            self.pending_passes.push_front(Pass {
+                keeps_cuts: true,
+                ..finished.clone()
+            });
         }
     }
 }
@@ -313,7 +321,7 @@ fn case_report(case: &Case) -> CaseReport {
 
 fn unstarted_report(pass: &Pass, stop_reason: StopReason) -> PassReport {
     PassReport {
-        case: (!pass.is_in_library).then_some(pass.case),
+        case: (!pass.keeps_cuts).then_some(pass.case),
         group: pass.group,
         strategy: pass.strategy,
         states: 0,

@@ -88,6 +88,9 @@ pub(super) struct Pass {
     pub case: usize,
     /// The case starts in a library scenario instead of the job's.
     pub is_in_library: bool,
+    /// The links that are cut at the start do not heal. Such a pass gets deeper, but does not cover
+    /// its case.
+    pub keeps_cuts: bool,
     pub group: PropertyGroup,
     pub strategy: PassStrategy,
     pub properties: Vec<PropertyId>,
@@ -143,6 +146,7 @@ fn case_passes(
     use PassStrategy::{Beam, BreadthFirst};
     use PropertyGroup::{Linearizability, Liveness, Safety};
 
+    let is_in_library = matches!(goal, Goal::Library(_));
     let pass = |group: PropertyGroup, strategy| {
         let cost = if group == Liveness {
             LIVENESS_COST_FACTOR
@@ -151,7 +155,9 @@ fn case_passes(
         };
         Pass {
             case,
-            is_in_library: matches!(goal, Goal::Library(_)),
+            is_in_library,
+            // A library scenario reaches its violation without another repair.
+            keeps_cuts: is_in_library,
             group,
             strategy,
             properties: group.properties(info),

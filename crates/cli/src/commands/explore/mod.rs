@@ -93,7 +93,7 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         model = model.with_liveness_in_all_states();
     }
     let (mut report, mut checker) =
-        search::check_cluster(model, args, DEFAULT_SCENARIO_STATES, &DisplayLabels)?;
+        search::check_healing_cluster(model, args, DEFAULT_SCENARIO_STATES, &DisplayLabels)?;
     let model = checker.model();
     report.unchecked = unchecked_guarantees(model.protocol(), &model.properties());
     let requests = model.clients().scripts.iter().map(Vec::len).sum();

@@ -45,6 +45,35 @@ pub fn check_cluster<P: Protocol, C: ClientModel>(
     Ok((report, checker))
 }
 
+/// Like [`check_cluster`], for a model whose cut links may heal. The healed cluster has far more
+/// states, so if the search leaves some out and finds nothing, a second one keeps the cuts. That adds
+/// only counterexamples to the report.
+pub fn check_healing_cluster<P: Protocol, C: ClientModel>(
+    model: Cluster<P, C>,
+    args: &Args,
+    default_states: u32,
+    labels: &impl Labels<P>,
+) -> Result<(Report, ModelChecker<Cluster<P, C>>)> {
+    let with_cuts = model.can_heal().then(|| model.clone().without_healing());
+    let (mut report, checker) = check_cluster(model, args, default_states, labels)?;
+    let is_inconclusive = report.violations.is_empty()
+        && matches!(
+            report.stop_reason,
+            Some(StopReason::StateLimit | StopReason::Sampling)
+        );
+    let Some(with_cuts) = with_cuts.filter(|_| is_inconclusive) else {
+        return Ok((report, checker));
+    };
+    drop(checker);
+    let (second, checker) = check_cluster(with_cuts, args, default_states, labels)?;
+    report.violations = second.violations;
+    report.violations.retain(|found| found.trace.is_some());
+    report
+        .unexercised
+        .retain(|id| second.unexercised.contains(id));
+    Ok((report, checker))
+}
+
 /// Checks a model. `describe` turns the transitions of a counterexample into a trace.
 pub fn check<M: Model>(
     model: M,

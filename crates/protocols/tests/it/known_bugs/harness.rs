@@ -178,7 +178,9 @@ impl CheckCase {
             &self.properties,
             self.start,
         )
-        .expect("the properties can be checked");
+        .expect("the properties can be checked")
+        // A case that starts during a partition is about that partition.
+        .without_healing();
         let model = if self.check_liveness {
             model.with_liveness_in_all_states()
         } else {

@@ -3,8 +3,9 @@
 use quorate_check::cluster::budgets::Budgets;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::search::{Counterexample, SearchJob, Workload};
+use quorate_run::search::{Counterexample, SearchJob, StopReason, Workload};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::search::{assert_replays, run_search};
@@ -48,6 +49,47 @@ fn counterexample_keeps_a_partition_that_it_does_not_cross() {
     let scenario = from_catalog("vote-half-quorum");
     let found = find(&scenario, millis(30), PropertyId::Agreement);
     assert!(!heals(&found), "{:?}", found.steps);
+}
+
+/// The counterexample takes 14 steps. With healed links, a million states reach only 12.
+#[test]
+#[ignore = "soak"]
+fn healed_cluster_does_not_crowd_out_a_bug_of_the_partitioned_one() {
+    let (scenario, from) = (from_catalog("raft-early-membership-change"), millis(490));
+    let (counterexamples, _) = run_search(&SearchJob {
+        budgets: Budgets::NONE
+            .with(BudgetKind::Timeout, 2)
+            .with(BudgetKind::Admin, 1),
+        workload: Workload::Planned { extra_requests: 0 },
+        check_liveness: false,
+        max_states: 150_000,
+        ..job(&scenario, from)
+    });
+    let mut properties = counterexamples.iter().map(|found| found.property);
+    assert!(properties.any(|id| id == PropertyId::DecisionDurability));
+}
+
+#[test]
+fn pass_that_keeps_the_cuts_does_not_make_a_search_complete() {
+    let mut scenario = two_writers("vote", 3, &[], &[]);
+    let at = millis(100);
+    let isolate = |node| TimedAction {
+        at,
+        action: Action::Isolate(NodeId(node)),
+    };
+    scenario.schedule.splice(..0, [isolate(0), isolate(1)]);
+    let (_, coverage) = run_search(&SearchJob {
+        budgets: Budgets::NONE,
+        check_liveness: false,
+        max_states: 200,
+        ..job(&scenario, at)
+    });
+    let with_cuts = coverage.passes[1];
+    assert_eq!(
+        (with_cuts.case, with_cuts.stop_reason),
+        (None, StopReason::AllStatesVisited)
+    );
+    assert!(!coverage.is_complete(), "{coverage:?}");
 }
 
 #[test]
