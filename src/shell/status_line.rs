@@ -126,9 +126,11 @@ pub fn toast_view(toast: Option<&Toast>, context: &AppContext) -> Html {
         let action = toast.action.clone().map(|(label, intent)| {
             html! { <Button id="notice-action" class="small" {intent}>{ context.t(label) }</Button> }
         });
+        let text = render(&toast.text, context.lang);
         html! {
             <>
-                <span>{ render(&toast.text, context.lang) }</span>
+                // A narrow status line cuts the text off.
+                <span title={text.clone()}>{ &text }</span>
                 { action }
                 <Button id="notice-close" class="quiet tiny" intent={Intent::CloseToast(toast.id)}
                     label={context.t(key!("dialog.close"))}>
