@@ -181,8 +181,9 @@ impl NewSetup {
     /// Returns what the user must be told about the run `new`, which has this setup. The old run had
     /// `skipped_before` actions without a target.
     pub(crate) fn notice(&self, new: &ActiveRun, skipped_before: usize) -> Option<LocalizedMsg> {
-        let names = self.reset.iter().copied().map(LocalizedMsg::from);
+        let names = self.reset.iter();
         let settings = names
+            .map(|name| msg!("toast.setting_name", name = *name))
             .reduce(|first, second| msg!("keys.list", first = first, second = second))
             .map(|settings| msg!("toast.settings_reset", settings = settings));
         let skipped = new.count_actions_without_target();
