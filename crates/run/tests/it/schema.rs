@@ -115,8 +115,8 @@ fn documented_quiz_is_valid() {
     let text = read_repo_file("docs/scenario-format.md");
     let example = text
         .split("```json\n")
-        .nth(2)
-        .expect("the document has a second JSON example");
+        .find(|example| example.starts_with("\"question\""))
+        .expect("the document has an example of a question");
     let quiz = example
         .split("```")
         .next()
