@@ -1,6 +1,7 @@
 //! The classroom's part of a link.
 //!
 //! - `question=LESSON/STEP`: a question from a built-in lesson
+//! - `slide=NUMBER`: the title, captions and question of a slide of the built-in lecture
 //! - `task=TASK`: a programming task: the name of a built-in one, or a complete encoded one
 //! - `exercise=QUESTION`: a question about the run's initial state, whose answers are then hidden
 
@@ -9,23 +10,25 @@ use quorate_core::{key, msg};
 use quorate_grader::task;
 use quorate_session::View;
 use quorate_session::extension::{LinkParts, LinkPurpose, OpenedLink};
+use quorate_session::files::OpenedScenario;
 use quorate_session::navigation::location::Location;
-use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::quiz::Narration;
+use quorate_sim::scenario::{Scenario, permalink};
 
 use super::Controller;
 use super::location::ContentNames;
 use crate::activity::{Activity, Scene};
 use crate::figure::state::{Figure, Mode};
 use crate::homework::state::task::TaskAttempt;
-use crate::lecture::{Slide, SlideContent};
+use crate::lecture::{self, Slide, SlideContent};
 use crate::lesson::state::position::CoursePosition;
 use crate::lesson::{self, StepIndex};
 
 const QUESTION: &str = "question";
+const SLIDE: &str = "slide";
 const TASK: &str = "task";
 const EXERCISE: &str = "exercise";
-pub(super) const EXTRAS: [&str; 3] = [QUESTION, TASK, EXERCISE];
+pub(super) const EXTRAS: [&str; 4] = [QUESTION, SLIDE, TASK, EXERCISE];
 
 pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentNames) -> LinkParts {
     let (position, slide) = (scene.position, scene.position.lecture_slide());
@@ -45,12 +48,14 @@ pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentN
         .built_in_step()
         .and_then(StepIndex::name)
         .filter(|_| has_question);
-    let narration = match purpose {
-        _ if has_question && question.is_none() => {
-            lesson::narration_for(&position.lesson, position.step_index)
-        }
-        LinkPurpose::Sharing if is_at_step => slide.and_then(Slide::narration),
-        _ => None,
+    // The texts of a built-in slide would not fit in a QR code, so it is linked by number.
+    let shared_slide = slide.filter(|_| is_at_step && matches!(purpose, LinkPurpose::Sharing));
+    let slide_number = shared_slide.and_then(built_in_slide_number);
+    let narration = if has_question && question.is_none() {
+        lesson::narration_for(&position.lesson, position.step_index)
+    } else {
+        let own_slide = shared_slide.filter(|_| slide_number.is_none());
+        own_slide.and_then(Slide::narration)
     };
     let encoded_narration = narration.as_ref().and_then(permalink::encode_narration);
     let omission = narration.and_then(|narration| {
@@ -76,16 +81,42 @@ pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentN
         .figure()
         .filter(|figure| figure.mode != Mode::Editing);
     let exercise = figure.map(|figure| figure.exercise.question.id().to_owned());
-    let extras = [(QUESTION, question), (TASK, task), (EXERCISE, exercise)].into_iter();
+    let extras = [
+        (QUESTION, question),
+        (SLIDE, slide_number),
+        (TASK, task),
+        (EXERCISE, exercise),
+    ];
     LinkParts {
         substitute,
         extras: extras
+            .into_iter()
             .filter_map(|(name, value)| Some((name.to_owned(), value?)))
             .collect(),
         narration: encoded_narration,
         query: hosted_lesson_query(scene, names),
         omission,
     }
+}
+
+/// Returns the number of the built-in slide that shows the audience the same as `slide`.
+fn built_in_slide_number(slide: &Slide) -> Option<String> {
+    let is_same =
+        |other: &Slide| other.content == slide.content && other.captions == slide.captions;
+    let index = lecture::built_in().slides.iter().position(is_same)?;
+    Some((index + 1).to_string())
+}
+
+/// Returns the texts of the built-in slide with this number, if its run is that of `scenario`.
+fn built_in_slide_file(number: &str, scenario: &Scenario) -> Option<OpenedScenario> {
+    let index = number.parse::<usize>().ok()?.checked_sub(1)?;
+    let slide = lecture::built_in().slides.get(index)?;
+    let step = slide
+        .content
+        .step()
+        .filter(|step| step.scenario == *scenario)?;
+    let file = slide.narration()?.into_file(step.scenario.clone()).ok()?;
+    Some(OpenedScenario::unchecked(file))
 }
 
 /// Returns the query of the step on screen if its lesson was fetched from a URL. A link needs it,
@@ -122,6 +153,13 @@ impl Controller<'_> {
             let active = &mut self.player.active_run;
             (active.layout, active.selection) = looks;
         }
+        let active = &mut self.player.active_run;
+        let slide = link.fragment.extra(SLIDE);
+        let slide = slide.and_then(|number| built_in_slide_file(number, &active.initial_scenario));
+        let has_slide = slide.is_some();
+        if has_slide {
+            active.set_source_file(slide);
+        }
         let question = self.linked_question(link).unwrap_or_else(|error| {
             self.reject_link(error);
             None
@@ -150,7 +188,11 @@ impl Controller<'_> {
         }
         if is_fresh_visit {
             let is_asking = self.classroom.figure().is_some_and(Figure::is_asking);
-            for (name, is_found) in [(EXERCISE, is_asking), (QUESTION, has_question)] {
+            for (name, is_found) in [
+                (EXERCISE, is_asking),
+                (QUESTION, has_question),
+                (SLIDE, has_slide),
+            ] {
                 if let Some(value) = link.fragment.extra(name).filter(|_| !is_found) {
                     let part = format!("{name}={value}");
                     self.player.report_ignored(&part, key!("url.question"));
@@ -165,7 +207,8 @@ impl Controller<'_> {
         link: OpenedLink<'_>,
     ) -> Result<Option<CoursePosition>, LocalizedMsg> {
         let active = &self.player.active_run;
-        if let Some(file) = active.file().filter(|_| link.fragment.narration.is_some()) {
+        let has_texts = link.fragment.narration.is_some() || link.fragment.extra(SLIDE).is_some();
+        if let Some(file) = active.file().filter(|_| has_texts) {
             let lesson = lesson::from_quiz(file).map(lesson::open).transpose()?;
             return Ok(lesson.map(CoursePosition::start));
         }

@@ -4,11 +4,13 @@ use quorate_classroom::editor::state::ProgramIntent;
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
-use quorate_classroom::lecture::{self, SlideContent};
+use quorate_classroom::lecture::{self, Slide, SlideContent};
+use quorate_classroom::lesson::LessonStep;
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
+use quorate_render::qr;
 use quorate_session::files::FilesIntent;
-use quorate_session::share::{ShareIntent, ShareTab};
+use quorate_session::share::{ShareIntent, ShareState, ShareTab};
 use quorate_session::{Intent, Tool};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{parse, permalink};
@@ -31,7 +33,8 @@ const NARRATED_FILE: &str = r#"{
 
 fn shared_link(user: &mut TestUser) -> String {
     user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
-    let link = user.session.modal().share_state().unwrap().link();
+    let share = user.session.modal().share_state();
+    let link = share.expect("the dialog is open").link();
     user.dispatch(Intent::Share(ShareIntent::Close));
     link
 }
@@ -85,7 +88,9 @@ fn link_of_each_built_in_slide_has_its_title_captions_and_question() {
     let mut author = open_with_query(&[("lecture", "quorums")]);
     for (index, slide) in lecture::built_in().slides.iter().enumerate() {
         author.dispatch(SlideIntent::GoToSlide(index).into());
-        let recipient = open_url(&shared_link(&mut author));
+        let link = shared_link(&mut author);
+        assert!(link.len() <= qr::MAX_BYTES, "{index} has no QR code");
+        let recipient = open_url(&link);
         let step = slide.content.step().unwrap();
         let scene = recipient.session.scene();
         assert_eq!(recipient.session.run_name(), step.card.en, "{index}");
@@ -127,14 +132,13 @@ fn shared_task_has_neither_a_solution_nor_the_program_in_the_editor() {
     }
 }
 
-#[test]
-fn link_of_a_slide_says_that_it_leaves_out_an_unfinished_question() {
+/// Presents an edited copy of a built-in slide, and opens the share dialog.
+fn share_edited_slide(edit: fn(&mut LessonStep)) -> (Slide, ShareState) {
     let mut slide = lecture::built_in().slides[2].clone();
     let SlideContent::Custom(step) = &mut slide.content else {
         panic!("the slide has no step of its own");
     };
-    step.question.options.clear();
-    step.card.en = "x".repeat(400);
+    edit(step);
     let mut author = open_with_query(&[]);
     for intent in [
         LectureIntent::AddSlide,
@@ -144,7 +148,24 @@ fn link_of_a_slide_says_that_it_leaves_out_an_unfinished_question() {
         author.dispatch(intent.into());
     }
     author.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
-    let share = author.session.modal().share_state().unwrap();
+    let share = author.session.modal().share_state();
+    (slide, share.expect("the dialog is open").clone())
+}
+
+#[test]
+fn link_of_an_edited_slide_has_its_question() {
+    let (slide, share) = share_edited_slide(|step| step.question.prompt.en = "Mine?".to_owned());
+    let recipient = open_url(&share.link());
+    let question = &recipient.session.scene().position.step().unwrap().question;
+    assert_eq!(*question, slide.content.step().unwrap().question);
+}
+
+#[test]
+fn link_of_a_slide_says_that_it_leaves_out_an_unfinished_question() {
+    let (slide, share) = share_edited_slide(|step| {
+        step.question.options.clear();
+        step.card.en = "x".repeat(400);
+    });
     assert_eq!(share.omission, Some(msg!("share.without_question")));
     let recipient = open_url(&share.link());
     let file = recipient.session.active_run().file().unwrap();
