@@ -32,6 +32,11 @@ impl NamedQuorum {
 }
 
 impl QuorumIntersection {
+    /// Returns whether both kinds of quorum are just the same number of nodes.
+    pub fn has_one_size(&self) -> bool {
+        !self.has_sets() && self.first.quorum.size() == self.second.quorum.size()
+    }
+
     /// Requires any two sets of `quorum_size` voters to intersect.
     pub fn for_votes(quorum_size: u8, nodes: u8) -> QuorumIntersection {
         let votes = Quorum::of_size(quorum_size);

@@ -278,7 +278,14 @@ impl Tally {
             } | Subject::ViewChange { .. }
         );
         let count = self.count();
-        !is_byzantine && count.required == Some(majority(count.total)) && count.total > 2
+        // With an even number of replicas, a register's W may be a majority while its R is not.
+        let is_write_quorum = count.total.is_multiple_of(2)
+            && matches!(
+                self.subject,
+                Subject::Store { .. } | Subject::WriteBack { .. }
+            );
+        let is_majority = count.required == Some(majority(count.total)) && count.total > 2;
+        is_majority && !is_byzantine && !is_write_quorum
     }
 
     /// Returns the number of votes that `nodes` have together.

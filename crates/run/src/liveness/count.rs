@@ -188,7 +188,7 @@ impl Cursor {
         let intersections = protocol.info().intersections;
         intersections
             .iter()
-            .all(|rule| rule.max_byzantine == 0 && !rule.has_sets())
+            .all(|rule| rule.max_byzantine == 0 && rule.has_one_size())
             && is_majority == self.monitor.can_serve(protocol, nodes)
             && self.can_serve_with(majority)
             && !self.can_serve_with(majority - 1)
