@@ -156,8 +156,8 @@ fn unfinished_write_with_a_higher_version_is_listed_last() {
     assert_eq!(
         row(&run)[1..],
         [
-            "A: x = 3 committed · applied on 4 nodes",
-            "B: x = 2 timed out, but pending · applied on 1 node"
+            "A: x = 3 committed · visible on 4 nodes",
+            "B: x = 2 timed out, but pending · visible on 1 node"
         ]
     );
     act(&mut run, Action::HealAll);
