@@ -16,7 +16,7 @@ use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_protocol_api::{PropertyId, Protocol as _};
 use quorate_run::{RequestState, Run, WriteFate, WritePosition};
 
-use crate::spotlight::{effect_step, missed_write, response_step};
+use crate::spotlight::{effect_step, missed_command, response_step};
 pub use rewind::{is_settled, rewind_to_outcome};
 
 /// Older requests are only counted.
@@ -230,7 +230,7 @@ fn holders(run: &Run, request: &RequestState, all: &[RequestState]) -> NodeSet {
 fn tone(run: &Run, request: &RequestState, is_current: bool) -> EntryTone {
     let is_stale = || {
         let operation = run.operation(request.id);
-        operation.is_some_and(|operation| missed_write(run, operation).is_some())
+        operation.is_some_and(|operation| missed_command(run, operation).is_some())
     };
     match (request.write_fate(), response(request)) {
         (Some(WriteFate::Committed), _) if is_current => EntryTone::Current,

@@ -20,7 +20,7 @@ use super::event::EventContext;
 use super::story::Topic;
 use super::{Detail, Note, NoteKind};
 use crate::cluster::recorded_message_view;
-use crate::spotlight::missed_write;
+use crate::spotlight::missed_command;
 use crate::status::shortfall_reason;
 
 /// The number of earlier markers to search when checking whether a decision has already been
@@ -268,7 +268,7 @@ impl StoryBuilder {
             let label = recorded_message_view(context.run, response).label;
             let (kind, label) = if is_unknown {
                 (NoteKind::Timeout, label)
-            } else if missed_write(context.run, operation).is_some() {
+            } else if missed_command(context.run, operation).is_some() {
                 (NoteKind::Fault, msg!("client.stale", value = label))
             } else {
                 (NoteKind::Other, label)

@@ -11,7 +11,7 @@ const MAX_REQUESTS_SEARCHED: usize = 64;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Caveat {
-    /// The read has missed this write, which was acknowledged before it began.
+    /// The read has missed this write, or what this read had seen. Either had ended before it began.
     Stale(Command),
     /// The outcome is unknown because no response came.
     TimedOut,
@@ -35,17 +35,23 @@ pub(super) fn of_all_clients(run: &Run) -> Vec<(ClientId, Caveat)> {
 pub(super) fn of_request(run: &Run, request: &RequestState) -> Option<Caveat> {
     match request.answered? {
         (_, Response::Indeterminate) => Some(uncertainty(run, request)),
-        _ => missed_write(run, run.operation(request.id)?).map(Caveat::Stale),
+        _ => missed_command(run, run.operation(request.id)?).map(Caveat::Stale),
     }
 }
 
-/// Returns the acknowledged write that an answered operation has missed, if it is a stale read.
-pub(crate) fn missed_write(run: &Run, operation: &Operation) -> Option<Command> {
+/// Returns the acknowledged write, or else the earlier read, that shows an answered read to be stale.
+pub(crate) fn missed_command(run: &Run, operation: &Operation) -> Option<Command> {
     if operation.command.is_write() {
         return None;
     }
     let history: Vec<_> = recent_operations(run, operation.response_step + 1).collect();
-    ClientOperation::from(operation).missed_write(&history)
+    let read = ClientOperation::from(operation);
+    read.missed_write(&history).or_else(|| {
+        // An earlier read that was stale itself is no evidence.
+        let mut missed = read.missed_operations(&history);
+        let earlier = missed.find(|other| other.missed_operations(&history).next().is_none());
+        earlier.map(|other| other.command)
+    })
 }
 
 fn uncertainty(run: &Run, request: &RequestState) -> Caveat {

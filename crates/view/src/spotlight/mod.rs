@@ -26,7 +26,7 @@ use quorate_run::{RequestState, Run, WriteFate};
 use crate::Side;
 pub use account::RequestAccount;
 pub use caveat::Caveat;
-pub(crate) use caveat::missed_write;
+pub(crate) use caveat::missed_command;
 use choice::SideTallies;
 pub(crate) use condition::Assessor;
 pub use condition::{Condition, SideAvailability, Spread};

@@ -83,6 +83,14 @@ pub(super) fn describe_progress(
         RequestProgress::Read(value) => {
             let value = describe_value(command.key().expect("a read has a key"), *value);
             match caveat {
+                Some(Caveat::Stale(Command::Read { .. })) => (
+                    msg!("status.stale_read"),
+                    msg!(
+                        "status.stale_read.after_read",
+                        client = client,
+                        value = value
+                    ),
+                ),
                 Some(Caveat::Stale(newer)) => (
                     msg!("status.stale_read"),
                     msg!(
