@@ -2,6 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocol_api::PropertyId;
 use quorate_run::liveness::Obstacle;
 
 use super::reason_text::{counted_part, describe_votes};
@@ -28,6 +29,10 @@ pub(super) fn describe_briefly(
         }
         StatusLine::UnderLoad { load, .. } => {
             load.rate.map(|rate| msg!("status.load.rate", rate = rate))
+        }
+        // No picture shows the order of two requests.
+        StatusLine::Violated { state, .. } if state.property.id == PropertyId::Linearizable => {
+            Some(body)
         }
         StatusLine::Violated { .. } | StatusLine::PartlyAvailable(_) => None,
         _ => Some(body),
