@@ -227,6 +227,7 @@ macro_rules! protocol_info {
             supports_append: false,
             intersections: Vec::new(),
             has_read_quorums: false,
+            has_read_repair: false,
             quorum_depends_on_replies: false,
             best_effort_property: None,
             datacenters: Vec::new(),

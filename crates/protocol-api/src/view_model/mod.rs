@@ -168,6 +168,8 @@ pub struct ProtocolInfo {
     pub intersections: Vec<QuorumIntersection>,
     /// Whether reads and writes have quorums of their own, called R and W.
     pub has_read_quorums: bool,
+    /// Whether a read sends its result to the replicas that have answered with an older value.
+    pub has_read_repair: bool,
     /// Whether only a tally can say how many votes it needs. `intersections` then has the worst case.
     pub quorum_depends_on_replies: bool,
     /// A property that is not guaranteed, but holds in ordinary runs. The app calls a run unsafe

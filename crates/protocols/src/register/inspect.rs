@@ -59,6 +59,7 @@ impl Inspect for Register {
             handovers: self.handovers().collect(),
             response_deadline: response_deadline(self.timeout),
             has_read_quorums: true,
+            has_read_repair: self.read_repair,
             has_leader: false,
             goal: key!("flow.result.at_rest.register"),
             vote_name: key!("flow.unit.acks"),

@@ -218,7 +218,7 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
     let doubt = doubt(run, cluster).filter(|_| !is_doubt_told);
     let replies = lines
         .iter()
-        .find_map(|line| DifferentReplies::behind(line, cluster));
+        .find_map(|line| DifferentReplies::behind(run, line, cluster));
     let read_quorum = lines.iter().find_map(|line| read_quorum(line, cluster));
     read_quorum
         .map(Remark::ReadQuorum)

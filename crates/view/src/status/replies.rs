@@ -4,7 +4,9 @@ use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_protocol_api::tally::Reply;
+use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::tally::{Reply, Subject};
+use quorate_run::Run;
 use quorate_run::properties::violations::describe_value;
 
 use super::StatusLine;
@@ -20,11 +22,18 @@ pub struct DifferentReplies {
     pub groups: Vec<(NodeSet, Option<u32>)>,
     /// The read has returned the newest of them.
     pub is_newest_returned: bool,
+    pub is_written_back: bool,
+    /// The nodes to which a read repair was sent.
+    pub repaired: NodeSet,
 }
 
 impl DifferentReplies {
     /// Returns `None` unless `line` reports the result of a read whose replicas disagreed.
-    pub(super) fn behind(line: &StatusLine, cluster: &ClusterView) -> Option<DifferentReplies> {
+    pub(super) fn behind(
+        run: &Run,
+        line: &StatusLine,
+        cluster: &ClusterView,
+    ) -> Option<DifferentReplies> {
         let StatusLine::Request {
             id,
             command: Command::Read { key },
@@ -48,10 +57,16 @@ impl DifferentReplies {
                 None => groups.push((NodeSet::EMPTY.with(node), value)),
             }
         }
-        (cluster.has_read_quorums && groups.len() > 1).then_some(DifferentReplies {
+        (cluster.has_read_quorums && groups.len() > 1).then(|| DifferentReplies {
             key,
             groups,
             is_newest_returned,
+            is_written_back: matches!(tally.subject, Subject::WriteBack { .. }),
+            repaired: if run.protocol().info().has_read_repair {
+                tally.stale_nodes()
+            } else {
+                NodeSet::EMPTY
+            },
         })
     }
 
@@ -76,10 +91,16 @@ impl DifferentReplies {
             ),
             _ => msg!("status.replies.many", count = self.groups.len() as u32),
         };
-        if self.is_newest_returned {
-            sentences(replies, msg!("status.replies.newest"))
-        } else {
-            replies
+        if !self.is_newest_returned {
+            return replies;
         }
+        let outcome = if self.is_written_back {
+            msg!("status.replies.written_back")
+        } else if self.repaired.is_empty() {
+            msg!("status.replies.newest")
+        } else {
+            msg!("status.replies.repaired", nodes = self.repaired)
+        };
+        sentences(replies, outcome)
     }
 }
