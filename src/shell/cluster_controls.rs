@@ -40,6 +40,7 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
     let name = |index: usize| {
         let ProtocolChoice { protocol, preset } = choices[index];
         let name = match preset {
+            Some(preset) if protocol.menu_presets.contains(&preset.id) => preset.name.into(),
             Some(preset) => msg!(
                 "bar.protocol_mode",
                 protocol = protocol.name,
