@@ -172,9 +172,9 @@ impl SavedActivity {
             SavedActivity::Challenge(index) => {
                 ChallengeAttempt::new(&state.position.lesson, *index).map(Activity::Challenge)
             }
-            SavedActivity::Practice(json) => {
-                serde_json::from_str(json).ok().map(Activity::Practice)
-            }
+            SavedActivity::Practice(json) => parse::deserialize(json.as_bytes())
+                .ok()
+                .map(Activity::Practice),
             SavedActivity::Task(saved) => {
                 let linked_task = state.activity.task().map(|attempt| attempt.task.clone());
                 saved.restore(linked_task).map(Activity::Task)

@@ -353,10 +353,10 @@ impl LectureStore {
             .lectures
             .iter()
             .filter(|lecture| !lecture.slides.is_empty());
-        let values = lectures.filter_map(|lecture| serde_json::to_value(&**lecture).ok());
-        let unreadable = self.unreadable.iter().map(|(entry, _)| entry.clone());
-        let values: Vec<Value> = values.chain(unreadable).collect();
-        let text = Value::from(values).to_string();
+        let readable = lectures.filter_map(|lecture| serde_json::to_string(&**lecture).ok());
+        let unreadable = self.unreadable.iter().map(|(entry, _)| entry.to_string());
+        let entries: Vec<String> = readable.chain(unreadable).collect();
+        let text = format!("[{}]", entries.join(","));
         self.write_failed = !self.storage.set(STORAGE_KEY, &text);
         if !self.write_failed {
             self.last_stored = Some(text);
