@@ -74,7 +74,12 @@ pub(crate) fn shortenings(text: &str) -> Vec<String> {
     let ends = [text.len()]
         .into_iter()
         .chain(details.map(|(index, _)| index));
-    let texts = ends.map(|end| text[..end].trim_end().to_owned());
+    let texts = ends.map(|end| {
+        let start = text[..end].trim_end();
+        let is_in_parentheses = end < text.len() && start.rfind('(') > start.rfind(')');
+        let closing = if is_in_parentheses { ")" } else { "" };
+        format!("{start}{closing}")
+    });
     texts.filter(|text| !text.is_empty()).collect()
 }
 
@@ -89,6 +94,10 @@ mod tests {
             ["x = 7 (1.1), one row", "x = 7 (1.1)", "x = 7"]
         );
         assert_eq!(shortenings("ISR: 1, 2, 3"), ["ISR: 1, 2, 3"]);
+        assert_eq!(
+            shortenings("(27 ms, node 1)"),
+            ["(27 ms, node 1)", "(27 ms)"]
+        );
     }
 
     #[test]
