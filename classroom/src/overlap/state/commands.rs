@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use quorate_core::key;
 use quorate_session::View;
 use quorate_session::startup::Query;
 
 use super::{IntersectionIntent, IntersectionOverlay, example_run};
 use crate::activity::Scene;
 use crate::extension::{Controller, dialogs};
-use crate::overlap::design::Design;
+use crate::overlap::design::{Design, Field};
 
 impl<'a> Scene<'a> {
     /// Returns the quorum system that is being designed.
@@ -26,11 +27,18 @@ impl<'a> Scene<'a> {
 impl Controller<'_> {
     /// Opens the design in a URL. Returns `false` if it has none.
     pub(crate) fn open_linked_design(&mut self, query: &Query) -> bool {
-        // An embedded page has no room for the overlay.
-        let Some(design) = Design::from_query(query).filter(|_| self.player.embedded().is_none())
-        else {
+        let Some(design) = Design::from_query(query) else {
             return false;
         };
+        // An embedded page has no room for the overlay.
+        if self.player.embedded().is_some() {
+            for name in Field::ALL.map(Field::param) {
+                if query.contains_key(name) {
+                    self.player.report_ignored(name, key!("url.design"));
+                }
+            }
+            return false;
+        }
         self.classroom.last_design = Some(design);
         self.on_intersection(IntersectionIntent::OpenDesign);
         true

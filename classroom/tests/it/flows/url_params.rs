@@ -4,9 +4,10 @@ use quorate_core::i18n::{Lang, render};
 use quorate_run::catalog;
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
+use quorate_session::share::embed::EmbedConfig;
 use quorate_sim::scenario::permalink;
 
-use super::user::{PAGE, TestUser, open_url};
+use super::user::{Launch, PAGE, TestUser, launch, open_url};
 
 /// Opens a query and a fragment, in which `RUN` stands for a valid run without logs.
 fn open(address: &str) -> TestUser {
@@ -121,4 +122,17 @@ fn language_needs_no_run() {
         (Lang::Zh, String::new())
     );
     assert!(user.url().contains("lesson=partitions"));
+}
+
+#[test]
+fn design_is_reported_in_an_embedded_page() {
+    let embedded = Launch {
+        query: &[("write_quorums", "1")],
+        embedded: Some(EmbedConfig {
+            captures_keys: false,
+        }),
+        ..launch()
+    };
+    let text = toast(&embedded.open());
+    assert!(text.contains("“write_quorums”"), "{text}");
 }
