@@ -71,7 +71,7 @@ impl Controller<'_> {
                 (lesson, 0, warning)
             }
         };
-        self.go_to_step(check_lesson(lesson::open(lesson)?, deadline).at_slide(step));
+        self.go_to_linked_step(&check_lesson(lesson::open(lesson)?, deadline), step);
         self.warn_author(warning);
         Ok(())
     }

@@ -59,7 +59,7 @@ impl Controller<'_> {
         };
         match request {
             QueryRequest::Lecture(lecture, slide) => self.present_from_url(lecture, slide),
-            QueryRequest::Lesson(position) => self.go_to_step(position),
+            QueryRequest::Lesson(start, step) => self.go_to_linked_step(&start, step),
             QueryRequest::Challenge(position, index) => self.start_challenge_of(&position, index),
             QueryRequest::Task(task) => self.start_task(TaskAttempt::new(task)),
             QueryRequest::Round {
@@ -97,7 +97,8 @@ pub(super) fn names_content(query: &Query) -> bool {
 enum QueryRequest<'a> {
     /// A lecture, and the index of the slide to start at.
     Lecture(Lecture, usize),
-    Lesson(CoursePosition),
+    /// The start of a built-in lesson, and the index of a step.
+    Lesson(CoursePosition, usize),
     /// The end of a built-in lesson, and the index of one of its challenges.
     Challenge(CoursePosition, usize),
     Task(Content<Task>),
@@ -153,7 +154,7 @@ impl QueryRequest<'_> {
         let index = challenge.and_then(|number| number.parse::<usize>().ok()?.checked_sub(1));
         match index.filter(|index| *index < start.lesson.challenges().count()) {
             Some(index) => QueryRequest::Challenge(start.at_step(start.lesson.steps.len()), index),
-            None => QueryRequest::Lesson(start.at_slide(step)),
+            None => QueryRequest::Lesson(start.clone(), step),
         }
     }
 }

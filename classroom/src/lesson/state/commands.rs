@@ -129,6 +129,20 @@ impl Controller<'_> {
                 .completed_lessons
                 .insert(&position.lesson.id, &*self.classroom.storage);
         }
+        self.show_lesson_end(position);
+    }
+
+    /// Opens the step that a URL names. The one after the last is the end of the lesson, which a
+    /// URL shows without completing the lesson.
+    pub(crate) fn go_to_linked_step(&mut self, start: &CoursePosition, step: usize) {
+        self.go_to_step(start.at_slide(step));
+        if step == start.lesson.steps.len() {
+            self.player.active_run.playing = false;
+            self.show_lesson_end(start.at_step(step));
+        }
+    }
+
+    fn show_lesson_end(&mut self, position: CoursePosition) {
         self.classroom.run.position = position;
         if let Activity::Sandbox | Activity::Challenge(_) = self.classroom.run.activity {
             self.classroom.run.activity = Activity::Lesson;

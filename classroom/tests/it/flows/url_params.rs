@@ -1,5 +1,6 @@
 //! Each parameter of a URL is either honored, or reported with a reason.
 
+use quorate_classroom::extension::ClassroomSession as _;
 use quorate_core::i18n::{Lang, render};
 use quorate_run::catalog;
 use quorate_session::Intent;
@@ -135,4 +136,16 @@ fn design_is_reported_in_an_embedded_page() {
     };
     let text = toast(&embedded.open());
     assert!(text.contains("“write_quorums”"), "{text}");
+}
+
+#[test]
+fn address_of_a_lessons_end_opens_it_without_completing_the_lesson() {
+    let first_step = open("?lesson=partitions");
+    let steps = first_step.session.scene().position.lesson.steps.len();
+    let address = format!("?lesson=partitions&step={}", steps + 1);
+    let user = open(&address);
+    assert_eq!(toast(&user), "");
+    assert!(user.url().ends_with(&address), "{}", user.url());
+    assert!(user.session.scene().position.step().is_none());
+    assert_eq!(user.session.classroom().completed_lessons.count(), 0);
 }
