@@ -40,6 +40,9 @@ struct SavedClassroom {
     /// The work that browser storage has rejected.
     #[serde(default)]
     pending_writes: Vec<PendingWrite>,
+    /// The logs that a figure has left unknown, which its link lacks.
+    #[serde(default)]
+    known_logs: Vec<String>,
 }
 
 pub(super) fn save(classroom: &Classroom) -> SavedFields {
@@ -57,6 +60,9 @@ pub(super) fn save(classroom: &Classroom) -> SavedFields {
             .opened_from
             .map(|from| (from.page.name(), from.target.map(str::to_owned))),
         pending_writes: classroom.storage.pending_writes(),
+        known_logs: classroom
+            .figure()
+            .map_or_else(Vec::new, |figure| figure.known_logs.clone()),
     };
     match serde_json::to_value(saved) {
         Ok(Value::Object(fields)) => fields,
@@ -104,8 +110,9 @@ impl Controller<'_> {
         let activity = saved.activity.as_ref().map(|saved| saved.restore(state));
         let is_lost = matches!(activity, Some(None));
         // A figure is part of the link.
-        if state.activity.figure().is_none() {
-            state.activity = activity.flatten().unwrap_or_default();
+        match state.activity.figure_mut() {
+            Some(figure) => figure.known_logs.clone_from(&saved.known_logs),
+            None => state.activity = activity.flatten().unwrap_or_default(),
         }
         self.player.active_run.initial_scenario = self.scene().base_scenario();
         self.follow_view();

@@ -7,8 +7,6 @@
 mod commands;
 mod view;
 
-use std::collections::BTreeMap;
-
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
@@ -64,8 +62,8 @@ pub struct Figure {
     pub cursor: Option<Cell>,
     /// The grids before each edit.
     edits: Vec<Grid>,
-    /// The last log that each node had, for those that are now unknown.
-    known_logs: BTreeMap<NodeId, Vec<u32>>,
+    /// The digits of the last log that each node had, for those that are now unknown.
+    pub(crate) known_logs: Vec<String>,
     /// The user had not seen the answers when the question was asked.
     is_scored: bool,
 }
@@ -113,7 +111,7 @@ impl Figure {
             error: None,
             cursor: None,
             edits: Vec::new(),
-            known_logs: BTreeMap::new(),
+            known_logs: Vec::new(),
             is_scored: false,
         }
     }
@@ -161,9 +159,9 @@ impl Figure {
     /// Returns the intent that makes a node's log unknown, or brings back the log that it had.
     pub fn toggle_unknown(&self, node: NodeId) -> FigureIntent {
         let is_unknown = self.grid().rows().get(node.index()) == Some(&None);
-        let text = match self.known_logs.get(&node) {
+        let text = match self.known_logs.get(node.index()) {
             _ if !is_unknown => "?".to_owned(),
-            Some(log) if !log.is_empty() => log.iter().map(u32::to_string).collect(),
+            Some(log) if !log.is_empty() => log.clone(),
             _ => "-".to_owned(),
         };
         FigureIntent::Enter(Cell { node, column: 0 }, text)
@@ -184,9 +182,13 @@ impl Figure {
     }
 
     fn set_grid(&mut self, grid: Grid, cursor: Option<Cell>) {
-        let rows = (0..).map(NodeId).zip(self.exercise.solution.grid.rows());
-        let logs = rows.filter_map(|(node, row)| Some((node, row.clone()?)));
-        self.known_logs.extend(logs);
+        let rows = self.exercise.solution.grid.rows();
+        self.known_logs.resize(rows.len(), String::new());
+        for (known, row) in self.known_logs.iter_mut().zip(rows) {
+            if let Some(log) = row {
+                *known = log.iter().map(u32::to_string).collect();
+            }
+        }
         self.exercise.solution = Solution::new(grid);
         (self.mode, self.error, self.cursor) = (Mode::Editing, None, cursor);
         self.open_answerable_question();

@@ -215,3 +215,14 @@ fn leaving_a_log_unknown_twice_brings_it_back() {
     }
     assert_eq!(*figure(&user).grid(), logs(FIGURE_8));
 }
+
+#[test]
+fn log_that_was_left_unknown_comes_back_after_a_reload() {
+    let mut user = open_figure("raft-logs-figure-8c");
+    for _ in 0..2 {
+        let toggle = figure(&user).toggle_unknown(NodeId(0));
+        send(&mut user, toggle);
+        user = user.reload();
+    }
+    assert_eq!(*figure(&user).grid(), logs(FIGURE_8));
+}
