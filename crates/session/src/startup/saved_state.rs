@@ -1,9 +1,13 @@
 //! State that survives a reload. The run itself is stored as a link.
 
+use std::rc::Rc;
+
 use quorate_core::ids::Micros;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_sim::scenario::permalink;
 use serde::{Deserialize, Serialize};
 
+use crate::active_run::sandbox;
 use crate::extension::SavedFields;
 use crate::files::FileHashes;
 use crate::navigation::HistoryEntry;
@@ -17,6 +21,9 @@ use crate::{Player, Selection, Side, View};
 pub struct SavedState {
     /// A link that encodes the run and the position in it.
     pub link: String,
+    /// The encoded scenario that Reset returns to, if the link has the user's earlier actions in
+    /// its plan, as that of a what-if run does.
+    initial_scenario: Option<String>,
     view: View,
     speed: Speed,
     auto_speed: bool,
@@ -42,8 +49,11 @@ impl SavedState {
         history: Option<History>,
         extension: SavedFields,
     ) -> SavedState {
+        let initial = &player.active_run.initial_scenario;
+        let is_in_link = initial.schedule == player.active_run.run.initial_scenario().schedule;
         SavedState {
             link,
+            initial_scenario: (!is_in_link).then(|| permalink::encode(initial)),
             view: player.view,
             speed: player.speed_control().speed,
             auto_speed: player.speed_control().automatic,
@@ -69,8 +79,12 @@ impl SavedState {
             .is_some_and(|history| history.is_at(entry))
     }
 
-    /// Restores the view, speed, layout, tour, side and selection.
+    /// Restores what the link lacks.
     pub(crate) fn restore(&self, player: &mut Player) {
+        if let Some(Ok(scenario)) = self.initial_scenario.as_deref().map(permalink::decode) {
+            player.active_run.is_default_sandbox = sandbox::is_default(&scenario);
+            player.active_run.initial_scenario = Rc::new(scenario);
+        }
         player.enter_view(self.view);
         player.playback.speed_control.speed = self.speed;
         player.playback.speed_control.automatic = self.auto_speed;

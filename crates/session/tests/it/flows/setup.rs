@@ -227,3 +227,16 @@ fn conflicting_change_is_rejected_with_its_reason() {
     let kind = user.session.toasts().latest().map(|toast| toast.kind);
     assert_eq!((kind, tree(&user)), (Some(ToastKind::Error), before));
 }
+
+#[test]
+fn reset_of_a_reloaded_what_if_run_removes_earlier_actions() {
+    let mut user = open_example("vote-three-nodes");
+    let plan = schedule(&user);
+    user.dispatch(kill(1));
+    user.dispatch(Intent::View(View::Present));
+    user.dispatch(kill(2));
+    assert!(user.session.active_run().what_if().is_some());
+    let mut user = user.reload();
+    user.dispatch(Intent::ResetRun);
+    assert_eq!(schedule(&user), plan);
+}
