@@ -117,7 +117,9 @@ impl Player {
             return Ok(());
         }
         let mut run = quorate_run::open(&target.scenario)?;
-        run.inherit_user_actions(&self.active_run.run);
+        let mut parked = self.history.parked.iter().map(|parked| &parked.run);
+        let searched = parked.rfind(|parked| target.find_branch(parked).is_some());
+        run.inherit_user_actions(searched.unwrap_or(&self.active_run.run));
         run.advance_bounded(target.job.start_time);
         self.load(ActiveRun::new(Rc::new(run.initial_scenario().clone()), run));
         self.toasts.offer_previous_run(msg!("search.at_origin"));

@@ -152,3 +152,16 @@ fn result_is_current_only_at_its_own_moment_and_with_its_own_plan() {
     let run = user.session.active_run().run();
     assert_eq!(user.session.search().mismatch(run), None);
 }
+
+#[test]
+fn reset_removes_the_actions_of_a_run_that_a_search_has_reopened() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
+    send(&mut user, SearchIntent::Open);
+    send(&mut user, SearchIntent::Close);
+    user.dispatch(Intent::OpenSandbox("raft"));
+    send(&mut user, SearchIntent::GoToSearchedRun);
+    assert_eq!(user.session.active_run().run().schedule().len(), 1);
+    user.dispatch(Intent::ResetRun);
+    assert_eq!(user.session.active_run().run().schedule(), []);
+}
