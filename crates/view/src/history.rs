@@ -174,11 +174,9 @@ fn filtered_timeline(
     to: Micros,
     mut keep: impl FnMut(&TraceMarker) -> bool,
 ) -> Timeline {
-    let markers = run
-        .trace()
-        .markers
-        .iter()
-        .filter(|marker| (from..=to).contains(&marker.at) && keep(marker));
+    let markers = run.trace().markers.iter().filter(|marker| {
+        (from..=to).contains(&marker.at) && !is_resumed_leadership(run, marker) && keep(marker)
+    });
     Timeline {
         markers: markers
             .filter_map(|marker| timeline_marker(marker, run.protocol()))
@@ -192,6 +190,17 @@ fn filtered_timeline(
             .filter(|term| term.from <= to && term.to.is_none_or(|end| end >= from))
             .collect(),
     }
+}
+
+/// Returns whether a node has restarted in its old role, and so has won no election.
+pub(crate) fn is_resumed_leadership(run: &Run, marker: &TraceMarker) -> bool {
+    matches!(
+        marker.event,
+        MarkerEvent::Protocol(_, ProtocolEvent::BecameLeader { .. })
+    ) && matches!(
+        run.trace().event(marker.step).map(|event| event.kind),
+        Some(SimEvent::Action(Action::Restart(_)))
+    )
 }
 
 /// Returns a message's delivery status as of `at`. A message lost on sending is reported as lost

@@ -12,7 +12,6 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::record::{MarkerEvent, Operation, TraceMarker};
-use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
 use super::builder::{Cause, Place, StoryBuilder};
@@ -20,6 +19,7 @@ use super::event::EventContext;
 use super::story::Topic;
 use super::{Detail, Note, NoteKind};
 use crate::cluster::recorded_message_view;
+use crate::history::is_resumed_leadership;
 use crate::spotlight::missed_command;
 use crate::status::shortfall_reason;
 
@@ -36,9 +36,7 @@ impl StoryBuilder {
         let mut is_quorum_noted = false;
         for (index, marker) in context.markers() {
             match marker.event {
-                // A node that restarts in its old role has won no election.
-                MarkerEvent::Protocol(_, ProtocolEvent::BecameLeader { .. })
-                    if matches!(context.event.kind, SimEvent::Action(Action::Restart(_))) => {}
+                _ if is_resumed_leadership(context.run, marker) => {}
                 MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
                     self.add_election(context, cause, node, term);
                     is_quorum_noted = true;

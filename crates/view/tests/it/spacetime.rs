@@ -1,9 +1,11 @@
 //! The contents of the space-time diagram.
 
-use quorate_core::ids::Micros;
-use quorate_run::catalog::by_id;
+use quorate_core::ids::{Micros, NodeId};
+use quorate_run::catalog::{by_id, default_for_protocol};
 use quorate_run::open;
+use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
+use quorate_view::MarkerKind;
 use quorate_view::spacetime::{DiagramEvent, spacetime};
 
 #[test]
@@ -37,4 +39,20 @@ fn delivered_messages_end_at_their_receive_event() {
     assert!(!slice.events.is_empty() && slice.events.len() < diagram.events.len());
     let window = Micros::from_millis(200)..=Micros::from_millis(300);
     assert!(slice.events.iter().all(|event| window.contains(&event.at)));
+}
+
+#[test]
+fn restart_of_a_primary_is_no_election() {
+    let mut scenario = default_for_protocol("primary_backup");
+    scenario.schedule.clear();
+    let mut run = open(&scenario).expect("the scenario is valid");
+    let (crash, end) = (Micros::from_millis(500), Micros::from_millis(600));
+    run.advance_to(crash);
+    for action in [Action::Kill(NodeId(0)), Action::Restart(NodeId(0))] {
+        run.act(action).expect("the action applies");
+    }
+    run.advance_to(end);
+    let markers = spacetime(&run, crash, end).timeline.markers;
+    let has = |kind: MarkerKind| markers.iter().any(|marker| marker.kind == kind);
+    assert!(has(MarkerKind::Restarted) && !has(MarkerKind::Elected));
 }
