@@ -37,6 +37,8 @@ pub struct Report {
     pub cases: Vec<CaseBounds>,
     /// `None` for a built-in model.
     pub scope: Option<Scope>,
+    /// The second search, which keeps the cut links cut, if there was one.
+    pub with_cuts: Option<Box<Report>>,
     /// The duration of the search.
     pub seconds: f64,
     /// `None` if it can be neither measured nor estimated.
@@ -113,6 +115,16 @@ impl Report {
             report["unchecked"] = json!(self.unchecked);
             scope.add_to_json(&mut report);
         }
+        if let Some(second) = &self.with_cuts {
+            report["with_cuts"] = json!({
+                "unique": second.stats.unique,
+                "generated": second.stats.generated,
+                "depth": second.stats.depth,
+                "complete": second.stats.complete,
+                "stopped_by": second.stop_reason.map(StopReason::name),
+                "seconds": second.seconds,
+            });
+        }
         if !self.cases.is_empty() {
             report["workload"] = self.cases.iter().map(CaseBounds::to_json).collect();
         }
@@ -155,7 +167,13 @@ impl Report {
         if let Some(bytes) = self.bytes_per_state() {
             write!(out, ", {bytes} bytes/state")?;
         }
-        writeln!(out)
+        writeln!(out)?;
+        if let Some(second) = &self.with_cuts {
+            let seconds = second.seconds;
+            writeln!(out, "\na second search kept the links cut ({seconds:.3} s)")?;
+            second.write_coverage(out)?;
+        }
+        Ok(())
     }
 
     fn write_coverage(&self, out: &mut dyn Write) -> io::Result<()> {

@@ -46,8 +46,8 @@ pub fn check_cluster<P: Protocol, C: ClientModel>(
 }
 
 /// Like [`check_cluster`], for a model whose cut links may heal. The healed cluster has far more
-/// states, so if the search leaves some out and finds nothing, a second one keeps the cuts. That adds
-/// only counterexamples to the report.
+/// states, so if the search leaves some out and finds nothing, a second one keeps the cuts. Its
+/// counterexamples become the report's.
 pub fn check_healing_cluster<P: Protocol, C: ClientModel>(
     model: Cluster<P, C>,
     args: &Args,
@@ -65,12 +65,13 @@ pub fn check_healing_cluster<P: Protocol, C: ClientModel>(
         return Ok((report, checker));
     };
     drop(checker);
-    let (second, checker) = check_cluster(with_cuts, args, default_states, labels)?;
-    report.violations = second.violations;
+    let (mut second, checker) = check_cluster(with_cuts, args, default_states, labels)?;
+    report.violations = std::mem::take(&mut second.violations);
     report.violations.retain(|found| found.trace.is_some());
     report
         .unexercised
         .retain(|id| second.unexercised.contains(id));
+    report.with_cuts = Some(Box::new(second));
     Ok((report, checker))
 }
 
@@ -116,6 +117,7 @@ pub fn check<M: Model>(
         budgets: None,
         cases: Vec::new(),
         scope: None,
+        with_cuts: None,
         seconds,
         memory: Some(memory),
     };

@@ -69,6 +69,7 @@ pub fn check(
         }),
         cases: case_bounds(&coverage),
         scope: None,
+        with_cuts: None,
         seconds: started.elapsed().as_secs_f64(),
         memory: growth.map(|(peak, before)| MemoryUsage::Measured(peak.saturating_sub(before))),
     };
