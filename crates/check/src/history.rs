@@ -81,10 +81,11 @@ impl ClientOperation {
         };
         let mut latest = None;
         for write in history.iter().filter(may_write_result) {
-            // A write whose outcome is unknown may take effect at any time.
-            let (at, _) = write
-                .answered
-                .filter(|(_, response)| *response != Response::Indeterminate)?;
+            // A write whose outcome is unknown may take effect at any time. So may one that has
+            // supposedly failed, since its value was read.
+            let (at, Response::Done { .. } | Response::Swapped { .. }) = write.answered? else {
+                return None;
+            };
             latest = latest.max(Some(at));
         }
         latest
@@ -150,6 +151,7 @@ mod tests {
         for rival in [
             write(21, (0, 3)),
             operation(old, (0, 1), Response::Indeterminate),
+            operation(old, (0, 1), Response::Failed),
             operation(Command::Append { key: X, digit: 1 }, (5, 6), DONE),
             operation(
                 Command::CompareAndSwap {
