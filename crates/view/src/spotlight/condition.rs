@@ -135,8 +135,10 @@ impl Assessor<'_> {
         // A leader may need fewer nodes to commit than it needed to be elected.
         let commits_alone = self.info.leader_can_commit_alone();
         let mut rules = self.info.intersections.iter();
-        let may_need_fewer = leader.is_some()
-            && (commits_alone || rules.any(|rule| rule.first.quorum != rule.second.quorum));
+        let has_commit_quorum = rules.any(|rule| {
+            rule.first.quorum != rule.second.quorum && rule.second.quorum.is_met(running)
+        });
+        let may_need_fewer = leader.is_some() && (commits_alone || has_commit_quorum);
         if running.is_empty() {
             SideAvailability::NoQuorum
         } else if protocol.capabilities().is_sharded && !can_serve {

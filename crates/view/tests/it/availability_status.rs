@@ -8,6 +8,7 @@ use quorate_run::probe::diagnose;
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
+use quorate_test_support::scenario_with;
 use quorate_view::phases::PhaseChartState;
 use quorate_view::spotlight::{Commit, RequestProgress};
 use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status};
@@ -370,4 +371,42 @@ fn diagnosis_is_refreshed_when_followers_rejoin() {
     advance_ms(&mut run, 2_000);
     assert_eq!(diagnose(&run).tolerated_failures, 2);
     assert_ne!(run.probe_cache_key(), before);
+}
+
+#[test]
+fn leader_has_no_quorum_unless_its_side_can_accept() {
+    for (quorums, side, can_accept) in [
+        (
+            &[("quorums", "flexible"), ("q1", "8"), ("q2", "2")][..],
+            &[0][..],
+            false,
+        ),
+        (
+            &[("quorums", "flexible"), ("q1", "8"), ("q2", "2")],
+            &[0, 1],
+            true,
+        ),
+        (
+            &[("quorums", "flexible"), ("q1", "2"), ("q2", "8")],
+            &[0, 1],
+            false,
+        ),
+        (&[("quorums", "grid")], &[0, 1, 2], false),
+        (&[("quorums", "grid")], &[0, 3, 6], true),
+    ] {
+        let params = [&[("mode", "multi"), ("nodes", "9")][..], quorums].concat();
+        let mut scenario = scenario_with("paxos", &params);
+        scenario.schedule.clear();
+        let mut run = run_until_ms(&scenario, 1_000);
+        assert!(run.acts_as_leader(NodeId(0)));
+        for node in (0..9).filter(|node| !side.contains(node)) {
+            kill(&mut run, node);
+        }
+        let text = status(&run).to_plain_text(Lang::En);
+        assert_eq!(
+            text.starts_with("No quorum"),
+            !can_accept,
+            "{quorums:?} {side:?}: {text}"
+        );
+    }
 }
