@@ -208,6 +208,13 @@ impl Facts<'_> {
             (.., Some(obstacle)) if has_failed => DiscardCause::Aborted(Box::new(obstacle.clone())),
             (_, Some(other), _) => DiscardCause::Replaced(other),
             (.., Some(Obstacle::Undelivered(node))) => DiscardCause::Undelivered(*node),
+            // A quorum may have stored the write, but its collector has not heard so.
+            _ if has_failed
+                && let Some(view) = self.tally.as_ref()
+                && view.tally.is_short() =>
+            {
+                DiscardCause::Aborted(Box::new(Obstacle::TooFewVotes(view.clone())))
+            }
             _ if write.peak_holders.is_empty() => DiscardCause::NeverStored,
             _ => DiscardCause::Other,
         }
