@@ -294,9 +294,11 @@ impl ClientTraffic {
                 traffic.deferral = message.key.from.node().map(|node| (node, response));
             }
         }
+        let timed_out_write = run.protocol().capabilities().timed_out_write;
+        let timeouts = [Response::Indeterminate, timed_out_write];
         match request.answered.map(|(_, response)| response) {
             // A client that has timed out ignores the reply.
-            Some(Response::Indeterminate) if traffic.response != Some(Response::Indeterminate) => {
+            Some(answer) if timeouts.contains(&answer) && traffic.response != Some(answer) => {
                 traffic.reply = Passage::Unused;
             }
             None | Some(Response::Indeterminate) => {}

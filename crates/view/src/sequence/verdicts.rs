@@ -281,8 +281,11 @@ impl StoryBuilder {
                 None,
                 Note::new(NoteKind::Timeout, client, text),
             );
-            let text = labeled(name, msg!("message.outcome_unknown"));
-            Note::new(NoteKind::Timeout, client, text)
+            let outcome = match operation.answered {
+                Some((_, Response::Failed)) => msg!("message.failed"),
+                _ => msg!("message.outcome_unknown"),
+            };
+            Note::new(NoteKind::Timeout, client, labeled(name, outcome))
         };
         let Some((index, _)) = self.latest_story(topic) else {
             return;

@@ -233,6 +233,7 @@ impl Facts<'_> {
         });
         match quorum {
             _ if self.response() == Some(Response::Indeterminate) => Commit::AfterTimeout,
+            _ if self.response() == Some(Response::Failed) => Commit::ReportedFailed,
             Some(view)
                 if let Some(later) = self.run.deciding_entry(&view.tally, view.step)
                     && let Some(command) = later.tally.subject.command() =>

@@ -73,6 +73,8 @@ pub enum Commit {
     NotSwapped,
     /// Its client had already given up.
     AfterTimeout,
+    /// Its client takes it for a failure.
+    ReportedFailed,
     /// A longer chain can still revert it. `confirmations` is unknown for an old block.
     Provisional { confirmations: Option<u32> },
     /// Only these nodes store it, and the others can carry on without it.

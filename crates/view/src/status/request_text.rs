@@ -150,6 +150,10 @@ fn describe_commit(
             msg!("status.not_swapped"),
             msg!("status.not_swapped.body", request = request),
         ),
+        Commit::ReportedFailed => (
+            decided,
+            msg!("status.failed.body", client = client, request = request),
+        ),
         Commit::AfterTimeout => (
             decided,
             msg!("status.after_timeout", client = client, request = request),

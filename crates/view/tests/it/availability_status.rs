@@ -7,8 +7,10 @@ use quorate_protocol_api::params::ParamValue;
 use quorate_run::probe::diagnose;
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
+use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::scenario_with;
+use quorate_view::flow::{ChartFocus, Passage};
 use quorate_view::phases::PhaseChartState;
 use quorate_view::spotlight::{Commit, RequestProgress};
 use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status};
@@ -409,4 +411,34 @@ fn leader_has_no_quorum_unless_its_side_can_accept() {
             "{quorums:?} {side:?}: {text}"
         );
     }
+}
+
+#[test]
+fn timeout_that_counts_as_a_failure_is_no_reply() {
+    let mut scenario = scenario_with("register", &[("nodes", "5")]);
+    scenario.schedule.clear();
+    scenario.disabled_rules = vec!["partial_write_fails".to_owned()];
+    scenario.network.delay = Delay::Fixed(Micros::from_millis(20));
+    scenario.clients.timeout = Micros::from_millis(750);
+    let mut run = run_until_ms(&scenario, 100);
+    let write = Action::RequestOnce {
+        client: ClientId(0),
+        node: Some(NodeId(0)),
+        command: Command::Write {
+            key: Key(0),
+            value: 9,
+        },
+        replicas: None,
+    };
+    run.act(write).expect("requests are always valid");
+    // The coordinator crashes after it has sent the value to the replicas.
+    advance_ms(&mut run, 70);
+    kill(&mut run, 0);
+    advance_ms(&mut run, 1_400);
+
+    let expected = RequestProgress::Committed(Commit::ReportedFailed);
+    assert_eq!(progress(&run), Some(expected));
+    let chart = cluster_view(&run).chart(0, ChartFocus::default());
+    let edges = chart.and_then(|chart| chart.request);
+    assert_eq!(edges.map(|edges| edges.reply), Some(Passage::Unused));
 }

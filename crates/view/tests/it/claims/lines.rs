@@ -240,6 +240,9 @@ impl Evidence<'_> {
                     "the client was told {response:?}"
                 );
             }
+            Commit::ReportedFailed => {
+                ensure!(response == Some(Response::Failed), "it has not failed");
+            }
             Commit::AfterTimeout => {
                 ensure!(
                     response == Some(Response::Indeterminate),
