@@ -86,6 +86,17 @@ fn program_without_write_gets_the_updates_that_it_supports() {
     }
 }
 
+#[test]
+fn append_for_other_nodes_gets_no_client_requests() {
+    for params in ["term, previous, entries, commit", "key, value", "entry"] {
+        let program =
+            format!("class Node:\n    def append(self, {params}):\n        assert False\n");
+        let mut scenario = scenario_with("python", &[]);
+        scenario.set_param("program", ParamValue::Text(program));
+        assert_eq!(first_violation_in(&scenario, params), None, "{params}");
+    }
+}
+
 /// The examples that violate no property. `python-never-confirmed` is safe because every write fails.
 /// `python-join` is safe because only one node joins, so the old and new majorities overlap.
 const CORRECT_EXAMPLES: [&str; 7] = [

@@ -73,6 +73,17 @@ fn verbatim(text: &str) -> LocalizedMsg {
     msg!("editor.value", value = text)
 }
 
+impl ScriptedProtocol {
+    /// Matches `append(self, key, digit)`. Programs also call the replication of a log `append`, and
+    /// such a method is not meant for clients.
+    fn has_client_append(&self) -> bool {
+        let program = &self.program;
+        let method = program.method_named("append");
+        let operand = method.and_then(|code| program.code(code).params.get(1));
+        operand.is_some_and(|name| program.resolve(*name) == "digit")
+    }
+}
+
 impl LocateWrites for ScriptedProtocol {
     fn write_storage(&self) -> WriteStorage {
         WriteStorage::Opaque
@@ -86,7 +97,7 @@ impl Inspect for ScriptedProtocol {
             phases: PHASES.to_vec(),
             supports_read: has_method("read"),
             supports_swap: has_method("swap"),
-            supports_append: has_method("append"),
+            supports_append: self.has_client_append(),
             has_leader: false,
             id: PROTOCOL_ID,
             counting: Some(Counting::Replies),
