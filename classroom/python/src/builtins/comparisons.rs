@@ -2,7 +2,6 @@
 
 use std::ops::RangeInclusive;
 
-use super::random::reject_random;
 use super::sets::check_hashable;
 use crate::ast::CompareOp;
 use crate::error::{unsupported, vm_error};
@@ -20,8 +19,8 @@ pub(crate) fn compare(
     b: &Val,
 ) -> RuntimeResult<Val> {
     if !matches!(comparison, CompareOp::Is | CompareOp::IsNot) {
-        reject_random(a)?;
-        reject_random(b)?;
+        vm.check_known(a)?;
+        vm.check_known(b)?;
     }
     if comparison.compares_contents() && is_list_and_set(vm, a, b) {
         return Err(unsupported("[…] == {…}"));

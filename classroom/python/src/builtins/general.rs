@@ -13,8 +13,10 @@ pub(crate) fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         None | Some(Val::None) => " ",
         Some(separator) => expect_str(vm, separator)?,
     };
-    let parts = args.positional.iter().map(|part| vm.stringify(part, false));
-    let parts: Vec<String> = parts.collect::<RuntimeResult<_>>()?;
+    let mut parts = Vec::new();
+    for part in &args.positional {
+        parts.push(vm.format(part, false)?.text);
+    }
     vm.print(parts.join(separator));
     Ok(Val::None)
 }
@@ -150,7 +152,7 @@ pub(crate) fn filter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
             Val::None => item.clone(),
             function => vm.call_sync(function, vec![item.clone()])?,
         };
-        if is_truthy(&vm.heap, &keep) {
+        if vm.test_truth(&keep)? {
             kept.push(item);
         }
     }

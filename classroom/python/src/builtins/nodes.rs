@@ -56,9 +56,6 @@ pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)>
 
 /// Implements `decide(subject, value)`, and `decide(value)` for programs with a single decision.
 pub(crate) fn decide(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    args.positional
-        .iter()
-        .try_for_each(super::random::reject_random)?;
     let (subject, value) = match &args.positional[..] {
         [subject, value] => (vm.stringify(subject, false)?, value),
         _ => (String::new(), args.first()),

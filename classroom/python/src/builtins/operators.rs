@@ -208,6 +208,8 @@ fn object_op(vm: &mut Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> RuntimeRe
     let (Val::Ref(x), Val::Ref(y)) = (a, b) else {
         return Err(unsupported_operands(vm, operator, a, b));
     };
+    vm.check_known(a)?;
+    vm.check_known(b)?;
     if operator == BinaryOp::Add
         && let (Some((x, is_deque)), Some((y, is_other_deque))) =
             (as_list(&vm.heap, a), as_list(&vm.heap, b))

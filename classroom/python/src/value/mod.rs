@@ -254,6 +254,15 @@ pub(crate) fn as_list<'a>(heap: &'a [Obj], val: &Val) -> Option<(&'a [Val], bool
     }
 }
 
+/// Matches the replies to an `ask`, or an iterator over them, while some are outstanding.
+pub(crate) fn is_incomplete_replies(heap: &[Obj], val: &Val) -> bool {
+    match as_object(heap, val) {
+        Some(Obj::Replies(replies)) => replies.pending != 0 && !replies.is_single,
+        Some(Obj::Iterator(sequence, ..)) => is_incomplete_replies(heap, sequence),
+        _ => false,
+    }
+}
+
 /// Returns the value's truthiness under Python's rules.
 pub fn is_truthy(heap: &[Obj], val: &Val) -> bool {
     match val {

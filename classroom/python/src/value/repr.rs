@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::fmt::Write as _;
 
-use super::{DictKind, ListKind, Obj, Val, compare_numbers};
+use super::{DictKind, ListKind, Obj, Val, compare_numbers, is_incomplete_replies};
 use crate::class::{ClassId, ClassKind, Instance};
 use crate::error::ExceptionType;
 
@@ -36,6 +36,8 @@ pub(crate) struct BoundedString<'a> {
     max_len: usize,
     depth: u8,
     pub text: String,
+    /// A random number or incomplete replies that the text only describes.
+    pub unknown: Option<Val>,
 }
 
 impl<'a> BoundedString<'a> {
@@ -45,6 +47,7 @@ impl<'a> BoundedString<'a> {
             max_len,
             depth: 0,
             text: String::new(),
+            unknown: None,
         }
     }
 
@@ -57,6 +60,9 @@ impl<'a> BoundedString<'a> {
     pub(crate) fn push(&mut self, val: &Val, quoted: bool) {
         if self.depth == MAX_DEPTH {
             return self.text.push('…');
+        }
+        if matches!(val, Val::RandomRange(..)) || is_incomplete_replies(self.heap, val) {
+            self.unknown = Some(val.clone());
         }
         self.depth += 1;
         match val {

@@ -2,7 +2,7 @@
 //!
 //! Lists can be cyclic or huge, so comparisons have a depth limit and are charged to the work
 //! budget. Beyond either limit the result is arbitrary, and the coroutine fails at its next
-//! instruction.
+//! instruction. It also fails if it has compared a value that is not known yet.
 
 use std::cmp::Ordering;
 
@@ -47,6 +47,9 @@ impl Vm<'_> {
                     && (count <= Some(1) || a_step == b_step);
             }
             _ => {}
+        }
+        if let Err(error) = self.check_known(a).and_then(|()| self.check_known(b)) {
+            self.comparison_error.set(Some(error));
         }
         if let Some((a, b)) = self.as_sequences(a, b) {
             return sequences_equal(a, b, equal);

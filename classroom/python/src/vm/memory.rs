@@ -125,6 +125,7 @@ impl Vm<'_> {
                 .skip(*position as usize)
                 .collect());
         }
+        self.check_known(iterable)?;
         if matches!(iterable, Val::Class(_)) {
             return Err(unsupported("for … in Class"));
         }
@@ -170,7 +171,7 @@ impl Vm<'_> {
 
     /// Evaluates `val` as a condition.
     pub(crate) fn test_truth(&self, val: &Val) -> RuntimeResult<bool> {
-        reject_random(val)?;
+        self.check_known(val)?;
         Ok(value::is_truthy(&self.heap, val))
     }
 
@@ -187,10 +188,19 @@ impl Vm<'_> {
 
     /// Returns `repr(val)` if `quoted` is set, and `str(val)` otherwise.
     pub(crate) fn stringify(&self, val: &Val, quoted: bool) -> RuntimeResult<String> {
+        let formatter = self.format(val, quoted)?;
+        if let Some(unknown) = &formatter.unknown {
+            self.check_known(unknown)?;
+        }
+        Ok(formatter.text)
+    }
+
+    /// Like [`Self::stringify`], but also describes values that are not known yet.
+    pub(crate) fn format(&self, val: &Val, quoted: bool) -> RuntimeResult<BoundedString<'_>> {
         let mut formatter = BoundedString::new(&self.heap, MAX_COLLECTION_LEN);
         formatter.push(val, quoted);
         self.charge_allocation(formatter.text.len())?;
-        Ok(formatter.text)
+        Ok(formatter)
     }
 
     /// Emits a client response, decision or leadership claim, and records its source position.

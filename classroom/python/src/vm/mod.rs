@@ -52,6 +52,8 @@ pub struct Vm<'a> {
     outputs: Vec<VmOutput>,
     /// The work units spent on the current input. See `memory` for the costs.
     work_done: Cell<u32>,
+    /// Why a comparison within the current instruction has no valid result.
+    comparison_error: Cell<Option<VmError>>,
     /// The nesting depth of callbacks from built-ins, as in `max(…, key=f)`.
     callback_depth: u32,
     /// The source offset of the current instruction.
@@ -121,6 +123,7 @@ impl<'a> Vm<'a> {
             volatile,
             outputs: Vec::new(),
             work_done: Cell::new(0),
+            comparison_error: Cell::new(None),
             callback_depth: 0,
             offset: SourceOffset(0),
         }

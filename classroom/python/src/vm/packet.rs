@@ -1,6 +1,9 @@
 //! Deep copying of values into and out of messages, so that nodes never share mutable objects.
 
+use std::cell::Cell;
+
 use super::gc::{HeapCopier, map_refs};
+use super::run::nested_replies_error;
 use super::{RuntimeResult, Vm};
 use crate::value::{Obj, Packet, Val, nested_size};
 
@@ -8,15 +11,22 @@ impl Vm<'_> {
     /// Copies values and everything they reference into a packet, charging for one copy per
     /// recipient.
     pub(super) fn pack(&self, mut vals: Vec<Val>, recipients: usize) -> RuntimeResult<Packet> {
+        let has_incomplete_replies = Cell::new(false);
         let mut copier = HeapCopier::new(self.heap.len(), |address| {
             match &self.heap[address as usize] {
-                // The recipient cannot wait for further replies, so send those received so far.
-                Obj::Replies(replies) => replies.to_list(),
+                Obj::Replies(replies) => {
+                    has_incomplete_replies
+                        .set(has_incomplete_replies.get() || replies.pending != 0);
+                    replies.to_list()
+                }
                 obj => obj.clone(),
             }
         });
         vals.iter_mut().for_each(|val| copier.relocate(val));
         copier.scan_from(0);
+        if has_incomplete_replies.get() {
+            return Err(nested_replies_error());
+        }
         let mut heap = copier.new;
         let mut size = 0;
         let mut count = |val: &mut Val| size += nested_size(val, usize::MAX);

@@ -2,9 +2,10 @@
 
 use super::{CallFrame, RuntimeResult, Vm, WaitState};
 use crate::ast::CompareOp;
+use crate::builtins::random::reject_random;
 use crate::bytecode::Instruction;
-use crate::error::vm_error;
-use crate::value::{Obj, Val, as_instance, as_object};
+use crate::error::{VmError, vm_error};
+use crate::value::{Obj, Val, as_instance, is_incomplete_replies};
 
 /// The maximum call depth, which is CPython's default.
 const MAX_CALL_DEPTH: usize = 1_000;
@@ -43,7 +44,11 @@ impl Vm<'_> {
                 return Ok(RunOutcome::Blocked(WaitState::Replies));
             }
             frame.pc += 1;
-            let flow = match self.step(op, frame) {
+            let result = self.step(op, frame);
+            if let Some(error) = self.comparison_error.take() {
+                return Err(error);
+            }
+            let flow = match result {
                 Ok(flow) => flow,
                 Err(error) => {
                     self.unwind(frames, error)?;
@@ -71,7 +76,12 @@ impl Vm<'_> {
     /// Calls a function on behalf of a built-in such as `max`. It is an error for the function to
     /// block.
     pub(crate) fn call_sync(&mut self, function: &Val, args: Vec<Val>) -> RuntimeResult<Val> {
+        let has_incomplete_replies = args
+            .iter()
+            .any(|arg| is_incomplete_replies(&self.heap, arg));
         let frame = match self.call_value(function.clone(), args, &[])? {
+            // The function is a built-in, which has not waited for them.
+            Flow::Return(_) if has_incomplete_replies => return Err(nested_replies_error()),
             Flow::Return(val) => return Ok(val),
             Flow::Enter(frame) => frame,
             Flow::Continue | Flow::Blocked(_) => {
@@ -103,16 +113,21 @@ impl Vm<'_> {
         frame
             .top(operand_count)
             .iter()
-            .any(|val| self.is_incomplete_replies(val))
+            .any(|val| is_incomplete_replies(&self.heap, val))
     }
 
-    fn is_incomplete_replies(&self, val: &Val) -> bool {
-        match as_object(&self.heap, val) {
-            Some(Obj::Replies(replies)) => replies.pending != 0 && !replies.is_single,
-            Some(Obj::Iterator(sequence, ..)) => self.is_incomplete_replies(sequence),
-            _ => false,
+    /// Refuses to read a value that is not known yet: a random number, or incomplete replies. An
+    /// instruction waits for its operands, but not for the replies inside them.
+    pub(crate) fn check_known(&self, val: &Val) -> RuntimeResult<()> {
+        if is_incomplete_replies(&self.heap, val) {
+            return Err(nested_replies_error());
         }
+        reject_random(val)
     }
+}
+
+pub(super) fn nested_replies_error() -> VmError {
+    vm_error!(Unsupported, "python.nested_replies")
 }
 
 /// Returns how many values at the top of the stack have their contents read by `op`. Merely moving

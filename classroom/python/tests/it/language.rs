@@ -1,5 +1,6 @@
 //! Tests of the extensions to standard Python.
 
+use quorate_core::key;
 use quorate_python::compiler::compile;
 use quorate_python::value::{Val, str_value};
 use quorate_python::vm::{DurableState, Timer, Vm, VmOutput};
@@ -138,6 +139,51 @@ class Node:
     def number(self): return self.id
 ";
     assert_eq!(log_of_write(program), ["2", "[1, 2]", "1 2", "None"]);
+}
+
+#[test]
+fn incomplete_replies_are_never_sent_in_a_result() {
+    let run = |replies: &str| {
+        let program = format!(
+            "
+class Node:
+    def write(self, key, value): print(others[0].gather())
+    def gather(self): return self.id, {replies}
+    def number(self): return self.id
+"
+        );
+        let mut cluster = Cluster::start(&program, 3);
+        cluster.call(1, "write", write_args());
+        cluster
+    };
+    let refused = run("ask(others).number()");
+    assert!(refused.log.is_empty(), "{:?}", refused.log);
+    assert_eq!(
+        refused.first_error(2),
+        Some((4, key!("python.nested_replies")))
+    );
+    assert_eq!(
+        run("list(ask(others).number())").log,
+        ["(2, [1, 3])", "None"]
+    );
+}
+
+#[test]
+fn unknown_values_can_be_stored_and_printed() {
+    let program = "
+class Node:
+    def write(self, key, value):
+        calls = {node: ask(node, within=500).number() for node in others}
+        pauses = [random(10, 20)]
+        print(len(calls), pauses[0])
+        sleep(pauses[0])
+        print([len(replies) for node, replies in calls.items()])
+    def number(self): return self.id
+";
+    assert_eq!(
+        log_of_write(program),
+        ["2 random(10, 20)", "[1, 0]", "None"]
+    );
 }
 
 #[test]
