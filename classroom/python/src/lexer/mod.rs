@@ -53,7 +53,7 @@ pub fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
         source,
         position: 0,
         tokens: Vec::new(),
-        indents: vec![0],
+        indents: vec![(0, 0)],
         open_brackets: Vec::new(),
     };
     lexer.lex_all()?;
@@ -64,8 +64,8 @@ struct Lexer<'a> {
     source: &'a str,
     position: usize,
     tokens: Vec<(Token, SourceOffset)>,
-    /// The indentation widths of the enclosing blocks.
-    indents: Vec<usize>,
+    /// The indentation of each enclosing block: its width, and its number of characters.
+    indents: Vec<(usize, usize)>,
     /// The brackets that have not been closed yet.
     open_brackets: Vec<(char, SourceOffset)>,
 }
@@ -182,21 +182,26 @@ impl Lexer<'_> {
         if matches!(self.peek(0), None | Some('\n' | '\r' | '#')) {
             return Ok(());
         }
-        let width = whitespace.chars().fold(0, |width, ch| match ch {
+        let width = whitespace.chars().fold(0_usize, |width, ch| match ch {
             '\t' => (width / 8 + 1) * 8,
             _ => width + 1,
         });
         let offset = self.current_offset();
-        let current = self.indents.last().copied().unwrap_or(0);
-        if width > current {
-            self.indents.push(width);
+        let length = whitespace.len();
+        // As in CPython, the structure must not depend on the width of a tab.
+        let mut levels = self.indents.iter();
+        if levels.any(|level| width.cmp(&level.0) != length.cmp(&level.1)) {
+            return compile_error(offset, msg!("python.indent.tabs"));
+        }
+        if self.indents.last().is_some_and(|level| width > level.0) {
+            self.indents.push((width, length));
             self.push(Token::Indent, offset);
         }
-        while self.indents.last().is_some_and(|level| width < *level) {
+        while self.indents.last().is_some_and(|level| width < level.0) {
             self.indents.pop();
             self.push(Token::Dedent, offset);
         }
-        if self.indents.last() != Some(&width) {
+        if self.indents.last() != Some(&(width, length)) {
             return compile_error(offset, msg!("python.indent.mismatch"));
         }
         Ok(())

@@ -41,6 +41,17 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("a = *nodes", 1, "misplaced_star"),
     ("del 3", 1, "delete"),
     ("if True:\n        a = 1\n    b = 1", 3, "indent.mismatch"),
+    (
+        "class Node:\n    def a(self):\n        pass\n\tdef b(self): pass",
+        4,
+        "indent.tabs",
+    ),
+    ("class Node:\n    def a(self):\n\tpass", 3, "indent.tabs"),
+    (
+        "class Node:\n\tdef a(self):\n\t    pass\n    def b(self): pass",
+        4,
+        "indent.tabs",
+    ),
     ("a = 1\n  b = 2", 2, "indent.unexpected"),
     ("if True:\na = 1", 2, "indent.missing"),
     ("print((1 + 2)\na = 1", 1, "bracket.open"),

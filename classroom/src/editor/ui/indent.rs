@@ -12,6 +12,7 @@ pub(crate) struct Edit {
 
 const INDENT_WIDTH: usize = 4;
 const SPACE: u16 = b' ' as u16;
+const TAB: u16 = b'\t' as u16;
 const NEWLINE: u16 = b'\n' as u16;
 
 /// Returns the edit for a key press with the given selection, or `None` to keep the browser's
@@ -38,8 +39,11 @@ pub(crate) fn edit_for_key(
         "Enter" => {
             let last = before.iter().rev().find(|c| **c != SPACE);
             let opens_block = matches!(last, Some(c) if *c == u16::from(b':') || *c == '：' as u16);
-            let spaces = indent + if opens_block { INDENT_WIDTH } else { 0 };
-            Some(insert(from, format!("\n{}", " ".repeat(spaces))))
+            let tabs = before.iter().take_while(|c| **c == TAB).count();
+            let spaces = before[tabs..].iter().take_while(|c| **c == SPACE).count();
+            let spaces = spaces + if opens_block { INDENT_WIDTH } else { 0 };
+            let indentation = "\t".repeat(tabs) + &" ".repeat(spaces);
+            Some(insert(from, format!("\n{indentation}")))
         }
         "Tab" if shift || text[from..to].contains(&NEWLINE) => {
             let lines = String::from_utf16_lossy(&text[line_start..to]);
@@ -112,6 +116,7 @@ mod tests {
             press("Enter", false, "    b = 1[]\nc"),
             "    b = 1\n    \nc"
         );
+        assert_eq!(press("Enter", false, "\tif a:[]"), "\tif a:\n\t    ");
         assert_eq!(press("Tab", false, "ab[]"), "ab  ");
         assert_eq!(press("Tab", false, "a\nb[b\n\nc]c"), "a\n    bb\n\n    cc");
         assert_eq!(press("Tab", true, "a\n      b[b\n  c]c"), "a\n  bb\ncc");
