@@ -26,6 +26,13 @@ test("a program is edited, checked for counterexamples and shared", async ({ pag
   await expect(status).not.toContainClass("error");
   await expectPlaying(page);
 
+  // Shift+Tab leaves a line without indentation alone, and after Escape it leaves the editor.
+  await press(page, "Enter", "Backspace", "Backspace", "Shift+Tab");
+  await expect(editor).toHaveValue(/return 1\n$/);
+  await press(page, "Backspace", "Escape", "Shift+Tab");
+  await expect(editor).not.toBeFocused();
+  await editor.focus();
+
   // Tab normally indents, but after Escape it leaves the editor.
   await press(page, "Escape", "Tab");
   await expect(editor).not.toBeFocused();

@@ -46,6 +46,12 @@ pub(crate) fn edit_for_key(
             Some(insert(from, format!("\n{indentation}")))
         }
         "Tab" if shift || text[from..to].contains(&NEWLINE) => {
+            // Include the indentation of the last line, unless a selection stops before that line.
+            let to = if from < to && text[to - 1] == NEWLINE {
+                to
+            } else {
+                to + text[to..].iter().take_while(|c| **c == SPACE).count()
+            };
             let lines = String::from_utf16_lossy(&text[line_start..to]);
             let reindented = lines.split('\n').map(|line| match shift {
                 true => line[line
@@ -60,8 +66,10 @@ pub(crate) fn edit_for_key(
             let replacement = reindented.collect::<Vec<_>>().join("\n");
             let select = lines.contains('\n');
             Some(Edit {
+                from: line_start,
+                to,
+                replacement,
                 select,
-                ..insert(line_start, replacement)
             })
         }
         "Tab" => Some(insert(
@@ -120,6 +128,10 @@ mod tests {
         assert_eq!(press("Tab", false, "ab[]"), "ab  ");
         assert_eq!(press("Tab", false, "a\nb[b\n\nc]c"), "a\n    bb\n\n    cc");
         assert_eq!(press("Tab", true, "a\n      b[b\n  c]c"), "a\n  bb\ncc");
+        for program in ["a\n[]      b", "a\n  []    b", "a\n      b[]"] {
+            assert_eq!(press("Tab", true, program), "a\n  b");
+        }
+        assert_eq!(press("Tab", true, "[    a\n]    b"), "a\n    b");
         assert_eq!(press("Backspace", false, "a\n      []b"), "a\n    b");
         assert_eq!(edit_for_key("Backspace", false, "ab", (2, 2)), None);
         assert_eq!(edit_for_key("x", false, "ab", (2, 2)), None);

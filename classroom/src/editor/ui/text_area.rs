@@ -31,6 +31,9 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     let onkeydown = {
         let area = area.clone();
         Callback::from(move |event: KeyboardEvent| {
+            if event.key() == "Shift" {
+                return;
+            }
             let after_escape =
                 std::mem::replace(&mut *escape_pressed.borrow_mut(), event.key() == "Escape");
             let is_plain = !(event.ctrl_key() || event.alt_key() || event.meta_key());
@@ -158,6 +161,10 @@ pub(crate) fn go_to_line(line: u32) {
 
 /// Applies `edit` with `execCommand` where possible, which keeps the browser's undo history.
 fn apply_edit(area: &HtmlTextAreaElement, edit: &Edit) {
+    // Without a selection, `delete` would remove the character before the cursor.
+    if edit.from == edit.to && edit.replacement.is_empty() {
+        return;
+    }
     let (from, to) = (edit.from as u32, edit.to as u32);
     area.set_selection_range(from, to).unwrap_or_default();
     let document = document().dyn_into::<HtmlDocument>();
