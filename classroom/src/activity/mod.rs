@@ -58,6 +58,7 @@ impl RunState {
             activity: &self.activity,
             origin: self.origin.as_ref(),
             editor: &self.editor,
+            is_own_program: self.is_own_program,
             intersection: self.intersection.as_ref(),
         }
     }
@@ -74,6 +75,7 @@ pub struct Scene<'a> {
     pub activity: &'a Activity,
     pub origin: Option<&'a Figure>,
     pub editor: &'a ProgramEditor,
+    pub is_own_program: bool,
     pub intersection: Option<&'a IntersectionOverlay>,
 }
 

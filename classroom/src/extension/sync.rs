@@ -141,7 +141,13 @@ impl Controller<'_> {
             }),
             _ => Activity::Sandbox,
         });
-        if is_same_program && (old.is_own_program || old.activity.task().is_some()) {
+        // Opening an example again restores its text.
+        let example = self
+            .player
+            .presets()
+            .find_by_scenario(&active.initial_scenario);
+        let keeps_draft = old.editor.draft().is_some() && example.is_none();
+        if is_same_program && (old.is_own_program || old.activity.task().is_some() || keeps_draft) {
             (state.editor, state.is_own_program) = (old.editor.clone(), old.is_own_program);
         }
         state

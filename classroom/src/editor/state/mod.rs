@@ -162,7 +162,7 @@ impl<'a> Scene<'a> {
         let versions = programs.versions(&slot).into_iter();
         let (same, others): (Vec<_>, Vec<_>) = versions.partition(|version| version == text);
         // An unedited example is not a version of the user's own program.
-        if slot == ProgramSlot::Own && same.is_empty() {
+        if slot == ProgramSlot::Own && !self.is_own_program && same.is_empty() {
             return Vec::new();
         }
         others

@@ -15,6 +15,7 @@ use quorate_session::search::SearchIntent;
 use quorate_session::{BrowserEffect, Intent};
 
 use crate::flows::search_worker::SearchWorker;
+use crate::flows::student::Student as _;
 use crate::flows::user::{Launch, MemoryStorage, TestUser, launch, open_with_query};
 
 fn verification_status(user: &TestUser) -> LocalizedMsg {
@@ -214,6 +215,38 @@ fn program_persists_across_visits() {
         session.scene().editor.draft().is_none()
     });
     assert_eq!(visit().session.active_run().program(), Some(&*edited));
+}
+
+#[test]
+fn draft_of_an_example_stays_until_the_example_is_opened_again() {
+    let scenario = Rc::new(catalog::by_id("python-abd").expect("the scenario is built in"));
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::OpenScenario(scenario.clone()));
+    let example = user.editor_text().to_owned();
+    let draft = user.type_line("def (");
+    user.dispatch(Intent::SetParam("nodes", 7));
+    assert_eq!(user.session.active_run().panels.cluster.nodes.len(), 7);
+    assert_eq!(user.editor_text(), draft);
+    user.dispatch(Intent::OpenScenario(scenario));
+    assert_eq!(user.editor_text(), example);
+}
+
+#[test]
+fn undo_of_a_setting_offers_the_text_that_was_typed_since() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::from(ProgramIntent::Open));
+    let older = format!("{}# older\n", user.editor_text());
+    let newer = format!("{older}# newer\n");
+    user.run_program(&older);
+    user.dispatch(Intent::SetParam("nodes", 5));
+    user.run_program(&newer);
+    user.dispatch(Intent::Undo);
+    assert_eq!(user.editor_text(), older);
+    let programs = &user.session.classroom().programs;
+    assert_eq!(
+        user.session.scene().other_program_versions(programs),
+        [newer]
+    );
 }
 
 #[test]
