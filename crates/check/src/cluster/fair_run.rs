@@ -134,7 +134,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             last_seq: 0,
             active_timers: vec![Vec::new(); node_count],
             client_timeout_seqs: vec![0; actor_states.len() - node_count],
-            initial_clocks: vec![Micros::ZERO; node_count],
+            initial_clocks: self.cache.start_clocks.clone(),
             rng_counter: 0,
             outcome: FairOutcome::default(),
             actor_states,
@@ -166,8 +166,9 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
                 continue;
             };
             running.paused = false;
-            let clock_us = u64::from(running.clock) * tick.map_or(0, |tick| tick.0);
-            self.initial_clocks[node.index()] = Micros(clock_us);
+            if let Some(tick) = tick {
+                self.initial_clocks[node.index()] = Micros(tick.0 * u64::from(running.clock));
+            }
             for armed in running.timers.clone() {
                 self.set_timer(node, armed.timer, armed.wait);
             }

@@ -57,12 +57,9 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
         let mut start = GlobalState::default();
         for node in (0..world.protocol.size()).map(NodeId) {
             let sim_node = &world.nodes[node.index()];
-            let local = self.convert_node(
-                sim_node,
-                sim_node.status,
-                sim_node.clock(world.now()),
-                world.now(),
-            );
+            let clock = sim_node.clock(world.now());
+            self.cache.start_clocks[node.index()] = clock;
+            let local = self.convert_node(sim_node, sim_node.status, clock, world.now());
             start
                 .actors
                 .push(self.cache.intern_actor(node.0, LocalState::Node(local)));

@@ -79,6 +79,8 @@ pub(super) struct TransitionCache<P: Protocol, C: ClientModel> {
     byzantine_protocol: P,
     /// The duration of a tick, for protocols that rely on clocks.
     pub tick: Option<Micros>,
+    /// The reading of each node's clock when the search starts. Without ticks, it never changes.
+    pub start_clocks: Vec<Micros>,
     pub tracked: TrackedHistory,
     transitions: Vec<CachedTransition>,
     /// The ids of the messages sent by all cached transitions, concatenated.
@@ -120,6 +122,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         TransitionCache {
             admin_commands: Vec::new(),
             tick: protocol.capabilities().time_unit,
+            start_clocks: vec![Micros::ZERO; protocol.size().into()],
             twin_peer_sets: (0..protocol.size())
                 .map(|node| twin_peer_sets(NodeId(node), protocol.size(), clients.count()))
                 .collect(),

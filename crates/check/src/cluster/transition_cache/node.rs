@@ -111,8 +111,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
             let state = State {
                 durable: &mut twin.durable,
                 volatile: &mut running.volatile,
-                // Clocks stay at zero in an untimed model.
-                clock: self.tick.map_or(Micros::ZERO, |tick| {
+                clock: self.tick.map_or(self.start_clocks[me.index()], |tick| {
                     Micros(tick.0 * u64::from(running.clock))
                 }),
             };

@@ -1,4 +1,5 @@
-//! Tests of searches that start during a partition, or before the plan has added a client.
+//! Tests of searches that start during a partition, after a write, or before the plan has added a
+//! client.
 
 use quorate_check::cluster::budgets::Budgets;
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -130,4 +131,18 @@ fn added_clients_send_extra_requests_too() {
     let requests = coverage.cases[0].requests.iter();
     let clients: Vec<ClientId> = requests.map(|request| request.0).collect();
     assert_eq!(clients, [ClientId(0), ClientId(1)]);
+}
+
+/// The first write is complete by then, so no skew can give the second one a lower timestamp.
+#[test]
+fn clocks_do_not_go_back_when_a_search_continues_a_run() {
+    let scenario = from_catalog("register-textbook-newest-wins");
+    let (counterexamples, coverage) = run_search(&SearchJob {
+        budgets: Budgets::NONE,
+        workload: Workload::Planned { extra_requests: 0 },
+        check_liveness: false,
+        ..job(&scenario, millis(500))
+    });
+    assert_eq!(counterexamples, []);
+    assert!(coverage.is_complete(), "{coverage:?}");
 }
