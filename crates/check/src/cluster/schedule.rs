@@ -385,7 +385,8 @@ impl<P: Protocol> ScheduleBuilder<P> {
     /// Returns the oldest in-flight message that equals `envelope`.
     ///
     /// With a skewed clock, timestamps in messages differ from those in the search, so this falls
-    /// back to the oldest message on the link.
+    /// back to the newest message on the link. Older ones are usually those that the trace never
+    /// delivers.
     fn find_message(&self, envelope: &Envelope<P>) -> Option<MessageKey> {
         let on_link = || {
             let link = (envelope.from, envelope.to);
@@ -396,6 +397,6 @@ impl<P: Protocol> ScheduleBuilder<P> {
         let identical = on_link().filter(|message| message.body == envelope.body);
         let fallback = on_link().filter(|_| self.has_skew);
         let key = identical.map(|message| message.key).min();
-        key.or(fallback.map(|message| message.key).min())
+        key.or(fallback.map(|message| message.key).max())
     }
 }

@@ -146,3 +146,15 @@ fn clocks_do_not_go_back_when_a_search_continues_a_run() {
     assert_eq!(counterexamples, []);
     assert!(coverage.is_complete(), "{coverage:?}");
 }
+
+#[test]
+fn counterexample_with_timestamps_replays_past_undelivered_writes() {
+    let mut scenario = from_catalog("register-textbook-new-then-old");
+    scenario.schedule.clear();
+    let (counterexamples, _) = run_search(&SearchJob {
+        max_states: 10_000,
+        check_liveness: false,
+        ..SearchJob::with_default_workload(&scenario).expect("the scenario is valid")
+    });
+    assert_replays(&scenario, Micros::ZERO, &counterexamples[0]);
+}
