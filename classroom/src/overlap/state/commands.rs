@@ -6,7 +6,7 @@ use quorate_core::key;
 use quorate_session::View;
 use quorate_session::startup::Query;
 
-use super::{IntersectionIntent, IntersectionOverlay, example_run};
+use super::{IntersectionIntent, IntersectionOverlay, TutorialStep, example_run};
 use crate::activity::Scene;
 use crate::extension::{Controller, dialogs};
 use crate::overlap::design::{Design, Field};
@@ -96,6 +96,13 @@ impl Controller<'_> {
                     self.follow_run();
                     self.player.seek(example_run::go_to_request);
                     self.player.active_run.playing = true;
+                }
+            }
+            IntersectionIntent::GoTo(TutorialStep::CustomRule)
+                if let Some(design) = &self.classroom.last_design =>
+            {
+                if let Some(overlay) = overlay {
+                    overlay.show_design(design.clone());
                 }
             }
             _ => {

@@ -130,6 +130,10 @@ impl IntersectionOverlay {
         }
     }
 
+    pub(crate) fn show_design(&mut self, design: Design) {
+        self.record(|picker| *picker = QuorumPicker::with_design(design));
+    }
+
     /// Handles the forward button of a presenter's remote control, which picks a whole quorum at once.
     /// Returns `false` at the end of the tutorial.
     pub(crate) fn click_forward(&mut self) -> bool {

@@ -303,16 +303,13 @@ impl QuorumPicker {
                 TutorialStep::ThreeOfFive if !self.is_exhausted() => self.try_remaining(),
                 TutorialStep::ThreeOfFive => *self = QuorumPicker::new(TutorialStep::TwoOfFive),
                 TutorialStep::TwoOfFive => *self = QuorumPicker::new(TutorialStep::CustomRule),
-                TutorialStep::CustomRule if self.quorum_sizes().is_none() => {
-                    *self = QuorumPicker::new(TutorialStep::Read);
-                }
                 // Show that smaller quorums suffice, and then that a sixth node adds no fault
-                // tolerance.
-                TutorialStep::CustomRule if self.rule.min_intersection().len() > 1 => {
-                    self.set_sizes(5, 3, 3);
-                }
-                TutorialStep::CustomRule if self.rule.nodes == 5 => self.set_sizes(6, 4, 3),
-                TutorialStep::CustomRule => *self = QuorumPicker::new(TutorialStep::Read),
+                // tolerance. Any other rule is the user's own.
+                TutorialStep::CustomRule => match (self.rule.nodes, self.quorum_sizes()) {
+                    (5, Some([4, 4])) => self.set_sizes(5, 3, 3),
+                    (5, Some([3, 3])) => self.set_sizes(6, 4, 3),
+                    _ => *self = QuorumPicker::new(TutorialStep::Read),
+                },
                 TutorialStep::Read => *self = QuorumPicker::new(TutorialStep::Vote),
                 TutorialStep::Vote => return false,
             }

@@ -2,7 +2,7 @@
 
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::overlap::design::{Design, Field, Preset};
-use quorate_classroom::overlap::state::{IntersectionIntent, QuorumPicker};
+use quorate_classroom::overlap::state::{IntersectionIntent, QuorumPicker, TutorialStep};
 use quorate_core::i18n::{Lang, render};
 use quorate_core::key;
 use quorate_session::Intent;
@@ -183,4 +183,18 @@ fn run_has_the_quorums_of_the_design_and_leads_back_to_it() {
         send(&mut user, IntersectionIntent::OpenDesign);
         assert_eq!(design(&user).preset(), Some(Preset::RowAndColumn));
     }
+}
+
+#[test]
+fn steps_of_the_tutorial_leave_a_typed_design_alone() {
+    let text = "5 of (1, 2, 3, 4, 5, 6, 7)";
+    let mut user = open(Preset::Majority);
+    type_in(&mut user, Field::Write, text);
+    send(&mut user, IntersectionIntent::Forward);
+    assert_eq!(picker(&user).step, TutorialStep::Read);
+    send(
+        &mut user,
+        IntersectionIntent::GoTo(TutorialStep::CustomRule),
+    );
+    assert_eq!(design(&user).text(Field::Write), text);
 }
