@@ -83,7 +83,9 @@ impl Default for Design {
 impl Design {
     /// Returns the design that a URL holds, if it has any of the fields.
     pub(crate) fn from_query(query: &Query) -> Option<Design> {
-        let given = |field: Field| Some((field, query.get(field.param())?.as_str()));
+        // Most libraries encode a space as a plus sign.
+        let texts = Field::ALL.map(|field| Some(query.get(field.param())?.replace('+', " ")));
+        let given = |field: Field| Some((field, texts[field as usize].as_deref()?));
         let edits: Vec<_> = Field::ALL.into_iter().filter_map(given).collect();
         (!edits.is_empty()).then(|| Design::default().edited(&edits))
     }

@@ -150,6 +150,12 @@ fn design_survives_a_link_a_reload_and_the_back_button() {
 }
 
 #[test]
+fn plus_sign_in_a_link_is_a_space() {
+    let user = open_with_query(&[("write_quorums", "1+and+2")]);
+    assert_eq!(design(&user).text(Field::Write), "1 and 2");
+}
+
+#[test]
 fn link_with_an_invalid_expression_shows_the_error() {
     let user = open_with_query(&[("write_quorums", "2 of (1")]);
     assert_eq!(design(&user).text(Field::Write), "2 of (1");
