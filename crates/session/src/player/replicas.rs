@@ -24,6 +24,11 @@ impl Player {
     ) -> Result<(), LocalizedMsg> {
         if let Some(draft) = draft {
             self.active_run.replica_choice(draft)?;
+            let command = self.active_run.next_command(draft.kind);
+            for side in self.active_run.shown_runs() {
+                let choice = side.run.protocol().replica_choice(command);
+                choice.map_err(|reason| msg!("replicas.compared", reason = reason))?;
+            }
         }
         self.pick_nodes_for(draft.map(PointerMode::Replicas));
         Ok(())

@@ -110,3 +110,13 @@ fn rejected_choice_can_be_corrected() {
     user.press_keys(&["4", "Enter"]);
     assert_eq!(choices(&user), [[1, 2, 3]]);
 }
+
+#[test]
+fn comparison_with_another_protocol_refuses_the_choice_at_once() {
+    let mut user = open_register();
+    user.press_keys(&["c"]);
+    user.dispatch(Intent::OpenSandbox("raft"));
+    user.dispatch(Intent::OnSide(Side::First, Box::new(WRITE_TO)));
+    assert_eq!(user.toast_key(), Some(key!("replicas.compared")));
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+}
