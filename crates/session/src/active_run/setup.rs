@@ -17,6 +17,7 @@
 //! - A replayed action is still the user's, so Reset removes it.
 //! - A change that conflicts with another parameter is rejected, unless it is a change of the number of
 //!   nodes or the other parameter is hidden. That parameter then returns to its default.
+//! - A change is also rejected if a request that it keeps could no longer have its chosen replicas.
 //! - A notice names the settings that were reset, and counts the actions that have lost their target.
 
 use quorate_core::i18n::TextKey;

@@ -3,6 +3,9 @@
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_sim::action::TimedAction;
+use quorate_sim::scenario::Scenario;
 
 use super::Player;
 use crate::active_run::compare::with_setup;
@@ -30,9 +33,16 @@ impl Player {
                 return Err(reason);
             }
         };
+        let replays_actions = change.replays_actions(is_compared);
+        let schedule: &[TimedAction] = if replays_actions {
+            active.run.schedule()
+        } else {
+            &setup.scenario.schedule
+        };
+        check_chosen_replicas(&setup.scenario, schedule)?;
         let skipped_before = current.count_actions_without_target();
         let changed = if is_own {
-            self.restart_with(&setup, change.replays_actions(is_compared))?
+            self.restart_with(&setup, replays_actions)?
         } else {
             self.replace_second_setup(&setup)?
         };
@@ -89,4 +99,21 @@ impl Player {
         let second = active.comparison.focused_second();
         Ok(second.expect("the second side is selected"))
     }
+}
+
+/// Checks that the requests of `schedule` can have their chosen replicas with this setup.
+fn check_chosen_replicas(setup: &Scenario, schedule: &[TimedAction]) -> Result<(), LocalizedMsg> {
+    let mut actions = schedule.iter().map(|entry| entry.action);
+    if actions.all(|action| action.chosen_replicas().is_none()) {
+        return Ok(());
+    }
+    let protocol = quorate_run::build_protocol(&Scenario {
+        schedule: Vec::new(),
+        ..setup.clone()
+    })?;
+    for entry in schedule {
+        let result = entry.action.validate_replicas(&protocol);
+        result.map_err(|reason| msg!("replicas.conflict", reason = reason))?;
+    }
+    Ok(())
 }

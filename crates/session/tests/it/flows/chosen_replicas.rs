@@ -120,3 +120,15 @@ fn comparison_with_another_protocol_refuses_the_choice_at_once() {
     assert_eq!(user.toast_key(), Some(key!("replicas.compared")));
     assert_eq!(user.session.active_run().pointer, PointerMode::Select);
 }
+
+#[test]
+fn change_that_takes_away_a_chosen_replica_is_rejected_with_the_reason() {
+    for change in [Intent::SetParam("nodes", 3), Intent::OpenSandbox("raft")] {
+        let mut user = open_register();
+        user.dispatch(WRITE_TO);
+        user.press_keys(&["3", "4", "5", "Enter", "c"]);
+        user.dispatch(change);
+        assert_eq!(user.toast_key(), Some(key!("replicas.conflict")));
+        assert_eq!(choices(&user), [[3, 4, 5]]);
+    }
+}
