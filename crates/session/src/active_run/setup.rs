@@ -151,7 +151,7 @@ impl SetupChange {
             .disabled_rules
             .retain(|id| offers_rule(&new_protocol, id) || !offers_rule(protocol, id));
         Ok(NewSetup {
-            reset: lost_settings(protocol, &wanted, &scenario),
+            reset: lost_settings(protocol, &wanted, &scenario, &new_protocol),
             scenario,
             displaced_params,
         })
@@ -227,8 +227,14 @@ fn offers_rule(protocol: &ProtocolInfo, id: &str) -> bool {
 }
 
 /// Returns the names of the settings that someone has chosen in `wanted`, a scenario of `protocol`,
-/// and that `actual` lacks. Those that go away together with their protocol are left out.
-fn lost_settings(protocol: &ProtocolInfo, wanted: &Scenario, actual: &Scenario) -> Vec<TextKey> {
+/// and that `actual`, a scenario of `new_protocol`, lacks. Those that go away together with their
+/// protocol, or equal their new default, are left out.
+fn lost_settings(
+    protocol: &ProtocolInfo,
+    wanted: &Scenario,
+    actual: &Scenario,
+    new_protocol: &ProtocolInfo,
+) -> Vec<TextKey> {
     let defaults = [
         sandbox::scenario(protocol.id),
         catalog::default_for_protocol(protocol.id),
@@ -238,8 +244,10 @@ fn lost_settings(protocol: &ProtocolInfo, wanted: &Scenario, actual: &Scenario) 
     let is_same_protocol = wanted.protocol == actual.protocol;
     let params = protocol.params.iter().filter(|param| {
         let value = wanted.params.get(param.id);
+        let mut new_params = new_protocol.params.iter();
         (is_same_protocol || param.id == NODES_PARAM)
             && value.is_some()
+            && !new_params.any(|new| new.id == param.id && Some(&new.value) == value)
             && is_lost(&|other| other.params.get(param.id) != value)
     });
     let rules = protocol.rules.iter().filter(|rule| {

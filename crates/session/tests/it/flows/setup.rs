@@ -240,3 +240,13 @@ fn reset_of_a_reloaded_what_if_run_removes_earlier_actions() {
     user.dispatch(Intent::ResetRun);
     assert_eq!(schedule(&user), plan);
 }
+
+#[test]
+fn notice_omits_a_setting_that_keeps_its_value() {
+    let mut user = open_explore();
+    user.dispatch(Intent::OpenMode("register", "textbook"));
+    user.dispatch(Intent::OpenSandbox("register"));
+    let notice = notice(&user);
+    assert!(notice.contains("Versions"), "{notice}");
+    assert!(!notice.contains("Read repair"), "{notice}");
+}
