@@ -87,9 +87,11 @@ pub(crate) fn describe_differences(
     let mut parts = vec![t(lang, protocol.name).to_owned()];
     if protocol.id == other.id {
         let differs = |param: &&ParamSpec| {
-            // A parameter that only one side shows follows from another difference.
+            // A parameter that only one side shows follows from another difference. Quorums are
+            // the exception, since they are hidden when they are blank.
             let has_other_value = |theirs: &ParamSpec| {
-                theirs.id == param.id && !theirs.hidden && theirs.value != param.value
+                let is_comparable = !theirs.hidden || theirs.kind == ParamKind::Quorums;
+                theirs.id == param.id && is_comparable && theirs.value != param.value
             };
             // Program source is too long for a label.
             let is_short = !param.hidden && param.kind != ParamKind::Program;
@@ -130,5 +132,25 @@ fn format_value(param: &ParamSpec, lang: Lang) -> String {
         (ParamValue::Text(_), ParamKind::Switch) => t(lang, key!("compare.off")).into(),
         (ParamValue::Text(text), _) => text.clone(),
         (ParamValue::Number(number), _) => number.to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_run::protocol_info;
+    use quorate_sim::scenario::Scenario;
+
+    use super::*;
+
+    #[test]
+    fn label_has_quorums_that_the_other_side_lacks() {
+        let mut scenario = Scenario::new("register");
+        let majority = protocol_info(&scenario).unwrap();
+        scenario.set_param("write_quorums", ParamValue::Text("1 and 3".to_owned()));
+        let sets = protocol_info(&scenario).unwrap();
+        assert_eq!(
+            describe_differences((&sets, &[][..]), (&majority, &[][..]), Lang::En),
+            "Read/write register · Write quorums 1 and 3"
+        );
     }
 }
