@@ -23,6 +23,7 @@ use crate::homework::state::task::TaskAttempt;
 use crate::lecture::{self, Slide, SlideContent};
 use crate::lesson::state::position::CoursePosition;
 use crate::lesson::{self, StepIndex};
+use crate::overlap::design::Design;
 
 const QUESTION: &str = "question";
 const SLIDE: &str = "slide";
@@ -87,6 +88,10 @@ pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentN
         (TASK, task),
         (EXERCISE, exercise),
     ];
+    // A design covers the run, and the address bar has it in any case.
+    let design = scene
+        .design()
+        .filter(|_| matches!(purpose, LinkPurpose::Sharing));
     LinkParts {
         substitute,
         extras: extras
@@ -94,7 +99,9 @@ pub(super) fn parts(scene: Scene<'_>, purpose: LinkPurpose<'_>, names: &ContentN
             .filter_map(|(name, value)| Some((name.to_owned(), value?)))
             .collect(),
         narration: encoded_narration,
-        query: hosted_lesson_query(scene, names),
+        query: design
+            .map(Design::query)
+            .or_else(|| hosted_lesson_query(scene, names)),
         omission,
     }
 }

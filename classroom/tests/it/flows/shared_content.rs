@@ -6,6 +6,7 @@ use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lecture::{self, Slide, SlideContent};
 use quorate_classroom::lesson::LessonStep;
+use quorate_classroom::overlap::design::Field;
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
 use quorate_render::qr;
@@ -171,4 +172,12 @@ fn link_of_a_slide_says_that_it_leaves_out_an_unfinished_question() {
     let file = recipient.session.active_run().file().unwrap();
     assert_eq!(file.captions, slide.captions);
     assert_eq!(file.description.as_ref().unwrap().en.len(), 400);
+}
+
+#[test]
+fn link_that_is_shared_from_a_design_opens_it() {
+    let mut user = open_with_query(&[("write_quorums", "1%20and%202")]);
+    let visitor = open_url(&shared_link(&mut user));
+    let design = visitor.session.scene().design().expect("a design is shown");
+    assert_eq!(design.text(Field::Write), "1 and 2");
 }
