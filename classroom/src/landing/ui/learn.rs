@@ -13,6 +13,7 @@ use crate::experiments::state::ExperimentIntent;
 use crate::extension::ClassroomSession as _;
 use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::LearnIntent;
+use crate::lesson::state::position::CoursePosition;
 use crate::lesson::{self, StepIndex};
 use crate::overlap::state::IntersectionIntent;
 
@@ -54,8 +55,16 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     }
 }
 
+/// Returns the position at which the course continues, and the intent that goes there.
+fn resume_point(session: &Session) -> (CoursePosition, Intent) {
+    match session.classroom().later_saved_step() {
+        Some(step) => (CoursePosition::at(step), LearnIntent::GoTo(step).into()),
+        None => (session.scene().position.clone(), Intent::View(View::Guided)),
+    }
+}
+
 fn continue_button(session: &Session, context: &AppContext) -> Html {
-    let position = session.scene().position;
+    let (position, intent) = resume_point(session);
     let (n, title) = (
         u32::from(position.lesson.number),
         position.lesson.title.in_lang(context.lang),
@@ -66,7 +75,7 @@ fn continue_button(session: &Session, context: &AppContext) -> Html {
         msg!("landing.learn.continue", n = n, title = title)
     };
     html! {
-        <Button id="learn-continue" class="primary" intent={Intent::View(View::Guided)}>
+        <Button id="learn-continue" class="primary" {intent}>
             { render(&label, context.lang) }
         </Button>
     }
@@ -74,7 +83,8 @@ fn continue_button(session: &Session, context: &AppContext) -> Html {
 
 fn lessons(session: &Session, context: &AppContext) -> Html {
     let (completed, lang) = (&session.classroom().completed_lessons, context.lang);
-    let current = session.scene().position.lesson.built_in_index();
+    let (position, _) = resume_point(session);
+    let current = position.lesson.built_in_index();
     let rows = lesson::all()
         .iter()
         .enumerate()

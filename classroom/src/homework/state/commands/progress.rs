@@ -10,6 +10,7 @@ use quorate_session::{BrowserEffect, Modal, Storage as _, ToastKind};
 use crate::editor::state::ProgramSlot;
 use crate::extension::{Classroom, Controller, dialogs, storage_keys};
 use crate::homework::state::progress::{self, ProgressIntent};
+use crate::lesson::StepIndex;
 use crate::practice::state::results;
 
 const UNREADABLE_FILE_NAME: &str = "quorate-unreadable-practice.json";
@@ -18,6 +19,13 @@ impl Classroom {
     /// Returns the contents of the progress file.
     pub fn progress(&self) -> StudentProgress {
         progress::collect(&*self.storage, &self.programs)
+    }
+
+    /// Returns the step to resume at, if another tab or a progress file is further along in the
+    /// course than this tab.
+    pub fn later_saved_step(&self) -> Option<StepIndex> {
+        let current = self.run.position.built_in_step()?;
+        progress::saved_step(&*self.storage).filter(|saved| *saved > current)
     }
 
     /// Returns the stored practice results that cannot be read.
