@@ -265,22 +265,12 @@ impl LectureStore {
                 }
             }
             LectureEdit::SetClosing(lang, text) => {
-                let lecture = self.selected_mut();
-                let mut old = std::mem::take(&mut lecture.closing).into_iter();
                 let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-                is_shortened = lines.clone().count() > MAX_TAKEAWAYS
-                    || lines
-                        .clone()
-                        .any(|line| line.chars().count() > MAX_LINE_LEN);
-                for line in lines.take(MAX_TAKEAWAYS) {
-                    let mut localized = old.next().unwrap_or_default();
-                    set_translation(
-                        &mut localized,
-                        lang,
-                        line.chars().take(MAX_LINE_LEN).collect(),
-                    );
-                    lecture.closing.push(localized);
-                }
+                let lines: Vec<&str> = lines.collect();
+                is_shortened = lines.len() > MAX_TAKEAWAYS
+                    || lines.iter().any(|line| line.chars().count() > MAX_LINE_LEN);
+                let lecture = self.selected_mut();
+                lecture.closing = edit_closing(&lecture.closing, lang, &lines);
             }
             LectureEdit::SelectSlide(index) => self.selected_slide = index,
             LectureEdit::ReplaceSlide(index, mut slide) => {
@@ -362,6 +352,26 @@ impl LectureStore {
             self.last_stored = Some(text);
         }
     }
+}
+
+/// Returns the takeaways with these lines in one language. A line keeps its translation if it has
+/// only moved, or has been reworded in place.
+fn edit_closing(old: &[LocalizedString], lang: Lang, lines: &[&str]) -> Vec<LocalizedString> {
+    let mut closing = Vec::new();
+    for (index, line) in lines.iter().enumerate().take(MAX_TAKEAWAYS) {
+        let unchanged = old.iter().find(|old| old.in_lang(lang) == *line);
+        let reworded = old
+            .get(index)
+            .filter(|old| !lines.contains(&old.in_lang(lang)));
+        let mut localized = unchanged.or(reworded).cloned().unwrap_or_default();
+        set_translation(
+            &mut localized,
+            lang,
+            line.chars().take(MAX_LINE_LEN).collect(),
+        );
+        closing.push(localized);
+    }
+    closing
 }
 
 /// Fails if `count` more slides would exceed the limit.

@@ -175,3 +175,30 @@ fn closing_lines_that_do_not_fit_are_reported() {
     assert!(user.session.classroom().lectures.error().is_some());
     assert_eq!(lectures(&user)[0].closing[2].en, "3");
 }
+
+#[test]
+fn closing_lines_keep_their_translations() {
+    let old = &lecture::built_in().closing;
+    let [first, second, third] = [0, 1, 2].map(|index| old[index].en.as_str());
+    // Each new line, and the index of the old line whose translation it has.
+    let cases: [&[(&str, Option<usize>)]; 4] = [
+        &[(second, Some(1)), (third, Some(2))],
+        &[(third, Some(2)), (first, Some(0)), (second, Some(1))],
+        &[(first, Some(0)), ("Reworded", Some(1)), (third, Some(2))],
+        &[("New", None), (first, Some(0)), (second, Some(1))],
+    ];
+    for case in cases {
+        let mut user = edit_built_in_lecture((0, |_| {}));
+        let lines: Vec<&str> = case.iter().map(|(line, _)| *line).collect();
+        edit(
+            &mut user,
+            LectureEdit::SetClosing(Lang::En, lines.join("\n")),
+        );
+        let closing = lectures(&user).remove(0).closing;
+        assert_eq!(closing.len(), case.len());
+        for (takeaway, (line, source)) in closing.iter().zip(case) {
+            let translation = source.map_or("", |index| old[index].zh.as_str());
+            assert_eq!(takeaway.zh, translation, "{line}");
+        }
+    }
+}
