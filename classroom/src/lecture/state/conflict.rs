@@ -63,10 +63,15 @@ pub(super) fn detect(
     (!is_unchanged).then_some(conflict)
 }
 
-/// Returns a copy of `lecture` with a numbered title that none of `existing` has.
-pub(super) fn copy_of(lecture: &Lecture, existing: &[Rc<Lecture>]) -> Lecture {
+/// Numbers the title of `lecture` if one of `others` has it. Tabs identify a lecture by its title.
+pub(super) fn make_title_unique(lecture: &mut Rc<Lecture>, others: &[Rc<Lecture>]) {
+    let is_unused = |title: &LocalizedString| others.iter().all(|other| other.title != *title);
+    if is_unused(&lecture.title) {
+        return;
+    }
     let numbered = |title: &str, number: usize| {
-        if title.is_empty() {
+        // A missing translation stays missing.
+        if title.is_empty() && !lecture.title.is_empty() {
             return String::new();
         }
         let suffix = format!(" ({number})");
@@ -77,11 +82,6 @@ pub(super) fn copy_of(lecture: &Lecture, existing: &[Rc<Lecture>]) -> Lecture {
         en: numbered(&lecture.title.en, number),
         zh: numbered(&lecture.title.zh, number),
     });
-    let is_unused = |title: &LocalizedString| existing.iter().all(|other| other.title != *title);
-    Lecture {
-        title: titles
-            .find(is_unused)
-            .expect("there are more numbers than lectures"),
-        ..lecture.clone()
-    }
+    let title = titles.find(is_unused);
+    Rc::make_mut(lecture).title = title.expect("there are more numbers than lectures");
 }

@@ -58,7 +58,7 @@ type LectureList = Vec<Rc<Lecture>>;
 /// the lecture would not open again.
 pub struct LectureStore {
     storage: Rc<dyn Storage>,
-    /// All of the user's lectures. The one being edited comes first.
+    /// All of the user's lectures, with different titles. The one being edited comes first.
     lectures: LectureList,
     /// Snapshots taken before each change.
     undo_stack: Vec<LectureList>,
@@ -176,7 +176,11 @@ impl LectureStore {
                 .as_str()
                 .map_or_else(|| entry.to_string(), str::to_owned);
             match Lecture::from_stored(&json) {
-                Ok(lecture) => self.lectures.push(Rc::new(lecture)),
+                Ok(lecture) => {
+                    let mut lecture = Rc::new(lecture);
+                    conflict::make_title_unique(&mut lecture, &self.lectures);
+                    self.lectures.push(lecture);
+                }
                 Err(reason) => self.unreadable.push((entry, reason)),
             }
         }
@@ -225,10 +229,7 @@ impl LectureStore {
         {
             self.conflict = Some(conflict);
             match conflict {
-                Conflict::EditCopy => {
-                    let copy = conflict::copy_of(&shown, &self.lectures);
-                    self.lectures.insert(0, Rc::new(copy));
-                }
+                Conflict::EditCopy => self.lectures.insert(0, shown),
                 Conflict::Reject => return Ok(()),
             }
         }
@@ -322,10 +323,13 @@ impl LectureStore {
     /// Records an undo step and saves, if the lectures differ from `before`. Returns to `before` if
     /// the current lecture would not open again.
     fn commit(&mut self, before: LectureList) -> Result<(), LocalizedMsg> {
-        let current = self.lectures.first_mut();
-        if let Some(lecture) = current.filter(|it| !it.slides.is_empty() && !before.contains(it)) {
+        if let Some((lecture, others)) = self.lectures.split_first_mut() {
             Rc::make_mut(lecture).repair();
-            if let Err(reason) = lecture.to_file() {
+            conflict::make_title_unique(lecture, others);
+            if !lecture.slides.is_empty()
+                && !before.contains(lecture)
+                && let Err(reason) = lecture.to_file()
+            {
                 (self.lectures, self.conflict) = (before, None);
                 return Err(msg!("lecture.change_refused", reason = reason));
             }

@@ -184,3 +184,22 @@ fn notes_that_a_tab_has_not_shown_cannot_be_deleted_from_it() {
         assert_eq!(notice, Some(key!("lecture.conflict.rejected")));
     }
 }
+
+#[test]
+fn file_with_the_same_title_does_not_take_over_another_tab() {
+    for title in [r#"{"en": "Week 6"}"#, "{}"] {
+        let file = |step: &str| {
+            let slide = format!(r#"{{"content": "{step}", "notes": {{"en": "{step}"}}}}"#);
+            format!(r#"{{"version": 2, "title": {title}, "slides": [{slide}]}}"#)
+        };
+        let mut first = open_with_query(&[("view", "explore")]);
+        first.open_file("new.json", &file("majority/1"));
+        let mut second = first.open_tab(&[("view", "explore")]);
+        second.open_file("old.json", &file("paxos/1"));
+        first.dispatch(LectureIntent::AddSlide.into());
+        assert_eq!(
+            stored_notes(&first),
+            [&["majority/1", ""][..], &["paxos/1"]]
+        );
+    }
+}
