@@ -61,13 +61,14 @@ fn own_lectures(session: &Session, context: &AppContext) -> Html {
         let edit = LectureIntent::Edit(LectureEdit::SelectLecture(index));
         row.render(format!("user-lecture-{}", index + 1), edit.into())
     });
+    let create = LectureIntent::Edit(LectureEdit::New);
     html! {
         <section class="landing-card">
             <h3>{ context.t(key!("landing.teach.own")) }</h3>
             <ol>{ for rows }</ol>
             { lecture::ui::unreadable_notices(&session.classroom().lectures.unreadable(), context) }
             <p class="landing-buttons">
-                { context.button("lecture-create", "", key!("lecture.create"), LectureIntent::Open(true).into()) }
+                { context.button("lecture-create", "", key!("lecture.create"), create.into()) }
             </p>
         </section>
     }

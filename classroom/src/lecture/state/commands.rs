@@ -68,7 +68,7 @@ impl Controller<'_> {
                 self.player.effects.extend(save);
             }
             LectureIntent::Edit(edit) => {
-                let opens_editor = matches!(edit, LectureEdit::SelectLecture(_));
+                let opens_editor = matches!(edit, LectureEdit::SelectLecture(_) | LectureEdit::New);
                 self.classroom.lectures.edit(edit)?;
                 if opens_editor {
                     self.open_lecture_editor();

@@ -13,7 +13,10 @@ impl Lecture {
     pub(crate) fn from_stored(json: &str) -> Result<Lecture, LocalizedMsg> {
         let mut lecture: Lecture = parse::deserialize(json.as_bytes())?;
         lecture.repair();
-        lecture.check()?;
+        // Unlike a file, a lecture that is being written may have no slides.
+        if !lecture.slides.is_empty() {
+            lecture.check()?;
+        }
         Ok(lecture)
     }
 

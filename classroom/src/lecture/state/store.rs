@@ -36,6 +36,7 @@ pub enum LectureIntent {
 pub enum LectureEdit {
     /// Makes the lecture with this index the current one.
     SelectLecture(usize),
+    /// Starts a lecture, unless the current one has no slides yet.
     New,
     Delete,
     /// Appends the slides of the built-in lecture.
@@ -243,6 +244,7 @@ impl LectureStore {
                 }
                 return Ok(());
             }
+            LectureEdit::New if self.selected().is_some_and(|it| it.slides.is_empty()) => {}
             LectureEdit::New => {
                 let number = self.lectures.len() + 1;
                 self.lectures.insert(0, Rc::new(empty_lecture(number)));
@@ -342,11 +344,7 @@ impl LectureStore {
     }
 
     fn save(&mut self) {
-        // A lecture without slides is not valid, so it is not stored.
-        let lectures = self
-            .lectures
-            .iter()
-            .filter(|lecture| !lecture.slides.is_empty());
+        let lectures = self.lectures.iter();
         let readable = lectures.filter_map(|lecture| serde_json::to_string(&**lecture).ok());
         let unreadable = self.unreadable.iter().map(|(entry, _)| entry.to_string());
         let entries: Vec<String> = readable.chain(unreadable).collect();

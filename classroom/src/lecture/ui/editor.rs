@@ -107,6 +107,8 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
                                 key!("lecture.new"),
                                 Intent::from(LectureIntent::Edit(LectureEdit::New)),
                             ) }
+                        }
+                        if lecture.is_some() {
                             { context.button(
                                 "lecture-delete",
                                 "quiet",

@@ -202,3 +202,17 @@ fn closing_lines_keep_their_translations() {
         }
     }
 }
+
+#[test]
+fn lecture_without_slides_is_stored_and_stays_current() {
+    let mut user = edit_built_in_lecture((0, |_| {}));
+    edit(&mut user, LectureEdit::New);
+    edit(&mut user, LectureEdit::SetTitle(Lang::En, "Week 2".into()));
+    let mut user = user.open_tab(&[("view", "explore")]);
+    user.dispatch(LectureIntent::AddSlide.into());
+    let current = lectures(&user).remove(0);
+    assert_eq!(
+        (current.title.en.as_str(), current.slides.len()),
+        ("Week 2", 1)
+    );
+}

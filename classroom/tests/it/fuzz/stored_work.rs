@@ -149,11 +149,8 @@ fn next_visit(storage: &MemoryStorage) -> TestUser {
     .open()
 }
 
-/// Returns the lectures that have slides.
 fn lectures(session: &Session) -> Vec<Rc<Lecture>> {
-    let mut lectures = session.classroom().lectures.lectures().to_vec();
-    lectures.retain(|lecture| !lecture.slides.is_empty());
-    lectures
+    session.classroom().lectures.lectures().to_vec()
 }
 
 fn download_progress(user: &mut TestUser) -> StudentProgress {
