@@ -55,14 +55,19 @@ pub enum LectureEdit {
 
 type LectureList = Vec<Rc<Lecture>>;
 
+/// A lecture before and after a change, which may also have created or deleted it.
+struct Change {
+    old: Option<Rc<Lecture>>,
+    new: Option<Rc<Lecture>>,
+}
+
 /// The user's lectures. Every change is written to storage immediately, or else refused because
 /// the lecture would not open again.
 pub struct LectureStore {
     storage: Rc<dyn Storage>,
     /// All of the user's lectures, with different titles. The one being edited comes first.
     lectures: LectureList,
-    /// Snapshots taken before each change.
-    undo_stack: Vec<LectureList>,
+    undo_stack: Vec<Change>,
     /// The index of the slide being edited.
     selected_slide: usize,
     /// The JSON last read from or written to storage, used to detect changes by other tabs.
@@ -160,7 +165,7 @@ impl LectureStore {
         !self.undo_stack.is_empty()
     }
 
-    /// Reloads the lectures if another tab has changed them, which clears the undo stack.
+    /// Reloads the lectures if another tab has changed them.
     pub(crate) fn sync_from_storage(&mut self) {
         let stored = self.storage.get(STORAGE_KEY);
         let Some(stored) = stored.filter(|text| Some(text) != self.last_stored.as_ref()) else {
@@ -194,7 +199,6 @@ impl LectureStore {
         {
             self.lectures[..=index].rotate_right(1);
         }
-        self.undo_stack.clear();
         self.last_stored = Some(stored);
     }
 
@@ -291,10 +295,7 @@ impl LectureStore {
                 }
             }
             LectureEdit::Undo => {
-                if let Some(before) = self.undo_stack.pop() {
-                    self.lectures = before;
-                    self.save();
-                }
+                self.undo();
                 return Ok(());
             }
         }
@@ -304,6 +305,29 @@ impl LectureStore {
             return Err(msg!("lecture.closing_shortened", lines = lines, max = max));
         }
         Ok(())
+    }
+
+    /// Reverts the latest change. If another tab has changed that lecture since, both versions are
+    /// kept.
+    fn undo(&mut self) {
+        let Some(Change { old, new }) = self.undo_stack.pop() else {
+            return;
+        };
+        if let Some(new) = new {
+            if !self.lectures.contains(&new) {
+                self.undo_stack.clear();
+                self.conflict = Some(match old {
+                    Some(_) => Conflict::EditCopy,
+                    None => Conflict::Reject,
+                });
+            }
+            self.lectures.retain(|lecture| *lecture != new);
+        }
+        if let Some(mut old) = old {
+            conflict::make_title_unique(&mut old, &self.lectures);
+            self.lectures.insert(0, old);
+        }
+        self.save();
     }
 
     fn swap(&mut self, index: usize, other_index: usize) {
@@ -336,8 +360,19 @@ impl LectureStore {
                 return Err(msg!("lecture.change_refused", reason = reason));
             }
         }
+        let old = before
+            .iter()
+            .find(|it| !self.lectures.contains(it))
+            .cloned();
+        let new = self
+            .lectures
+            .first()
+            .filter(|it| !before.contains(it))
+            .cloned();
+        if old.is_some() || new.is_some() {
+            self.undo_stack.push(Change { old, new });
+        }
         if before != self.lectures {
-            self.undo_stack.push(before);
             self.save();
         }
         Ok(())

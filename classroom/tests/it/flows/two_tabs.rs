@@ -203,3 +203,24 @@ fn file_with_the_same_title_does_not_take_over_another_tab() {
         );
     }
 }
+
+#[test]
+fn deleted_lecture_can_be_restored_after_another_tab_has_saved() {
+    let [mut first, mut second] = open_lecture_in_two_tabs();
+    write_notes(&mut first, 0, "first");
+    edit_lecture(&mut first, LectureEdit::Delete);
+    second.dispatch(LectureIntent::AddSlide.into());
+    edit_lecture(&mut first, LectureEdit::Undo);
+    assert_eq!(stored_notes(&first), [&["first", ""][..], &[""]]);
+}
+
+#[test]
+fn undo_keeps_what_another_tab_has_written_since() {
+    let [mut first, mut second] = open_lecture_in_two_tabs();
+    edit_lecture(&mut first, LectureEdit::RemoveSlide(1));
+    write_notes(&mut second, 0, "second");
+    edit_lecture(&mut first, LectureEdit::Undo);
+    assert_eq!(stored_notes(&first), [&["", ""][..], &["second"]]);
+    let notice = first.session.classroom().lectures.conflict_notice();
+    assert_eq!(notice, Some(key!("lecture.conflict.copied")));
+}
