@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorate_session::Storage;
 use serde::{Deserialize, Serialize};
 
-/// Holds a student's work. If storage is full or disabled, a write still shows in later reads, and
+/// Holds the user's work. If storage is full or disabled, a write still shows in later reads, and
 /// so in every download, and is tried again with the next write.
 ///
 /// Writes reach storage in the order in which they were made.
@@ -25,7 +25,7 @@ pub(super) struct PendingWrite {
 }
 
 impl BufferedStorage {
-    pub(super) fn new(storage: Rc<dyn Storage>) -> BufferedStorage {
+    pub(crate) fn new(storage: Rc<dyn Storage>) -> BufferedStorage {
         let pending = RefCell::default();
         BufferedStorage { storage, pending }
     }

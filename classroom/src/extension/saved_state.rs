@@ -40,6 +40,8 @@ struct SavedClassroom {
     /// The work that browser storage has rejected.
     #[serde(default)]
     pending_writes: Vec<PendingWrite>,
+    #[serde(default)]
+    pending_lecture_writes: Vec<PendingWrite>,
     /// The logs that a figure has left unknown, which its link lacks.
     #[serde(default)]
     known_logs: Vec<String>,
@@ -60,6 +62,7 @@ pub(super) fn save(classroom: &Classroom) -> SavedFields {
             .opened_from
             .map(|from| (from.page.name(), from.target.map(str::to_owned))),
         pending_writes: classroom.storage.pending_writes(),
+        pending_lecture_writes: classroom.lectures.storage.pending_writes(),
         known_logs: classroom
             .figure()
             .map_or_else(Vec::new, |figure| figure.known_logs.clone()),
@@ -91,6 +94,8 @@ impl Controller<'_> {
     /// Returns `false` if the position or the activity is lost.
     fn restore_from(&mut self, saved: &SavedClassroom) -> bool {
         self.classroom.storage.flush(saved.pending_writes.clone());
+        let lecture_storage = &self.classroom.lectures.storage;
+        lecture_storage.flush(saved.pending_lecture_writes.clone());
         self.on_storage_change();
         let state = &mut self.classroom.run;
         state.opened_from = saved.opened_from();

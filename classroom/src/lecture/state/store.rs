@@ -10,6 +10,7 @@ use quorate_session::{BrowserEffect, Storage};
 use serde_json::Value;
 
 use super::conflict::{self, Conflict};
+use crate::extension::BufferedStorage;
 use crate::lecture::{self, Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide};
 
 const STORAGE_KEY: &str = "quorate-lectures";
@@ -64,7 +65,8 @@ struct Change {
 /// The user's lectures. Every change is written to storage immediately, or else refused because
 /// the lecture would not open again.
 pub struct LectureStore {
-    storage: Rc<dyn Storage>,
+    /// Not the buffer of the programs, which would have to wait behind a lecture that does not fit.
+    pub(crate) storage: BufferedStorage,
     /// All of the user's lectures, with different titles. The one being edited comes first.
     lectures: LectureList,
     undo_stack: Vec<Change>,
@@ -74,8 +76,6 @@ pub struct LectureStore {
     last_stored: Option<String>,
     /// Entries that this version of the app cannot read, and why. They are written back unchanged.
     unreadable: Vec<(Value, LocalizedMsg)>,
-    /// The last write failed because storage is disabled or full.
-    write_failed: bool,
     /// How the latest conflict with another tab was resolved.
     conflict: Option<Conflict>,
     /// Why the latest command was not carried out in full.
@@ -85,13 +85,12 @@ pub struct LectureStore {
 impl LectureStore {
     pub(crate) fn load(storage: Rc<dyn Storage>) -> LectureStore {
         let mut lectures = LectureStore {
-            storage,
+            storage: BufferedStorage::new(storage),
             lectures: LectureList::new(),
             undo_stack: Vec::new(),
             selected_slide: 0,
             last_stored: None,
             unreadable: Vec::new(),
-            write_failed: false,
             conflict: None,
             error: None,
         };
@@ -115,7 +114,7 @@ impl LectureStore {
 
     /// Returns `true` if the last change could not be written to storage.
     pub fn is_unsaved(&self) -> bool {
-        self.write_failed
+        self.storage.is_unsaved()
     }
 
     /// Returns the notice about an edit that conflicted with a change in another tab.
@@ -384,10 +383,8 @@ impl LectureStore {
         let unreadable = self.unreadable.iter().map(|(entry, _)| entry.to_string());
         let entries: Vec<String> = readable.chain(unreadable).collect();
         let text = format!("[{}]", entries.join(","));
-        self.write_failed = !self.storage.set(STORAGE_KEY, &text);
-        if !self.write_failed {
-            self.last_stored = Some(text);
-        }
+        self.storage.set(STORAGE_KEY, &text);
+        self.last_stored = Some(text);
     }
 }
 

@@ -216,3 +216,18 @@ fn lecture_without_slides_is_stored_and_stays_current() {
         ("Week 2", 1)
     );
 }
+
+#[test]
+fn slides_that_storage_rejects_survive_a_reload() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.storage.full.set(true);
+    user.dispatch(LectureIntent::AddSlide.into());
+    let mut user = user.reload();
+    assert_eq!(lectures(&user).len(), 1);
+    assert!(user.session.classroom().lectures.is_unsaved());
+
+    user.storage.full.set(false);
+    user.dispatch(LectureIntent::AddSlide.into());
+    assert_eq!(lectures(&user)[0].slides.len(), 2);
+    assert_reopens(&mut user);
+}
