@@ -21,6 +21,7 @@ use crate::landing::state::{OpenPage, Page};
 use crate::lecture::Lecture;
 use crate::lesson::state::challenge::ChallengeAttempt;
 use crate::lesson::state::position::{CoursePosition, SavedPosition};
+use crate::overlap::state::IntersectionOverlay;
 use crate::{articles, lesson};
 
 #[derive(Serialize, Deserialize)]
@@ -32,6 +33,11 @@ struct SavedClassroom {
     lesson_query: Option<String>,
     /// The lecture being presented, as JSON.
     lecture: Option<String>,
+    /// The slide on screen is the quorum intersection diagram.
+    #[serde(default)]
+    shows_intersection: bool,
+    #[serde(default)]
+    shows_closing_slide: bool,
     activity: Option<SavedActivity>,
     /// The program in the editor, if it differed from the running program.
     draft: Option<String>,
@@ -51,11 +57,15 @@ pub(super) fn save(classroom: &Classroom) -> SavedFields {
     let state = &classroom.run;
     let (lesson, lecture) = (&state.position.lesson, state.position.lecture());
     let loaded_lesson = lesson.built_in_index().is_none().then_some(&**lesson);
+    let slide = state.position.lecture_slide();
     let saved = SavedClassroom {
         position: state.position.save(),
         lesson: loaded_lesson.and_then(|lesson| serde_json::to_string(lesson).ok()),
         lesson_query: classroom.content_names.lesson(lesson),
         lecture: lecture.and_then(|lecture| serde_json::to_string(lecture).ok()),
+        shows_intersection: state.intersection.is_some()
+            && slide.is_some_and(|slide| slide.shows_intersection),
+        shows_closing_slide: classroom.slides.shows_closing_slide,
         activity: SavedActivity::capture(&state.activity),
         draft: state.editor.draft().map(|draft| draft.text.to_string()),
         opened_from: state
@@ -112,6 +122,8 @@ impl Controller<'_> {
             names.record_lesson(position.lesson.clone(), query);
         }
         state.position = position;
+        state.intersection = saved.shows_intersection.then(IntersectionOverlay::majority);
+        self.classroom.slides.shows_closing_slide = saved.shows_closing_slide;
         let activity = saved.activity.as_ref().map(|saved| saved.restore(state));
         let is_lost = matches!(activity, Some(None));
         // A figure is part of the link.

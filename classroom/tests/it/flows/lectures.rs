@@ -1,6 +1,7 @@
 //! Paging through the built-in lectures, and through a lesson that is presented as one.
 
 use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::position::Answer;
 use quorate_classroom::overlap::state::QuorumPicker;
 use quorate_core::ids::{Micros, NodeId};
@@ -115,4 +116,17 @@ fn page_up_leaves_a_what_if_run_for_the_stop_where_it_began() {
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
     user.press_keys(&["PageUp"]);
     assert_eq!(screen(&mut user), before);
+}
+
+#[test]
+fn reload_keeps_the_slides_that_have_no_run() {
+    let mut user = open_with_query(&[("lecture", "quorums"), ("step", "5")]);
+    let diagram = screen(&mut user);
+    assert!(diagram.overlay.is_some());
+    let mut user = user.reload();
+    assert_eq!(screen(&mut user), diagram);
+
+    user.press_keys(&["Home", "1", "6", "Enter"]);
+    user.dispatch_learn(LearnIntent::Next);
+    assert!(screen(&mut user.reload()).is_closing);
 }
