@@ -202,15 +202,16 @@ impl Lecture {
         }
     }
 
-    /// Returns the abridged lecture for the given length, or the full lecture if no slide is marked
-    /// for that length.
+    /// Returns the abridged lecture for the given length, or the full lecture if that fits or no
+    /// slide is marked for that length.
     pub fn abridged(mut self, minutes: u32) -> Lecture {
         let is_included = |slide: &Slide| {
             slide
                 .shortest_version
                 .is_some_and(|shortest| shortest <= minutes)
         };
-        if self.slides.iter().any(is_included) {
+        let durations = self.slides.iter().filter_map(|slide| slide.minutes);
+        if durations.sum::<u32>() > minutes && self.slides.iter().any(is_included) {
             self.slides.retain(is_included);
         }
         self
@@ -333,5 +334,6 @@ mod tests {
             let minutes = abridged.slides.iter().filter_map(|slide| slide.minutes);
             assert!(minutes.sum::<u32>().abs_diff(length) <= 1, "{length}");
         }
+        assert!(lecture.clone().abridged(FULL_LENGTH_MINUTES) == *lecture);
     }
 }

@@ -105,11 +105,7 @@ fn each_press_of_the_built_in_lecture_plays_at_most_one_scheduled_event() {
 #[test]
 fn every_version_of_the_built_in_lecture_ends_with_a_heal() {
     for minutes in [10, 25, 45] {
-        let lecture = lecture::built_in().clone();
-        let lecture = match minutes {
-            45 => lecture,
-            _ => lecture.abridged(minutes),
-        };
+        let lecture = lecture::built_in().clone().abridged(minutes);
         let step = step_of(lecture.slides.last().expect("there are slides"));
         let last_action = step.scenario.schedule.last().map(|entry| &entry.action);
         assert_eq!(last_action, Some(&Action::HealAll), "{minutes}");
