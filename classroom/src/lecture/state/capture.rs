@@ -35,6 +35,7 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
     if let Some(step) = scene.shown_step().filter(|_| active.is_focused()) {
         return position.lecture_slide().cloned().unwrap_or_else(|| Slide {
             captions: active.file_captions().to_vec(),
+            layout: position.lesson.layout,
             ..Slide::new(match position.built_in_step() {
                 Some(step_index) => SlideContent::BuiltIn(step_index),
                 None => SlideContent::Custom(Box::new(step.clone())),

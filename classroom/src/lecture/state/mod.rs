@@ -11,15 +11,12 @@ pub mod store;
 
 use quorate_session::PointerMode;
 
-use super::Lecture;
+use super::{Lecture, MAX_SLIDES};
 use crate::activity::Scene;
 use crate::extension::Classroom;
 
 /// The query of the speaker window's URL.
 pub(crate) const SPEAKER_QUERY: &str = "speaker";
-
-/// Slide numbers have at most two digits. A third digit clears the number.
-const MAX_TYPED_SLIDE: usize = 99;
 
 /// A command for presenting slides.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -49,7 +46,7 @@ pub struct SlideControls {
 impl SlideControls {
     pub(crate) fn type_digit(&mut self, digit: usize) {
         let number = self.typed_slide.unwrap_or_default() * 10 + digit;
-        self.typed_slide = Some(number).filter(|number| (1..=MAX_TYPED_SLIDE).contains(number));
+        self.typed_slide = Some(number).filter(|number| (1..=MAX_SLIDES).contains(number));
     }
 
     /// Maps a lower-case key to an intent during a presentation.

@@ -90,7 +90,7 @@ impl<'a> Scene<'a> {
         let slide = self.position.lecture_slide();
         let has_captions = slide.is_some_and(|slide| !slide.captions.is_empty());
         let is_due = (step.question.ask_at..=step.question.until).contains(&self.active.now());
-        (!step.question.prompt.is_empty() && (is_due || !has_captions)).then_some(step)
+        (step.has_question() && (is_due || !has_captions)).then_some(step)
     }
 
     /// Returns the scenario that a reset should restore. This is the current step's scenario if the

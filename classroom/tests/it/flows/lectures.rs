@@ -1,12 +1,15 @@
 //! Paging through the built-in lectures, and through a lesson that is presented as one.
 
 use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::lecture::state::store::LectureIntent;
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::position::Answer;
 use quorate_classroom::overlap::state::QuorumPicker;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
+use quorate_sim::scenario::file::LayoutName;
+use serde_json::json;
 
 use super::student::Student as _;
 use super::user::{TestUser, open_with_query};
@@ -129,4 +132,28 @@ fn reload_keeps_the_slides_that_have_no_run() {
     user.press_keys(&["Home", "1", "6", "Enter"]);
     user.dispatch_learn(LearnIntent::Next);
     assert!(screen(&mut user.reload()).is_closing);
+}
+
+#[test]
+fn last_slide_of_a_full_lecture_shows_answers_without_a_prompt() {
+    let options = json!([{"text": {"en": "Yes"}}, {"text": {"en": "No"}}]);
+    let question = json!({"ask_at": "0s", "until": "1s", "options": options});
+    let mut slides = vec![json!({"content": "majority/1"}); 99];
+    slides.push(json!({"content": {"run": {"protocol": "vote"}, "question": question}}));
+    let file = json!({"version": 2, "title": {"en": "Full"}, "slides": slides});
+    let mut user = open_with_query(&[("lecture", "full.json")]);
+    user.open_file("full.json", &file.to_string());
+    user.press_keys(&["1", "0", "0", "Enter"]);
+    assert_eq!(screen(&mut user).slide, 99);
+    assert!(user.session.scene().presented_question().is_some());
+}
+
+#[test]
+fn slide_from_a_lesson_file_keeps_its_layout() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    let file = include_str!("../../../../static/lessons/10-log-replication.json");
+    user.open_file("lesson.json", file);
+    user.dispatch(LectureIntent::AddSlide.into());
+    user.dispatch(LectureIntent::Present(0).into());
+    assert_eq!(user.session.active_run().layout, LayoutName::Logs);
 }
