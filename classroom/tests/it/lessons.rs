@@ -169,6 +169,31 @@ fn challenge_grades_user_actions() {
     );
 }
 
+#[test]
+fn write_that_was_never_committed_does_not_count_as_lost() {
+    let mut lesson = find_lesson("async-replication");
+    lesson.steps.clear();
+    let challenge = lesson
+        .challenge
+        .as_mut()
+        .expect("the lesson has a challenge");
+    challenge.solution[0].action = Action::Kill(NodeId(0));
+    assert_eq!(lesson::verify::verify_lesson(&lesson).len(), 1);
+}
+
+#[test]
+fn goal_that_the_search_does_not_look_for_needs_a_solution() {
+    let mut lesson = find_lesson("majority");
+    lesson.steps.clear();
+    let challenge = lesson
+        .challenge
+        .as_mut()
+        .expect("the lesson has a challenge");
+    challenge.solution.clear();
+    assert!(!challenge.is_impossible());
+    assert_eq!(lesson::verify::verify_lesson(&lesson).len(), 1);
+}
+
 /// Sending only the solution's client requests, without its faults, never solves a challenge.
 #[test]
 fn no_challenge_is_solved_by_waiting() {

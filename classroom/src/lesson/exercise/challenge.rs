@@ -6,7 +6,7 @@ use quorate_core::localized::LocalizedString;
 use quorate_run::Run;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::assertions::Assertions;
+use quorate_sim::scenario::assertions::{Assertions, PropertyStatus};
 use quorate_view::expect::check_assertions;
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +28,7 @@ pub struct Challenge {
     /// The allowed kinds of action. Client requests are always allowed.
     #[serde(rename = "tools")]
     pub allowed_actions: Vec<ActionCategory>,
-    /// The minimum number of actions needed, not counting client requests.
+    /// The number of actions in `solution`, not counting client requests.
     #[serde(default)]
     #[serde(rename = "par")]
     pub min_actions: usize,
@@ -73,14 +73,16 @@ pub enum ChallengeStatus {
     Unsolved,
     /// The learner used a kind of action that the challenge does not allow.
     ForbiddenAction(ActionCategory),
-    /// The goal was reached with this many actions, possibly more than the minimum.
+    /// The goal was reached with this many actions, which may differ from the par.
     Solved { actions: usize },
 }
 
 impl Challenge {
-    /// Returns whether the goal is meant to be unreachable.
+    /// Returns whether the goal is meant to be unreachable. It must include a violation, since the
+    /// model checker looks for nothing else.
     pub fn is_impossible(&self) -> bool {
-        self.solution.is_empty()
+        let mut statuses = self.goal.properties.values();
+        self.solution.is_empty() && statuses.any(|status| *status == PropertyStatus::Violated)
     }
 
     /// Evaluates the run's current branch at the cursor.

@@ -10,6 +10,7 @@ use quorate_core::{key, msg};
 use quorate_session::{Intent, PresentIntent, Session};
 use yew::prelude::*;
 
+use crate::lesson::Challenge;
 use crate::lesson::exercise::challenge::{ActionCategory, ChallengeStatus};
 use crate::lesson::state::LearnIntent;
 use crate::lesson::state::challenge::ChallengeAttempt;
@@ -37,7 +38,7 @@ pub(crate) fn challenge_banner(
             true,
         ),
         ChallengeStatus::Solved { actions } => (
-            Some(success_message(actions, challenge.min_actions)),
+            Some(success_message(actions, challenge)),
             Some("done"),
             true,
         ),
@@ -95,11 +96,11 @@ fn forbidden_action_message(category: ActionCategory) -> LocalizedMsg {
     key.into()
 }
 
-fn success_message(actions: usize, par: usize) -> LocalizedMsg {
-    let actions = actions as u32;
-    if actions as usize <= par {
+fn success_message(actions: usize, challenge: &Challenge) -> LocalizedMsg {
+    let (actions, par) = (actions as u32, challenge.min_actions as u32);
+    if actions <= par || challenge.solution.is_empty() {
         msg!("exercise.done", count = actions)
     } else {
-        msg!("exercise.over_par", count = actions, par = par as u32)
+        msg!("exercise.over_par", count = actions, par = par)
     }
 }
