@@ -8,6 +8,7 @@ use quorate_content::validate::{
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::catalog;
 use quorate_sim::scenario::assertions::validate_assertions;
 use quorate_sim::scenario::file::{validate_captions, validate_optional_text};
@@ -192,6 +193,16 @@ impl ParameterExercise {
                 MAX_TIME,
             )?;
             trial.goal.validate(&format!("{path}/goal"), trial.until)?;
+            let has_size = self.settings.iter().any(|setting| setting.param == "nodes")
+                || matches!(
+                    trial.scenario.params.get("nodes"),
+                    Some(ParamValue::Number(1..=MAX_TRIAL_NODES))
+                );
+            ensure_field(
+                &format!("{path}/run/params/nodes"),
+                has_size || trial.availability.is_none(),
+                || msg!("field.range", min = 1_u32, max = MAX_TRIAL_NODES),
+            )?;
             let is_probability = trial
                 .availability
                 .is_none_or(|target| target.node_per_thousand <= 1_000);

@@ -311,6 +311,15 @@ fn majority_availability_matches_lesson() {
     assert_eq!([1, 2, 3, 4].map(availability), [9_000, 8_100, 9_720, 9_477]);
 }
 
+#[test]
+fn availability_needs_the_number_of_nodes() {
+    let text = include_str!("../../../static/lessons/16-performance.json");
+    let text = text.replace(r#""param": "nodes""#, r#""param": "votes""#);
+    let error = lesson::parse(&text).expect_err("the trial has no size");
+    let error = render(&error, Lang::En);
+    assert!(error.contains("/trials/0/run/params/nodes"), "{error}");
+}
+
 /// The lesson's last step runs Raft, but states the same result for other protocols.
 #[test]
 fn minority_is_blocked_in_paxos_and_register() {
