@@ -268,7 +268,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
         html! {
             <div class="exercise-intro">
                 <h3>{ context.t(key!("exercise.title")) }</h3>
-                <p>{ text.in_lang(lang) }</p>
+                <p>{ inline_markup(text.in_lang(lang)) }</p>
                 { start_button }
             </div>
         }

@@ -4,6 +4,7 @@
 //! challenge's *par* is the number of actions in the best known solution.
 
 use quorate_app::context::AppContext;
+use quorate_app::widgets::inline_markup;
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
@@ -46,7 +47,7 @@ pub(crate) fn challenge_banner(
     let has_next = class == Some("done") && challenge.next.is_some();
     html! {
         <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge" role="status">
-            <b>{ challenge.text.in_lang(context.lang) }</b>
+            <b>{ inline_markup(challenge.text.in_lang(context.lang)) }</b>
             <span data-testid="challenge-feedback">{ feedback.map(|feedback| render(&feedback, context.lang)) }</span>
             if has_next {
                 { context.button(

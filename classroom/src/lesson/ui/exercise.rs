@@ -3,6 +3,7 @@
 
 use quorate_app::context::{Button, use_app_context};
 use quorate_app::widgets::icons::{Icon, outline_icon};
+use quorate_app::widgets::inline_markup;
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedString;
 use quorate_core::{key, msg};
@@ -87,7 +88,7 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     };
     html! {
         <div class="exercise" data-testid="exercise">
-            <p>{ exercise.text.in_lang(lang) }</p>
+            <p>{ inline_markup(exercise.text.in_lang(lang)) }</p>
             { for exercise.settings.iter().enumerate().map(setting) }
             <button type="button" class="outline" data-testid="exercise-check"
                 aria-disabled={(!ready).then_some("true")} {onclick}>
@@ -177,7 +178,7 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
     };
     html! {
         <div class="exercise classify" data-testid="exercise">
-            <p>{ exercise.text.in_lang(lang) }</p>
+            <p>{ inline_markup(exercise.text.in_lang(lang)) }</p>
             <div role="status">{ previous }</div>
             { current }
         </div>
