@@ -60,6 +60,12 @@ const MAX_SHRINK_EVENTS: u64 = 20_000;
 /// this factor. Otherwise it could hide a bug by using up the work limit.
 const MAX_COVERAGE_REDUCTION: u32 = 4;
 
+/// A run that is cut off may have shown nothing, since a program can spend it on idle timers. A check
+/// therefore goes on with extended runs until one in this many of its planned runs has ended or has
+/// been extended.
+const RUNS_PER_FULL_RUN: u32 = 50;
+const MAX_EXTENDED_RUNS: u32 = 30;
+
 /// Compiles a program without running it.
 #[expect(clippy::result_large_err, reason = "called once per program")]
 pub fn check_syntax(program: &str) -> Result<(), Failure> {
@@ -182,9 +188,12 @@ fn run_random(
     let mut work = 0;
     let mut stalls = 0;
     let mut first_stall = None;
-    while bounds.runs < check.runs && stalls <= allowed_stalls(check.runs) {
-        if work >= u64::from(check.max_events) * EVENT_COST {
-            bounds.hit_work_limit = true;
+    let mut missing_full_runs = (check.runs / RUNS_PER_FULL_RUN).min(MAX_EXTENDED_RUNS);
+    while stalls <= allowed_stalls(check.runs) {
+        let is_planned = bounds.runs < check.runs;
+        bounds.hit_work_limit |= is_planned && work >= u64::from(check.max_events) * EVENT_COST;
+        let is_extended = !is_planned || bounds.hit_work_limit;
+        if is_extended && missing_full_runs == 0 {
             break;
         }
         let turn = (bounds.runs as usize).checked_rem(check.nodes.len());
@@ -195,9 +204,13 @@ fn run_random(
             check,
             nodes,
             seed: seeds.seed(),
+            is_extended,
         };
         let outcome = trial.run(&Omissions::default());
         bounds.add_run(nodes, outcome.events);
+        if is_extended || !outcome.is_cut_off {
+            missing_full_runs = missing_full_runs.saturating_sub(1);
+        }
         match &outcome.violation {
             None => work += outcome.work,
             // A stalled run is not charged, so that the work limit cannot distort the pass rate.

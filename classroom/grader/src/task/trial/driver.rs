@@ -65,9 +65,11 @@ impl Trial<'_> {
             released: Vec::new(),
         };
         let violation = driver.run().err();
+        let is_cut_off = driver.is_cut_off();
         let cluster = driver.cluster;
         TrialOutcome {
             violation,
+            is_cut_off,
             ended_at: cluster.now(),
             events: cluster.world.steps(),
             work: cluster.work,
@@ -76,6 +78,9 @@ impl Trial<'_> {
     }
 
     fn max_safety_events(&self) -> u64 {
+        if self.is_extended {
+            return MAX_RUN_WORK_EVENTS;
+        }
         let is_short = self.check.network == NetworkModel::Asynchronous
             && self.check.faults.interruptions == 0
             && Stream::Length.rng(self.seed).chance(SHORT_RUN_PERCENT);

@@ -66,6 +66,8 @@ pub(super) struct Trial<'a> {
     pub check: &'a RandomRuns,
     pub nodes: u8,
     pub seed: u64,
+    /// Only the work limit cuts the run off, even if the check requires no progress.
+    pub is_extended: bool,
 }
 
 /// The parts of a trial to leave out, in order to simplify a counterexample.
@@ -77,6 +79,8 @@ pub(super) struct Omissions {
 
 pub(super) struct TrialOutcome {
     pub violation: Option<Violation>,
+    /// The run has reached one of its limits.
+    pub is_cut_off: bool,
     pub schedule: Vec<TimedAction>,
     pub ended_at: Micros,
     pub events: u64,
