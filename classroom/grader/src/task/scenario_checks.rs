@@ -23,7 +23,7 @@ use quorate_sim::world::World;
 use quorate_view::expect::check_expectations;
 
 use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay};
-use super::trial::{EVENT_COST, GraderRng, excess_input_cost};
+use super::trial::{EVENT_COST, GraderRng, MAX_RUN_WORK_EVENTS, excess_input_cost};
 
 /// The message delays of the slow runs. Each run adds a random amount, up to as much again.
 const SLOW_DELAYS_MS: [u64; 10] = [50, 100, 200, 400, 800, 1_600, 3_200, 7_000, 15_000, 30_000];
@@ -36,8 +36,6 @@ const HORIZON_DELAYS: u64 = 100;
 const MAX_ROUNDS: usize = 24;
 /// Fewer rounds than this show no pattern.
 const MIN_ROUNDS: usize = 8;
-/// The work limit of one run, in events.
-const MAX_EVENTS: u64 = 2_000;
 
 #[derive(Default)]
 struct Recorder {
@@ -177,7 +175,7 @@ fn simulate(
     let mut recorder = Recorder::default();
     let mut world = World::new(Rc::new(protocol.clone()), scenario, &mut recorder);
     let mut stepper = Stepper::new(&scenario.schedule);
-    while recorder.work < MAX_EVENTS * EVENT_COST && !is_done(&recorder) {
+    while recorder.work < MAX_RUN_WORK_EVENTS * EVENT_COST && !is_done(&recorder) {
         let is_event = stepper.next_action(&world).is_none();
         if !stepper.step_if_due(&mut world, until, &mut recorder) {
             break;

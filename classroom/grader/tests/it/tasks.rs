@@ -218,6 +218,19 @@ fn polling_program_passes_with_fewer_runs() {
 }
 
 #[test]
+fn idle_timers_do_not_hide_a_constant_backoff() {
+    let task = load_task("randomized-backoff");
+    let program = task.solution.replace("random(50, 500)", "1000");
+    let start = "    def start(self):\n        while True:\n            sleep(10)\n";
+    let slow_network = task.checks.len() - 1;
+    let result = task.run_check(slow_network, &format!("{program}{start}"), DEFAULT_SEED);
+    assert_eq!(
+        result.message().key,
+        quorate_core::key!("grader.constant_backoff")
+    );
+}
+
+#[test]
 fn computation_cannot_use_up_the_work_limit() {
     let task = load_task("durability");
     let start = "    def start(self):\n        for i in range(10000):\n            pass\n";

@@ -26,7 +26,7 @@ const SHORT_RUN_PERCENT: u64 = 70;
 const SHORT_RUN_EVENTS_PER_NODE: u64 = 70;
 /// The work after which any run is cut off, in events. A request that still needs a result then
 /// counts as stalled.
-const MAX_RUN_WORK_EVENTS: u64 = 30_000;
+pub(in crate::task) const MAX_RUN_WORK_EVENTS: u64 = 30_000;
 /// Both limits are multiplied by one more for each this many requests of a streak, or preemptions.
 const REQUESTS_PER_LIMIT: u64 = 20;
 /// How long ordinary requests may remain unanswered before the final ones begin anyway.
