@@ -278,6 +278,13 @@ fn documented_example_verifies() {
 }
 
 #[test]
+fn task_file_with_a_byte_order_mark_has_the_same_link() {
+    let link = |file: &str| task::to_link(&task::open(file.as_bytes()).unwrap()).unwrap();
+    let example = documented_example();
+    assert_eq!(link(&format!("\u{feff}{example}")), link(example));
+}
+
+#[test]
 fn parse_errors_name_the_field() {
     for (from, to, expected_prefix) in [
         ("\"first-come\"", "\"First come\"", "/id: "),
