@@ -188,7 +188,7 @@ impl Task {
                 name: implied_name(&msg!("grader.check.example")),
                 method: Method::Example(expect),
             };
-            self.checks.insert(0, example);
+            self.checks.push(example);
         }
         if self.tolerates_slow_network {
             self.checks.push(Check {

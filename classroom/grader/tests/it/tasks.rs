@@ -142,6 +142,17 @@ fn program_that_never_answers_scores_nothing() {
 }
 
 #[test]
+fn example_check_does_not_replace_the_first_check() {
+    let expect = r#""expect": {"until": "2s", "properties": {"linearizable": "holds"}}, "checks""#;
+    let file = documented_example().replacen("\"checks\"", expect, 1);
+    let task = task::parse(file.as_bytes()).expect("the task is valid");
+    let program = "class Node:\n    def write(self, key, value):\n        pass\n";
+    let report = task.grade(program, Seeds::only(DEFAULT_SEED));
+    let passed = report.results.iter().filter(|result| result.is_passed());
+    assert_eq!((passed.count(), report.score()), (2, 0));
+}
+
+#[test]
 fn seed_determines_the_runs() {
     let task = load_task("durability");
     let check = |seed| task.run_check(1, &task.starter.program, seed);
