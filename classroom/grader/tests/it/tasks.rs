@@ -153,6 +153,32 @@ fn example_check_does_not_replace_the_first_check() {
 }
 
 #[test]
+fn only_the_listed_nodes_are_interrupted() {
+    let file = documented_example()
+        .replace(r#""nodes": 1"#, r#""nodes": 3"#)
+        .replace(
+            r#""crashes": 2, "restarts": 2"#,
+            r#""interruptions": 2, "nodes": [2]"#,
+        );
+    let task = task::parse(file.as_bytes()).expect("the task is valid");
+    let restarts = |node: u8| {
+        let program = [
+            "class Node:",
+            "    def start(self):",
+            &format!("        assert self.id != {node} or 'up' not in self.disk"),
+            "        self.disk['up'] = True",
+            "    def write(self, key, value):",
+            "        list(ask(others).ping())",
+            "    def ping(self):",
+            "        return True",
+        ]
+        .join("\n");
+        !task.run_check(1, &program, DEFAULT_SEED).is_passed()
+    };
+    assert_eq!([1, 2, 3].map(restarts), [false, true, false]);
+}
+
+#[test]
 fn seed_determines_the_runs() {
     let task = load_task("durability");
     let check = |seed| task.run_check(1, &task.starter.program, seed);

@@ -67,12 +67,18 @@ impl Interference {
         if calls.is_empty() {
             return Vec::new();
         }
-        if self.remaining.interruptions > 0 {
+        let may_crash = self
+            .remaining
+            .nodes
+            .is_none_or(|nodes| nodes.contains(calls[0].from));
+        if self.remaining.interruptions > 0 && may_crash {
             self.remaining.interruptions -= 1;
             self.interrupt(cluster, clients, &mut calls);
-        } else {
+        } else if self.remaining.preemptions > 0 {
             self.remaining.preemptions -= 1;
             clients.send_rival(cluster);
+        } else {
+            return Vec::new();
         }
         calls.into_iter().map(|call| (call, MAX_HOLD)).collect()
     }
