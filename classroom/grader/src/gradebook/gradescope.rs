@@ -4,7 +4,7 @@ use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use serde_json::{Value, json};
 
-use super::{Entry, Format, Gradebook, VERSION, max_score};
+use super::{Entry, Format, Gradebook, Submission, VERSION, max_score};
 use crate::task::{CheckVerdict, FailureKind, Task};
 
 impl Gradebook {
@@ -28,6 +28,11 @@ impl Gradebook {
                 _ => tests.push(ungraded_test(task, best, format)),
             }
         }
+        let notes = self
+            .submissions
+            .iter()
+            .filter_map(Submission::other_task_note);
+        output.extend(notes.map(|note| render(&note, format.lang)));
         let notices = self.notices.iter();
         output.extend(
             notices

@@ -31,6 +31,8 @@ pub struct Submission {
     pub stated_name: Option<String>,
     pub ambiguity: Option<Ambiguity>,
     pub task_id: String,
+    /// The task that is not graded, if the header and the path name different ones.
+    pub other_task: Option<String>,
     pub source: String,
 }
 
@@ -57,7 +59,17 @@ impl Submission {
         })
     }
 
-    /// Returns every reason to check that the program counts for the right student.
+    /// Returns a note if the header and the path name different tasks.
+    pub(super) fn other_task_note(&self) -> Option<LocalizedMsg> {
+        Some(msg!(
+            "gradebook.note.other_task",
+            file = self.file.as_str(),
+            other = self.other_task.as_deref()?,
+            task = self.task_id.as_str()
+        ))
+    }
+
+    /// Returns every reason to check that the program counts for the right student and task.
     pub fn warnings(&self) -> impl Iterator<Item = LocalizedMsg> + use<> {
         let (file, student) = (self.file.as_str(), self.student.as_str());
         let other_name = self.other_name().map(|name| {
@@ -68,7 +80,10 @@ impl Submission {
                 student = student
             )
         });
-        other_name.into_iter().chain(self.ambiguity_note())
+        other_name
+            .into_iter()
+            .chain(self.ambiguity_note())
+            .chain(self.other_task_note())
     }
 }
 
@@ -91,6 +106,7 @@ pub enum NoticeKind {
 /// A program whose author has yet to be worked out.
 struct Program {
     task_id: String,
+    other_task: Option<String>,
     source: String,
     /// The name that the file states.
     student: Option<String>,
@@ -156,16 +172,18 @@ impl Intake<'_> {
         let (Header { task, student }, _) = Header::split(&source);
         let named = [task.as_deref(), paths::task_in(path, &self.known)];
         let named: Vec<&str> = named.into_iter().flatten().collect();
-        let task_id = match (named.iter().find(|id| self.is_graded(id)), named.first()) {
+        let task_id: &str = match (named.iter().find(|id| self.is_graded(id)), named.first()) {
             (Some(id), _) | (None, Some(id)) => id,
             (None, None) => match self.assigned {
-                [only] => *only,
+                [only] => only,
                 _ => paths::task_in(&self.root, &self.known)
                     .ok_or_else(|| msg!("gradebook.no_task"))?,
             },
         };
+        let other_task = named.iter().copied().find(|id| *id != task_id);
         let program = Program {
             task_id: task_id.to_owned(),
+            other_task: other_task.map(str::to_owned),
             source,
             student,
         };
@@ -185,6 +203,7 @@ impl Intake<'_> {
         for (task_id, source) in progress.programs {
             let program = Program {
                 task_id,
+                other_task: None,
                 source,
                 student: progress.student.clone(),
             };
@@ -221,6 +240,7 @@ impl Intake<'_> {
                 stated_name: program.student.clone(),
                 ambiguity: is_unnamed.then_some(Ambiguity::Unnamed),
                 task_id: program.task_id.clone(),
+                other_task: program.other_task.clone(),
                 source: program.source.clone(),
             }
         });

@@ -282,6 +282,30 @@ fn name_in_a_file_is_reported_and_cannot_change_the_mark_of_another_student() {
 }
 
 #[test]
+fn header_and_path_that_name_different_tasks_are_noted_in_every_format() {
+    let files = [("ann_replication.py", "# Quorate task: durability\n")];
+    for (assigned, graded, other) in [
+        (
+            &["durability", "replication"][..],
+            "durability",
+            "replication",
+        ),
+        (&["replication"][..], "replication", "durability"),
+    ] {
+        let mut gradebook = gradebook(assigned, &files);
+        gradebook.record(0, report(graded, None));
+        let note = format!("also names the task {other}, but is graded for {graded}");
+        for output in [
+            gradebook.table(&FORMAT).to_csv(),
+            gradebook.totals(Lang::En).to_csv(),
+            gradebook.to_gradescope(&FORMAT),
+        ] {
+            assert!(output.contains(&note), "{output}");
+        }
+    }
+}
+
+#[test]
 fn name_that_agrees_with_the_path_is_not_reported() {
     let paths = ["hw/Ann Lee_20417_file/a.py", "hw/ann.py", "hw/leeann_3.py"];
     let gradebook = gradebook(

@@ -107,7 +107,7 @@ fn printable(text: &str) -> String {
     text.replace(char::is_control, " ")
 }
 
-/// Reports the files that are not graded, or whose student is in doubt, on standard error.
+/// Reports the files that are not graded, or whose student or task is in doubt, on standard error.
 pub fn print_notices(gradebook: &Gradebook, lang: Lang) {
     let warnings = gradebook
         .submissions()
