@@ -224,7 +224,12 @@ impl Intake<'_> {
             self.programs.push((path.to_owned(), program));
         } else {
             let reason = msg!("gradebook.other_task", task = program.task_id);
-            self.report(path, NoticeKind::Skipped, reason);
+            // If no task is assigned, every known one is graded.
+            let kind = match self.assigned {
+                [] => NoticeKind::Unreadable,
+                _ => NoticeKind::Skipped,
+            };
+            self.report(path, kind, reason);
         }
     }
 

@@ -366,6 +366,7 @@ fn every_visible_file_is_graded_or_reported() {
         (".hw/d.py", ""),
         (".hw/e_durability.py", "\0"),
         (".hw/f_durability.py", ""),
+        (".hw/g.py", "# Quorate task: week-4\n"),
     ];
     let gradebook = gradebook(&[], &files);
     assert_eq!(attributions(&gradebook), ["f: durability"]);
@@ -375,6 +376,7 @@ fn every_visible_file_is_graded_or_reported() {
         ("c.zip", Skipped, "gradebook.archive"),
         ("d.py", Unreadable, "gradebook.no_task"),
         ("e_durability.py", Unreadable, "program_file.not_text"),
+        ("g.py", Unreadable, "gradebook.other_task"),
     ];
     assert_eq!(notices(&gradebook), expected);
 }
