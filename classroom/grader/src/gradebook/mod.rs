@@ -175,7 +175,8 @@ impl Gradebook {
                 count = count
             ),
         };
-        match self.notices.len() as u32 {
+        let files = self.notices.chunk_by(|a, b| a.file == b.file);
+        match files.count() as u32 {
             0 => solved,
             count => msg!(
                 "gradebook.summary.left_out",

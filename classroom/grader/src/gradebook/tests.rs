@@ -382,6 +382,13 @@ fn every_visible_file_is_graded_or_reported() {
 }
 
 #[test]
+fn summary_counts_a_file_with_several_notices_once() {
+    let file = progress_file(None, &["week-4", "week-5"]);
+    let summary = gradebook(&[], &[("ann.json", file.as_str())]).summary();
+    assert!(render(&summary, Lang::En).ends_with("1 file was not graded."));
+}
+
+#[test]
 fn table_of_one_task_has_a_column_per_check() {
     let mut gradebook = gradebook(
         &["leader-election"],
