@@ -63,6 +63,17 @@ fn table_explains_failures_and_exits_with_1() {
 }
 
 #[test]
+fn table_lists_every_failure_if_the_first_has_no_replay() {
+    let start = "    def start(self):\n        self.disk.clear()\n";
+    let busy = "        for i in range(12000):\n            pass\n        return";
+    let program = solution().replace("        return", busy) + "\n" + start;
+    let directory = directory_with(&[("ann.py", &program)]);
+    grade(&directory, &["durability", ".", "--seeds", "1"])
+        .stdout(contains("computes too much"))
+        .stdout(contains("FAILED: Crashes and restarts: Stale read"));
+}
+
+#[test]
 fn json_has_one_line_per_program_and_skipped_files_go_to_stderr() {
     let directory = directory_with(&[
         ("ann.py", &solution()),

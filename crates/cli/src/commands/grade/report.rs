@@ -55,10 +55,11 @@ fn details(entry: Entry, format: &Format) -> Vec<String> {
         return Vec::new();
     };
     // If the program never ran, all checks failed for the same reason.
-    if entry
-        .main_failure()
-        .is_none_or(|failure| failure.replay.is_none())
-    {
+    let never_ran = entry.main_failure().is_none_or(|failure| {
+        let mut checks = entry.checks();
+        failure.replay.is_none() && checks.all(|(_, result)| result.failure() == Some(failure))
+    });
+    if never_ran {
         return vec![render(explanation, lang)];
     }
     let mut lines = Vec::new();
