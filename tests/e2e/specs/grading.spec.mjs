@@ -19,7 +19,8 @@ function writeClassFolder(testInfo) {
     "eve/notes.pdf": "%PDF",
     "eve/.DS_Store": "",
   };
-  const folder = testInfo.outputPath("class");
+  // Only hidden files within the chosen folder are ignored.
+  const folder = testInfo.outputPath(".class");
   for (const [path, contents] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), contents);

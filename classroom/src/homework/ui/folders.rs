@@ -106,7 +106,13 @@ async fn read_all(mut pending: Vec<Item>) -> Result<Vec<SubmittedFile>, Localize
     let mut files = Vec::new();
     while let Some(item) = pending.pop() {
         let path = item.path();
-        if is_hidden(&path) {
+        // The folder that the user chose is read even if it is hidden.
+        let below_root = match (path.split_once('/'), &item) {
+            (Some((_, rest)), _) => rest,
+            (None, Item::File(..)) => path.as_str(),
+            (None, Item::Entry(_)) => "",
+        };
+        if is_hidden(below_root) {
             continue;
         }
         if files.len() == MAX_FILES {
