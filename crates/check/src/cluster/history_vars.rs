@@ -102,7 +102,7 @@ struct ClientOp {
     command: Command,
     /// For each client, how many of its operations had completed when this operation was invoked. A
     /// client has one outstanding request at a time, so these counts determine the real-time order.
-    completed_before: Vec<u8>,
+    completed_before: Vec<u32>,
     response: Option<Response>,
 }
 
@@ -148,7 +148,7 @@ impl HistoryVars {
                 let completed_before = self
                     .client_ops
                     .iter()
-                    .map(|ops| completed_count(ops) as u8)
+                    .map(|ops| completed_count(ops) as u32)
                     .collect();
                 self.client_ops[id.client.index()].push(ClientOp {
                     command,
@@ -186,20 +186,24 @@ impl HistoryVars {
         let all_ops = || self.client_ops.iter().flatten();
         let has_swaps = all_ops().any(|op| matches!(op.command, Command::CompareAndSwap { .. }));
         let has_appends = all_ops().any(|op| matches!(op.command, Command::Append { .. }));
-        // A workload with both appends and swaps uses the string model, which ignores the swaps.
         let mut history = History::new(match (has_appends, has_swaps) {
             (true, _) => Model::Kv,
             (false, true) => Model::Cas,
             (false, false) => Model::Register,
         });
         for (client, client_ops) in self.client_ops.iter().enumerate() {
-            let mut completed_so_far = 0;
+            let mut completed_so_far: u32 = 0;
             for op in client_ops {
-                let later_ops =
-                    all_ops().filter(|later| later.completed_before[client] > completed_so_far);
+                let is_earlier =
+                    |other: &ClientOp| other.completed_before[client] <= completed_so_far;
+                // The first operation of each client that was invoked after this one completed.
+                let later_ops = self
+                    .client_ops
+                    .iter()
+                    .filter_map(|ops| ops.get(ops.partition_point(is_earlier)));
                 let next_invocation = later_ops.map(invocation_time).min().unwrap_or(i64::MAX);
                 let returned = op.is_completed().then_some(next_invocation - 1);
-                completed_so_far += u8::from(op.is_completed());
+                completed_so_far += u32::from(op.is_completed());
                 let (Some(key), Some(action)) = (op.command.key(), op.action(&mut history)) else {
                     continue;
                 };
@@ -228,7 +232,6 @@ impl ClientOp {
     /// Converts the operation for the linearizability checker. Returns `None` if it neither changed
     /// nor observed anything.
     fn action(&self, history: &mut History) -> Option<Action> {
-        let is_string_model = history.model == Model::Kv;
         let mut intern = |value: Option<u32>| match value {
             None => quorate_linearizability::history::INITIAL_VALUE,
             Some(value) => history.values.intern(&value.to_string()),
@@ -246,7 +249,6 @@ impl ClientOp {
             }
             (Command::Read { .. }, _) => Action::Read(None),
             (Command::Append { digit, .. }, _) => Action::Append(intern(Some(digit))),
-            (Command::CompareAndSwap { .. }, _) if is_string_model => return None,
             (Command::CompareAndSwap { from, to, .. }, response) => Action::Cas {
                 from: intern(from),
                 to: intern(Some(to)),

@@ -149,7 +149,7 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
                 volatile: sim_node.volatile.clone(),
                 timers,
                 paused: status == NodeStatus::Paused,
-                clock: to_ticks(clock),
+                clock: tick.map_or(0, |tick| (clock.0 / tick.0) as u32),
             }),
             twins: sim_node
                 .twins

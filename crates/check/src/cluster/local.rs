@@ -65,7 +65,7 @@ pub(super) struct RunningNode<P: Protocol> {
     pub timers: SmallVec<[ArmedTimer<P::Timer>; 4]>,
     pub paused: bool,
     /// Elapsed time in ticks; always 0 in an untimed model.
-    pub clock: u16,
+    pub clock: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -8,3 +8,4 @@ mod replay;
 mod stateright_adapter;
 mod strategies;
 mod symmetry;
+mod verdicts;
