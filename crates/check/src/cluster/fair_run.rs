@@ -15,11 +15,12 @@ use quorate_protocol_api::{
 use quorate_sim::rng::{KeyedRng, RngPurpose, sample_duration};
 
 use super::clients::{ClientModel, ClientOutput, Reply};
+use super::history_vars::HistoryEvent;
 use super::local::{LocalState, NodeLocalState};
 use super::{Cluster, Envelope};
 use crate::model_checker::abstraction;
 use crate::model_checker::fingerprint::Fingerprint;
-use crate::predicates::divergent_replicas;
+use crate::predicates::{Membership, divergent_replicas};
 
 /// The simulated duration, which is several times longer than any timeout.
 const HORIZON: Micros = Micros::from_millis(60_000);
@@ -45,8 +46,10 @@ const MAX_LATE_ELECTIONS: usize = 2;
 pub(crate) struct FairOutcome {
     /// Every request was answered.
     pub answered: bool,
-    /// All running replicas store the same values at the end.
+    /// All running replicas that have a vote store the same values at the end.
     pub converged: bool,
+    /// The latest committed configuration at the end.
+    pub membership: Option<Membership>,
     /// The times at which a leader was elected.
     pub elections: Vec<Micros>,
     /// The period of the livelock, if an abstract state kept recurring (see `abstraction`).
@@ -136,7 +139,10 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             client_timeout_seqs: vec![0; actor_states.len() - node_count],
             initial_clocks: self.cache.start_clocks.clone(),
             rng_counter: 0,
-            outcome: FairOutcome::default(),
+            outcome: FairOutcome {
+                membership: self.membership(),
+                ..FairOutcome::default()
+            },
             actor_states,
         };
         for &(id, count) in &self.current.in_flight {
@@ -213,8 +219,11 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
     }
 
     fn replicas_agree(&self) -> bool {
+        let membership = self.outcome.membership;
         let actor_states = (0u8..).map(NodeId).zip(&self.actor_states);
-        let running = actor_states.filter_map(|(id, local)| match local {
+        let voters = actor_states
+            .filter(|(id, _)| membership.is_none_or(|known| known.voters.contains(*id)));
+        let running = voters.filter_map(|(id, local)| match local {
             LocalState::Node(node) => Some((id, &node.durable, &node.running.as_ref()?.volatile)),
             LocalState::Client(_) => None,
         });
@@ -404,8 +413,13 @@ impl<P: Protocol, C: ClientModel> Host<P> for FairRunHost<'_, '_, P, C> {
     }
 
     fn on_event(&mut self, event: ProtocolEvent) {
-        if let ProtocolEvent::BecameLeader { .. } = event {
-            self.fair_run.outcome.elections.push(self.fair_run.now);
+        let outcome = &mut self.fair_run.outcome;
+        match HistoryEvent::from_protocol_event(self.me, event) {
+            Some(HistoryEvent::LeaderElected { .. }) => outcome.elections.push(self.fair_run.now),
+            Some(HistoryEvent::Reconfigured(new)) if new.supersedes(outcome.membership) => {
+                outcome.membership = Some(new);
+            }
+            _ => {}
         }
     }
 }

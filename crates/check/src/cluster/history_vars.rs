@@ -50,12 +50,11 @@ impl HistoryEvent {
             ProtocolEvent::BecameLeader { term } => {
                 Some(HistoryEvent::LeaderElected { node, term })
             }
-            // The initial configuration is implied by the protocol's settings.
             ProtocolEvent::VotersCommitted {
                 below,
                 voters,
                 new_voters,
-            } if below > 0 => Some(HistoryEvent::Reconfigured(Membership {
+            } => Some(HistoryEvent::Reconfigured(Membership {
                 below,
                 voters,
                 new_voters,
@@ -66,9 +65,8 @@ impl HistoryEvent {
 
     pub(super) fn is_tracked(&self, tracked: TrackedHistory) -> bool {
         match self {
-            HistoryEvent::Decided { .. }
-            | HistoryEvent::WriteCompleted
-            | HistoryEvent::Reconfigured(_) => tracked.decisions,
+            HistoryEvent::Decided { .. } | HistoryEvent::WriteCompleted => tracked.decisions,
+            HistoryEvent::Reconfigured(_) => tracked.membership,
             HistoryEvent::LeaderElected { .. } => tracked.leaders,
             HistoryEvent::Invoked { .. } | HistoryEvent::Completed { .. } => tracked.client_ops,
         }

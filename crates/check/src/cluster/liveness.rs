@@ -12,22 +12,24 @@ use quorate_protocol_api::Protocol;
 
 use super::Cluster;
 use super::clients::ClientModel;
-use super::fair_run::StopCondition;
+use super::fair_run::{FairOutcome, StopCondition};
 use super::local::LocalState;
+use crate::predicates::Membership;
 
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
-    /// Returns whether every request is eventually answered. Vacuously true without a connected
-    /// quorum.
+    /// Returns whether every request is eventually answered.
     pub(super) fn is_eventually_answered(&self) -> bool {
-        !self.cache.protocol.can_serve(self.connected_nodes())
-            || self.simulate_fair_run(StopCondition::Answered).answered
+        self.fair_run_with_quorum(StopCondition::Answered)
+            .is_none_or(|outcome| outcome.answered)
     }
 
-    /// Returns whether all running replicas eventually agree. Vacuously true without a connected
-    /// quorum.
+    /// Returns whether all running replicas eventually agree. Vacuously true while a link is cut.
     pub(super) fn converges(&self) -> bool {
-        !self.cache.protocol.can_serve(self.connected_nodes())
-            || self.simulate_fair_run(StopCondition::Converged).converged
+        let cuts = &self.fault_states.resolve(self.current.faults).cuts;
+        !cuts.is_empty()
+            || self
+                .fair_run_with_quorum(StopCondition::Converged)
+                .is_none_or(|outcome| outcome.converged)
     }
 
     /// Returns the period of the livelock that leaves a request unanswered, or `None` if the
@@ -37,12 +39,10 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             .livelock_period
     }
 
-    /// Returns whether leadership eventually stabilizes. Vacuously true without a connected quorum.
+    /// Returns whether leadership eventually stabilizes.
     pub(super) fn has_stable_leader(&self) -> bool {
-        !self.cache.protocol.can_serve(self.connected_nodes())
-            || self
-                .simulate_fair_run(StopCondition::Never)
-                .has_stable_leader()
+        self.fair_run_with_quorum(StopCondition::Never)
+            .is_none_or(|outcome| outcome.has_stable_leader())
     }
 
     /// Returns whether an active leader that is connected to a quorum stays in office.
@@ -50,13 +50,30 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         let Some(leader) = self.histories.resolve(self.current.history).active_leader else {
             return true;
         };
-        let group = self.connected_nodes();
-        !group.contains(leader)
-            || !self.cache.protocol.can_serve(group)
+        !self.connected_nodes().contains(leader)
             || self
-                .simulate_fair_run(StopCondition::Elected)
-                .elections
-                .is_empty()
+                .fair_run_with_quorum(StopCondition::Elected)
+                .is_none_or(|outcome| outcome.elections.is_empty())
+    }
+
+    /// Simulates a fair execution. Returns `None` if no quorum is connected at its start or, after
+    /// a membership change, at its end. The liveness properties then hold vacuously.
+    fn fair_run_with_quorum(&self, stop_condition: StopCondition) -> Option<FairOutcome> {
+        let group = self.connected_nodes();
+        let has_quorum = |membership: Option<Membership>| match membership {
+            Some(membership) => membership.is_quorum(group),
+            None => self.cache.protocol.can_serve(group),
+        };
+        if !has_quorum(self.membership()) {
+            return None;
+        }
+        let outcome = self.simulate_fair_run(stop_condition);
+        has_quorum(outcome.membership).then_some(outcome)
+    }
+
+    /// Returns the latest committed configuration, if the protocol has reported one.
+    pub(super) fn membership(&self) -> Option<Membership> {
+        self.histories.resolve(self.current.history).membership
     }
 
     /// Returns a fully connected set of running, honest nodes, found by greedily removing the node

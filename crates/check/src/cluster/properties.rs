@@ -41,6 +41,8 @@ pub(super) fn is_supported(property: PropertyId) -> bool {
 pub(super) struct TrackedHistory {
     /// The value decided for each slot.
     pub decisions: bool,
+    /// The latest committed configuration.
+    pub membership: bool,
     /// The leader of each term.
     pub leaders: bool,
     /// The clients' invocations and responses.
@@ -57,6 +59,13 @@ impl TrackedHistory {
                 PropertyId::Agreement,
                 PropertyId::DecisionDurability,
                 PropertyId::SomeValueCommitted,
+                PropertyId::NoLeaderDisruption,
+            ]),
+            membership: checks_any(&[
+                PropertyId::DecisionDurability,
+                PropertyId::RequestsAnswered,
+                PropertyId::ReplicasConverge,
+                PropertyId::StableLeader,
                 PropertyId::NoLeaderDisruption,
             ]),
             leaders: checks_any(&[PropertyId::ElectionSafety, PropertyId::NoLeaderDisruption]),

@@ -8,6 +8,8 @@ use quorate_protocol_api::PropertyId;
 use quorate_run::build_protocol;
 use quorate_sim::scenario::parse::scenario_file;
 
+const WRITE: &str = r#"{"at": "9s", "action": {"request": {"client": "A", "command": {"write": {"key": "x", "value": 1}}}}}"#;
+
 /// Searches 300 states of a scenario, given as the fields of a file after `version`.
 fn is_violated(property: PropertyId, fields: &str, from_ms: u64, budgets: Budgets) -> bool {
     let json = format!(r#"{{"version": 2, {fields}}}"#);
@@ -49,6 +51,51 @@ fn swap_after_append_is_linearizable() {
         PropertyId::Linearizable,
         fields,
         3_000,
+        Budgets::NONE
+    ));
+}
+
+/// Returns the fields of a Raft scenario with these actions, followed by a write at 9 s.
+fn raft_with(nodes: u8, actions: &[(u32, String)]) -> String {
+    let plan: Vec<String> = actions
+        .iter()
+        .map(|(seconds, action)| format!(r#"{{"at": "{seconds}s", "action": {action}}}"#))
+        .chain([WRITE.to_owned()])
+        .collect();
+    let plan = plan.join(", ");
+    format!(r#""protocol": "raft", "params": {{"nodes": {nodes}}}, "plan": [{plan}]"#)
+}
+
+/// Asks each of the nodes, and so the leader, to remove one.
+fn removal(seconds: u32, removed: u8, nodes: u8) -> Vec<(u32, String)> {
+    let action =
+        |node| format!(r#"{{"admin": {{"node": {node}, "command": {{"remove": {removed}}}}}}}"#);
+    (1..=nodes).map(|node| (seconds, action(node))).collect()
+}
+
+#[test]
+fn isolated_or_removed_node_need_not_converge() {
+    let isolation = vec![(3, r#"{"isolate": 3}"#.to_owned())];
+    for actions in [isolation, removal(3, 2, 3)] {
+        let fields = raft_with(3, &actions);
+        let property = PropertyId::ReplicasConverge;
+        assert!(
+            !is_violated(property, &fields, 8_500, Budgets::NONE),
+            "{fields}"
+        );
+    }
+}
+
+/// Three of the five nodes are up, but only one of them still has a vote.
+#[test]
+fn termination_needs_a_quorum_of_the_current_members() {
+    let crashes = [1, 2].map(|node| (8, format!(r#"{{"kill": {node}}}"#)));
+    let actions = [removal(3, 5, 5), removal(5, 4, 5), crashes.to_vec()].concat();
+    let fields = raft_with(5, &actions);
+    assert!(!is_violated(
+        PropertyId::RequestsAnswered,
+        &fields,
+        8_500,
         Budgets::NONE
     ));
 }
