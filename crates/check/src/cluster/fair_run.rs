@@ -22,8 +22,11 @@ use crate::model_checker::abstraction;
 use crate::model_checker::fingerprint::Fingerprint;
 use crate::predicates::{Membership, divergent_replicas};
 
-/// The simulated duration, which is several times longer than any timeout.
-const HORIZON: Micros = Micros::from_millis(60_000);
+/// The shortest simulated duration.
+const MIN_HORIZON: Micros = Micros::from_millis(60_000);
+
+/// An execution lasts at least this many times as long as its longest timer.
+const HORIZON_FACTOR: u64 = 20;
 
 /// Bounds the work for executions that never become quiescent.
 const MAX_EVENTS: u32 = 20_000;
@@ -50,6 +53,8 @@ pub(crate) struct FairOutcome {
     pub converged: bool,
     /// The latest committed configuration at the end.
     pub membership: Option<Membership>,
+    /// The time at which the execution is given up. It grows with the timers that nodes set.
+    horizon: Micros,
     /// The times at which a leader was elected.
     pub elections: Vec<Micros>,
     /// The period of the livelock, if an abstract state kept recurring (see `abstraction`).
@@ -60,7 +65,7 @@ impl FairOutcome {
     /// Returns whether leadership was stable, meaning that the second half of the execution had few
     /// or no elections.
     pub(crate) fn has_stable_leader(&self) -> bool {
-        let is_in_second_half = |time: &&Micros| time.0 > HORIZON.0 / 2;
+        let is_in_second_half = |time: &&Micros| time.0 > self.horizon.0 / 2;
         self.elections.iter().filter(is_in_second_half).count() <= MAX_LATE_ELECTIONS
     }
 }
@@ -74,7 +79,7 @@ pub(super) enum StopCondition {
     Elected,
     /// All running replicas agree, and the warm-up period is over.
     Converged,
-    /// The execution continues until [`HORIZON`].
+    /// The execution continues until its horizon.
     Never,
 }
 
@@ -141,6 +146,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             rng_counter: 0,
             outcome: FairOutcome {
                 membership: self.membership(),
+                horizon: MIN_HORIZON,
                 ..FairOutcome::default()
             },
             actor_states,
@@ -197,7 +203,7 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
             let Some(((time, seq), event)) = self.queue.pop_first() else {
                 return;
             };
-            if should_stop || time > HORIZON {
+            if should_stop || time > self.outcome.horizon {
                 return;
             }
             self.now = time;
@@ -329,7 +335,10 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
         self.cancel(node, timer);
         self.rng_counter += 1;
         let rng = || KeyedRng::new(0, RngPurpose::Timer, node.0.into(), self.rng_counter);
-        let time = self.now.saturating_add(sample_duration(wait, rng));
+        let duration = sample_duration(wait, rng);
+        let horizon = Micros(duration.0.saturating_mul(HORIZON_FACTOR));
+        self.outcome.horizon = self.outcome.horizon.max(horizon);
+        let time = self.now.saturating_add(duration);
         let seq = self.schedule(time, FairEvent::Timer(node, timer));
         self.active_timers[node.index()].push((timer, seq));
     }

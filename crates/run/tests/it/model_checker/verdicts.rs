@@ -5,6 +5,7 @@ use quorate_check::cluster::scenario::build_model;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_core::ids::Micros;
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_run::build_protocol;
 use quorate_sim::scenario::parse::scenario_file;
 
@@ -97,5 +98,20 @@ fn termination_needs_a_quorum_of_the_current_members() {
         &fields,
         8_500,
         Budgets::NONE
+    ));
+}
+
+/// The election after the coordinator's crash takes more than a minute.
+#[test]
+fn long_timeouts_do_not_violate_termination() {
+    let fields = format!(
+        r#""protocol": "vote", "params": {{"nodes": 3, "timeout_ms": 10000}}, "plan": [{WRITE}]"#
+    );
+    let budgets = Budgets::NONE.with(BudgetKind::Kill, 1);
+    assert!(!is_violated(
+        PropertyId::RequestsAnswered,
+        &fields,
+        0,
+        budgets
     ));
 }
