@@ -23,6 +23,7 @@ use crate::model_checker::fingerprint::Fingerprint;
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Emits every successor of the state that was last passed to `Model::load`.
     pub(super) fn emit_successors(&mut self, sink: &mut impl SuccessorSink<Transition>) {
+        self.is_quiescent = true;
         let has_cuts = !self
             .fault_states
             .resolve(self.current.faults)
@@ -297,6 +298,8 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                 .wrapping_add(self.histories.fingerprint(history))
                 .wrapping_sub(previous);
         }
+        // A step that draws on no budget happens by itself.
+        self.is_quiescent &= faults.is_some();
         let faults = faults.unwrap_or(self.current.faults);
         fingerprint = fingerprint.wrapping_add(self.fault_delta(faults));
         let next = Successor {

@@ -123,7 +123,10 @@ pub struct Cluster<P: Protocol, C: ClientModel> {
     exhausted_budgets: u32,
     /// A custom initial state. By default, all actors have just started.
     initial_state: Option<GlobalState>,
-    /// Check liveness in every state, not only in terminal ones.
+    /// Nothing but a fault or a timeout can happen in the state that was expanded last. Unlike the
+    /// absence of successors, this does not depend on the budgets.
+    is_quiescent: bool,
+    /// Check liveness in every state, not only in quiescent ones.
     liveness_in_all_states: bool,
     /// The links that are cut in the initial state may heal.
     may_heal: bool,
@@ -154,6 +157,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             current: GlobalState::default(),
             exhausted_budgets: 0,
             initial_state: None,
+            is_quiescent: false,
             liveness_in_all_states: false,
             may_heal: true,
         }
@@ -172,7 +176,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         self
     }
 
-    /// Checks liveness in every state, not only in terminal ones. This is slower, but finds
+    /// Checks liveness in every state, not only in quiescent ones. This is slower, but finds
     /// livelocks.
     pub fn with_liveness_in_all_states(mut self) -> Cluster<P, C> {
         self.liveness_in_all_states = true;
@@ -266,8 +270,8 @@ impl<P: Protocol, C: ClientModel> Model for Cluster<P, C> {
         self.emit_successors(sink);
     }
 
-    fn checks_liveness_in_all_states(&self) -> bool {
-        self.liveness_in_all_states
+    fn needs_liveness_check(&self) -> bool {
+        self.liveness_in_all_states || self.is_quiescent
     }
 
     /// Groups states by their history variables, because states with the same history have made the

@@ -76,13 +76,11 @@ pub trait Model {
     /// Passes every successor of the loaded state to the sink.
     fn expand(&mut self, sink: &mut impl SuccessorSink<Self::Transition>);
 
-    /// Evaluates the liveness properties, assuming a fair execution without further faults. Called
-    /// for terminal states.
+    /// Evaluates the liveness properties, assuming a fair execution without further faults.
     fn evaluate_liveness(&mut self) -> PropertyBits;
 
-    /// Returns whether liveness is checked in every state. This is needed to find livelocks, which
-    /// may have no terminal state.
-    fn checks_liveness_in_all_states(&self) -> bool {
+    /// Returns whether liveness is checked in the state that has just been expanded.
+    fn needs_liveness_check(&self) -> bool {
         false
     }
 

@@ -239,7 +239,6 @@ impl<M: Model> ModelChecker<M> {
             return false;
         }
         (self.space.parent, self.space.parent_depth) = (index, depth);
-        self.space.successors = 0;
         self.space.active_limit = if depth >= self.limits.depth {
             Some(SearchCoverage::DepthLimit)
         } else if self.space.visited.len() >= self.limits.states as usize {
@@ -248,7 +247,7 @@ impl<M: Model> ModelChecker<M> {
             None
         };
         self.model.expand(&mut self.space);
-        if self.space.successors == 0 || self.model.checks_liveness_in_all_states() {
+        if self.model.needs_liveness_check() {
             self.check_liveness(index);
         }
         true

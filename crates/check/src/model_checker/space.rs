@@ -29,8 +29,6 @@ pub(super) struct StateSpace {
     /// The state being expanded.
     pub parent: StateIndex,
     pub parent_depth: u32,
-    /// The number of successors generated for `parent` so far.
-    pub successors: u32,
     /// Scratch space for encoding a successor.
     buffer: Vec<u8>,
 }
@@ -128,7 +126,6 @@ impl StateSpace {
             truncated_by: None,
             parent: NO_PARENT,
             parent_depth: 0,
-            successors: 0,
             buffer: Vec::new(),
         };
         for (fingerprint, state) in initial_states {
@@ -195,7 +192,6 @@ impl StateSpace {
 
 impl<T> SuccessorSink<T> for StateSpace {
     fn add(&mut self, _: T, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
-        self.successors += 1;
         let is_full = self.visited.len() >= self.max_states as usize;
         if let Some(reason) = self
             .active_limit

@@ -80,8 +80,8 @@ impl<M: Symmetric> Model for SymmetryReduced<M> {
         self.0.evaluate_liveness()
     }
 
-    fn checks_liveness_in_all_states(&self) -> bool {
-        self.0.checks_liveness_in_all_states()
+    fn needs_liveness_check(&self) -> bool {
+        self.0.needs_liveness_check()
     }
 
     fn stratum(&self, state: &[u8]) -> u32 {

@@ -96,7 +96,7 @@ pub struct Args {
     /// Start from the state of the simulation after this many milliseconds
     #[arg(long, value_name = "MS", value_parser = millis(), help_heading = "Scenarios only")]
     pub from: Option<Micros>,
-    /// Check liveness from every state, not only from terminal ones
+    /// Check liveness from every state, not only where just faults and timeouts can follow
     ///
     /// Finds livelocks and, with `--property stable_leader` or `--property no_leader_disruption`, endless or
     /// unnecessary elections.

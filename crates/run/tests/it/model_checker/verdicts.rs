@@ -1,4 +1,4 @@
-//! The model checker reports a violation only if the simulator would call it one.
+//! The model checker gives each property the meaning that it has in the simulator.
 
 use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::scenario::build_model;
@@ -114,4 +114,19 @@ fn long_timeouts_do_not_violate_termination() {
         0,
         budgets
     ));
+}
+
+/// Identical timeouts split the vote forever. Two crashes leave no quorum, which must not hide that.
+#[test]
+fn larger_budget_keeps_a_liveness_violation() {
+    let fields = format!(
+        r#""protocol": "raft", "params": {{"nodes": 3, "timers": "aligned"}}, "plan": [{WRITE}]"#
+    );
+    for kills in 0..=3 {
+        let budgets = Budgets::NONE.with(BudgetKind::Kill, kills);
+        assert!(
+            is_violated(PropertyId::RequestsAnswered, &fields, 0, budgets),
+            "{kills} kills"
+        );
+    }
 }
