@@ -12,8 +12,7 @@ use super::clients::ClientModel;
 use super::local::{LocalState, NodeLocalState};
 use super::{Cluster, insert_message};
 
-/// A twin's peers are chosen from at most this many nodes, which limits the number of possible
-/// splits in a large cluster.
+/// At most this many nodes are split in every possible way. Any further ones are always split alike.
 const MAX_SPLIT_NODES: usize = 9;
 
 /// Determines which peers one twin of a node talks to.
@@ -35,7 +34,11 @@ impl TwinRouting<'_> {
 /// nodes and every second client.
 pub(super) fn twin_peer_sets(node: NodeId, nodes: u8, clients: u8) -> Vec<EndpointSet> {
     let others: Vec<NodeId> = NodeSet::all(nodes).without(node).iter().collect();
+    let (others, further) = others.split_at(others.len().min(MAX_SPLIT_NODES));
     let client_peers = byzantine::default_twin_peers(node, 0, clients);
+    let fixed_peers = further[..further.len() / 2]
+        .iter()
+        .fold(client_peers, |peers, node| peers.with((*node).into()));
     let members = |mask: u32| {
         others
             .iter()
@@ -45,9 +48,9 @@ pub(super) fn twin_peer_sets(node: NodeId, nodes: u8, clients: u8) -> Vec<Endpoi
     let is_half = |mask: &u32| {
         [others.len() / 2, others.len().div_ceil(2)].contains(&(mask.count_ones() as usize))
     };
-    let masks = (1..1u32 << others.len().min(MAX_SPLIT_NODES)).filter(is_half);
+    let masks = (1..1u32 << others.len()).filter(is_half);
     masks
-        .map(|mask| members(mask).fold(client_peers, |peers, (_, node)| peers.with((*node).into())))
+        .map(|mask| members(mask).fold(fixed_peers, |peers, (_, node)| peers.with((*node).into())))
         .collect()
 }
 
@@ -86,5 +89,24 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         start.fingerprint = self.fingerprint_of(&start);
         self.initial_state = Some(start);
         self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn twin_talks_to_half_of_the_others_in_any_cluster() {
+        for nodes in 2..=101 {
+            let sets = twin_peer_sets(NodeId(0), nodes, 1);
+            assert!(!sets.is_empty(), "{nodes} nodes");
+            for peers in sets {
+                assert!(
+                    (2 * peers.nodes.len()).abs_diff(nodes - 1) <= 2,
+                    "{nodes} nodes"
+                );
+            }
+        }
     }
 }
