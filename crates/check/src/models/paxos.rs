@@ -158,8 +158,13 @@ impl StepContext<'_> {
         }
     }
 
+    /// A server that has restarted keeps its ballot, but not its proposal.
+    fn is_proposing(&self, ballot: Ballot) -> bool {
+        ballot == self.acceptor.ballot && self.proposer.proposal.is_some()
+    }
+
     fn on_promise(&mut self, from: NodeId, ballot: Ballot, accepted: Accepted) {
-        if ballot != self.acceptor.ballot {
+        if !self.is_proposing(ballot) {
             return;
         }
         let promises = &mut self.proposer.promises;
@@ -188,7 +193,7 @@ impl StepContext<'_> {
     }
 
     fn on_accepted(&mut self, from: NodeId, ballot: Ballot) {
-        if ballot != self.acceptor.ballot {
+        if !self.is_proposing(ballot) {
             return;
         }
         self.proposer.accepts.insert(from);

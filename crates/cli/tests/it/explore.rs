@@ -251,3 +251,19 @@ fn invalid_arguments_exit_with_2_and_a_reason() {
         explore(args).code(2).stderr(contains(reason));
     }
 }
+
+#[test]
+fn register_models_survive_a_restart() {
+    for model in ["single-copy", "abd", "paxos-register"] {
+        let faults = ["--budget=kills=1", "--budget=restarts=1"];
+        explore(&[model, "--set=clients=1", faults[0], faults[1]]).success();
+    }
+}
+
+#[test]
+fn quorum_models_need_two_servers() {
+    for model in ["abd", "paxos-register"] {
+        let search = explore(&[model, "--set=servers=1"]);
+        search.code(2).stderr(contains("from 2 to 16"));
+    }
+}

@@ -42,9 +42,10 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
                 check_standalone(TwoPhase::new(managers), args)
             }
         }
-        "single-copy" => check_register(|servers| SingleCopy { servers }, 1, args),
-        "abd" => check_register(|servers| Abd { servers }, 2, args),
-        "paxos-register" => check_register(|servers| Paxos { servers }, 3, args),
+        "single-copy" => check_register(|servers| SingleCopy { servers }, 1..=16, 1, args),
+        // These count their quorums when a reply arrives, so they need a second server.
+        "abd" => check_register(|servers| Abd { servers }, 2..=16, 2, args),
+        "paxos-register" => check_register(|servers| Paxos { servers }, 2..=16, 3, args),
         "broadcast" => {
             args.check_no_budgets(name)?;
             let [nodes, byzantine] =
@@ -70,10 +71,14 @@ fn check_standalone(model: impl Model, args: &Args) -> Result<Report> {
 
 fn check_register<P: Protocol>(
     protocol: impl FnOnce(u8) -> P,
+    allowed_servers: RangeInclusive<u8>,
     default_servers: u8,
     args: &Args,
 ) -> Result<Report> {
-    let parameters = [("servers", 1..=16, default_servers), ("clients", 1..=16, 2)];
+    let parameters = [
+        ("servers", allowed_servers, default_servers),
+        ("clients", 1..=16, 2),
+    ];
     let [servers, clients] = read_parameters(args, parameters)?;
     let budgets = args.budgets(Budgets::NONE, &FaultTargets::default())?;
     let model = register::model(protocol(servers), clients, budgets);
