@@ -151,3 +151,16 @@ fn invalid_arguments_exit_with_2_and_a_reason() {
         sweep.code(2).stderr(contains(reason));
     }
 }
+
+#[test]
+fn merge_rejects_shards_that_differ_in_vary() {
+    let first = sweep("1..2", &["--json", "--vary", "nodes=2..3"]);
+    for second in [
+        shard("1..2"),
+        shard("3..4"),
+        sweep("3..4", &["--json", "--vary", "nodes=2..2"]),
+    ] {
+        let merged = merge(&[first.clone(), second], &[]);
+        merged.code(2).stdout("").stderr(contains("--vary"));
+    }
+}

@@ -65,5 +65,14 @@ fn merge(mut shards: Vec<Shard>) -> Result<Vec<Shard>> {
             _ => merged.push(shard),
         }
     }
+    for pair in merged.windows(2) {
+        let (first, second) = (&pair[0], &pair[1]);
+        let [parameter, other] =
+            [first, second].map(|shard| shard.assignment.as_ref().map(|it| &it.parameter));
+        ensure!(
+            parameter == other && first.seeds == second.seeds,
+            "the shards differ in --vary, or some of its values lack seeds"
+        );
+    }
     Ok(merged)
 }
