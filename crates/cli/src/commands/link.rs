@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use anyhow::Result;
-use quorate_run::catalog;
+use quorate_run::{build_protocol, catalog};
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::quiz::Narration;
 
@@ -29,7 +29,12 @@ pub struct Args {
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let file = args.scenario.read_scenario(args.lang.lang)?;
     let page = args.page.as_deref().unwrap_or_default();
-    let mut link = format!("{page}#s={}", permalink::encode(&file.scenario()));
+    let run = permalink::encode(&file.scenario());
+    // Open the link as the app will.
+    permalink::decode(&run)
+        .and_then(|scenario| build_protocol(&scenario))
+        .map_err(|message| args.scenario.error(&message, args.lang.lang))?;
+    let mut link = format!("{page}#s={run}");
     if let Some(id) = &file.compare_with {
         match catalog::by_id(id) {
             Some(mut setup) => {

@@ -3,6 +3,7 @@
 use quorate_run::catalog;
 use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{parse, permalink};
+use serde_json::json;
 
 use crate::support::{AssertExt, quorate, read, scenario};
 
@@ -35,4 +36,24 @@ fn link_contains_the_comparison_and_the_layout() {
     let expected = catalog::by_id("vote-in-doubt-recovered").unwrap();
     assert_eq!(second.params, expected.params);
     assert_eq!(part("layout="), Some("chart"));
+}
+
+#[test]
+fn link_that_the_app_would_reject_is_an_error() {
+    let write = |index: u32| {
+        let command = json!({ "write": { "key": "x", "value": u32::MAX - index } });
+        json!({ "at": format!("{index}s"), "action": { "request": { "client": "A", "command": command } } })
+    };
+    let plan: Vec<_> = (0..5_000).map(write).collect();
+    for file in [
+        json!({ "version": 2, "protocol": "raft", "params": { "nodes": 999 } }),
+        json!({ "version": 2, "protocol": "raft", "plan": plan }),
+    ] {
+        let mut command = quorate(&["link", "-"]);
+        command
+            .write_stdin(file.to_string())
+            .assert()
+            .code(2)
+            .stdout("");
+    }
 }
