@@ -54,6 +54,14 @@ pub fn write_file(path: &Path, contents: &str) -> Result<()> {
 }
 
 fn replace(path: &Path, contents: &str) -> io::Result<()> {
+    // A descriptor may lead to a file that the shell has opened, and a dangling link to none.
+    let is_descriptor = ["/dev/stdout", "/dev/stderr", "/dev/fd"]
+        .iter()
+        .any(|name| path.starts_with(name));
+    if is_descriptor || (path.is_symlink() && !path.exists()) {
+        let mut file = fs::File::options().append(true).create(true).open(path)?;
+        return file.write_all(contents.as_bytes());
+    }
     let target = fs::canonicalize(path).or_else(|_| std::path::absolute(path))?;
     let existing = fs::metadata(&target).ok();
     if existing.as_ref().is_some_and(|file| !file.is_file()) {

@@ -97,6 +97,30 @@ mod unix {
     }
 
     #[test]
+    fn out_follows_a_dangling_symlink() {
+        let directory = directory_with(&[]);
+        let link = directory.path().join("link.json");
+        symlink("target.json", &link).unwrap();
+        export_to(&link).success();
+        assert_eq!(read(directory.path().join("target.json")), expected());
+    }
+
+    #[test]
+    fn out_keeps_a_file_to_which_stdout_appends() {
+        let directory = directory_with(&[("log", "old")]);
+        let script = r#"exec "$0" export "$1" --format json --out /dev/stdout >> log"#;
+        Command::new("sh")
+            .args(["-c", script, BINARY, &scenario("vote-even-split")])
+            .current_dir(directory.path())
+            .assert()
+            .success();
+        assert_eq!(
+            read(directory.path().join("log")),
+            format!("old{}", expected())
+        );
+    }
+
+    #[test]
     fn out_writes_into_a_pipe() {
         let export = export_to(Path::new("/dev/stdout"));
         export.success().stdout(expected());
