@@ -8,10 +8,10 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_run::protocol_info;
 use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::validate::MAX_TIME;
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
-/// One hour of simulated time.
-const MAX_MILLIS: u64 = 3_600_000;
+const MAX_MILLIS: u64 = MAX_TIME.0 / 1_000;
 
 /// The Jaro similarity above which a name is suggested. clap uses the same threshold.
 const MIN_SIMILARITY: f64 = 0.7;

@@ -71,6 +71,7 @@ fn the_same_options_are_accepted_where_they_apply() {
     for line in [
         "sweep FILE --seeds 1 --availability 99.9",
         "sweep FILE --seeds 1 --availability 0.3",
+        "sweep - --seeds 1 --until 86400000",
         "explore abd --states 9 --budget drops=3 --budget ticks=0",
         "explore 2pc --states 9 --strategy beam --width 5 --seed 5",
         "explore FILE --states 9 --livelocks",
