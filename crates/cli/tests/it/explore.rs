@@ -225,9 +225,18 @@ fn property_that_cannot_be_checked_is_an_error() {
 
 /// The scenario sends a request to node 4.
 #[test]
-fn requests_to_missing_nodes_are_ignored() {
+fn requests_to_missing_nodes_are_skipped_with_a_warning() {
     let file = scenario("vote-partition");
-    explore(&[&file, "--set", "nodes=1", "--states", "500"]).success();
+    explore(&[&file, "--set", "nodes=1", "--states", "500"])
+        .success()
+        .stderr(contains("is skipped"));
+}
+
+#[test]
+fn retries_cannot_be_set_without_a_plan() {
+    explore_unplanned("python", &["--set=retry_writes=true", "--states=9"])
+        .code(2)
+        .stderr(contains("needs a plan"));
 }
 
 #[test]

@@ -39,6 +39,7 @@ fn options_without_effect_are_rejected() {
             "explore FILE --states 9 --livelocks --property agreement",
             "a liveness property",
         ),
+        ("explore FILE --states 9 --save -", "needs a file"),
         ("explore 2pc --width 5", "--strategy beam"),
         ("explore 2pc --seed 5", "--strategy beam"),
         ("export FILE --format csv --from 5", "--from needs"),

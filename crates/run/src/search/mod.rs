@@ -26,4 +26,4 @@ pub use library_start::LibraryStart;
 pub use missed::{Exclusion, MissedViolation, SearchOutcome};
 pub use passes::{PassStrategy, PropertyGroup};
 pub use trace::TraceStep;
-pub use workload::{LIVENESS_FAULTS, Workload};
+pub use workload::{LIVENESS_FAULTS, RETRY_PARAM, Workload};

@@ -40,7 +40,7 @@ const CLIENT_A: u8 = 0;
 const CLIENT_B: u8 = 1;
 
 /// The parameter that makes clients retry their writes, if the protocol has it.
-const RETRY_PARAM: &str = "retry_writes";
+pub const RETRY_PARAM: &str = "retry_writes";
 
 /// The requests that the clients issue after the start of a search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -22,7 +22,7 @@ use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::{PropertyId, PropertyKind, Protocol as _};
 use quorate_run::any::AnyProtocol;
 use quorate_run::build_protocol;
-use quorate_run::search::{SearchJob, is_workload};
+use quorate_run::search::{RETRY_PARAM, SearchJob, is_workload};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
@@ -31,13 +31,17 @@ use self::args::FaultTargets;
 use self::report::Report;
 use self::scope::Scope;
 use self::trace::DisplayLabels;
-use crate::Status;
 use crate::args::{ensure_param_applies, unknown_name};
+use crate::{Status, output};
 
 const DEFAULT_SCENARIO_STATES: u32 = 1_000_000;
 
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     args.check_strategy()?;
+    ensure!(
+        args.save.as_deref() != Some(Path::new("-")),
+        "--save needs a file, because the report goes to standard output"
+    );
     match args.target.bare_name() {
         Some(name) if models::NAMES.contains(&name) || !Path::new(name).exists() => {
             ensure!(
@@ -65,6 +69,7 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         return check_default_workload(&scenario, &protocol, args, out);
     }
 
+    warn_of_skipped_requests(&scenario, protocol.size());
     let available = scenario::checkable_properties(&protocol);
     let parse_property = |name: &String| {
         let id = name.parse().ok();
@@ -105,6 +110,18 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
     Ok(status)
 }
 
+/// Names the planned requests and admin commands that the model leaves out, as a run does.
+fn warn_of_skipped_requests(scenario: &Scenario, nodes: u8) {
+    let clients = scenario.final_client_count(nodes).into();
+    for (index, entry) in scenario.schedule.iter().enumerate() {
+        if is_workload(entry) && !entry.action.has_valid_targets(nodes, clients) {
+            output::note(format_args!(
+                "warning: /plan/{index} is skipped, because its node or client does not exist"
+            ));
+        }
+    }
+}
+
 /// Returns the protocol's safety and liveness guarantees that are not among the `checked` ones.
 fn unchecked_guarantees(protocol: &AnyProtocol, checked: &[PropertyId]) -> Vec<PropertyId> {
     let guarantees = protocol.properties().into_iter().filter(|it| it.guaranteed);
@@ -120,6 +137,10 @@ fn check_default_workload(
     args: &Args,
     out: &mut dyn Write,
 ) -> Result<Status> {
+    ensure!(
+        args.set.iter().all(|(key, _)| key != RETRY_PARAM),
+        "'{RETRY_PARAM}' needs a plan; without one, the model checker chooses when clients retry"
+    );
     let mut job = SearchJob::with_default_workload(scenario)
         .map_err(|message| args.target.error(&message, Lang::En))?;
     let targets = FaultTargets {
