@@ -127,9 +127,10 @@ impl App {
     /// Renders the way back from a what-if run.
     pub(super) fn what_if_card(&self) -> Option<Html> {
         let (what_if, context) = (self.session.active_run().what_if()?, self.context());
+        let action = quorate_run::describe_action(&what_if.action);
         Some(html! {
             <p class="slide-card what-if" data-testid="what-if">
-                { render(&msg!("presentation.what_if", action = what_if.description.clone()), context.lang) }
+                { render(&msg!("presentation.what_if", action = action), context.lang) }
                 <Button id="what-if-back" class="primary" intent={Intent::Present(PresentIntent::DiscardChanges)}>
                     { context.t(key!("presentation.back")) }
                 </Button>

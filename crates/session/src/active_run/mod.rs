@@ -25,7 +25,6 @@ use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::{ParamError, ParamKind, ParamValue, Params};
 use quorate_run::Run;
 use quorate_run::probe::{CombinedRepair, Diagnosis};
-use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
 use quorate_view::{InFlightMessage, in_flight_messages, message_detail};
@@ -34,7 +33,7 @@ use crate::extension::{Constraints, ScenarioKind};
 use crate::files::OpenedScenario;
 use crate::playback::Stop;
 use crate::playback::hold::HoldState;
-use crate::playback::mode::{PlaybackMode, WhatIf};
+use crate::playback::mode::PlaybackMode;
 use crate::playback::narration::CaptionCache;
 use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
@@ -166,10 +165,9 @@ impl ActiveRun {
         ActiveRun::new(Rc::new(scenario), run)
     }
 
-    /// Returns a copy of the current branch in which `action` can be tried without affecting this
+    /// Returns a copy of the current branch in which actions can be tried without affecting this
     /// run.
-    pub(crate) fn what_if_run_for(&self, action: &Action) -> ActiveRun {
-        let cursor = self.run.position();
+    pub(crate) fn what_if_copy(&self) -> ActiveRun {
         let run = self.run.copy_to_cursor();
         ActiveRun {
             layout: self.layout,
@@ -180,10 +178,7 @@ impl ActiveRun {
                 scenario: self.constraints.scenario,
                 ..Constraints::default()
             },
-            mode: PlaybackMode::WhatIf(WhatIf {
-                description: quorate_run::describe_action(action),
-                started_at: cursor.at,
-            }),
+            mode: PlaybackMode::WhatIf,
             ..ActiveRun::new(self.initial_scenario.clone(), run)
         }
     }

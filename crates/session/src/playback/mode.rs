@@ -2,8 +2,7 @@
 //!
 //! The view and an extension's constraints can only restrict a run's mode.
 
-use quorate_core::ids::Micros;
-use quorate_core::localized::LocalizedMsg;
+use quorate_sim::action::TimedAction;
 
 use crate::ActiveRun;
 use crate::active_run::presets::Presets;
@@ -19,22 +18,19 @@ pub(crate) enum PlaybackMode {
     /// The run has a schedule, a load or captions. A presenter's actions go to a copy.
     Prepared,
     /// The run is such a copy, for answering a question from the audience. A blocked request is held.
-    WhatIf(WhatIf),
-}
-
-/// The action that started a what-if run, and when it was applied.
-#[derive(Clone, PartialEq, Debug)]
-pub struct WhatIf {
-    pub description: LocalizedMsg,
-    pub started_at: Micros,
+    WhatIf,
 }
 
 impl ActiveRun {
-    pub fn what_if(&self) -> Option<&WhatIf> {
-        match &self.mode {
-            PlaybackMode::WhatIf(what_if) => Some(what_if),
-            _ => None,
+    /// In a what-if run, returns the first action by which the current branch departs from the
+    /// presented run.
+    pub fn what_if(&self) -> Option<&TimedAction> {
+        if self.mode != PlaybackMode::WhatIf {
+            return None;
         }
+        let mut presented = self.run.initial_scenario().schedule.iter();
+        let mut actions = self.run.schedule().iter();
+        actions.find(|action| presented.next() != Some(*action))
     }
 
     /// Records the file that the run was opened from, which makes it a prepared run.

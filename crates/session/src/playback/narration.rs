@@ -202,7 +202,7 @@ impl<'a> Narration<'a> {
         let mut times = captions.iter().map(|caption| caption.at);
         let target = times.rfind(|at| *at < active.now());
         if let Some(what_if) = active.what_if()
-            && target.is_none_or(|at| at <= what_if.started_at.saturating_add(ANIMATION_DURATION))
+            && target.is_none_or(|at| at <= what_if.at.saturating_add(ANIMATION_DURATION))
         {
             return ClickerStop::LeaveWhatIfRun;
         }

@@ -168,28 +168,40 @@ impl Player {
         }
     }
 
-    /// Hands the run to the user, who is about to apply `action`. A presenter gets a scratch copy, so
-    /// that the prepared run stays intact.
-    fn take_over(&mut self, action: &Action) -> Result<(), LocalizedMsg> {
+    /// Performs actions, and returns the notice about them, if any. A presenter's actions go to a
+    /// scratch copy, so that the prepared run stays intact. The copy and its first actions are one
+    /// undo step.
+    fn perform(&mut self, actions: &[Action]) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
         let needs_copy = self.view == View::Present
             && !self.active_run.constraints.acts_in_place
             && !self.is_idle_sandbox();
-        match self.active_run.mode {
-            PlaybackMode::Counterexample => self.active_run.mode = PlaybackMode::Sandbox,
-            PlaybackMode::Sandbox | PlaybackMode::Prepared if needs_copy => {
-                // The inspector would cover the presentation.
-                self.active_run.selection = Selection::Nothing;
-                let mut copy = self.active_run.what_if_run_for(action);
-                copy.inherit_comparison(&self.active_run, self.clock)?;
-                self.load(copy);
+        let active = &mut self.active_run;
+        match active.mode {
+            PlaybackMode::Counterexample => {
+                let notice = active.act(actions)?;
+                active.mode = PlaybackMode::Sandbox;
+                Ok(notice)
             }
-            PlaybackMode::Sandbox | PlaybackMode::Prepared | PlaybackMode::WhatIf(_) => {}
+            PlaybackMode::Sandbox | PlaybackMode::Prepared if needs_copy => {
+                let mut copy = active.what_if_copy();
+                copy.inherit_comparison(active, self.clock)?;
+                let notice = copy.act(actions)?;
+                // The inspector would cover the presentation.
+                active.selection = Selection::Nothing;
+                self.load(copy);
+                Ok(notice)
+            }
+            PlaybackMode::Sandbox | PlaybackMode::Prepared | PlaybackMode::WhatIf => {
+                active.act(actions)
+            }
         }
-        Ok(())
     }
 
     /// Applies actions to the cluster as one undoable step.
     pub fn apply_actions(&mut self, actions: &[Action]) {
+        if actions.is_empty() {
+            return;
+        }
         let changes_links = |action: &Action| {
             matches!(
                 action,
@@ -204,9 +216,6 @@ impl Player {
         if actions.iter().any(ends_mode) {
             self.active_run.pick_nodes_for(None);
         }
-        if let Some(Err(error)) = actions.first().map(|first| self.take_over(first)) {
-            return self.toasts.error(error);
-        }
         // The user has moved on, and the offer would hide the advice about this action.
         self.toasts.dismiss_previous_run_offers();
         let is_experimenting = self.is_experimenting();
@@ -215,7 +224,7 @@ impl Player {
         } else {
             actions.to_vec()
         };
-        match self.active_run.act(&actions) {
+        match self.perform(&actions) {
             Ok(notice) => {
                 if let Some(notice) = notice {
                     self.toasts.add(ToastKind::Info, notice, None);

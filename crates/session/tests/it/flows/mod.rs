@@ -18,5 +18,6 @@ mod setup;
 mod tolerance;
 mod unscripted;
 mod vote_no;
+mod what_if;
 
 pub use quorate_session_harness::{search_worker, user};

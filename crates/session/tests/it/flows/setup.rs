@@ -250,3 +250,12 @@ fn notice_omits_a_setting_that_keeps_its_value() {
     assert!(notice.contains("Versions"), "{notice}");
     assert!(!notice.contains("Read repair"), "{notice}");
 }
+
+#[test]
+fn healing_a_healthy_cluster_keeps_redo() {
+    let mut user = open_explore();
+    user.dispatch(Intent::SetParam("nodes", 7));
+    let before = tree(&user);
+    user.press_keys(&["z", "h", "⇧Z"]);
+    assert_eq!(tree(&user), before);
+}
