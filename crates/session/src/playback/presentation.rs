@@ -1,6 +1,6 @@
 //! State and key bindings of the projector view.
 
-use crate::{ActiveRun, Intent, PointerMode, PresentIntent, View};
+use crate::{ActiveRun, Intent, PointerMode, PresentIntent, Selection, View};
 
 /// State of the projector view that does not belong to the run.
 #[derive(Default)]
@@ -22,6 +22,7 @@ impl Presentation {
             "b" | "." => Intent::Blackout(!self.blacked_out),
             "escape" if shift => Intent::View(View::Guided),
             "escape" if active.pointer != PointerMode::Select => return None,
+            "escape" if active.selection != Selection::Nothing && !self.blacked_out => return None,
             "escape" if active.what_if().is_some() => {
                 Intent::Present(PresentIntent::DiscardChanges)
             }

@@ -7,12 +7,12 @@ use crate::{Intent, Panel, View};
 impl Player {
     /// Maps a lower-case key to an intent that concerns the whole page.
     pub fn page_binding(&self, key: &str, shift: bool) -> Option<Intent> {
-        if self.view == View::Present
+        if key == "escape" && !shift && self.open_menu.is_some() {
+            Some(Intent::Menu(None))
+        } else if self.view == View::Present
             && let Some(intent) = self.presentation.key_binding(key, shift, &self.active_run)
         {
             Some(intent)
-        } else if key == "escape" && self.open_menu.is_some() {
-            Some(Intent::Menu(None))
         } else {
             self.preferences.key_binding(key)
         }

@@ -1,7 +1,7 @@
 //! A presenter's changes to a prepared run, and the ways back to it.
 
 use quorate_core::ids::NodeId;
-use quorate_session::{Intent, View};
+use quorate_session::{Intent, MenuId, Selection, View};
 use quorate_sim::action::Action;
 
 use super::setup::{kill, open_example, tree};
@@ -41,4 +41,16 @@ fn undo_of_the_first_action_returns_to_the_prepared_run() {
     assert_eq!((what_if(&user), tree(&user)), (None, prepared));
     user.dispatch(kill(2));
     assert_eq!(what_if(&user), Some(Action::Kill(NodeId(2))));
+}
+
+#[test]
+fn escape_closes_the_menu_and_the_selection_before_it_discards_anything() {
+    let mut user = present_prepared_run();
+    user.dispatch(kill(1));
+    user.select_node(2);
+    user.dispatch(Intent::Menu(Some(MenuId::Main)));
+    user.press_keys(&["Escape", "Escape"]);
+    assert_eq!(user.session.open_menu(), None);
+    assert_eq!(user.session.active_run().selection, Selection::Nothing);
+    assert!(what_if(&user).is_some());
 }
