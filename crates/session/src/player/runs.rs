@@ -164,6 +164,8 @@ impl Player {
 
     /// Opens or closes a comparison, as one undo step.
     pub(crate) fn toggle_comparison(&mut self) {
+        // Such an offer would now undo this step.
+        self.toasts.dismiss_previous_run_offers();
         let active = &mut self.active_run;
         let before = Checkpoint::of(active);
         if active.comparison.second().is_some() {

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros};
+use quorate_core::msg;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 
@@ -74,8 +75,13 @@ impl Player {
     }
 
     pub(crate) fn go_home(&mut self) {
+        let had_actions = self.active_run.run.has_action_to_undo();
         self.open_default_sandbox();
         self.start_home_screen();
+        if had_actions {
+            self.toasts
+                .offer_previous_run(msg!("toast.previous_run_kept"));
+        }
         self.hint = Some(Hint::Write);
     }
 

@@ -1,6 +1,7 @@
 //! Switches between the views.
 
 use quorate_core::i18n::Lang;
+use quorate_core::msg;
 
 use super::Player;
 use crate::playback::mode::PlaybackMode;
@@ -10,8 +11,10 @@ use crate::{BrowserEffect, Modal, View};
 impl Player {
     /// Switches the view at the user's request.
     pub fn switch_view(&mut self, view: View) {
-        if view != View::Present && self.active_run.what_if().is_some() {
+        if view != View::Present && self.active_run.mode == PlaybackMode::WhatIf {
             self.active_run.mode = PlaybackMode::Prepared;
+            self.toasts
+                .offer_previous_run(msg!("toast.previous_run_kept"));
         }
         self.enter_view(view);
         self.side_panel.reset();

@@ -178,6 +178,8 @@ impl Session {
                 let current = active.run.current_branch_id();
                 let leaves_branch = matches!(edit, BranchIntent::Remove(id) if id == current);
                 dialog.edit(edit, &mut active.run, &mut active.comparison)?;
+                // The next refresh would announce a restored branch as a new one.
+                active.rebuild_panels(None);
                 if leaves_branch {
                     active.reset_hold();
                     active.playing = false;

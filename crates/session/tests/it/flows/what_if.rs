@@ -1,7 +1,8 @@
 //! A presenter's changes to a prepared run, and the ways back to it.
 
 use quorate_core::ids::NodeId;
-use quorate_session::{Intent, MenuId, Selection, View};
+use quorate_run::BranchId;
+use quorate_session::{BranchIntent, Intent, MenuId, Selection, View};
 use quorate_sim::action::Action;
 
 use super::setup::{kill, open_example, tree};
@@ -53,4 +54,35 @@ fn escape_closes_the_menu_and_the_selection_before_it_discards_anything() {
     assert_eq!(user.session.open_menu(), None);
     assert_eq!(user.session.active_run().selection, Selection::Nothing);
     assert!(what_if(&user).is_some());
+}
+
+#[test]
+fn leaving_a_run_with_actions_offers_the_way_back() {
+    let end_during_what_if = [kill(1), Intent::View(View::Explore)];
+    let go_home = [Intent::View(View::Explore), Intent::GoHome];
+    for intents in [end_during_what_if, go_home] {
+        let mut user = present_prepared_run();
+        let prepared = tree(&user);
+        for intent in intents {
+            user.dispatch(intent);
+        }
+        let toast = user.session.toasts().latest();
+        let offer = toast.and_then(|toast| toast.action.clone());
+        user.dispatch(offer.expect("a notice offers the way back").1);
+        assert_eq!(tree(&user), prepared);
+    }
+}
+
+#[test]
+fn no_notice_offers_to_undo_something_else() {
+    let mut user = present_prepared_run();
+    user.dispatch(Intent::View(View::Explore));
+    user.dispatch(Intent::Branches(BranchIntent::Remove(BranchId(1))));
+    user.dispatch(Intent::Branches(BranchIntent::Restore));
+    assert_eq!((tree(&user).branches.len(), user.toast_key()), (2, None));
+
+    user.dispatch(Intent::ResetRun);
+    assert!(user.toast_key().is_some());
+    user.press_keys(&["c"]);
+    assert_eq!(user.toast_key(), None);
 }
