@@ -115,6 +115,13 @@ impl Player {
         self.history.parked.iter().any(|run| run.id == id)
     }
 
+    /// Returns the run of which the active one is a what-if copy.
+    pub(crate) fn presented_run(&self) -> Option<&ActiveRun> {
+        let active = &self.active_run;
+        let id = active.what_if().and(self.history.run_before(active.id))?;
+        self.history.parked.iter().find(|run| run.id == id)
+    }
+
     pub fn active_run(&self) -> &ActiveRun {
         &self.active_run
     }

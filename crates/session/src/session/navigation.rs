@@ -82,7 +82,8 @@ impl Session {
         let parts = self.link_parts(&self.active_run, LinkPurpose::Recovery);
         let fragment = UrlFragment {
             lang: self.preferences.lang_override(),
-            play: self.active_run.playing,
+            // Without its stop, the playback that a clicker has started would never end.
+            play: self.active_run.playing && self.active_run.requested_stop.is_none(),
             ..links::fragment(&self.active_run, &parts)
         };
         let page = self
@@ -93,8 +94,10 @@ impl Session {
             .extension
             .as_ref()
             .map(|extension| extension.save(self));
+        let file = self.tools.zip(self.active_run.file());
         SavedState::capture(
             link,
+            file.map(|(tools, file)| (tools.encode_file)(file)),
             self,
             presentation_start_ms,
             self.history_to_save(),
@@ -203,10 +206,10 @@ impl Session {
     fn current_visit(&self) -> Visit {
         let (active, location) = (&self.active_run, self.location());
         // If a scratch copy of the presented run is shown, record the original run instead.
-        let presented_run = active.what_if().and(self.history.run_before(active.id));
+        let run = self.presented_run().unwrap_or(active);
         Visit {
             url: self.urls.with_query(&location.query()),
-            run: Some(presented_run.unwrap_or(active.id)),
+            run: Some(run.id),
             bookmark: self.place().bookmark,
             link: None,
             location,

@@ -83,8 +83,8 @@ impl Session {
         if let Some(link) = link {
             self.open_comparison(link.fragment);
         }
-        if let Some(saved) = saved {
-            saved.restore(&mut self.player);
+        if let Some((saved, tools)) = saved.zip(self.tools) {
+            (tools.restore)(saved, &mut self.player);
         }
         let saved_fields = saved.map(|saved| &saved.extension);
         let is_opened = self.offer_or_report(Source::Start {

@@ -3,22 +3,40 @@
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_render::export::options::ExportKind;
+use quorate_sim::scenario::file::ScenarioFile;
 
 use super::Session;
 use crate::extension::{LinkPurpose, Source};
 use crate::files::{self, FilesIntent, OpenedScenario};
 use crate::share::{CopyStatus, ShareIntent, ShareState, ShareTab};
-use crate::{BranchDialogState, BranchIntent, BrowserEffect, Intent, Modal, ToastKind, Tool, View};
+use crate::{
+    BranchDialogState, BranchIntent, BrowserEffect, Intent, Modal, Player, SavedState, ToastKind,
+    Tool, View,
+};
 
 /// Routes intents to these tools.
 ///
 /// The session reaches it only through this value, so a release build can move it to the wasm module
 /// that is downloaded later.
 #[derive(Clone, Copy)]
-pub struct ToolRouter(fn(&mut Session, Intent) -> Result<(), LocalizedMsg>);
+pub struct ToolRouter {
+    route: fn(&mut Session, Intent) -> Result<(), LocalizedMsg>,
+    /// Returns a file as JSON, for the state that is saved before a reload.
+    pub(super) encode_file: fn(&ScenarioFile) -> String,
+    /// A session with saved state starts with all its code.
+    pub(super) restore: fn(&SavedState, &mut Player),
+}
 
 impl ToolRouter {
-    pub const ALL: ToolRouter = ToolRouter(route);
+    pub const ALL: ToolRouter = ToolRouter {
+        route,
+        encode_file,
+        restore: SavedState::restore,
+    };
+}
+
+fn encode_file(file: &ScenarioFile) -> String {
+    serde_json::to_string_pretty(file).expect("a scenario is serializable")
 }
 
 fn route(session: &mut Session, intent: Intent) -> Result<(), LocalizedMsg> {
@@ -43,7 +61,7 @@ impl Session {
     /// then, because they wait for the download.
     pub(super) fn route_to_tools(&mut self, intent: Intent) -> Result<(), LocalizedMsg> {
         self.tools
-            .map_or(Ok(()), |ToolRouter(route)| route(self, intent))
+            .map_or(Ok(()), |tools| (tools.route)(self, intent))
     }
 
     fn on_files(&mut self, intent: FilesIntent) {

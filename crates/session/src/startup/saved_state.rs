@@ -4,16 +4,21 @@ use std::rc::Rc;
 
 use quorate_core::ids::Micros;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_sim::scenario::permalink;
+use quorate_sim::scenario::{parse, permalink};
 use serde::{Deserialize, Serialize};
 
+use super::open_link;
+use crate::active_run::history::Checkpoint;
 use crate::active_run::sandbox;
-use crate::extension::SavedFields;
-use crate::files::FileHashes;
+use crate::extension::{LinkParts, SavedFields};
+use crate::files::{FileHashes, OpenedScenario};
 use crate::navigation::HistoryEntry;
 use crate::navigation::history::History;
+use crate::playback::mode::PlaybackMode;
 use crate::playback::speed::Speed;
 use crate::playback::tour::Tour;
+use crate::share::links;
+use crate::share::url::UrlFragment;
 use crate::{Player, Selection, Side, View};
 
 /// The session state to restore after a reload, stored as JSON.
@@ -24,6 +29,10 @@ pub struct SavedState {
     /// The encoded scenario that Reset returns to, if the link has the user's earlier actions in
     /// its plan, as that of a what-if run does.
     initial_scenario: Option<String>,
+    /// The fragment of a link to the presented run, if `link` has a what-if copy of it.
+    presented_run: Option<String>,
+    /// The file that the run was opened from, as JSON. A link has only its texts.
+    source_file: Option<String>,
     view: View,
     speed: Speed,
     auto_speed: bool,
@@ -44,6 +53,7 @@ pub struct SavedState {
 impl SavedState {
     pub(crate) fn capture(
         link: String,
+        source_file: Option<String>,
         player: &Player,
         presentation_start_ms: f64,
         history: Option<History>,
@@ -51,8 +61,12 @@ impl SavedState {
     ) -> SavedState {
         let initial = &player.active_run.initial_scenario;
         let is_in_link = initial.schedule == player.active_run.run.initial_scenario().schedule;
+        let presented = player.presented_run();
+        let presented = presented.map(|run| links::fragment(run, &LinkParts::default()));
         SavedState {
             link,
+            presented_run: presented.map(|fragment| fragment.encode()),
+            source_file,
             initial_scenario: (!is_in_link).then(|| permalink::encode(initial)),
             view: player.view,
             speed: player.speed_control().speed,
@@ -95,5 +109,30 @@ impl SavedState {
             player.active_run.selection = self.selection;
         }
         player.side_panel.follow_selection(true);
+        if let Some(json) = &self.source_file
+            && let Ok(file) = parse::scenario_file(json.as_bytes())
+        {
+            let file = OpenedScenario::unchecked(file);
+            player.active_run.set_source_file(Some(file));
+        }
+        self.restore_presented_run(player);
+    }
+
+    /// Makes the active run a what-if run again, if it was one.
+    fn restore_presented_run(&self, player: &mut Player) {
+        let fragment = self.presented_run.as_deref().and_then(UrlFragment::parse);
+        let Some(Ok((mut presented, _))) = fragment.as_ref().map(open_link) else {
+            return;
+        };
+        let copy = &mut player.active_run;
+        copy.mode = PlaybackMode::WhatIf;
+        presented.layout = copy.layout;
+        presented.set_source_file(copy.source_file.clone());
+        if let Err(error) = presented.inherit_comparison(copy, player.clock) {
+            player.toasts.error(error);
+        }
+        let before = Checkpoint::of(&presented);
+        player.history.record_change(before, copy);
+        player.history.park(presented);
     }
 }

@@ -86,3 +86,22 @@ fn no_notice_offers_to_undo_something_else() {
     user.press_keys(&["c"]);
     assert_eq!(user.toast_key(), None);
 }
+
+#[test]
+fn prepared_run_survives_reloads_of_its_what_if_run() {
+    let mut user = present_prepared_run();
+    let prepared = tree(&user);
+    user.dispatch(kill(1));
+    let mut user = user.reload().reload();
+    assert_eq!(what_if(&user), Some(Action::Kill(NodeId(1))));
+    user.press_keys(&["Backspace"]);
+    assert_eq!((what_if(&user), tree(&user)), (None, prepared));
+}
+
+#[test]
+fn reload_pauses_the_playback_that_a_clicker_has_started() {
+    let mut user = open_example("vote-three-nodes");
+    user.press_keys(&["f", "PageDown"]);
+    assert!(user.session.active_run().playing);
+    assert!(!user.reload().session.active_run().playing);
+}

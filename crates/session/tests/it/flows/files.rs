@@ -1,0 +1,22 @@
+//! Opening and saving scenario files.
+
+use quorate_session::Intent;
+use quorate_session::files::FilesIntent;
+
+use super::setup::open_explore;
+
+const SAVE: Intent = Intent::Files(FilesIntent::Save);
+
+fn open_file() -> Intent {
+    let file = r#"{"version": 2, "protocol": "vote", "seed": 41, "expect": {"until": 900000, "answered": 0}}"#;
+    Intent::Files(FilesIntent::Read("a.json".into(), file.as_bytes().into()))
+}
+
+#[test]
+fn reload_keeps_the_assertions_of_a_file() {
+    let mut user = open_explore();
+    user.dispatch(open_file());
+    let (_, before) = user.download(SAVE);
+    assert!(before.contains("900000"), "{before}");
+    assert_eq!(user.reload().download(SAVE).1, before);
+}
