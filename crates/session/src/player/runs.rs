@@ -142,6 +142,8 @@ impl Player {
     /// Opens a scenario file.
     pub fn open_file(&mut self, opened: OpenedScenario) {
         self.reopen(Rc::new(opened.file.scenario()));
+        // Only the file says what its run is compared with.
+        self.active_run.comparison.close();
         self.show_description();
         self.attach_file(opened);
     }

@@ -3,7 +3,7 @@
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 
-use super::setup::open_explore;
+use super::setup::{open_example, open_explore};
 
 const SAVE: Intent = Intent::Files(FilesIntent::Save);
 
@@ -19,4 +19,12 @@ fn reload_keeps_the_assertions_of_a_file() {
     let (_, before) = user.download(SAVE);
     assert!(before.contains("900000"), "{before}");
     assert_eq!(user.reload().download(SAVE).1, before);
+}
+
+#[test]
+fn file_does_not_inherit_a_comparison() {
+    let mut user = open_example("vote-in-doubt");
+    assert!(user.session.active_run().comparison.second().is_some());
+    user.dispatch(open_file());
+    assert!(user.session.active_run().comparison.second().is_none());
 }
