@@ -30,7 +30,8 @@ pub enum FilesIntent {
     Failed(LocalizedMsg),
     /// Reports that a file drag has entered (`true`) or left the page.
     Dragging(bool),
-    /// Saves the scenario without opening the dialog, unless two runs are compared.
+    /// Saves the scenario without opening the dialog, unless the file would leave out a side
+    /// or a branch.
     Save,
     /// Reports whether the file with this name was saved.
     Saved(String, bool),

@@ -90,8 +90,11 @@ impl Session {
             }
             FilesIntent::Failed(error) => self.report_file_error(error),
             FilesIntent::Dragging(is_dragging) => player.files.is_dragging = is_dragging,
-            // The dialog says which side the file keeps.
-            FilesIntent::Save if player.active_run.comparison.second().is_some() => {
+            // The dialog says which side and branch the file keeps.
+            FilesIntent::Save
+                if player.active_run.comparison.second().is_some()
+                    || player.active_run.panels.branches.len() > 1 =>
+            {
                 self.on_files(FilesIntent::Export(ExportKind::Scenario));
             }
             FilesIntent::Save => player

@@ -2,8 +2,9 @@
 
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
+use quorate_session::share::ShareTab;
 
-use super::setup::{open_example, open_explore};
+use super::setup::{kill, open_example, open_explore};
 
 const SAVE: Intent = Intent::Files(FilesIntent::Save);
 
@@ -27,4 +28,13 @@ fn file_does_not_inherit_a_comparison() {
     assert!(user.session.active_run().comparison.second().is_some());
     user.dispatch(open_file());
     assert!(user.session.active_run().comparison.second().is_none());
+}
+
+#[test]
+fn saving_one_of_several_branches_opens_the_dialog() {
+    let mut user = open_explore();
+    for intent in [kill(0), Intent::Undo, kill(1), SAVE] {
+        user.dispatch(intent);
+    }
+    assert_eq!(user.session.modal().share_tab(), Some(ShareTab::Files));
 }
