@@ -71,7 +71,8 @@ impl Session {
                 player.files.request_export(format);
                 // An animated export needs the run simulated up to its last caption. Skip this
                 // while a question is unanswered.
-                if let Some(last) = player.focused_narration().animation_captions().last()
+                if format == ExportKind::Gif
+                    && let Some(last) = player.focused_narration().animation_captions().last()
                     && player.active_run.hidden().question_time().is_none()
                 {
                     let active = &mut player.active_run;

@@ -1,5 +1,6 @@
 //! Opening and saving scenario files.
 
+use quorate_render::export::options::ExportKind;
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareTab;
@@ -37,4 +38,12 @@ fn saving_one_of_several_branches_opens_the_dialog() {
         user.dispatch(intent);
     }
     assert_eq!(user.session.modal().share_tab(), Some(ShareTab::Files));
+}
+
+#[test]
+fn still_picture_does_not_extend_the_run() {
+    let mut user = open_example("vote-three-nodes");
+    let end = user.session.active_run().run().end();
+    user.dispatch(Intent::Files(FilesIntent::Export(ExportKind::Stage)));
+    assert_eq!(user.session.active_run().run().end(), end);
 }
