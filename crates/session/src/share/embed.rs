@@ -56,7 +56,7 @@ pub fn parse_command(
             let max = MAX_TIME.0 / 1_000;
             integer_field("ms", max)?;
             // Keep the fractional part: events have microsecond timestamps.
-            let micros = (number_field("ms").unwrap_or_default() * 1_000.0) as u64;
+            let micros = (number_field("ms").unwrap_or_default() * 1_000.0).round() as u64;
             return Ok(EmbedCommand::GoToTime(Micros(micros)));
         }
         "switchBranch" => {
@@ -201,6 +201,10 @@ mod tests {
             (
                 json!({"command": "goTo", "ms": 318.25}),
                 EmbedCommand::GoToTime(Micros(318_250)),
+            ),
+            (
+                json!({"command": "goTo", "ms": 1024.003}),
+                EmbedCommand::GoToTime(Micros(1_024_003)),
             ),
             (
                 json!({"command": "goTo", "step": 17}),
