@@ -8,7 +8,8 @@ use quorate_classroom::lesson::{self, StepIndex};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::{key, msg};
 use quorate_session::files::FilesIntent;
-use quorate_session::{BranchIntent, BrowserEffect, Intent, View};
+use quorate_session::share::{ShareIntent, ShareTab};
+use quorate_session::{BranchIntent, BrowserEffect, Intent, Tool, View};
 use quorate_sim::action::Action;
 
 use super::student::Student as _;
@@ -220,4 +221,19 @@ fn round_after_a_lesson_without_a_round_of_its_own_leaves_out_later_lessons() {
 fn lesson_before_the_first_one_on_a_protocol_is_reported() {
     let user = open_with_query(&[("practice", "raft"), ("after", "4")]);
     assert_eq!(user.toast_key(), Some(key!("url.ignored")));
+}
+
+#[test]
+fn link_at_a_public_url_names_the_hosted_lesson() {
+    let mut user = open_with_query(&[("lesson", HOSTED_FILE)]);
+    serve(&mut user, LESSON);
+    user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
+    let public = "https://course.example/".to_owned();
+    user.dispatch(Intent::Share(ShareIntent::SetPublicUrl(public)));
+    let dialog = user.session.modal().share_state();
+    let link = dialog.expect("the dialog is open").link();
+    assert!(
+        link.starts_with("https://course.example/?lesson="),
+        "{link}"
+    );
 }

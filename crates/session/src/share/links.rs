@@ -44,6 +44,12 @@ impl PageUrls {
         self.with_query(parts.query.as_deref().unwrap_or_default())
     }
 
+    /// Like [`PageUrls::page_for`], but at the public URL if there is one.
+    pub(crate) fn public_page_for(&self, parts: &LinkParts) -> String {
+        let page = self.public().unwrap_or(&self.own);
+        append_query(page, parts.query.as_deref().unwrap_or_default())
+    }
+
     pub(crate) fn public(&self) -> Option<&str> {
         self.public.as_deref()
     }

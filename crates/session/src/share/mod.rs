@@ -99,7 +99,7 @@ impl ShareState {
         ShareState {
             tab,
             fragment,
-            public_page: player.urls.public().unwrap_or(&own_page).to_owned(),
+            public_page: player.urls.public_page_for(parts),
             own_page,
             current_branch_only,
             branch_count,
