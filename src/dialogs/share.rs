@@ -91,6 +91,9 @@ fn slides_tab(context: &AppContext, state: &ShareState) -> Html {
             <p class="share-status" role="status" data-testid="share-status">
                 { copy_status(state.copy_status).map(|key| context.t(key)) }
             </p>
+            if state.copy_status == CopyStatus::Failed {
+                { link_field(&state.copied_text, context.lang) }
+            }
         </div>
     }
 }

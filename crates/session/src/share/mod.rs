@@ -68,6 +68,8 @@ pub struct ShareState {
     /// See [`LinkParts::omission`].
     pub omission: Option<LocalizedMsg>,
     pub copy_status: CopyStatus,
+    /// What the user last tried to copy.
+    pub copied_text: String,
     /// Says which side of a comparison a file keeps.
     one_side_notice: Option<LocalizedMsg>,
 }
@@ -111,6 +113,7 @@ impl ShareState {
             is_at_end: !player.narration().can_go_forward(),
             omission: parts.omission.clone(),
             copy_status: CopyStatus::NotCopied,
+            copied_text: String::new(),
             one_side_notice: active.one_side_notice(),
         }
     }
@@ -132,12 +135,12 @@ impl ShareState {
                 self.qr_enlarged = qr_enlarged;
                 return;
             }
-            ShareIntent::Copy => {
-                let (link, text) = (self.link(), self.link());
-                return effects.push(BrowserEffect::CopyToClipboard { link, text });
-            }
-            ShareIntent::CopyEmbedCode => {
-                let (link, text) = (self.link(), self.embed_code(title));
+            ShareIntent::Copy | ShareIntent::CopyEmbedCode => {
+                self.copied_text = match intent {
+                    ShareIntent::Copy => self.link(),
+                    _ => self.embed_code(title),
+                };
+                let (link, text) = (self.link(), self.copied_text.clone());
                 return effects.push(BrowserEffect::CopyToClipboard { link, text });
             }
             ShareIntent::Copied(link, succeeded) => {
@@ -266,6 +269,7 @@ mod tests {
             is_at_end: false,
             omission: None,
             copy_status: CopyStatus::NotCopied,
+            copied_text: String::new(),
             one_side_notice: None,
         }
     }
