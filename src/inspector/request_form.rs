@@ -44,7 +44,9 @@ pub(super) fn RequestForm(props: &ClientPanelProps) -> Html {
     };
     let send = |command: Command| {
         let (context, entered) = (context.clone(), entered.setter());
-        let (client, node) = (detail.id, *target);
+        // The chosen node may be gone after a change of the cluster's size.
+        let node = (*target).filter(|node| node.0 < props.nodes);
+        let client = detail.id;
         // With invalid input, report the error instead of sending the last valid value.
         let rejected = *is_invalid
             && matches!(

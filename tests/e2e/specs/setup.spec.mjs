@@ -9,6 +9,7 @@ import {
   openScenario,
   openSettings,
   press,
+  submitField,
 } from "../support/app.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 
@@ -57,4 +58,13 @@ test("a node that only the second side has can be killed, and a file says which 
   await expectText(page.getByTestId("notice").first(), "The first side skips this.");
   await press(page, "Control+s");
   await expectText(page.getByTestId("share-one-side"), "second side");
+});
+
+test("the request form forgets a node that a smaller cluster lacks", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await page.getByTestId("client-A").dispatchEvent("click");
+  await page.getByTestId("request-node").selectOption({ index: 5 });
+  await submitField(page, "cluster-nodes", "3");
+  await page.getByTestId("request-write").click();
+  await expect(page.getByTestId("request")).toHaveCount(1);
 });
