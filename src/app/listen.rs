@@ -142,7 +142,12 @@ fn consumes_key(target: &Element, key: &str) -> bool {
     // A drop-down list may have given up the focus during this event.
     let text_inputs = "input:not([type=checkbox]), textarea, select:focus, [contenteditable]";
     if within(text_inputs) {
-        return key != "Escape";
+        // Once a number has been applied, undo must revert its effect and not only its text.
+        let is_applied = target
+            .dyn_ref::<HtmlInputElement>()
+            .is_some_and(|field| field.get_attribute("aria-valuenow") == Some(field.value()));
+        let is_undo = is_applied && key.eq_ignore_ascii_case("z");
+        return key != "Escape" && !is_undo;
     }
     let is_activation_key = matches!(key, " " | "Enter");
     is_activation_key && within("button, summary, a, input, [role=button]")

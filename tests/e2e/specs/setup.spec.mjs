@@ -68,3 +68,13 @@ test("the request form forgets a node that a smaller cluster lacks", async ({ pa
   await page.getByTestId("request-write").click();
   await expect(page.getByTestId("request")).toHaveCount(1);
 });
+
+test("Ctrl+Z undoes a number that was typed, while its field has the focus", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await press(page, "2", "k");
+  await submitField(page, "cluster-nodes", "7");
+  await expectNodeState(page, 7, "up");
+  await press(page, "Control+z");
+  await expectNodeState(page, 2, "down");
+  await expect(page.getByTestId("cluster-nodes")).toHaveValue("5");
+});
