@@ -27,7 +27,7 @@ impl Storage for LocalStorage {
     }
 }
 
-pub(super) fn storage_keys(storage: &web_sys::Storage) -> Vec<String> {
+pub(crate) fn storage_keys(storage: &web_sys::Storage) -> Vec<String> {
     let indices = 0..storage.length().unwrap_or_default();
     let keys = indices.filter_map(|index| storage.key(index).ok().flatten());
     keys.collect()

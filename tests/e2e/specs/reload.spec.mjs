@@ -1,6 +1,7 @@
 // A reload restores what was on the screen.
 
 import {
+  EXPLORE,
   expectCurrentBranch,
   expectLessonStep,
   expectNodeState,
@@ -9,6 +10,7 @@ import {
   expectPressed,
   expectText,
   expectVerdict,
+  openApp,
   openExample,
   openPaused,
   openSettings,
@@ -105,4 +107,32 @@ test("a lesson works when storage is blocked", async ({ page }) => {
   });
   await page.goto("?lesson=partitions");
   await revealAnswer(page);
+});
+
+test("Back from another address of the app restores the run", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await press(page, "2", "k");
+  await expectNodeState(page, 2, "down");
+  await openApp(page, "?page=teach");
+  await page.goBack();
+  await expectNodeState(page, 2, "down");
+});
+
+test("the states of earlier pages make room for a reload", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await page.evaluate(() => {
+    let state = "";
+    for (let size = 2 ** 23; size >= 1; size /= 2) {
+      try {
+        sessionStorage.setItem("quorate-reload-state 0 earlier", state + "x".repeat(size));
+        state += "x".repeat(size);
+      } catch {
+        // The storage is full, so try a smaller piece.
+      }
+    }
+  });
+  await press(page, "2", "k");
+  await expectNodeState(page, 2, "down");
+  await page.reload();
+  await expectNodeState(page, 2, "down");
 });

@@ -106,8 +106,11 @@ impl History {
         }
     }
 
-    pub(crate) fn is_at(&self, entry: &HistoryEntry) -> bool {
-        entry.index == Some(self.index) && self.address.as_ref() == Some(&entry.url)
+    pub(crate) fn current_entry(&self) -> Option<HistoryEntry> {
+        Some(HistoryEntry {
+            index: Some(self.index),
+            url: self.address.clone()?,
+        })
     }
 
     /// Returns the dialog that the current entry stands for.

@@ -86,11 +86,9 @@ impl SavedState {
         }
     }
 
-    /// Returns `true` if the state was saved while the browser was at `entry`.
-    pub fn belongs_to(&self, entry: &HistoryEntry) -> bool {
-        self.history
-            .as_ref()
-            .is_some_and(|history| history.is_at(entry))
+    /// Returns the browser's history entry at the time when the state was saved.
+    pub fn entry(&self) -> Option<HistoryEntry> {
+        self.history.as_ref()?.current_entry()
     }
 
     /// Restores what the link lacks.
