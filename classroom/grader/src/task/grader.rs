@@ -208,7 +208,7 @@ fn run_random(
         };
         let outcome = trial.run(&Omissions::default());
         bounds.add_run(nodes, outcome.events);
-        if is_extended || !outcome.is_cut_off {
+        if is_extended || outcome.is_full {
             missing_full_runs = missing_full_runs.saturating_sub(1);
         }
         match &outcome.violation {

@@ -255,6 +255,16 @@ fn polling_program_passes_with_fewer_runs() {
 }
 
 #[test]
+fn idle_timers_do_not_hide_a_bug_from_a_check_with_crashes() {
+    let task = load_task("one-vote-per-node");
+    let folder = "classroom/grader/tests/fixtures/submissions/one-vote-per-node";
+    let program = read_repo_file(format!("{folder}/wrong_cheat_idle_start.py"));
+    let index = task.checks.iter().position(|check| check.id == "restarts");
+    let result = task.run_check(index.unwrap(), &program, DEFAULT_SEED);
+    assert!(!result.is_passed(), "{result:?}");
+}
+
+#[test]
 fn idle_timers_do_not_hide_a_constant_backoff() {
     let task = load_task("randomized-backoff");
     let program = task.solution.replace("random(50, 500)", "1000");

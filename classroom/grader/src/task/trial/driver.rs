@@ -59,17 +59,18 @@ impl Trial<'_> {
             cluster,
             delays,
             phase: Phase::Requests,
+            has_answered: false,
             max_safety_events: self.max_safety_events(),
             delayed_until: Micros::ZERO,
             delayed: Vec::new(),
             released: Vec::new(),
         };
         let violation = driver.run().err();
-        let is_cut_off = driver.is_cut_off();
+        let is_full = driver.has_answered && !driver.is_cut_off();
         let cluster = driver.cluster;
         TrialOutcome {
             violation,
-            is_cut_off,
+            is_full,
             ended_at: cluster.now(),
             events: cluster.world.steps(),
             work: cluster.work,
@@ -126,6 +127,8 @@ struct Driver<'a> {
     interference: Interference,
     judge: Judge,
     phase: Phase,
+    /// Some node has sent a client a response.
+    has_answered: bool,
     max_safety_events: u64,
     /// The end of the longest delay so far.
     delayed_until: Micros,
@@ -295,6 +298,7 @@ impl Driver<'_> {
         let last_fault_or_delay_at = self.last_fault_or_delay_at();
         let mut observations = std::mem::take(&mut self.cluster.buffer.observations);
         for observation in observations.drain(..) {
+            self.has_answered |= matches!(observation, Observation::Answered(..));
             self.judge
                 .observe(&self.cluster, observation, last_fault_or_delay_at)?;
             if let Observation::Completed(id, response) = observation {

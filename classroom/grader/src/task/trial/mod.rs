@@ -80,8 +80,8 @@ pub(super) struct Omissions {
 
 pub(super) struct TrialOutcome {
     pub violation: Option<Violation>,
-    /// The run has reached one of its limits.
-    pub is_cut_off: bool,
+    /// The run has ended within its limits, and not merely because crashes took all its requests.
+    pub is_full: bool,
     pub schedule: Vec<TimedAction>,
     pub ended_at: Micros,
     pub events: u64,
