@@ -87,7 +87,8 @@ impl StoredWork {
         self.lectures = session.classroom().lectures.lectures().to_vec();
         self.was_sharing = session.modal().share_state().is_some();
         let intent = match step {
-            Step::Intent(intent) => ClassroomIntent::of(intent),
+            // There is no editor to type into until the classroom has been downloaded.
+            Step::Intent(intent) if session.has_all_content() => ClassroomIntent::of(intent),
             _ => None,
         };
         self.typed = match (intent, session.scene().editor_text()) {
