@@ -23,7 +23,9 @@ impl VolatileState {
         program: &'a Program,
         durable: &DurableState,
     ) -> Vec<CoroutineView<'a>> {
-        let heap = self.combined_heap(durable);
+        let Some(heap) = self.combined_heap(durable) else {
+            return Vec::new();
+        };
         let coroutines = self.coroutines.iter();
         coroutines
             .filter_map(|coroutine| coroutine_view(coroutine, program, &heap))
@@ -31,8 +33,12 @@ impl VolatileState {
     }
 
     /// Returns the durable and volatile heaps concatenated, which is what [`Val::Ref`] indexes.
-    pub fn combined_heap(&self, durable: &DurableState) -> Vec<Obj> {
-        durable.heap.iter().chain(&self.heap).cloned().collect()
+    ///
+    /// Returns `None` if the node has lost its disk and not restarted yet. The addresses in the
+    /// state from before the crash then mean nothing.
+    pub fn combined_heap(&self, durable: &DurableState) -> Option<Vec<Obj>> {
+        let has_disk = !durable.heap.is_empty();
+        has_disk.then(|| durable.heap.iter().chain(&self.heap).cloned().collect())
     }
 }
 

@@ -32,7 +32,9 @@ impl ListFields for ScriptedProtocol {
         volatile: &Volatile,
     ) -> Vec<InspectorField> {
         let (memory, program) = (&volatile.memory, &self.program);
-        let heap = memory.combined_heap(durable);
+        let Some(heap) = memory.combined_heap(durable) else {
+            return Vec::new();
+        };
         let mut fields = Vec::new();
         for (name, value) in memory.attributes.iter() {
             let name = format!("self.{}", program.resolve(*name));

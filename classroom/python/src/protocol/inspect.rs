@@ -116,7 +116,8 @@ impl Inspect for ScriptedProtocol {
         let program = &self.program;
         let mut attributes = memory.attributes.iter();
         let role = attributes.find(|(name, _)| program.resolve(*name) == "role");
-        let role = role.map(|(_, role)| display_string(&memory.combined_heap(durable), role));
+        let role =
+            role.and_then(|(_, role)| Some(display_string(&memory.combined_heap(durable)?, role)));
         let role = role.as_deref();
         let is_calling = awaited_calls(memory).next().is_some();
         NodeReport {

@@ -75,6 +75,17 @@ print(key, votes)",
 }
 
 #[test]
+fn memory_from_before_a_disk_loss_is_not_shown() {
+    let node = waiting_node(
+        "log = self.disk.setdefault('log', [])\nnew = [key]\nsleep(100)\nprint(log, new)",
+    );
+    let (program, empty_disk) = (&node.cluster.program, DurableState::default());
+    assert_eq!(node.memory.coroutine_views(program, &node.disk).len(), 1);
+    assert!(node.memory.coroutine_views(program, &empty_disk).is_empty());
+    assert!(node.memory.combined_heap(&empty_disk).is_none());
+}
+
+#[test]
 fn printing_does_not_affect_state_equality() {
     let [silent, printing] = ["pass", "print(key)"].map(waiting_node);
     assert_ne!(silent.memory.last_printed, printing.memory.last_printed);
