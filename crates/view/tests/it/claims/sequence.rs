@@ -32,6 +32,12 @@ fn view_change_keeps_its_place_if_its_sender_reaches_a_quorum() {
     assert_eq!(check_random_run("pbft", 1_412_261_241), Ok(()));
 }
 
+/// A retry of NEWLEADER arrives after its sender has moved on, and is marked as sent earlier.
+#[test]
+fn marked_retry_may_be_below_a_later_message() {
+    assert_eq!(check_random_run("zab", 20_270_260), Ok(()));
+}
+
 fn check_random_run(protocol: &str, seed: u64) -> Result<(), String> {
     let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
     let mut logs = [Detail::Summary, Detail::EveryMessage].map(new_log);
@@ -177,7 +183,7 @@ fn check_order(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
             || group.votes.is_some()
             || background.contains(&first.message)
             || arrow_state(run, first.message, run.position()) == ArrowState::Lost
-            || earlier.any(|other| other.label == group.label);
+            || earlier.any(|other| other.label == group.label || other.label == sent.view.label);
         if !is_exempt {
             let previous = last_sent.insert(first.from, sent.cause.step);
             ensure!(
