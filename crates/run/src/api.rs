@@ -177,7 +177,7 @@ impl Run {
         let stable_since = self.cursor.monitor.last_action_applied_at;
         // The requests of a load test change with every frame, and its status reports none of them.
         let (oldest_pending, pending_outcomes) = if self.is_load_test() {
-            (None, [None; 2])
+            (None, Default::default())
         } else {
             (self.oldest_pending_request(), self.pending_outcomes())
         };

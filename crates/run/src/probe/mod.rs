@@ -36,8 +36,8 @@ use crate::any::AnyProtocol;
 use crate::{BranchId, Cursor, Run};
 use connectivity::Connectivity;
 pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, ProbedRequest, Remedy, Repair};
-use probed_request::FateRollouts;
 pub use probed_request::PendingOutcome;
+use probed_request::{FateRollouts, MAX_PENDING_OUTCOMES};
 use rollout::{Rollout, WhatIf};
 
 /// Runs a probe of the state at the cursor to completion.
@@ -64,7 +64,7 @@ pub struct ProbeCacheKey {
     /// The oldest pending request.
     pub oldest_pending: Option<RequestId>,
     /// The pending requests that the status reports.
-    pub pending_outcomes: [Option<PendingOutcome>; 2],
+    pub pending_outcomes: [Option<PendingOutcome>; MAX_PENDING_OUTCOMES],
     /// The nodes that may vote, which a membership change alters without any action.
     pub voters: NodeSet,
     /// The number of leaders so far.

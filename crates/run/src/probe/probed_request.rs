@@ -24,6 +24,9 @@ use crate::{RequestState, Run, WriteFate};
 /// Judging a fate searches the nodes and the network, so a rollout does it once in this many events.
 const EVENTS_PER_JUDGMENT: u64 = 32;
 
+/// The two [reported](Run::reported_requests) requests, and a waiting read.
+pub(super) const MAX_PENDING_OUTCOMES: usize = 3;
+
 /// A write whose fate is pending, or a read that is waiting. It must be simulated again
 /// when any field changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -36,7 +39,7 @@ pub struct PendingOutcome {
 }
 
 impl Run {
-    pub(crate) fn pending_outcomes(&self) -> [Option<PendingOutcome>; 2] {
+    pub(crate) fn pending_outcomes(&self) -> [Option<PendingOutcome>; MAX_PENDING_OUTCOMES] {
         let mut requests = self.reported_requests();
         // The screen returns to a waiting read once the later requests are settled.
         let read = self.latest_waiting_read();
@@ -56,7 +59,7 @@ impl Run {
                         .tally_for(request.id)
                         .is_some_and(|view| !view.tally.outcome.is_open()),
             });
-        [pending.next(), pending.next()]
+        std::array::from_fn(|_| pending.next())
     }
 
     fn latest_waiting_read(&self) -> Option<RequestState> {

@@ -71,6 +71,12 @@ fn read_that_outlasts_later_writes_is_not_blocked_with_them() {
     assert_eq!(check_seed("primary_backup", 1_412_262_182), Ok(()));
 }
 
+/// The screen shows the read although two writes are pending too, and its client's retries get through.
+#[test]
+fn read_beside_two_pending_writes_is_not_blocked() {
+    assert_eq!(check_seed("paxos", 20_270_541), Ok(()));
+}
+
 fn check_seed(protocol: &str, seed: u64) -> Result<(), String> {
     let mut random = RandomRun::new(scenario(protocol, seed));
     random.loses_disks = seed.is_multiple_of(4);
