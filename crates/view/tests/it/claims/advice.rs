@@ -6,6 +6,7 @@
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::writes::LocateWrites as _;
 use quorate_protocol_api::{Protocol, ProtocolEvent};
 use quorate_run::probe::{Remedy, Repair, diagnose};
 use quorate_run::record::MarkerEvent;
@@ -277,7 +278,7 @@ fn is_acknowledged_soon(run: &mut Run, id: RequestId) -> bool {
 }
 
 /// Returns whether a write gets committed, and the nodes bear that out: one of them reports the
-/// decision, or one that lacked the value comes to have it.
+/// decision, one that lacked the value comes to have it, or a register's write quorum has it.
 fn is_committed_soon(run: &mut Run, id: RequestId, write: Command) -> bool {
     let before = nodes_with_value(run, write);
     run_until(run, |run| {
@@ -288,9 +289,13 @@ fn is_committed_soon(run: &mut Run, id: RequestId, write: Command) -> bool {
             MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => command == write,
             _ => false,
         });
+        let (holders, protocol) = (nodes_with_value(run, write), run.protocol());
+        let has_write_quorum = holders
+            .iter()
+            .any(|node| protocol.is_write_quorum(node, holders));
         run.fate(id)
             .is_some_and(|write| write.fate == WriteFate::Committed)
-            && (is_reported || !nodes_with_value(run, write).difference(before).is_empty())
+            && (is_reported || has_write_quorum || !holders.difference(before).is_empty())
     })
 }
 

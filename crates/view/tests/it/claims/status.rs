@@ -77,6 +77,12 @@ fn read_beside_two_pending_writes_is_not_blocked() {
     assert_eq!(check_seed("paxos", 20_270_541), Ok(()));
 }
 
+/// Both replicas store the write, which counts as committed once its paused coordinator gives up.
+#[test]
+fn write_is_rescued_although_no_further_node_stores_it() {
+    assert_eq!(check_seed("register", 20_270_119), Ok(()));
+}
+
 fn check_seed(protocol: &str, seed: u64) -> Result<(), String> {
     let mut random = RandomRun::new(scenario(protocol, seed));
     random.loses_disks = seed.is_multiple_of(4);
