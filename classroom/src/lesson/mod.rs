@@ -246,7 +246,7 @@ pub fn narration_for(lesson: &Lesson, step_index: usize) -> Option<Narration> {
     let step = lesson.steps.get(step_index)?;
     Some(Narration {
         title: Some(lesson.title.clone()),
-        description: Some(step.card.clone()),
+        description: Some(step.card.clone()).filter(|card| !card.is_empty()),
         captions: Vec::new(),
         question: Some(step.question.without_assertions()),
     })

@@ -12,9 +12,9 @@ use quorate_core::msg;
 use quorate_render::qr;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::{ShareIntent, ShareState, ShareTab};
-use quorate_session::{Intent, Tool};
+use quorate_session::{Intent, Tool, View};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::{parse, permalink};
+use quorate_sim::scenario::{Scenario, parse, permalink};
 use quorate_test_support::task_solution;
 use serde_json::{Value, json};
 
@@ -101,6 +101,20 @@ fn link_of_each_built_in_slide_has_its_title_captions_and_question() {
             assert_eq!(scene.position.step().unwrap().question, step.question);
         }
     }
+}
+
+#[test]
+fn question_without_a_description_can_be_shared_after_returning_to_it() {
+    let mut file: Value = serde_json::from_str(NARRATED_FILE).unwrap();
+    file.as_object_mut().unwrap().remove("description");
+    let mut user = open_with_query(&[]);
+    user.open_file("mine.json", &file.to_string());
+    user.dispatch(Intent::OpenScenario(Scenario::new("raft").into()));
+    user.dispatch(Intent::View(View::Guided));
+
+    let recipient = open_url(&shared_link(&mut user));
+    let step = recipient.session.scene().position.step().unwrap();
+    assert_eq!(step.question.prompt.en, "Does it commit?");
 }
 
 #[test]
