@@ -55,6 +55,12 @@ fn write_that_is_applied_twice_is_listed_at_its_second_place() {
     assert_eq!(check_seed("primary_backup", 1_412_261_347), Ok(true));
 }
 
+/// Node 1 can hear node 2, but never gets its COMMIT, because node 2 is cut off from nodes 3 and 4.
+#[test]
+fn vote_that_a_connected_node_cannot_cast_is_not_awaited() {
+    assert_eq!(check_seed("pbft", 20_270_162).err(), None);
+}
+
 /// Returns whether the run had two successive writes.
 fn check_seed(protocol: &str, seed: u64) -> Result<bool, String> {
     let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
@@ -173,7 +179,7 @@ impl Reader {
             .and_then(|()| check_counts(&cluster, &status))
             .and_then(|()| check_losses(&cluster, &status))
             .and_then(|()| self.check_order(&status))
-            .and_then(|()| self.check_finality(&status))
+            .and_then(|()| self.check_finality(run, &status))
             .map_err(|error| format!("{error}, with {:?}", status.to_plain_text(Lang::En)))
     }
 
@@ -250,7 +256,7 @@ impl Reader {
         Ok(())
     }
 
-    fn check_finality(&mut self, status: &Status) -> Result<(), String> {
+    fn check_finality(&mut self, run: &Run, status: &Status) -> Result<(), String> {
         for (id, command, progress) in request_lines(status) {
             let takes_effect = match progress {
                 RequestProgress::Committed(_) => Some(true),
@@ -272,8 +278,11 @@ impl Reader {
                 ..
             } = progress
             {
-                let is_counting =
-                    |view: &TallyView| view.tally.outcome.is_open() && view.is_reachable();
+                let is_counting = |view: &TallyView| {
+                    view.tally.outcome.is_open()
+                        && view.is_reachable()
+                        && gains_vote(run, &view.tally)
+                };
                 ensure!(
                     !short_tally(obstacle).is_some_and(is_counting),
                     "{command:?} can still get its votes"
@@ -306,6 +315,15 @@ fn is_safely_committed(progress: &RequestProgress) -> bool {
         progress,
         RequestProgress::Committed(Commit::Quorum(_) | Commit::Stored | Commit::AfterTimeout)
     )
+}
+
+/// Returns whether an attempt gets another vote if the user does nothing.
+fn gains_vote(run: &Run, tally: &Tally) -> bool {
+    let mut future = run.copy_to_cursor();
+    future.advance_to(run.position().at.saturating_add(millis(5_000)));
+    let (first_step, steps) = (run.position().step, future.position().step);
+    let mut attempts = future.trace().tallies.attempts_since(first_step, steps);
+    attempts.any(|record| record.tally.is_same_attempt(tally) && record.tally.yes != tally.yes)
 }
 
 /// The top bar must show the threshold of every vote on a write that is still being counted.
