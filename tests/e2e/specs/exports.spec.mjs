@@ -25,6 +25,7 @@ const MERMAID_JS = createRequire(import.meta.url).resolve("@mermaid-js/tiny/dist
 
 /** Mermaid's diagram type for each export format. */
 const MERMAID_TYPES = { sequence: "sequence", flowchart: "flowchart-v2" };
+const MERMAID_KEYWORDS = { sequence: /^sequenceDiagram/, flowchart: /^graph / };
 
 const save = (page, button = "save-export") => download(page, () => page.getByTestId(button).click());
 
@@ -132,7 +133,9 @@ for (const scenario of [
       await press(page, "e");
       for (const [format, type] of Object.entries(MERMAID_TYPES)) {
         await page.getByTestId(`export-${format}`).check();
-        const text = await page.getByTestId("export-text").textContent();
+        const preview = page.getByTestId("export-text");
+        await expect(preview).toContainText(MERMAID_KEYWORDS[format]);
+        const text = await preview.textContent();
         expect(await viewer.evaluate(async (text) => (await globalThis.mermaid.parse(text)).diagramType, text)).toBe(
           type,
         );
