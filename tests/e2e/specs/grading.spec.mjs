@@ -60,8 +60,8 @@ test("a chosen folder is graded with the chosen task and seed", SOAK, async ({ p
   await page.getByTestId("grading-task").selectOption({ index: 1 });
   await submitField(page, "grading-seed", "2718");
   await chooseFiles(page, () => page.getByTestId("grading-choose-folder").click(), folder);
-  const options = ["--task", TASKS[0].id, "--seed", "2718", "--format", "csv", "--page", server.url, folder];
-  expect(await downloadCsv(page)).toBe(gradeNatively(...options));
+  const options = ["--task", TASKS[0].id, "--seed", "2718", "--format", "csv", folder];
+  expect(await downloadCsv(page)).toBe(gradeNatively("--page", server.url, ...options));
   await page.getByTestId("grading-totals").click();
   expect(await downloadCsv(page)).toBe(gradeNatively("--totals", ...options));
   await expectAccessible(page);
