@@ -94,6 +94,10 @@ impl TallyArea {
     /// area is high enough, and otherwise side by side.
     pub(crate) fn cards(self, count: usize) -> Vec<Rect> {
         let bounds = self.bounds;
+        // A card may use the gaps above and below the area.
+        if bounds.h + 2.0 * GAP <= TALLY_HEIGHT {
+            return Vec::new();
+        }
         let fitting = |length: f64, card: f64| ((length + GAP) / (card + GAP)) as usize;
         let rows = fitting(bounds.h, TALLY_HEIGHT).min(count);
         if rows > 1 {

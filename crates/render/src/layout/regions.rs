@@ -22,6 +22,8 @@ const VERTICAL_MARGIN: f64 = 9.0;
 const COLUMN_WIDTH: f64 = 216.0;
 /// A region of this width has a column on either side of its ring, unless the ring is large.
 const MIN_TWO_COLUMN_WIDTH: f64 = 800.0;
+/// The same for a region that is too low to have a tally below a client.
+const MIN_LOW_TWO_COLUMN_WIDTH: f64 = 660.0;
 const MAX_TWO_COLUMN_NODES: u8 = 31;
 const TRAY_HEIGHT: f64 = 62.0;
 /// The width of a client in the tray, relative to that of a node.
@@ -161,7 +163,13 @@ impl StageLayout {
     /// too flat for that.
     fn divide(&self, area: Rect, side: &Side) -> Parts {
         let place = |area: Rect| place_clients(self.viewport, area, side.clients.len());
-        if area.w >= MIN_TWO_COLUMN_WIDTH && side.nodes.len() <= MAX_TWO_COLUMN_NODES {
+        let one_column_height = self.viewport.card_size(COLUMN_WIDTH).1 + GAP + TALLY_HEIGHT;
+        let two_column_width = if area.h < one_column_height {
+            MIN_LOW_TWO_COLUMN_WIDTH
+        } else {
+            MIN_TWO_COLUMN_WIDTH
+        };
+        if area.w >= two_column_width && side.nodes.len() <= MAX_TWO_COLUMN_NODES {
             let (left, rest) = area.split_left(COLUMN_WIDTH);
             let (ring, tallies) = rest.split_left(rest.w - COLUMN_WIDTH - 2.0 * GAP);
             let ring = Rect::from_center(ring.center(), ring.w - 2.0 * GAP, ring.h);
@@ -277,5 +285,44 @@ impl StageLayout {
         for (client, place) in clients.iter().zip(places) {
             self.clients[client.index()] = place;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::layout::Arrangement;
+    use crate::viewport::Viewport;
+
+    fn ring(width: u32, height: u32, clients: usize, has_replica_buttons: bool) -> StageLayout {
+        let viewport = Viewport {
+            has_replica_buttons,
+            ..Viewport::from_pixels(width.into(), height.into()).with_client_buttons(24.0)
+        };
+        StageLayout::new(viewport, Arrangement::Ring, 5, clients)
+    }
+
+    #[test]
+    fn tally_is_never_covered_or_cut_off() {
+        let heights = || (120..500).step_by(7);
+        let widths = (320..1_000).step_by(20);
+        for (width, height) in widths.flat_map(|w| heights().map(move |h| (w, h))) {
+            for (clients, has_replica_buttons) in [(1, false), (1, true), (2, true), (4, false)] {
+                let layout = ring(width, height, clients, has_replica_buttons);
+                for card in layout.tally_areas[0].cards(2) {
+                    assert!(
+                        layout.viewport.bounds().contains_rect(card)
+                            && !layout.clients.iter().any(|client| client.overlaps(card)),
+                        "{width} × {height}, {clients} clients: {card:?}"
+                    );
+                }
+            }
+        }
+    }
+
+    /// This is the stage of a laptop at a zoom of 200%.
+    #[test]
+    fn low_stage_has_its_tally_beside_the_ring() {
+        assert_eq!(ring(683, 120, 1, false).tally_areas[0].cards(1).len(), 1);
     }
 }

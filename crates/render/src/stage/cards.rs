@@ -46,7 +46,7 @@ impl CardPlaces {
             places.keys = cards.next();
         } else if has_keys {
             let mut cards = area.cards(MAX_CARDS);
-            places.keys = (cards.len() > 1 || tallies == 0).then(|| cards.remove(0));
+            places.keys = (cards.len() > tallies.min(1)).then(|| cards.remove(0));
             cards.truncate(tallies);
             places.tallies = cards;
         } else {
