@@ -219,8 +219,8 @@ fn program_persists_across_visits() {
 
 #[test]
 fn draft_of_an_example_stays_until_the_example_is_opened_again() {
-    let scenario = Rc::new(catalog::by_id("python-abd").expect("the scenario is built in"));
     let mut user = open_with_query(&[("view", "explore")]);
+    let scenario = Rc::new(catalog::by_id("python-abd").expect("the scenario is built in"));
     user.dispatch(Intent::OpenScenario(scenario.clone()));
     let example = user.editor_text().to_owned();
     let draft = user.type_line("def (");
