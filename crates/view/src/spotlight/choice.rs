@@ -179,9 +179,12 @@ impl<'a> SideTallies<'a> {
         self.run.cursor().monitor.violation(PropertyId::Agreement)?;
         let slot = own.subject.slot().filter(|_| own.is_decision())?;
         let value = |tally: &Tally| (tally.request, tally.subject.command());
-        let others = own.voters.without(own.collector).iter();
-        let others = others.flat_map(|node| self.tallies.attempts(node));
-        let conflicting = others.filter(|record| {
+        let others = own.voters.without(own.collector);
+        let recent = others.iter().flat_map(|node| self.tallies.attempts(node));
+        // The attempt for a request in focus may be older than those.
+        let for_requests = self.for_requests.iter().copied();
+        let for_requests = for_requests.filter(|record| others.contains(record.tally.collector));
+        let conflicting = recent.chain(for_requests).filter(|record| {
             let tally = &record.tally;
             tally.is_decision() && tally.subject.slot() == Some(slot) && value(tally) != value(own)
         });

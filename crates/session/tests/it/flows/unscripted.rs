@@ -460,6 +460,13 @@ fn overwritten_conflict_does_not_return() {
     }
 }
 
+/// The former primary has started many elections since it committed the write that is lost.
+#[test]
+fn both_decisions_of_an_old_conflict_are_marked() {
+    let lecturer = Lecturer::open(Sandbox::Protocol("primary_backup"), 20_270_139, 0.0);
+    assert_eq!(lecturer.partition_repeatedly().err(), None);
+}
+
 #[test]
 fn payment_does_not_follow_its_client_to_another_fork() {
     let lecturer = Lecturer::open(Sandbox::Protocol("blockchain"), 1_412_261_257, 0.0);
