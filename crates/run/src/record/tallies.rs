@@ -115,6 +115,17 @@ impl TallyHistory {
             .take_while(move |record| record.step == step)
     }
 
+    /// Returns the tally in which one event has counted a yes vote of `voter`, including any vote
+    /// that the collector added in the same event. One acknowledgment can count for several log
+    /// entries; a tally that it completes is preferred, and then the last.
+    pub fn vote_at(&self, step: u64, voter: NodeId) -> Option<&TallyRecord> {
+        let counts = || self.at_step(step).filter(|it| !it.new_votes.is_empty());
+        counts()
+            .filter(|record| record.new_votes.contains(voter))
+            .filter_map(|record| counts().find(|last| last.tally.is_same_attempt(&record.tally)))
+            .min_by_key(|record| !record.tally.outcome.is_success())
+    }
+
     /// Returns the records of one collector in the first `steps` events, newest first.
     pub fn of_collector(
         &self,

@@ -101,14 +101,10 @@ impl<'a> EventContext<'a> {
             && self.tallies().any(|tally| tally.outcome.is_open())
     }
 
-    /// Returns the tally in which the arriving message counts as a yes vote. One acknowledgment can
-    /// count for several log entries; a tally that it completes is preferred, and then the last.
+    /// Returns the tally in which the arriving message counts as a yes vote.
     pub fn vote(self) -> Option<&'a Tally> {
         let sender = self.arrival()?.1.key.from.node()?;
-        let records = self.trace().tallies.at_step(self.step);
-        let counted = records.filter(|record| record.new_votes.contains(sender));
-        let tallies = counted.map(|record| &record.tally);
-        tallies.min_by_key(|tally| !tally.outcome.is_success())
+        Some(&self.trace().tallies.vote_at(self.step, sender)?.tally)
     }
 
     /// Returns the count to show beside a message that ends in this event, if it is a vote.

@@ -150,10 +150,9 @@ fn arrival(run: &Run, step: u64, message: &RecordedMessage, lines: &[StatusLine]
         let reply = reply.label;
         return LastEvent::Refused { key, label, reply };
     }
-    let mut records = run.trace().tallies.at_step(step);
     let voter = key.from.node();
-    let counted = records.find(|record| voter.is_some_and(|it| record.new_votes.contains(it)));
-    let count = counted
+    let count = voter
+        .and_then(|voter| run.trace().tallies.vote_at(step, voter))
         .map(|record| Tallies::new(run).view(record))
         .filter(|view| lines.iter().all(|line| tally_of(line) != Some(view)))
         .map(Box::new);

@@ -13,6 +13,8 @@ use quorate_view::spacetime::spacetime;
 use quorate_view::status::{LastEvent, Remark, StatusLine, diagnosed_status};
 use quorate_view::{UnappliedWrite, cluster_view};
 
+use crate::write_status::{A, act, cluster, request_at, wait, write_command};
+
 fn run_until(scenario: &Scenario, ms: u64) -> Run {
     let mut run = open_scenario(scenario);
     run.advance_to(millis(ms));
@@ -108,6 +110,28 @@ fn status_gives_count_of_vote_that_is_not_in_spotlight() {
         event => panic!("{event:?}"),
     };
     assert_eq!((count_at(12_500), count_at(16_500)), (None, Some(2)));
+}
+
+/// The proposal is its sender's vote, and the receiver adds its own in the same event.
+#[test]
+fn count_of_delivered_vote_is_that_after_its_event() {
+    let mut run = cluster(("vote", &[("mode", "peer")]), 5);
+    act(&mut run, Action::Manual(true));
+    request_at(&mut run, A, 0, write_command(2));
+    wait(&mut run, 500);
+    let proposals = waiting_broadcasts(&run).pop().expect("the proposal waits");
+    act(&mut run, Action::Deliver(proposals.messages[0].key));
+    wait(&mut run, 500);
+    let mut rows = sequence(&run, millis(0), run.position().at, Detail::Summary).rows;
+    let Some(RowContent::Messages(group)) = rows.pop().map(|shown| shown.row.content.clone())
+    else {
+        panic!("the proposal has a row");
+    };
+    let LastEvent::Delivered { count, .. } = last_event(&run) else {
+        panic!("the proposal has arrived");
+    };
+    assert_eq!(group.votes.map(|votes| votes.tally.yes.len()), Some(2));
+    assert_eq!(count.map(|view| view.tally.yes.len()), Some(2));
 }
 
 #[test]
