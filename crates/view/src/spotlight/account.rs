@@ -237,6 +237,7 @@ impl Facts<'_> {
         let quorum = self.tally.as_ref().filter(|view| {
             view.tally.outcome == TallyOutcome::Committed && view.tally.yes.len() > 1
         });
+        let is_register = self.run.protocol().write_storage() == WriteStorage::Versions;
         match quorum {
             _ if self.response() == Some(Response::Indeterminate) => Commit::AfterTimeout,
             _ if self.response() == Some(Response::Failed) => Commit::ReportedFailed,
@@ -250,6 +251,7 @@ impl Facts<'_> {
                 Commit::RetriedAfter(other)
             }
             Some(view) => Commit::Quorum(view.clone()),
+            None if is_register && write.peak_holders.is_empty() => Commit::Outranked,
             None => Commit::Stored,
         }
     }

@@ -74,6 +74,8 @@ pub enum Commit {
     RetriedAfter(Command),
     /// It needed no other node's vote.
     Stored,
+    /// The register's replicas acknowledged it, but each had a newer version already.
+    Outranked,
     /// It is a compare-and-set whose comparison failed, so it changed nothing.
     NotSwapped,
     /// Its client had already given up.

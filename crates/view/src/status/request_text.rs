@@ -153,6 +153,7 @@ fn describe_commit(
             ),
         ),
         Commit::Stored => (decided, msg!("status.stored", request = request)),
+        Commit::Outranked => (decided, msg!("status.outranked", request = request)),
         Commit::NotSwapped => (
             msg!("status.not_swapped"),
             msg!("status.not_swapped.body", request = request),

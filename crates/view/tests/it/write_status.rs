@@ -9,6 +9,7 @@ use quorate_run::probe::diagnose;
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
+use quorate_view::manual::waiting_broadcasts;
 use quorate_view::spotlight::Severity;
 use quorate_view::status::{Advice, StatusKind, StatusLine, Tolerance, diagnosed_status, status};
 use quorate_view::{cluster_view, cluster_view_showing};
@@ -408,4 +409,28 @@ fn chosen_value_is_not_called_settled_if_a_rule_is_disabled() {
         let advice = diagnosed_status(&run).advice;
         assert!(!matches!(advice, Some(Advice::Settled(_))));
     }
+}
+
+#[test]
+fn write_that_loses_on_arrival_is_not_said_to_be_recorded() {
+    let params = &[
+        ("replicas", "1"),
+        ("read", "1"),
+        ("write", "1"),
+        ("versions", "clock"),
+        ("read_before_write", "false"),
+    ];
+    let mut run = cluster(("register", params), 2);
+    // Node 1 is the only replica. It stores x = 3 while the older x = 2 waits at node 2.
+    act(&mut run, Action::Manual(true));
+    for (client, node, value) in [(A, 1, 2), (B, 0, 3)] {
+        request_at(&mut run, client, node, write_command(value));
+        wait(&mut run, 500);
+    }
+    while let Some(broadcast) = waiting_broadcasts(&run).pop() {
+        act(&mut run, Action::Deliver(broadcast.messages[0].key));
+        wait(&mut run, 500);
+    }
+    let text = lines(&run).join("\n");
+    assert!(text.contains("No node has stored x = 2."), "{text}");
 }

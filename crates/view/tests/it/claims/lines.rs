@@ -242,6 +242,10 @@ impl Evidence<'_> {
                 let past_holders = self.disks.past_holders(self.run, write);
                 ensure!(!past_holders.is_empty(), "no node stored it");
             }
+            Commit::Outranked => {
+                let past_holders = self.disks.past_holders(self.run, write);
+                ensure!(past_holders.is_empty(), "{past_holders:?} have stored it");
+            }
             Commit::Exposed(claimed) => {
                 ensure!(claimed == holders, "{holders:?} store it");
             }

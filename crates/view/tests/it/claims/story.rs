@@ -313,7 +313,9 @@ fn request_lines(status: &Status) -> impl Iterator<Item = (RequestId, Command, &
 fn is_safely_committed(progress: &RequestProgress) -> bool {
     matches!(
         progress,
-        RequestProgress::Committed(Commit::Quorum(_) | Commit::Stored | Commit::AfterTimeout)
+        RequestProgress::Committed(
+            Commit::Quorum(_) | Commit::Stored | Commit::Outranked | Commit::AfterTimeout
+        )
     )
 }
 
