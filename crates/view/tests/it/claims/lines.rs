@@ -1,13 +1,14 @@
 //! Checks the lines of a status against the state of the nodes and the clients.
 
-use quorate_core::ids::NodeId;
+use quorate_check::monitor::ViolationKind;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 use quorate_core::localized::MsgArg;
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocol_api::MessageBody;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_protocol_api::{MessageBody, Protocol, SlotContent};
 use quorate_run::{ClientOp, PropertyState, Run, WriteFate};
 use quorate_view::spotlight::{Commit, DiscardCause, RequestProgress};
 use quorate_view::status::StatusLine;
@@ -318,10 +319,32 @@ impl Evidence<'_> {
             let step = state.violated_at.map_or(0, |position| position.step);
             let changes = self.disks.changes_of(self.run, write);
             let before = changes.take_while(|(since, _)| *since < step).last();
-            let has_shrunk = before.is_some_and(|(_, holders)| holders.len() > named.len());
-            ensure!(!has_shrunk, "{past_holders:?} had it");
+            if before.is_some_and(|(_, holders)| holders.len() > named.len()) {
+                // Some of them may have it in the slot of an earlier attempt.
+                let holders = self.holders_of_violated_slot(write, step - 1);
+                ensure!(holders.len() <= named.len(), "{holders:?} had it");
+            }
         }
         Ok(())
+    }
+
+    /// Returns the nodes that had `write` after `steps` events, in the slot that is not durable.
+    fn holders_of_violated_slot(&self, write: Command, steps: u64) -> NodeSet {
+        let mut violations = self.run.cursor().monitor.violations().iter();
+        let slot = violations.find_map(|violation| match violation.kind {
+            ViolationKind::NotDurable { slot, .. } => Some(slot),
+            _ => None,
+        });
+        let slot = slot.expect("durability is violated");
+        let mut past = self.run.copy_to_cursor();
+        past.seek_to_step(steps);
+        let world = &past.cursor().world;
+        let has_write = |node: &NodeId| {
+            let durable = &world.nodes[node.index()].durable;
+            let content = world.protocol.slot_content(durable, slot);
+            matches!(content, SlotContent::Value(value) if value.command == write)
+        };
+        all_nodes(&past).iter().filter(has_write).collect()
     }
 
     /// Requires a line to report a loss if an acknowledged write has vanished since the
