@@ -84,8 +84,10 @@ pub enum Anomaly {
 pub enum Consistency {
     Consistent,
     Violated,
-    /// The check exceeded its budget, or the history is incomplete.
+    /// The check exceeded its budget.
     Unknown,
+    /// The check has [stopped](ConsistencyMonitor::stopped_at), because a part of the history is gone.
+    Incomplete,
     /// The history has more than [`MAX_SEQUENTIAL_OPERATIONS`] operations. Only the check of
     /// sequential consistency has such a limit.
     TooLong,
@@ -116,8 +118,10 @@ pub struct ConsistencyMonitor {
     pruned: bool,
     /// The length of the history when it was last pruned.
     retained_count: usize,
-    /// The search budget was exceeded, or the history is incomplete.
+    /// The search budget was exceeded.
     inconclusive: bool,
+    /// Further operations are ignored, because the earlier ones are unknown.
+    has_stopped: bool,
     pub violation: Option<ConsistencyViolation>,
     /// `Ok` while the history is sequentially consistent; otherwise the result, and the step and
     /// time at which it was reached.
@@ -136,6 +140,7 @@ impl Default for ConsistencyMonitor {
             pruned: false,
             retained_count: RETAINED_OPERATIONS,
             inconclusive: false,
+            has_stopped: false,
             violation: None,
             sequential: Ok(()),
             response_count: 0,
@@ -155,10 +160,11 @@ impl ConsistencyMonitor {
     }
 
     pub fn verdict(&self) -> Consistency {
-        match (&self.violation, self.inconclusive) {
-            (Some(_), _) => Consistency::Violated,
-            (None, true) => Consistency::Unknown,
-            (None, false) => Consistency::Consistent,
+        match self.violation {
+            Some(_) => Consistency::Violated,
+            None if self.has_stopped => Consistency::Incomplete,
+            None if self.inconclusive => Consistency::Unknown,
+            None => Consistency::Consistent,
         }
     }
 
@@ -167,6 +173,7 @@ impl ConsistencyMonitor {
     pub fn sequential(&self) -> (Consistency, Option<(u64, Micros)>) {
         match self.sequential {
             _ if self.violation.is_none() => (self.verdict(), None),
+            Ok(()) if self.has_stopped => (Consistency::Incomplete, None),
             Ok(()) => (Consistency::Consistent, None),
             Err((verdict, step, at)) => (verdict, Some((step, at))),
         }
@@ -177,9 +184,18 @@ impl ConsistencyMonitor {
         self.invocations.len()
     }
 
-    /// Marks the history as incomplete, so that it is no longer reported as consistent.
-    pub fn mark_incomplete(&mut self) {
-        self.inconclusive = true;
+    /// Returns a monitor that keeps what the first `steps` events have shown, and checks nothing
+    /// further. Without the earlier operations, it would take any stored value for one never written.
+    pub fn stopped_at(&self, steps: u64) -> ConsistencyMonitor {
+        ConsistencyMonitor {
+            has_stopped: true,
+            violation: self.violation.clone().filter(|it| it.step <= steps),
+            sequential: match self.sequential {
+                Err((_, step, _)) if step <= steps => self.sequential,
+                _ => Ok(()),
+            },
+            ..ConsistencyMonitor::default()
+        }
     }
 
     /// Processes the events of the simulation step that produced `world`.
@@ -197,7 +213,9 @@ impl ConsistencyMonitor {
 
     /// Records an invocation. Commands without a key are ignored.
     pub fn on_invoke(&mut self, id: RequestId, command: Command) {
-        let Some(key) = command.key() else { return };
+        let Some(key) = command.key().filter(|_| !self.has_stopped) else {
+            return;
+        };
         let index = usize::from(key.0 % Key::COUNT);
         self.appended[index] |= matches!(command, Command::Append { .. });
         let (client, key_id) = (id.client.0.into(), key.0.into());

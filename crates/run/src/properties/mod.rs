@@ -217,6 +217,11 @@ impl Run {
                     Some(position),
                 )
             }
+            None if monitor.verdict() == Consistency::Incomplete => (
+                PropertyStatus::Pending,
+                msg!("property.history_incomplete"),
+                None,
+            ),
             None if monitor.verdict() == Consistency::Unknown => (
                 PropertyStatus::Pending,
                 msg!("property.too_concurrent"),
@@ -254,6 +259,7 @@ impl Run {
             (Consistency::Unknown, Some((step, _))) if is_past(step) => {
                 undecided(msg!("property.too_many_orders"))
             }
+            (Consistency::Incomplete, _) => undecided(msg!("property.history_incomplete")),
             (Consistency::Unknown, None) => undecided(msg!("property.too_concurrent")),
             _ => (
                 PropertyStatus::Holds,

@@ -216,9 +216,13 @@ impl Trace {
             operation.answered = operation.answered_by(steps);
             operation.shortage = operation.answered.and(operation.shortage);
         }
-        if trace.consistency.is_some() {
-            trace.consistency = Some(trace.replay_operations(ConsistencyMonitor::default()));
-        }
+        trace.consistency = self.consistency.as_ref().map(|monitor| {
+            if self.operations_truncated {
+                monitor.stopped_at(steps)
+            } else {
+                trace.replay_operations()
+            }
+        });
         trace.markers.retain(|marker| marker.step < steps);
         trace.tallies.rewind_to(steps);
         trace.now = at;
@@ -226,11 +230,8 @@ impl Trace {
     }
 
     /// Feeds all operations to a fresh consistency monitor in their original order.
-    fn replay_operations(&self, mut monitor: ConsistencyMonitor) -> ConsistencyMonitor {
-        if self.operations_truncated {
-            monitor.mark_incomplete();
-            return monitor;
-        }
+    fn replay_operations(&self) -> ConsistencyMonitor {
+        let mut monitor = ConsistencyMonitor::default();
         // Within one event, a client receives its response before it sends the next request.
         let mut entries: Vec<(u64, bool, &Operation)> = Vec::new();
         for operation in &self.operations {

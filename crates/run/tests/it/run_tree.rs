@@ -4,10 +4,13 @@
 //! change its parent.
 
 use proptest::prelude::*;
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::key;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::Deadline;
 use quorate_run::{BranchId, PropertyStatus, Run, catalog, first_new_violation, open};
 use quorate_sim::action::Action;
@@ -442,6 +445,50 @@ fn fast_forward_stops_at_event_budget() {
         position.step > 100_000 && position.at < hour,
         "{position:?}"
     );
+}
+
+/// Returns the status of linearizability for a register with R = W = `quorum`, on a branch that
+/// starts once the trace has dropped its first request.
+fn linearizability_on_late_branch(quorum: u8) -> (PropertyStatus, TextKey) {
+    let mut scenario = catalog::default_for_protocol("register");
+    for (name, value) in [("nodes", 3), ("read", quorum), ("write", quorum)] {
+        scenario.set_param(name, ParamValue::Number(value.into()));
+    }
+    scenario.set_param("write_back", ParamValue::switch(true));
+    scenario.clients.count = 2;
+    scenario.clients.read_percent = 50;
+    scenario.clients.request_interval = Some(millis(1));
+    let mut run = open_scenario(&scenario);
+    let wait = |run: &mut Run| run.advance_to(run.position().at.saturating_add(millis(10_000)));
+    let first_step = |run: &Run| run.trace().operations[0].invoke_step;
+    let (client, node) = (ClientId(0), NodeId(0));
+    let isolation = [Action::PlaceClient { client, node }, Action::Isolate(node)];
+    run.act_as_group(&isolation).expect("the node exists");
+    wait(&mut run);
+    run.act(Action::HealAll).expect("a node is isolated");
+    let original = first_step(&run);
+    while first_step(&run) == original {
+        wait(&mut run);
+    }
+    run.seek_to_step(run.position().step - 100);
+    run.act(Action::Kill(NodeId(2)))
+        .expect("the node is running");
+    wait(&mut run);
+    let mut properties = run.properties().into_iter();
+    let state = properties.find(|state| state.property.id == PropertyId::Linearizable);
+    let state = state.expect("a register checks it");
+    (state.status, state.reason.key)
+}
+
+#[test]
+#[ignore = "soak"]
+fn branch_without_its_first_requests_neither_invents_nor_drops_a_violation() {
+    assert_eq!(
+        linearizability_on_late_branch(2),
+        (PropertyStatus::Pending, key!("property.history_incomplete"))
+    );
+    let (status, _) = linearizability_on_late_branch(1);
+    assert_eq!(status, PropertyStatus::Violated);
 }
 
 /// Returns the fraction of its path that each in-flight message has covered.

@@ -113,7 +113,7 @@ fn ask_monitors(scenario: &Scenario, until: Micros) -> Judgment {
     ] {
         let outcomes = match verdict {
             Consistency::Violated => &mut judgment.violated,
-            Consistency::Unknown => &mut judgment.unchecked_from,
+            Consistency::Unknown | Consistency::Incomplete => &mut judgment.unchecked_from,
             // The oracle applies the documented limit on the length itself.
             Consistency::Consistent | Consistency::TooLong => continue,
         };
