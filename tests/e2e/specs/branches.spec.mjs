@@ -2,6 +2,7 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
+  expectCurrentBranch,
   expectNodeState,
   expectRun,
   expectText,
@@ -10,7 +11,6 @@ import {
   press,
   readRun,
   repeat,
-  switchBranch,
   waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
@@ -51,7 +51,7 @@ test("a branch can be renamed, deleted and restored", SOAK, async ({ page }) => 
   await expect(row).toBeVisible();
   await press(page, "Escape");
   await expect(row).toHaveCount(0);
-  await switchBranch(page, 1);
+  await expectCurrentBranch(page, 1);
   await expectRun(page, { hash: original.hash, step: original.step });
 });
 
