@@ -9,7 +9,7 @@ use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_run::liveness::{Doubt, Obstacle, RequestLiveness, request_liveness};
 use quorate_run::probe::Diagnosis;
-use quorate_run::{FateRecord, RequestState, Run, WriteFate};
+use quorate_run::{FateRecord, RequestState, Run, WriteFate, WritePosition};
 
 use super::tally::is_same_vote;
 use super::{Caveat, Commit, DiscardCause, RequestProgress, ShownTally, caveat};
@@ -237,7 +237,6 @@ impl Facts<'_> {
         let quorum = self.tally.as_ref().filter(|view| {
             view.tally.outcome == TallyOutcome::Committed && view.tally.yes.len() > 1
         });
-        let is_register = self.run.protocol().write_storage() == WriteStorage::Versions;
         match quorum {
             _ if self.response() == Some(Response::Indeterminate) => Commit::AfterTimeout,
             _ if self.response() == Some(Response::Failed) => Commit::ReportedFailed,
@@ -251,9 +250,21 @@ impl Facts<'_> {
                 Commit::RetriedAfter(other)
             }
             Some(view) => Commit::Quorum(view.clone()),
-            None if is_register && write.peak_holders.is_empty() => Commit::Outranked,
+            None if let Some(other) = self.overtaking_write(write) => Commit::Overtaken(other),
             None => Commit::Stored,
         }
+    }
+
+    /// Returns the newest write to a register's key, if `write` has lost before any node stored it. A
+    /// replica also acknowledges a version that is older than its own.
+    fn overtaking_write(&self, write: FateRecord) -> Option<Command> {
+        let (protocol, key) = (self.run.protocol(), self.state.command.key()?);
+        let nodes = self.run.cursor().world.nodes.iter();
+        let versions = nodes.filter_map(|node| protocol.stored_version(&node.durable, key));
+        let newest = versions.max()?;
+        let is_newer = Some(WritePosition::Version(newest)) > write.position;
+        let value = newest.value;
+        (is_newer && write.peak_holders.is_empty()).then_some(Command::Write { key, value })
     }
 
     /// Returns how a committed write could still be lost, if it could.

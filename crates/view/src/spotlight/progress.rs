@@ -74,8 +74,8 @@ pub enum Commit {
     RetriedAfter(Command),
     /// It needed no other node's vote.
     Stored,
-    /// The register's replicas acknowledged it, but each had a newer version already.
-    Outranked,
+    /// This write to a register has a newer version, and a node had one before any stored it.
+    Overtaken(Command),
     /// It is a compare-and-set whose comparison failed, so it changed nothing.
     NotSwapped,
     /// Its client had already given up.

@@ -153,7 +153,10 @@ fn describe_commit(
             ),
         ),
         Commit::Stored => (decided, msg!("status.stored", request = request)),
-        Commit::Outranked => (decided, msg!("status.outranked", request = request)),
+        Commit::Overtaken(other) => (
+            decided,
+            msg!("status.overtaken", request = request, other = other),
+        ),
         Commit::NotSwapped => (
             msg!("status.not_swapped"),
             msg!("status.not_swapped.body", request = request),

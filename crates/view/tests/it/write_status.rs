@@ -432,5 +432,5 @@ fn write_that_loses_on_arrival_is_not_said_to_be_recorded() {
         wait(&mut run, 500);
     }
     let text = lines(&run).join("\n");
-    assert!(text.contains("No node has stored x = 2."), "{text}");
+    assert!(text.contains("x = 2 was overtaken by x = 3"), "{text}");
 }

@@ -14,7 +14,7 @@ use quorate_view::spotlight::{Commit, DiscardCause, RequestProgress};
 use quorate_view::status::StatusLine;
 use quorate_view::{ClusterView, retained_event};
 
-use super::disk_history::{DiskHistory, greatest_depth};
+use super::disk_history::{DiskHistory, greatest_depth, has_value};
 use super::obstacles::check_obstacle;
 use super::random_run::{all_nodes, nodes_with_status};
 use super::scenes::check_condition;
@@ -243,9 +243,11 @@ impl Evidence<'_> {
                 let past_holders = self.disks.past_holders(self.run, write);
                 ensure!(!past_holders.is_empty(), "no node stored it");
             }
-            Commit::Outranked => {
-                let past_holders = self.disks.past_holders(self.run, write);
-                ensure!(past_holders.is_empty(), "{past_holders:?} have stored it");
+            Commit::Overtaken(other) => {
+                self.check_replacement(write, other)?;
+                let mut nodes = all_nodes(self.run).iter();
+                let is_current = nodes.any(|node| has_value(self.run, node, other));
+                ensure!(is_current, "no node stores {other:?}");
             }
             Commit::Exposed(claimed) => {
                 ensure!(claimed == holders, "{holders:?} store it");

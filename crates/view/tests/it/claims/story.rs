@@ -314,7 +314,7 @@ fn is_safely_committed(progress: &RequestProgress) -> bool {
     matches!(
         progress,
         RequestProgress::Committed(
-            Commit::Quorum(_) | Commit::Stored | Commit::Outranked | Commit::AfterTimeout
+            Commit::Quorum(_) | Commit::Stored | Commit::Overtaken(_) | Commit::AfterTimeout
         )
     )
 }
