@@ -2,13 +2,13 @@
 
 use proptest::prelude::*;
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::{BranchId, MAX_BLOCKING_EVENTS, Run, catalog, restore_run};
 use quorate_run::{Deadline, RunPosition};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::tree::{BranchTree, ForkCause, ForkPoint, MAX_BRANCHES};
+use quorate_sim::scenario::tree::{BranchAction, BranchTree, ForkCause, ForkPoint, MAX_BRANCHES};
 use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::Undo as _;
 use quorate_test_support::any_action::any_action;
@@ -265,7 +265,7 @@ fn acting_before_unreplayed_actions_forks() {
 #[test]
 fn invalid_tree_errors_name_the_field() {
     type Mutation = fn(&mut BranchTree);
-    let mutations: [(&str, Mutation); 11] = [
+    let mutations: [(&str, Mutation); 12] = [
         ("/branches", |tree| tree.branches.clear()),
         ("/branches", |tree| {
             let last = tree.branches[1].clone();
@@ -285,6 +285,17 @@ fn invalid_tree_errors_name_the_field() {
         }),
         ("/branches/fork", |tree| {
             fork_point(tree).position.at = millis(5_000);
+        }),
+        ("/branches/fork", |tree| {
+            let branch = &mut tree.branches[3];
+            let fork = branch.fork.expect("the branch omits an action");
+            let (at, action) = (Micros(fork.position.at.0 - 1), Action::HealAll);
+            let early = BranchAction {
+                timed_action: TimedAction { at, action },
+                manual: true,
+                grouped_with_previous: false,
+            };
+            branch.schedule.insert(fork.shared_action_count, early);
         }),
         ("/branches/end", |tree| tree.branches[1].end.step = 1),
         ("/branches/name", |tree| {

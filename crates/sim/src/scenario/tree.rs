@@ -248,6 +248,9 @@ impl BranchTree {
         let forking_action = fork.forking_action(parent, schedule);
         let is_after_fork = forking_action.is_some_and(|entry| entry.at >= fork.position.at);
         ensure_field("/branches/fork", is_after_fork, invalid_link_error)?;
+        let mut own_actions = schedule.iter().skip(fork.shared_action_count);
+        let are_after_fork = own_actions.all(|entry| entry.timed_action.at >= fork.position.at);
+        ensure_field("/branches/fork", are_after_fork, invalid_link_error)?;
         let (end, forked_at) = (self.branches[index].end, fork.position);
         let ends_after_fork = end.step >= forked_at.step && end.at >= forked_at.at;
         ensure_field("/branches/end", ends_after_fork, invalid_link_error)
