@@ -107,7 +107,13 @@ impl SetupChecker {
             check_reset(&after.tree, (!restarts_activity).then_some(&plan));
         }
         if !restarts_activity {
-            self.plans.push((active.initial_scenario().clone(), plan));
+            let scenario = active.initial_scenario();
+            // Another protocol opens as an idle sandbox, without the plan.
+            let is_protocol_change =
+                matches!(change, Intent::OpenSandbox(_) | Intent::OpenMode(..));
+            let has_dropped_plan = is_protocol_change && scenario.schedule.is_empty();
+            let plan = if has_dropped_plan { Vec::new() } else { plan };
+            self.plans.push((scenario.clone(), plan));
         }
         // A question about one node's decision refuses undo and redo.
         if after.has_same_setups(&before) || active.is_asking() {
