@@ -264,6 +264,9 @@ test.describe("with compression", () => {
     await openApp(page, "?lesson=majority");
     const screens = [...new Set(await page.evaluate(() => globalThis.loadingScreens))];
     expect(screens).toEqual([expect.stringMatching(/协议.*模拟器/s), expect.stringMatching(/协议.*课程/s)]);
+    const resources = await page.evaluate(() => performance.getEntriesByType("resource").map((it) => it.toJSON()));
+    const initiators = resources.filter(({ name }) => name.includes("/chinese-")).map((it) => it.initiatorType);
+    expect(initiators, "the app uses the preloaded messages, however late it starts").toEqual(["link"]);
   });
 });
 

@@ -52,8 +52,12 @@ export const test = base.extend({
   },
 });
 
+/** Chromium warns like this whenever the app needs more than a few seconds to start. It keeps the file. */
+const LATE_USE_OF_PRELOAD = /chinese-\w+\.txt was preloaded using link preload but not used within a few seconds/;
+
 async function collectErrors(context, errors) {
   context.on("console", (message) => {
+    if (LATE_USE_OF_PRELOAD.test(message.text())) return;
     if (["error", "warning"].includes(message.type())) errors.push(`console ${message.type()}: ${message.text()}`);
   });
   context.on("weberror", (event) => errors.push(`uncaught: ${event.error().message}`));
