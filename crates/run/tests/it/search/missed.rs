@@ -156,6 +156,13 @@ fn search_random_run(seed: u64) -> Verdict {
     }
     let missed = missed.unwrap_or_else(|| panic!("{property} is not mentioned {context}"));
     assert_eq!(missed.at, at, "{context}");
+    // A search counts the copies of decided values, as the monitor does. No budget lets it see a write
+    // that has its copies, but cannot be recovered from them.
+    let monitored = run.cursor().monitor.violation(property);
+    if property == PropertyId::DecisionDurability && monitored.is_none_or(|it| it.at > at) {
+        assert_eq!(missed.exclusions, [Exclusion::LostWrite], "{context}");
+        return Verdict::Excluded;
+    }
     let mut expected = Vec::new();
     for kind in BudgetKind::ALL {
         let (needed, limit) = (count(kind) as u32, budgets.get(kind));
