@@ -13,6 +13,7 @@ use quorate_content::{FileKind, detect_kind};
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_grader::progress::{self, StudentProgress};
+use quorate_session::download::DownloadIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareTab;
 use quorate_session::{ActiveRun, BrowserEffect, Intent, Session, Tool};
@@ -77,10 +78,17 @@ pub struct StoredWork {
     /// The text that the step types into the editor.
     typed: Option<Rc<str>>,
     was_sharing: bool,
+    /// The step ends a download. It then applies all intents that have waited, so a file may be saved
+    /// before another intent replaces what it was saved from.
+    ends_download: bool,
 }
 
 impl StoredWork {
     pub fn before_step(&mut self, step: &Step, session: &Session) {
+        self.ends_download = matches!(
+            step,
+            Step::Intent(Intent::Download(DownloadIntent::Finished(_)))
+        );
         if !session.has_extension() {
             return;
         }
@@ -122,8 +130,16 @@ impl StoredWork {
             assert!(stored.is_some_and(|text| text == typed), "the edit is lost");
         }
         for effect in effects {
-            if let BrowserEffect::SaveFile { name, text } = effect {
-                check_file(session, name, text);
+            // Tables of grades are for other programs.
+            if let BrowserEffect::SaveFile { name, text } = effect
+                && !name.ends_with(".csv")
+            {
+                let mut recipient = next_visit(&MemoryStorage::default());
+                recipient.open_file(name, text);
+                assert_eq!(recipient.session.files().error(), None, "{name}");
+                if !self.ends_download {
+                    check_opened_file(session, recipient, name, text);
+                }
             }
         }
         if let Some(share) = session.modal().share_state()
@@ -159,14 +175,8 @@ fn download_progress(user: &mut TestUser) -> StudentProgress {
     StudentProgress::parse(file.as_bytes()).expect("the progress file is valid")
 }
 
-fn check_file(session: &Session, name: &str, text: &str) {
-    // Tables of grades are for other programs.
-    if name.ends_with(".csv") {
-        return;
-    }
-    let mut recipient = next_visit(&MemoryStorage::default());
-    recipient.open_file(name, text);
-    assert_eq!(recipient.session.files().error(), None, "{name}");
+/// Checks that the recipient of a file sees what `session` has saved.
+fn check_opened_file(session: &Session, mut recipient: TestUser, name: &str, text: &str) {
     if name.ends_with(".py") {
         assert_eq!(Some(recipient.editor_text()), session.scene().editor_text());
     } else if name == progress::FILE_NAME {
