@@ -88,6 +88,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         }
         start.fingerprint = self.fingerprint_of(&start);
         self.initial_state = Some(start);
+        self.withholding_node = Some(node);
         self
     }
 }

@@ -68,6 +68,15 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         }
     }
 
+    fn may_be_withheld(&self, transition: Transition) -> bool {
+        match (transition, self.withholding_node) {
+            (Transition::Deliver(id), Some(node)) => {
+                self.cache.envelopes.resolve(id).from == node.into()
+            }
+            _ => false,
+        }
+    }
+
     fn is_cut_off(&self, message_id: u32) -> bool {
         let envelope = self.cache.envelopes.resolve(message_id);
         let faults = self.fault_states.resolve(self.current.faults);
@@ -298,8 +307,8 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                 .wrapping_add(self.histories.fingerprint(history))
                 .wrapping_sub(previous);
         }
-        // A step that draws on no budget happens by itself.
-        self.is_quiescent &= faults.is_some();
+        // A step that draws on no budget happens by itself, unless a Byzantine node can prevent it.
+        self.is_quiescent &= faults.is_some() || self.may_be_withheld(transition);
         let faults = faults.unwrap_or(self.current.faults);
         fingerprint = fingerprint.wrapping_add(self.fault_delta(faults));
         let next = Successor {

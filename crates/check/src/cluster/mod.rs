@@ -127,6 +127,8 @@ pub struct Cluster<P: Protocol, C: ClientModel> {
     /// Nothing but a fault or a timeout can happen in the state that was expanded last. Unlike the
     /// absence of successors, this does not depend on the budgets.
     is_quiescent: bool,
+    /// A Byzantine node whose messages in flight are only those that it may choose to send.
+    withholding_node: Option<NodeId>,
     /// Check liveness in every state, not only in quiescent ones.
     liveness_in_all_states: bool,
     /// The links that are cut in the initial state may heal.
@@ -159,6 +161,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             exhausted_budgets: 0,
             initial_state: None,
             is_quiescent: false,
+            withholding_node: None,
             liveness_in_all_states: false,
             may_heal: true,
         }
