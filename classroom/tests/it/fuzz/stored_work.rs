@@ -78,8 +78,8 @@ pub struct StoredWork {
     /// The text that the step types into the editor.
     typed: Option<Rc<str>>,
     was_sharing: bool,
-    /// The step ends a download. It then applies all intents that have waited, so a file may be saved
-    /// before another intent replaces what it was saved from.
+    /// The step ends a download. It then applies all intents that have waited, so a file or a link
+    /// may be made before another intent replaces what it was made from.
     ends_download: bool,
 }
 
@@ -146,7 +146,11 @@ impl StoredWork {
             && !self.was_sharing
             && share.is_within_limit()
         {
-            check_link(session, &share.link());
+            let recipient = open_url(&share.link());
+            assert_ne!(recipient.toast_key(), Some(key!("toast.bad_link")));
+            if !self.ends_download {
+                check_opened_link(session, &recipient);
+            }
         }
     }
 }
@@ -201,9 +205,7 @@ fn check_opened_file(session: &Session, mut recipient: TestUser, name: &str, tex
     }
 }
 
-fn check_link(session: &Session, link: &str) {
-    let recipient = open_url(link);
-    assert_ne!(recipient.toast_key(), Some(key!("toast.bad_link")));
+fn check_opened_link(session: &Session, recipient: &TestUser) {
     let (opened, shared) = (recipient.session.scene(), session.scene());
     if let Some(attempt) = shared.activity.task() {
         let opened_id = opened.activity.task().map(|attempt| &attempt.task.id);
