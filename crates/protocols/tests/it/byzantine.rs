@@ -195,6 +195,7 @@ fn byzantine_sender_among_three_nodes_violates_agreement_and_totality() {
         ..Defects::default()
     };
     let (_, violated) = search_broadcast(three_nodes, 0);
+    assert_eq!(violated.len(), 2, "{violated:?}");
     for property in [PropertyId::Agreement, PropertyId::ReplicasConverge] {
         assert!(violated.contains(&property), "{violated:?}");
     }
