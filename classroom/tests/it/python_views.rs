@@ -27,9 +27,9 @@ fn english(wordings: &Wordings) -> String {
 }
 
 #[test]
-fn chart_at_rest_leaves_the_result_to_the_program() {
+fn chart_at_rest_names_no_result() {
     let chart = chart_of(&idle_run());
-    assert_eq!(english(&chart.result.text), "up to the program");
+    assert_eq!(english(&chart.result.text), "no result yet");
 }
 
 #[test]

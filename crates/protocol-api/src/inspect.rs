@@ -244,7 +244,6 @@ macro_rules! protocol_info {
             leader_name: quorate_core::key!("raft.role.leader"),
             term_name: quorate_core::key!("term_name.term"),
             decision_verb: quorate_core::key!("decided_name.committed"),
-            goal: quorate_core::key!("flow.result.at_rest"),
             refusal_reason: None,
             has_write_once_keys: false,
             orders_writes: true,

@@ -193,8 +193,6 @@ pub struct ProtocolInfo {
     pub term_name: TextKey,
     /// Text key of the protocol's word for a decided value, such as "committed" or "chosen".
     pub decision_verb: TextKey,
-    /// Text key of the step that follows a quorum, such as "Commit". It must not read like a fact.
-    pub goal: TextKey,
     /// Text key of the reason why a plain write fails, if the protocol has only one.
     pub refusal_reason: Option<TextKey>,
     /// Whether the protocol decides one value for each key, and refuses further writes to it.

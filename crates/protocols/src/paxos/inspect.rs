@@ -137,7 +137,6 @@ impl Config {
             response_deadline: response_deadline(self.timeout),
             term_name: key!("term_name.round"),
             decision_verb: key!("decided_name.chosen"),
-            goal: key!("flow.result.at_rest.chosen"),
             vote_name: key!("flow.unit.acceptances"),
             ..protocol_info!(protocol, paxos, description)
         }

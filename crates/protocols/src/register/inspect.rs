@@ -61,7 +61,6 @@ impl Inspect for Register {
             has_read_quorums: true,
             has_read_repair: self.read_repair,
             has_leader: false,
-            goal: key!("flow.result.at_rest.register"),
             vote_name: key!("flow.unit.acks"),
             leader_name: key!("role.coordinator"),
             ..protocol_info!(self, register)

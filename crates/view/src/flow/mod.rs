@@ -12,6 +12,7 @@ mod links;
 mod result;
 mod steps;
 mod text;
+mod threshold;
 mod traffic;
 mod voters;
 
@@ -19,20 +20,19 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
-use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_protocol_api::{MessageBody, Protocol as _};
 use quorate_run::{MessageId, Run};
 
 use crate::ClusterView;
-use crate::spotlight::{QuorumSize, Spotlight};
+use crate::spotlight::Spotlight;
 use attempts::Attempt;
 use builder::ChartBuilder;
 pub use chart::{
     Chart, Collector, CountBox, Passage, RequestEdges, ResultBox, Seats, StepState, Tone, Vote,
     Voter, Wordings,
 };
+use threshold::Threshold;
 
 /// What the flowcharts of a cluster are built from.
 #[derive(Clone, PartialEq, Debug)]
@@ -44,13 +44,12 @@ pub struct FlowView {
     pub grid_width: Option<u8>,
     /// One entry for each of [`ClusterView::sides`].
     sides: Vec<Option<Attempt>>,
-    /// The yes votes that a write needs and the number of voters, if they are fixed.
-    threshold: Option<(u8, u8)>,
+    /// What the next write will need, if that is known before anyone counts.
+    write_threshold: Option<Threshold>,
+    /// The same for a read.
+    read_threshold: Option<Threshold>,
     /// The number of matching replies that a client waits for.
     replies_needed: u8,
-    /// What the result box says at rest.
-    goal: TextKey,
-    vote_name: TextKey,
     term_name: TextKey,
 }
 
@@ -76,13 +75,9 @@ impl FlowView {
             sides: (0..spotlight.scenes.len())
                 .map(|side| Attempt::of_side(run, spotlight, side, counting))
                 .collect(),
-            threshold: threshold(run, info, spotlight),
+            write_threshold: Threshold::of_write(run, info, spotlight),
+            read_threshold: Threshold::of_read(run, info),
             replies_needed: run.protocol().capabilities().replies_needed,
-            goal: match run.protocol().write_storage() {
-                WriteStorage::Opaque => key!("flow.result.program"),
-                _ => info.goal,
-            },
-            vote_name: info.vote_name,
             term_name: info.term_name,
         })
     }
@@ -120,24 +115,6 @@ impl ClusterView {
     }
 }
 
-/// Returns the yes votes that the next write needs and the number of voters, unless they depend on
-/// the replies, the key or the data center.
-fn threshold(run: &Run, info: &ProtocolInfo, spotlight: &Spotlight) -> Option<(u8, u8)> {
-    let quorums = info.intersections.first()?;
-    let quorum = &info.intersections.last()?.second.quorum;
-    let required = quorum.size()?;
-    let is_sharded = run.protocol().capabilities().is_sharded;
-    if info.quorum_depends_on_replies || is_sharded || !info.datacenters.is_empty() {
-        return None;
-    }
-    let Some(members) = run.cursor().monitor.membership() else {
-        return Some((required, quorums.nodes));
-    };
-    let voters = members.voters.len();
-    let is_settled = spotlight.quorum_sizes == [QuorumSize::Votes(majority(voters))];
-    is_settled.then_some((majority(voters), voters))
-}
-
 /// Returns the phase to which a message between two nodes belongs.
 pub fn message_phase(run: &Run, message: MessageId) -> Option<usize> {
     match &run.trace().message(message.0)?.body {
@@ -151,8 +128,9 @@ mod tests {
     use quorate_core::ids::Micros;
     use quorate_run::{catalog, open};
 
-    use super::QuorumSize;
+    use super::Seats;
     use crate::cluster_view;
+    use crate::spotlight::QuorumSize;
 
     #[test]
     fn threshold_follows_a_quorum_that_changes() {
@@ -171,11 +149,9 @@ mod tests {
             let cluster = cluster_view(&run);
             let sizes = Vec::from_iter(size.map(QuorumSize::Votes));
             assert_eq!(cluster.spotlight.quorum_sizes, sizes, "{id} at {at_ms}");
-            assert_eq!(
-                cluster.flow.unwrap().threshold,
-                threshold,
-                "{id} at {at_ms}"
-            );
+            let asked = cluster.flow.unwrap().write_threshold;
+            let seats = threshold.map(|(required, total)| Seats::Empty { required, total });
+            assert_eq!(asked.map(|it| it.question().1), seats, "{id} at {at_ms}");
         }
     }
 }

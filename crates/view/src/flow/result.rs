@@ -56,12 +56,18 @@ impl ChartBuilder<'_> {
             .collector_node()
             .is_some_and(|node| !self.node(node).twins.is_empty());
         let is_over = self.request().is_some_and(Request::is_over);
-        let unit = self.flow.vote_name;
         // A sloppy quorum also counts substitutes, which have no edges at rest.
         let nodes = self.cluster.nodes.iter();
         let replicas = nodes.filter(|node| node.stores_data).count();
-        let threshold = self.flow.threshold;
-        let (text, seats) = match threshold.filter(|(_, total)| usize::from(*total) <= replicas) {
+        let is_read = self
+            .request()
+            .is_some_and(|request| matches!(request.state.command, Command::Read { .. }));
+        let threshold = if is_read {
+            self.flow.read_threshold.as_ref()
+        } else {
+            self.flow.write_threshold.as_ref()
+        };
+        let (text, seats) = match threshold.filter(|it| usize::from(it.voters) <= replicas) {
             _ if is_byzantine && self.attempt.is_some() => {
                 (vec![msg!("flow.count.hidden")], Seats::None)
             }
@@ -71,14 +77,9 @@ impl ChartBuilder<'_> {
             ),
             _ if self.is_without_vote() => (vec![msg!("flow.count.none_yet")], Seats::None),
             _ if self.flow.counting == Counting::Replies => (vec![msg!("tally.call")], Seats::None),
-            Some((required, total)) => {
-                let full = msg!("flow.count", count = required, total = total, unit = unit);
-                let short = msg!("area.count", count = required, total = total);
-                let question = |count| msg!("flow.count.at_least", count = count);
-                (
-                    vec![question(full), question(short)],
-                    Seats::Empty { required, total },
-                )
+            Some(threshold) => threshold.question(),
+            None if is_read && self.cluster.has_leader => {
+                (vec![msg!("flow.count.none_yet")], Seats::None)
             }
             None => (vec![msg!("flow.count.enough")], Seats::None),
         };
@@ -108,7 +109,7 @@ impl ChartBuilder<'_> {
             ),
             (Some((shown, traffic)), _) => (self.verdict(shown, traffic, request), tone(shown)),
             (None, Some(request)) => self.uncounted_result(request),
-            (None, None) => (vec![self.flow.goal.into()], Tone::Neutral),
+            (None, None) => (vec![msg!("flow.result.none_yet")], Tone::Open),
         };
         ResultBox { text, tone }
     }
@@ -148,8 +149,7 @@ impl ChartBuilder<'_> {
                 msg!("flow.role.vacant", role = self.cluster.leader_name),
                 Tone::Failed,
             ),
-            _ if request.state.answered.is_some() => (msg!("flow.result.none"), Tone::Pending),
-            _ if request.is_stuck => (msg!("flow.result.none_yet"), Tone::Pending),
+            _ if request.state.answered.is_some() => (msg!("flow.result.none"), Tone::Open),
             _ => (msg!("flow.result.none_yet"), Tone::Open),
         };
         (vec![text], tone)

@@ -183,9 +183,9 @@ fn rewind_into_discarded_history_fails_without_moving_the_cursor() {
 }
 
 #[test]
-fn paxos_chart_at_rest_ends_in_its_own_words() {
+fn chart_at_rest_names_no_result() {
     let chart = chart_of(&settled_run("paxos", &[]), 0);
-    assert_eq!(english(&chart.result.text), "Choose a value");
+    assert_eq!(english(&chart.result.text), "no result yet");
 }
 
 #[test]
