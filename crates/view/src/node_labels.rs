@@ -27,8 +27,23 @@ pub struct NodeLabels {
 pub enum UnappliedWrite {
     /// The node does not know yet whether it will take effect.
     Undecided(LocalizedMsg),
+    /// It is committed, but the node has not learned of that.
+    Committed(LocalizedMsg),
     /// It was discarded or lost after the last action, or the screen is about it.
     Lost(Command),
+}
+
+impl UnappliedWrite {
+    /// Returns the value with a mark for its state, such as "x = 7?". A lost write has none.
+    pub fn label(&self) -> Option<LocalizedMsg> {
+        match self {
+            UnappliedWrite::Undecided(value) => {
+                Some(msg!("stage.undecided", value = value.clone()))
+            }
+            UnappliedWrite::Committed(value) => Some(msg!("stage.stored", value = value.clone())),
+            UnappliedWrite::Lost(_) => None,
+        }
+    }
 }
 
 /// Labels the nodes at a run's cursor.
@@ -54,14 +69,13 @@ impl NodeLabeler<'_> {
             let value = run.local_value(node, key)?;
             Some(Command::Write { key, value })
         });
-        let undecided = self.undecided_write(node, view);
         let lost = || self.lost_write(node).map(UnappliedWrite::Lost);
         NodeLabels {
             role: self
                 .role_with_promise(node, view)
                 .unwrap_or_else(|| self.role_in_term(node, view)),
             value: applied.map(|command| msg!("value.command", command = command)),
-            write: undecided.map(UnappliedWrite::Undecided).or_else(lost),
+            write: self.stored_write(node, view).or_else(lost),
         }
     }
 
@@ -94,7 +108,8 @@ impl NodeLabeler<'_> {
         msg!("stage.role_in_term", role = role, name = name, term = term)
     }
 
-    fn undecided_write(&self, node: NodeId, view: &NodeViewModel) -> Option<LocalizedMsg> {
+    /// Returns the write of which the node does not know the result.
+    fn stored_write(&self, node: NodeId, view: &NodeViewModel) -> Option<UnappliedWrite> {
         let run = self.run;
         let uncommitted = view.log.as_ref().and_then(|log| {
             let slots = (log.commit_index..log.end()).rev();
@@ -114,16 +129,18 @@ impl NodeLabeler<'_> {
                 let durable = &run.cursor().world.nodes[node.index()].durable;
                 let (value, label) = run.protocol().undecided_vote(durable)?;
                 if self.is_cut_off_from_result(node, value) {
-                    return Some(label);
+                    return Some(UnappliedWrite::Undecided(label));
                 }
                 (value.request.and_then(|id| run.request(id)), label)
             }
         };
-        let is_discarded = request.is_some_and(|request| {
-            self.is_called_discarded(&request) && !self.hides_outcome(node, &request)
-        });
+        let request = request.filter(|request| !self.hides_outcome(node, request));
+        if request.is_some_and(|request| request.write_fate() == Some(WriteFate::Committed)) {
+            return Some(UnappliedWrite::Committed(label));
+        }
+        let is_discarded = request.is_some_and(|request| self.is_called_discarded(&request));
         // In manual mode, the user needs to see what a node holds, even if it can never take effect.
-        (!is_discarded || run.is_manual()).then_some(label)
+        (!is_discarded || run.is_manual()).then_some(UnappliedWrite::Undecided(label))
     }
 
     /// Returns whether only the proposer of a write knows its result, and `voter` cannot ask it.

@@ -3,14 +3,67 @@
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocol_api::tally::Reply;
+use quorate_protocol_api::tally::{Reply, Tally};
 
+use crate::flow::Wordings;
 use crate::{ClusterView, NodeDetail};
+
+/// The value with which a replica has answered a query.
+pub(crate) struct QuotedReply {
+    value: LocalizedMsg,
+    /// The replica has another value by now, so every wording must be in the past tense.
+    is_past: bool,
+    /// Another replica has answered with a newer value.
+    is_stale: bool,
+}
+
+impl QuotedReply {
+    pub(crate) fn new(tally: &Tally, node: &NodeDetail) -> Option<QuotedReply> {
+        let Reply::Value { value, is_stale } = tally.reply_of(node.id)? else {
+            return None;
+        };
+        let key = tally.subject.command()?.key()?;
+        let value =
+            value.map(|value| msg!("value.command", command = Command::Write { key, value }));
+        Some(QuotedReply {
+            is_past: value != node.labels.value,
+            value: value.unwrap_or(msg!("flow.empty")),
+            is_stale,
+        })
+    }
+
+    /// Returns the label of the replica's edge in a flowchart.
+    pub(crate) fn beside_edge(self) -> Wordings {
+        let value = self.value;
+        if self.is_past {
+            vec![msg!("stage.was", value = value)]
+        } else if self.is_stale {
+            vec![msg!("flow.older", value = value.clone()), value]
+        } else {
+            vec![value]
+        }
+    }
+
+    fn below_node(self) -> Wordings {
+        let value = self.value;
+        if self.is_past {
+            vec![
+                msg!("stage.was.when_asked", value = value.clone()),
+                msg!("stage.was", value = value),
+            ]
+        } else {
+            vec![
+                msg!("stage.answered", value = value.clone()),
+                msg!("stage.answered.short", value = value),
+            ]
+        }
+    }
+}
 
 impl ClusterView {
     /// Says that a replica was not asked, or what it answered if its value does not tell the whole
     /// story. The longest wording comes first, and there is none if there is nothing to say.
-    pub fn replica_note(&self, node: &NodeDetail) -> Vec<LocalizedMsg> {
+    pub fn replica_note(&self, node: &NodeDetail) -> Wordings {
         let tallies = self.spotlight.tallies.iter().map(|shown| &shown.tally);
         let mut notes = tallies
             .filter(|_| self.has_read_quorums)
@@ -18,20 +71,9 @@ impl ClusterView {
                 if tally.not_asked.contains(node.id) {
                     return Some(vec![msg!("flow.not_asked")]);
                 }
-                let Reply::Value { value, .. } = tally.reply_of(node.id)? else {
-                    return None;
-                };
-                let key = tally.subject.command()?.key()?;
-                let reply = value
-                    .map(|value| msg!("value.command", command = Command::Write { key, value }));
-                let is_evident = reply == node.labels.value && tally.stale_nodes().is_empty();
-                let reply = reply.unwrap_or(msg!("flow.empty"));
-                (!is_evident).then(|| {
-                    vec![
-                        msg!("stage.answered", value = reply.clone()),
-                        msg!("stage.answered.short", value = reply),
-                    ]
-                })
+                let reply = QuotedReply::new(tally, node)?;
+                let is_evident = !reply.is_past && tally.stale_nodes().is_empty();
+                (!is_evident).then(|| reply.below_node())
             });
         notes.next().unwrap_or_default()
     }

@@ -145,12 +145,7 @@ impl Graph<'_> {
             _ if node.is_service => Some(node.view.role.clone()),
             NodeStatus::Up => voter.and_then(|voter| voter.remark.first().cloned()),
         };
-        let pending = match &node.labels.write {
-            Some(UnappliedWrite::Undecided(value)) => {
-                Some(msg!("stage.undecided", value = value.clone()))
-            }
-            _ => None,
-        };
+        let pending = node.labels.write.as_ref().and_then(UnappliedWrite::label);
         let fill = match voter.filter(|voter| voter.takes_part()) {
             _ if node.status == NodeStatus::Down => Fill::Hatched,
             Some(voter) => fill(voter.tone),
@@ -219,18 +214,13 @@ impl Graph<'_> {
         };
         let (line, color) = match vote {
             Vote::Yes => (ARROW, Some(yes_color(chart))),
-            Vote::No | Vote::Refused => (ARROW, Some(ColorToken::Danger)),
+            Vote::No => (ARROW, Some(ColorToken::Danger)),
             _ if is_vote_cut => (LOST, Some(ColorToken::Danger)),
             Vote::Lost => (LOST, Some(ColorToken::Danger)),
             Vote::NotCalled => (ARROW, None),
             Vote::Late | Vote::Missing => (DOTTED, None),
         };
-        self.add_edge(
-            [&id, count],
-            line,
-            chart.vote_label(voter.node, vote).first(),
-            color,
-        );
+        self.add_edge([&id, count], line, voter.vote_label.first(), color);
     }
 
     fn add_passage(
@@ -318,6 +308,7 @@ fn class(fill: Fill) -> (&'static str, String) {
         Fill::Solid(_) => "reached",
         Fill::Pale(ColorToken::Accent) => "idle",
         Fill::Pale(ColorToken::Pending) => "pending",
+        Fill::Pale(ColorToken::Success) => "stored",
         Fill::Pale(ColorToken::Danger) => "failed",
         Fill::Pale(_) => "unused",
     };

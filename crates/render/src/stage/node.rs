@@ -195,12 +195,15 @@ impl NodePainter<'_> {
             .as_ref()
             .map(|caption| render(caption, self.lang));
         match &node.labels.write {
-            Some(UnappliedWrite::Undecided(value)) => {
-                let text = render(&msg!("stage.undecided", value = value.clone()), self.lang);
-                // A value in Paxos starts with its ballot, which may not fit.
+            Some(write @ (UnappliedWrite::Undecided(_) | UnappliedWrite::Committed(_))) => {
+                let text = render(&write.label()?, self.lang);
+                // What precedes a colon, such as the ballot of a value in Paxos, may not fit.
                 let short = text.rsplit([':', '：']).next()?.trim_start().to_owned();
-                let label = fit(vec![text, short])?;
-                Some(label.draw(group, chip_paint(ColorToken::Pending), ColorToken::Pending))
+                let color = match write {
+                    UnappliedWrite::Committed(_) => ColorToken::Success,
+                    _ => ColorToken::Pending,
+                };
+                Some(fit(vec![text, short])?.draw(group, chip_paint(color), color))
             }
             Some(UnappliedWrite::Lost(command)) => {
                 let label = fit(vec![format_command(*command, self.lang)])?;
@@ -260,15 +263,10 @@ impl NodePainter<'_> {
         let running = nodes.intersection(self.cluster.running_nodes());
         let members = || running.iter().map(|node| &self.cluster.nodes[node.index()]);
         let mut counts: Vec<(_, u8)> = Vec::new();
-        let undecided = members().filter_map(|node| match &node.labels.write {
-            Some(UnappliedWrite::Undecided(value)) => {
-                Some(msg!("stage.undecided", value = value.clone()))
-            }
-            _ => None,
-        });
+        let unapplied = members().filter_map(|node| node.labels.write.as_ref()?.label());
         let applied = members().filter_map(|node| node.labels.value.clone());
         let applied = applied.map(|value| (value, true));
-        for value in applied.chain(undecided.map(|value| (value, false))) {
+        for value in applied.chain(unapplied.map(|value| (value, false))) {
             match counts.iter_mut().find(|(known, _)| *known == value) {
                 Some((_, count)) => *count += 1,
                 None => counts.push((value, 1)),

@@ -62,6 +62,7 @@ pub(super) fn voter_fill(shown: &ShownTally) -> Fill {
         QuorumState::Decided => Fill::Solid(ColorToken::Success),
         QuorumState::Reached => Fill::Solid(ColorToken::Accent),
         _ if shown.tally.subject.is_election() => Fill::Pale(ColorToken::Accent),
+        _ if shown.is_write_committed() => Fill::Pale(ColorToken::Success),
         _ => Fill::Pale(ColorToken::Pending),
     }
 }

@@ -95,9 +95,12 @@ impl PanelData {
         let cluster = Rc::make_mut(&mut self.cluster);
         for node in &mut cluster.nodes {
             node.tally = None;
-            node.labels
-                .write
-                .take_if(|write| matches!(write, UnappliedWrite::Lost(_)));
+            node.labels.write = match node.labels.write.take() {
+                Some(UnappliedWrite::Undecided(value) | UnappliedWrite::Committed(value)) => {
+                    Some(UnappliedWrite::Undecided(value))
+                }
+                Some(UnappliedWrite::Lost(_)) | None => None,
+            };
             if node.id != viewpoint {
                 node.status = NodeStatus::Up;
                 node.skew_permille = 0;

@@ -2,7 +2,6 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 
 use crate::spotlight::{Severity, ShownTally};
 
@@ -76,6 +75,8 @@ pub struct Voter {
     pub ask: Option<Passage>,
     /// The edge to the count.
     pub vote: Option<Vote>,
+    /// The words beside that edge.
+    pub vote_label: Wordings,
     pub tone: Tone,
     /// Takes the place of the node's role, such as "own vote" or "not asked".
     pub remark: Wordings,
@@ -90,10 +91,9 @@ pub enum Vote {
     Missing,
     Lost,
     Yes,
+    /// The node has said no, whether or not that was counted.
     No,
-    /// The node has rejected the collector's message, and the count has no seat for that.
-    Refused,
-    /// It arrived after the count had its outcome.
+    /// A yes that arrived after the count had its outcome.
     Late,
 }
 
@@ -108,6 +108,8 @@ pub enum Tone {
     /// A quorum for something other than a value, such as an election.
     Reached,
     Decided,
+    /// A vote for a value that is committed, although the voter or its count does not know that.
+    DecidedElsewhere,
     Failed,
 }
 
@@ -154,26 +156,6 @@ impl From<Severity> for Tone {
             Severity::Success => Tone::Decided,
             Severity::Pending => Tone::Pending,
             Severity::Failure | Severity::Violation => Tone::Failed,
-        }
-    }
-}
-
-impl Chart {
-    /// Returns the words beside a vote's edge.
-    pub fn vote_label(&self, node: NodeId, vote: Vote) -> Wordings {
-        if let Some(shown) = self.count.tally()
-            && let Some(reply) = shown.tally.reply_of(node)
-        {
-            return super::text::reply(&shown.tally, reply);
-        }
-        match vote {
-            Vote::No if self.count.is_one_of_many => {
-                vec![msg!("flow.other_value"), msg!("flow.no")]
-            }
-            Vote::No => vec![msg!("flow.no")],
-            Vote::Refused => vec![msg!("flow.refused"), msg!("flow.no")],
-            Vote::Late => vec![msg!("flow.late")],
-            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => Vec::new(),
         }
     }
 }

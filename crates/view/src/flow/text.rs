@@ -3,9 +3,9 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{Command, Response};
+use quorate_core::op::Response;
 use quorate_core::{key, msg};
-use quorate_protocol_api::tally::{Count, Reply, Requirement, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Count, Requirement, Subject, Tally, VoteKind};
 
 use super::Wordings;
 use super::result::is_decided_alone;
@@ -110,25 +110,6 @@ fn unit(subject: Subject) -> TextKey {
     }
 }
 
-/// Quotes a counted reply.
-pub(super) fn reply(tally: &Tally, reply: Reply) -> Wordings {
-    let (value, is_stale) = match reply {
-        Reply::Refusal => return vec![msg!("flow.no")],
-        Reply::SlotClosed => return vec![msg!("flow.slot_closed"), msg!("flow.slot_closed.short")],
-        Reply::Value { value, is_stale } => (value, is_stale),
-    };
-    let key = tally.subject.command().and_then(Command::key);
-    let value = match key.zip(value) {
-        Some((key, value)) => msg!("value.command", command = Command::Write { key, value }),
-        None => msg!("flow.empty"),
-    };
-    if is_stale {
-        vec![msg!("flow.older", value = value.clone()), value]
-    } else {
-        vec![value]
-    }
-}
-
 /// Marks the collector's own diamond.
 pub(super) fn own_vote(subject: Subject) -> Wordings {
     let full = match subject {
@@ -197,6 +178,7 @@ pub(super) fn broadcast(tally: &Tally, traffic: &VoteTraffic) -> Wordings {
         ];
     }
     let both = traffic.question.clone().zip(traffic.announcement.clone());
+    let both = both.filter(|(first, second)| first != second);
     let both = both.map(|(first, second)| msg!("flow.then", first = first, second = second));
     both.into_iter().chain(traffic.question.clone()).collect()
 }

@@ -11,6 +11,7 @@ use super::builder::ChartBuilder;
 use super::result::is_decided_alone;
 use super::traffic::Exchange;
 use super::{Passage, Tone, Vote, Voter, Wordings, text};
+use crate::replica_notes::QuotedReply;
 use crate::spotlight::{ShownTally, TallyVerdict};
 use crate::{LossReason, NodeDetail, UnappliedWrite};
 
@@ -20,6 +21,7 @@ impl ChartBuilder<'_> {
             node: node.id,
             ask: None,
             vote: None,
+            vote_label: Vec::new(),
             tone: Tone::Neutral,
             remark: Vec::new(),
         };
@@ -63,9 +65,7 @@ impl ChartBuilder<'_> {
             _ if tally.yes.contains(id) => Vote::Yes,
             _ if tally.no.contains(id) => Vote::No,
             Passage::Delivered if is_late && exchange.is_yes() => Vote::Late,
-            Passage::Delivered if exchange.answer_kind == Some(MessageKind::Rejection) => {
-                Vote::Refused
-            }
+            Passage::Delivered if exchange.answer_kind == Some(MessageKind::Rejection) => Vote::No,
             Passage::Lost => Vote::Lost,
             _ => Vote::Missing,
         };
@@ -75,7 +75,7 @@ impl ChartBuilder<'_> {
             Vote::Yes if is_query && tally.stale_nodes().contains(id) => Tone::Neutral,
             Vote::Yes => yes_tone(shown, node),
             Vote::No => Tone::Failed,
-            _ if is_on_its_way && tally.outcome.is_open() => Tone::Pending,
+            _ if is_on_its_way && tally.outcome.is_open() => yes_tone(shown, node),
             _ => Tone::Neutral,
         };
         let has_voted = matches!(vote, Vote::Yes | Vote::No);
@@ -93,6 +93,7 @@ impl ChartBuilder<'_> {
             node: id,
             ask: Some(ask),
             vote: tally.voters.contains(id).then_some(vote),
+            vote_label: self.vote_label(node, tally, vote),
             tone,
             remark: if has_voted {
                 self.vote_remark(node, tally)
@@ -103,6 +104,24 @@ impl ChartBuilder<'_> {
                 let past_fault = past_fault.filter(|_| !self.leads(id));
                 past_fault.map_or_else(Vec::new, |fault| vec![fault, msg!("flow.missed")])
             },
+        }
+    }
+
+    fn vote_label(&self, node: &NodeDetail, tally: &Tally, vote: Vote) -> Wordings {
+        if let Some(reply) = QuotedReply::new(tally, node) {
+            return reply.beside_edge();
+        }
+        match vote {
+            // Where every node counts, a vote for another value is not a refusal.
+            Vote::No
+                if self.flow.counting == Counting::EveryNode
+                    && tally.reply_of(node.id).is_none() =>
+            {
+                vec![msg!("flow.other_value"), msg!("flow.no")]
+            }
+            Vote::No => vec![msg!("flow.no")],
+            Vote::Late => vec![msg!("flow.late")],
+            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => Vec::new(),
         }
     }
 
@@ -157,9 +176,12 @@ pub(super) fn may_vote(node: &NodeDetail) -> bool {
     node.stores_data && node.view.kind != RoleKind::NonVoter
 }
 
-/// A voter takes the color of a decision only once it has learned of it.
+/// A voter takes the full color of a decision only once it has learned of it.
 fn yes_tone(shown: &ShownTally, node: &NodeDetail) -> Tone {
-    let is_unaware = matches!(node.labels.write, Some(UnappliedWrite::Undecided(_)));
+    let is_unaware = matches!(
+        node.labels.write,
+        Some(UnappliedWrite::Undecided(_) | UnappliedWrite::Committed(_))
+    );
     let subject = shown.tally.subject;
     let is_logged_write =
         subject.slot().is_some() && subject.command().is_some_and(Command::is_write);
@@ -168,9 +190,10 @@ fn yes_tone(shown: &ShownTally, node: &NodeDetail) -> Tone {
         (TallyVerdict::Discarded | TallyVerdict::Lost | TallyVerdict::DecidedLater, _) => {
             Tone::Neutral
         }
-        (_, Tone::Decided) if is_unaware => Tone::Pending,
+        (_, Tone::Decided) if is_unaware => Tone::DecidedElsewhere,
         (_, Tone::Decided) if has_lost_value => Tone::Neutral,
         (_, tone @ (Tone::Decided | Tone::Reached)) => tone,
+        _ if shown.is_write_committed() => Tone::DecidedElsewhere,
         _ => Tone::Pending,
     }
 }

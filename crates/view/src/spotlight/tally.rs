@@ -171,6 +171,11 @@ impl ShownTally {
         !self.tally.outcome.is_open() || self.verdict.is_destroyed()
     }
 
+    /// Returns whether the votes are for a write that is committed, by this count or another.
+    pub fn is_write_committed(&self) -> bool {
+        self.fate == Some(WriteFate::Committed)
+    }
+
     /// Returns the title, with the collector if several nodes count.
     pub fn heading(&self) -> LocalizedMsg {
         let title = self.title.clone();

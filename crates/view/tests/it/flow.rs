@@ -148,10 +148,13 @@ fn primary_is_the_collector_throughout_unless_a_node_is_selected() {
 fn vote_for_another_value_is_no_refusal_where_every_node_counts() {
     let mut run = built_in_run("pbft-equivocation");
     let chart = play_until(&mut run, |chart| count_votes(chart, Vote::No) == 2);
-    assert_eq!(
-        english(&chart.vote_label(NodeId(0), Vote::No)),
-        "other value"
-    );
+    for voter in chart
+        .voters
+        .iter()
+        .filter(|voter| voter.vote == Some(Vote::No))
+    {
+        assert_eq!(english(&voter.vote_label), "other value");
+    }
     assert!(english(&chart.result.text).starts_with("no quorum for x = "));
 }
 

@@ -97,18 +97,13 @@ impl ChartPainter<'_> {
     fn vote_label(&self, voter: &Voter) -> Option<Shape> {
         let vote = voter.vote?;
         let color = match vote {
-            Vote::No | Vote::Refused => ColorToken::Danger,
+            Vote::No => ColorToken::Danger,
             Vote::Yes => ColorToken::Foreground,
             _ => ColorToken::Muted,
         };
         let x = self.layout.nodes[voter.node.index()].center.x;
         let slot = self.places.vote_label(x, 0.75 * self.flow.diamond.width);
-        self.label(
-            &self.chart.vote_label(voter.node, vote),
-            slot,
-            MIN_FONT_SIZE,
-            color,
-        )
+        self.label(&voter.vote_label, slot, MIN_FONT_SIZE, color)
     }
 
     fn label(

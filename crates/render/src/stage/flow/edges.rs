@@ -237,7 +237,7 @@ impl ChartPainter<'_> {
         let is_down = self.nodes.cluster.nodes[voter.node.index()].status == NodeStatus::Down;
         match (self.fault(Some(voter.node.into()), self.collector()), vote) {
             (_, Vote::Yes) => edges.arrow(&route, Stroke::Used(yes_color(&self.chart))),
-            (_, Vote::No | Vote::Refused) => edges.arrow(&route, Stroke::Refused),
+            (_, Vote::No) => edges.arrow(&route, Stroke::Refused),
             (Some(fault), _) if fault.cut => edges.cut(&route, mark),
             (_, Vote::Lost) => {
                 let shortfall = route.length() - route.prefix(0.0).end().distance(mark);

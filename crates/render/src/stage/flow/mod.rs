@@ -12,8 +12,8 @@ pub(super) mod text;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeSet;
-use quorate_view::ClusterView;
 use quorate_view::flow::{Chart, ChartFocus, Tone};
+use quorate_view::{ClusterView, ShownTally};
 
 use super::marks::Fill;
 use super::node::NodePainter;
@@ -104,6 +104,7 @@ pub(crate) fn fill(tone: Tone) -> Fill {
         Tone::Pending => Fill::Pale(ColorToken::Pending),
         Tone::Reached => Fill::Solid(ColorToken::Accent),
         Tone::Decided => Fill::Solid(ColorToken::Success),
+        Tone::DecidedElsewhere => Fill::Pale(ColorToken::Success),
         Tone::Failed => Fill::Pale(ColorToken::Danger),
     }
 }
@@ -114,7 +115,7 @@ pub(crate) fn color(tone: Tone) -> ColorToken {
         Tone::Neutral => ColorToken::Foreground,
         Tone::Open | Tone::Pending => ColorToken::Pending,
         Tone::Reached => ColorToken::Accent,
-        Tone::Decided => ColorToken::Success,
+        Tone::Decided | Tone::DecidedElsewhere => ColorToken::Success,
         Tone::Failed => ColorToken::Danger,
     }
 }
@@ -123,6 +124,13 @@ pub(crate) fn color(tone: Tone) -> ColorToken {
 pub(crate) fn yes_color(chart: &Chart) -> ColorToken {
     match chart.count.tone {
         tone @ (Tone::Reached | Tone::Decided) => color(tone),
+        _ if chart
+            .count
+            .tally()
+            .is_some_and(ShownTally::is_write_committed) =>
+        {
+            ColorToken::Success
+        }
         _ => ColorToken::Pending,
     }
 }
