@@ -145,7 +145,8 @@ fn edges(layout: &StageLayout, flow: &FlowLayout) -> Vec<(Option<NodeId>, Route)
         let unowned = clients.chain(others).chain([chart.result_edge()]);
         edges.extend(unowned.map(|edge| (None, edge)));
         for node in chart.nodes.iter().filter(|_| chart.frame.is_none()) {
-            let own = [layout.ask_edge(chart, node), layout.vote_edge(chart, node)];
+            let ask = (!chart.is_lone()).then(|| layout.ask_edge(chart, node));
+            let own = ask.into_iter().chain([layout.vote_edge(chart, node)]);
             edges.extend(own.map(|edge| (Some(node), edge)));
         }
     }

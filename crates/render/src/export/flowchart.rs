@@ -73,12 +73,16 @@ impl Graph<'_> {
             // Mermaid would turn a subgraph on its side.
             self.statements.push("direction TB".to_owned());
         }
-        let [collector, count, result] =
-            ["collector", "count", "result"].map(|row| format!("{row}{number}"));
+        let [count, result] = ["count", "result"].map(|row| format!("{row}{number}"));
+        let collector = chart
+            .lone_node()
+            .map_or_else(|| format!("collector{number}"), node_id);
         for client in &cluster.sides[side].clients {
             self.add_client(*client);
         }
-        self.add_collector(&collector, chart);
+        if chart.lone_node().is_none() {
+            self.add_collector(&collector, chart);
+        }
         self.add_client_edges(side, chart, &collector, &result);
         for (index, voter) in chart.voters.iter().enumerate() {
             self.add_node(&cluster.nodes[voter.node.index()], Some(voter));
@@ -203,7 +207,7 @@ impl Graph<'_> {
         };
         let (hub, node) = (chart.collector.node, Some(voter.node));
         let (is_ask_cut, is_vote_cut) = (is_cut(hub, node), is_cut(node, hub));
-        if let Some(ask) = voter.ask {
+        if let Some(ask) = voter.ask.filter(|_| chart.lone_node().is_none()) {
             let passage = if is_ask_cut { Passage::Lost } else { ask };
             let label =
                 label.filter(|_| !matches!(ask, Passage::Unused | Passage::Moot) && hub != node);

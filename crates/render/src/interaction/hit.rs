@@ -94,6 +94,7 @@ fn node_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTa
     let nodes = (0..).map(NodeId).zip(&layout.nodes);
     let nodes = nodes.map(|(node, disc)| (node, distance(node, disc)));
     let charts = layout.flow.iter().flat_map(|flow| &flow.charts);
+    let charts = charts.filter(|chart| !chart.is_lone());
     let boxes =
         charts.filter_map(|chart| Some((chart.collector_node?, chart.collector.distance(pointer))));
     // The edges between a flowchart's boxes are short, and must stay within reach.

@@ -184,7 +184,7 @@ impl<'a> ChartBuilder<'a> {
         let with_role = self
             .collector_role(id)
             .map(|role| msg!("flow.role", role = role, node = id));
-        let detail = match (node.status, self.vote()) {
+        let mut detail = match (node.status, self.vote()) {
             (NodeStatus::Down, _) => vec![msg!("stage.down")],
             (NodeStatus::Paused, _) => vec![msg!("stage.paused")],
             _ if !node.twins.is_empty() => vec![msg!("stage.equivocates")],
@@ -195,14 +195,35 @@ impl<'a> ChartBuilder<'a> {
             }
             (_, None) => Vec::new(),
         };
+        let mut title = Vec::from_iter(with_role);
+        if let Some(scope) = self.collector_scope().filter(|_| !title.is_empty()) {
+            if detail.is_empty() {
+                detail.push(scope);
+            } else {
+                title.insert(
+                    0,
+                    msg!("flow.role.scoped", role = role, scope = scope, node = id),
+                );
+            }
+        }
+        title.push(msg!("stage.node", node = id));
         Collector {
             node: Some(id),
-            title: with_role
-                .into_iter()
-                .chain([msg!("stage.node", node = id)])
-                .collect(),
+            title,
             detail,
             is_vacant: false,
+        }
+    }
+
+    /// Says for how long the collector has its role, which would otherwise look like leadership.
+    fn collector_scope(&self) -> Option<LocalizedMsg> {
+        match &self.attempt {
+            _ if self.cluster.has_leader => None,
+            Some(attempt) => attempt
+                .request
+                .as_ref()
+                .map(|_| msg!("flow.role.this_request")),
+            None => Some(msg!("flow.role.next_request")),
         }
     }
 

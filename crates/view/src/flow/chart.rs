@@ -160,6 +160,16 @@ impl From<Severity> for Tone {
     }
 }
 
+impl Chart {
+    /// Returns the only node of a side that has just one. It needs no second box as the collector.
+    pub fn lone_node(&self) -> Option<NodeId> {
+        match &self.voters[..] {
+            [only] => Some(only.node),
+            _ => None,
+        }
+    }
+}
+
 impl Voter {
     pub fn takes_part(&self) -> bool {
         self.ask.is_some() || self.vote.is_some()

@@ -79,6 +79,9 @@ impl ChartLayout {
 
     pub fn request_edge(&self, port: &Port) -> Route {
         let card = port.bounds;
+        if self.ports.contains(port) && self.is_lone() {
+            return stepped(bottom(card), self.above_collector(), top(self.collector));
+        }
         if self.ports.contains(port) {
             let reach = self.collector.w / 4.0;
             let x = self.center_x() + (card.center().x - self.center_x()).clamp(-reach, reach);
@@ -93,7 +96,20 @@ impl ChartLayout {
             return stepped(start, self.bounds.y - 1.0, top(self.collector));
         }
         // The edge of a shared client has to get past the side's own clients.
-        let (lane, y) = (self.lane(self.inward), self.collector.center().y);
+        let lane = self.lane(self.inward);
+        if self.is_lone() {
+            let to_lane = stepped(
+                start,
+                self.bounds.y - 7.0,
+                point(lane, self.above_collector()),
+            );
+            let to_tip = [
+                point(self.center_x(), self.above_collector()),
+                top(self.collector),
+            ];
+            return to_lane.followed_by(&Route::new(to_tip));
+        }
+        let y = self.collector.center().y;
         let end = point(self.center_x() + self.inward * self.collector.w / 2.0, y);
         stepped(start, self.bounds.y - 7.0, point(lane, y)).followed_by(&Route::new([end]))
     }
@@ -102,7 +118,9 @@ impl ChartLayout {
         let end = self.request_edge(port).end();
         let is_left_of_two = self.ports.len() == 2 && end.x < self.center_x();
         let limit = self.limit(if is_left_of_two { -1.0 } else { 1.0 });
-        (end.y <= self.collector.y).then(|| LabelSlot::beside(end.x, limit, self.above_collector()))
+        // The edges to a lone node join halfway.
+        let y = self.above_collector() + if self.is_lone() { LABEL_HEIGHT } else { 0.0 };
+        (end.y <= self.collector.y).then(|| LabelSlot::beside(end.x, limit, y))
     }
 
     /// Returns the place beside the edges to the voters, which is free unless there is a partition.
@@ -117,17 +135,24 @@ impl ChartLayout {
 
     /// Returns the edge that stands for those to the voters on other sides.
     pub fn cut_off_edge(&self) -> Route {
+        let end_x = self.limit(self.inward) - self.inward * 3.0;
+        if self.is_lone() {
+            let start = self.collector.center() + point(self.inward * self.collector.w / 2.0, 0.0);
+            return Route::new([start, point(end_x, start.y)]);
+        }
         let start = bottom(self.collector);
-        let end = point(self.limit(self.inward) - self.inward * 3.0, self.fork);
-        Route::new([start, point(start.x, self.fork), end])
+        Route::new([start, point(start.x, self.fork), point(end_x, self.fork)])
     }
 
     pub(crate) fn cut_off_label(&self) -> LabelSlot {
-        LabelSlot::beside(
-            self.cut_off_edge().end().x,
-            self.center_x() + self.inward * LABEL_GAP / 2.0,
-            self.above_fork(),
-        )
+        let end = self.cut_off_edge().end();
+        let (clearance, y) = if self.is_lone() {
+            // The diamond's badge is above the edge.
+            (self.collector.w / 2.0, end.y + LABEL_HEIGHT)
+        } else {
+            (LABEL_GAP / 2.0, self.above_fork())
+        };
+        LabelSlot::beside(end.x, self.center_x() + self.inward * clearance, y)
     }
 
     /// The label is on the right, unless the edge to the other sides needs that place.

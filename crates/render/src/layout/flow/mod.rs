@@ -84,6 +84,7 @@ pub struct ChartLayout {
     pub(crate) past_phase: Option<usize>,
     /// The side's own clients: one port, or two side by side.
     pub ports: Vec<Port>,
+    /// The collector's box. On a side with a [lone node](ChartLayout::is_lone), the bounds of its diamond.
     pub collector: Rect,
     /// Present if the diamonds do not fit into one row.
     pub frame: Option<Rect>,
@@ -113,6 +114,13 @@ impl DiamondSize {
         let (x, y, offset) = (self.width / 2.0, self.height / 2.0, p - center);
         let excess = offset.x.abs() / x + offset.y.abs() / y - 1.0;
         (excess * x * y / point(x, y).length()).max(0.0)
+    }
+}
+
+impl ChartLayout {
+    /// Returns whether the chart has one node, whose diamond also stands for the collector.
+    pub fn is_lone(&self) -> bool {
+        self.nodes.len() == 1 && self.frame.is_none()
     }
 }
 

@@ -85,6 +85,10 @@ impl StageLayout {
                     w: right - x,
                     h: ROLE_HEIGHT,
                 });
+                if chart.is_lone() {
+                    let center = self.nodes[node.index()].center;
+                    chart.collector = Rect::from_center(center, size.width, size.height);
+                }
             }
         }
         size

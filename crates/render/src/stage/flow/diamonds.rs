@@ -139,7 +139,10 @@ impl ChartPainter<'_> {
             NodeStatus::Paused => (word(key!("stage.paused")), ColorToken::Pending),
             _ if !node.twins.is_empty() => (word(key!("stage.equivocates")), ColorToken::Danger),
             _ if node.is_refusing => (word(key!("stage.refusing")), ColorToken::Danger),
-            _ if !voter.remark.is_empty() => (self.remark(voter), ColorToken::Foreground),
+            // A lone node has no box that would give its role.
+            _ if !voter.remark.is_empty() && !self.places.is_lone() => {
+                (self.remark(voter), ColorToken::Foreground)
+            }
             // In a load test, every node coordinates some other request.
             _ if self.nodes.cluster.load.is_some() => return None,
             _ if is_ordinary && self.flow.diamond.width < MIN_WIDTH_FOR_ROLE => return None,

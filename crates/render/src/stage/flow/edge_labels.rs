@@ -24,7 +24,7 @@ impl ChartPainter<'_> {
         );
         let cuts = self.nodes.cluster.describe_cuts(places.side);
         let below_count = self.flow.result_label(places, self.request_port());
-        let slot = if self.layout.sides.len() > 1 {
+        let slot = if self.layout.sides.len() > 1 || places.is_lone() {
             below_count
         } else {
             places.cuts_label()
@@ -83,7 +83,10 @@ impl ChartPainter<'_> {
     /// The label of a message starts with its name, which is the last resort.
     fn broadcast_label(&self) -> Option<Shape> {
         let wordings = &self.chart.broadcast;
-        let label = render(wordings.last()?, self.lang);
+        let label = render(
+            wordings.last().filter(|_| !self.places.is_lone())?,
+            self.lang,
+        );
         let name = label
             .split([' ', ',', '，', '(', '（'])
             .next()

@@ -211,7 +211,7 @@ impl ChartPainter<'_> {
     }
 
     fn add_ask_edge(&self, edges: &mut Edges, voter: &Voter) {
-        let Some(ask) = voter.ask else {
+        let Some(ask) = voter.ask.filter(|_| !self.places.is_lone()) else {
             return;
         };
         let route = self.layout.ask_edge(self.places, voter.node);

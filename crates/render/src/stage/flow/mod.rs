@@ -54,7 +54,10 @@ pub(super) fn draw(nodes: &NodePainter, flow: &FlowLayout) -> Vec<ShapeGroup> {
         if !flow.is_sliding {
             groups.extend(painter.draw_edges());
         }
-        groups.extend([painter.draw_collector(), painter.draw_count_and_result()]);
+        if !painter.places.is_lone() {
+            groups.push(painter.draw_collector());
+        }
+        groups.push(painter.draw_count_and_result());
     }
     let summaries = layout.summaries.iter();
     groups.extend(summaries.filter_map(|(members, place)| nodes.draw_summary(*members, *place)));
