@@ -164,6 +164,9 @@ pub struct LogView {
     pub first_slot: Slot,
     /// Each command with the term (or ballot or epoch) in which it was written.
     pub entries: Vec<(u32, Command)>,
+    /// What the entries in these slots change, if their commands do not say. Each has several
+    /// wordings, longest first.
+    pub changes: Vec<(Slot, Vec<LocalizedMsg>)>,
     /// Formats a term using the protocol's word for it, such as term or epoch.
     pub term_label: fn(u32) -> LocalizedMsg,
     /// The node knows that all slots below this one are committed.
@@ -244,6 +247,7 @@ macro_rules! protocol_info {
             leader_name: quorate_core::key!("raft.role.leader"),
             term_name: quorate_core::key!("term_name.term"),
             decision_verb: quorate_core::key!("decided_name.committed"),
+            commit_mark: None,
             refusal_reason: None,
             has_write_once_keys: false,
             orders_writes: true,

@@ -105,6 +105,7 @@ pub fn cluster_view_showing(
             .is_ok(),
         has_read_quorums: info.has_read_quorums,
         leader_name: info.leader_name,
+        commit_mark: info.commit_mark,
         datacenters: info.datacenters,
     }
 }

@@ -225,6 +225,8 @@ pub struct ClusterView {
     pub has_read_quorums: bool,
     /// The protocol's word for its leader.
     pub leader_name: TextKey,
+    /// The protocol's word for a node's commit index, if each log marks it.
+    pub commit_mark: Option<TextKey>,
 }
 
 impl ClusterView {

@@ -162,14 +162,19 @@ pub(crate) fn describe_response(
 
 fn log_view_model(log: &LogView) -> LogViewModel {
     let skip = log.entries.len().saturating_sub(MAX_VISIBLE_SLOTS);
-    let entry = |(term, command): &(u32, Command)| LogEntryView {
-        term: *term,
-        term_label: (log.term_label)(*term),
-        command: *command,
+    let entry = |(slot, (term, command)): (Slot, &(u32, Command))| {
+        let change = log.changes.iter().find(|(changed, _)| *changed == slot);
+        LogEntryView {
+            term: *term,
+            term_label: (log.term_label)(*term),
+            command: *command,
+            change: change.map_or_else(Vec::new, |(_, wordings)| wordings.clone()),
+        }
     };
+    let entries = (log.first_slot..).zip(&log.entries).skip(skip);
     LogViewModel {
         first_slot: log.first_slot + skip as Slot,
-        entries: log.entries.iter().skip(skip).map(entry).collect(),
+        entries: entries.map(entry).collect(),
         commit_index: log.commit_index,
     }
 }

@@ -68,6 +68,8 @@ pub struct LogEntryView {
     /// The term formatted for display.
     pub term_label: LocalizedMsg,
     pub command: Command,
+    /// What the entry changes, if its command does not say. The longest wording comes first.
+    pub change: Vec<LocalizedMsg>,
 }
 
 impl LogViewModel {
@@ -193,6 +195,8 @@ pub struct ProtocolInfo {
     pub term_name: TextKey,
     /// Text key of the protocol's word for a decided value, such as "committed" or "chosen".
     pub decision_verb: TextKey,
+    /// Text key of the protocol's word for a node's commit index, if each log should mark it.
+    pub commit_mark: Option<TextKey>,
     /// Text key of the reason why a plain write fails, if the protocol has only one.
     pub refusal_reason: Option<TextKey>,
     /// Whether the protocol decides one value for each key, and refuses further writes to it.

@@ -123,6 +123,7 @@ impl<Extra: Clone + PartialEq + Default> Log<Extra> {
             entries: entries
                 .map(|entry| (entry.term, entry.log_command.command))
                 .collect(),
+            changes: Vec::new(),
             term_label,
             commit_index,
         }

@@ -238,6 +238,7 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
         LogView {
             first_slot: self.first_slot(),
             entries: entries.collect(),
+            changes: Vec::new(),
             term_label,
             commit_index: self.applied_end(),
         }

@@ -84,6 +84,7 @@ impl Inspect for KafkaIsr {
             phases: PHASES.to_vec(),
             supports_append: true,
             term_name: key!("term_name.epoch"),
+            commit_mark: Some(key!("kafka_isr.high_watermark")),
             refusal_reason: Some(key!("status.refusal.small_isr")),
             ..protocol_info!(self, kafka_isr)
         }

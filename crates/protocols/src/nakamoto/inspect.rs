@@ -189,6 +189,7 @@ impl Inspect for Nakamoto {
         Some(LogView {
             first_slot,
             entries,
+            changes: Vec::new(),
             term_label: |miner| msg!("blockchain.mined_by", node = NodeId(miner as u8 - 1)),
             commit_index: durable.confirmed_height.min(durable.tip.common_height(tip)),
         })

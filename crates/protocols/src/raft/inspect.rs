@@ -13,9 +13,9 @@ use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{Subject, Tally};
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
-use quorate_protocol_api::{PropertyId, message_report, phase, protocol_info};
+use quorate_protocol_api::{PropertyId, Slot, message_report, phase, protocol_info};
 
-use super::log::Entry;
+use super::log::{Entry, Log};
 use super::membership::Membership;
 use super::{Durable, Message, Raft, ReadMode, Role, Timer, Volatile, VoteReason};
 use crate::common::log::command_label;
@@ -116,11 +116,11 @@ impl Inspect for Raft {
     }
 
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
-        Some(
-            durable
-                .log
-                .to_view(volatile.commit_index, |term| msg!("log.term", term = term)),
-        )
+        let term_label = |term| msg!("log.term", term = term);
+        Some(LogView {
+            changes: membership_changes(&durable.log),
+            ..durable.log.to_view(volatile.commit_index, term_label)
+        })
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
@@ -243,6 +243,55 @@ fn entry_label(entry: &Entry) -> LocalizedMsg {
     match &entry.extra {
         Some(members) => membership_label(members),
         None => command_label(entry),
+    }
+}
+
+/// Describes each configuration entry by how it differs from the one before.
+fn membership_changes(log: &Log) -> Vec<(Slot, Vec<LocalizedMsg>)> {
+    let snapshot = log.snapshot();
+    let mut previous = snapshot.extra.as_deref();
+    let entries = (snapshot.end..).zip(log.entries_from(0));
+    let changes = entries.filter_map(|(slot, entry)| {
+        let members = entry.extra.as_deref()?;
+        Some((slot, describe_change(previous.replace(members)?, members)))
+    });
+    changes.collect()
+}
+
+/// Returns wordings such as "joint +4 −2" and "+4 −2".
+fn describe_change(old: &Membership, new: &Membership) -> Vec<LocalizedMsg> {
+    if old.is_joint() {
+        return vec![msg!("raft.change.end_joint")];
+    }
+    let voters = if new.is_joint() {
+        new.new_voters
+    } else {
+        new.voters
+    };
+    let is_about_learners = voters == old.voters;
+    let (before, after) = if is_about_learners {
+        (old.learners, new.learners)
+    } else {
+        (old.voters, voters)
+    };
+    let signed = |sign: char, nodes: NodeSet| {
+        let numbers = nodes.iter().map(|node| node.display_number().to_string());
+        (!nodes.is_empty()).then(|| format!("{sign}{}", numbers.collect::<Vec<_>>().join(",")))
+    };
+    let parts = [
+        signed('+', after.difference(before)),
+        signed('−', before.difference(after)),
+    ];
+    let change = parts.into_iter().flatten().collect::<Vec<_>>().join(" ");
+    let change = change.as_str();
+    let bare = msg!("value.text", text = change);
+    if is_about_learners {
+        // A bare number would be taken for a voter.
+        vec![msg!("raft.change.learners", change = change)]
+    } else if new.is_joint() {
+        vec![msg!("raft.change.joint", change = change), bare]
+    } else {
+        vec![bare]
     }
 }
 

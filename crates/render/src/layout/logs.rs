@@ -3,13 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::LogEntryView;
 use quorate_view::ClusterView;
 
@@ -17,13 +14,12 @@ use super::clients::{MIN_WIDE_CARD_WIDTH, bottom_of, place_clients};
 use super::places::{LABEL_HEIGHT, MIN_TALLY_WIDTH, TALLY_HEIGHT};
 use super::{Disc, GAP, LabelPlaces, MARGIN, StageLayout, TallyArea};
 use crate::geometry::{Point, QuadBezier, Rect, point};
-use crate::text_metrics::text_width;
 
 const MAX_RADIUS: f64 = 25.0;
 /// The smallest row height that fits a node.
 const MIN_ROW_HEIGHT: f64 = 17.0;
 /// Space above the rows for slot numbers.
-const HEADER_HEIGHT: f64 = 34.0;
+const HEADER_HEIGHT: f64 = 20.0;
 /// Space below the rows for the legend.
 const FOOTER_HEIGHT: f64 = 26.0;
 const LABEL_WIDTH: f64 = 112.0;
@@ -80,6 +76,11 @@ impl LogGrid {
             w: self.cell_width,
             h: self.cell_height,
         }
+    }
+
+    /// Returns the x coordinate of the gap before a column.
+    pub(crate) fn gap_before(&self, column: usize) -> f64 {
+        self.left + column as f64 * self.pitch() - SLOT_GAP / 2.0
     }
 
     /// Returns the position of a column's slot number.
@@ -186,8 +187,6 @@ pub(crate) fn message_arc(a: Disc, b: Disc) -> QuadBezier {
 pub enum SlotState {
     Committed,
     Uncommitted,
-    /// The leader has this entry, but the node does not.
-    Missing,
     /// The entry differs from the leader's or from the committed one, and will be overwritten.
     Conflicting,
 }
@@ -200,6 +199,8 @@ pub struct LogCell {
     /// The term or ballot in which the entry was written.
     pub term: u32,
     pub command: Command,
+    /// What the entry changes, if its command does not say. The longest wording comes first.
+    pub change: Vec<LocalizedMsg>,
 }
 
 /// The visible part of all nodes' logs.
@@ -208,67 +209,8 @@ pub struct LogTable {
     /// The first visible slot.
     pub first_slot: Slot,
     pub cells: Vec<LogCell>,
-    /// All slots below this one are committed.
-    pub commit_index: Slot,
     /// The labels of the terms or ballots in which the visible entries were written.
     pub term_labels: BTreeMap<u32, LocalizedMsg>,
-}
-
-/// An entry in the legend below the rows.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) struct LegendEntry {
-    pub state: SlotState,
-    /// The term or ballot, or `None` for an entry that explains a slot state.
-    pub term: Option<u32>,
-    pub text: String,
-    pub position: Point,
-}
-
-impl LogTable {
-    /// Returns the background area of the committed columns, if any are visible.
-    pub(crate) fn committed_area(&self, grid: LogGrid) -> Option<Rect> {
-        let count = self.commit_index.checked_sub(self.first_slot)? as usize;
-        let count = count.min(grid.columns) as f64;
-        (count > 0.0).then_some(Rect {
-            x: grid.left - 4.0,
-            y: grid.top - 32.0,
-            w: count * grid.pitch() - SLOT_GAP + 8.0,
-            h: grid.bottom - grid.top + 34.0,
-        })
-    }
-
-    /// Returns the legend entries that fit to the left of x coordinate `end`.
-    pub(crate) fn legend(&self, grid: LogGrid, end: f64, lang: Lang) -> Vec<LegendEntry> {
-        let legend_entry = |state, term, text| LegendEntry {
-            state,
-            term,
-            text,
-            position: point(0.0, grid.bottom + 16.0),
-        };
-        let newest = self.term_labels.iter().rev().take(4).rev();
-        let mut entries: Vec<LegendEntry> = newest
-            .map(|(term, name)| legend_entry(SlotState::Committed, Some(*term), render(name, lang)))
-            .collect();
-        for (state, key) in [
-            (SlotState::Missing, key!("logs.missing")),
-            (SlotState::Conflicting, key!("logs.conflicting")),
-        ] {
-            if self.cells.iter().any(|cell| cell.state == state) {
-                entries.push(legend_entry(state, None, t(lang, key).to_owned()));
-            }
-        }
-        // Drop the oldest terms until the legend fits.
-        let entry_width = |entry: &LegendEntry| 34.0 + text_width(&entry.text, 13.0);
-        while entries.len() > 1 && entries.iter().map(entry_width).sum::<f64>() > end - grid.left {
-            entries.remove(0);
-        }
-        let mut x = grid.left;
-        for entry in &mut entries {
-            entry.position.x = x;
-            x += entry_width(entry);
-        }
-        entries
-    }
 }
 
 fn end_of_logs(cluster: &ClusterView) -> Slot {
@@ -303,39 +245,27 @@ pub fn log_table(cluster: &ClusterView, columns: usize) -> LogTable {
     };
     let mut table = LogTable {
         first_slot,
-        commit_index,
         ..LogTable::default()
     };
     for (node, log) in logs() {
         for slot in first_slot..end {
-            let (local_entry, leader_entry) =
-                (log.get(slot), leader_log.and_then(|log| log.get(slot)));
-            let matches = |entry: &LogEntryView, other: Option<&LogEntryView>| {
+            let Some(entry) = log.get(slot) else {
+                continue;
+            };
+            let equals = |other: Option<&LogEntryView>| {
                 other
                     .is_some_and(|other| (other.term, other.command) == (entry.term, entry.command))
             };
-            let (entry, state) = match (local_entry, leader_entry) {
-                // This slot was committed and then compacted away.
-                (None, _) if slot < log.first_slot => continue,
-                (Some(entry), _)
-                    if slot < log.commit_index || matches(entry, committed_entry(slot)) =>
-                {
-                    (entry, SlotState::Committed)
-                }
-                (Some(entry), _) if leader_log.is_some() && !matches(entry, leader_entry) => {
-                    (entry, SlotState::Conflicting)
-                }
-                (Some(entry), _) if slot < commit_index => match committed_entry(slot) {
-                    Some(committed_entry) if committed_entry.command != entry.command => {
-                        (entry, SlotState::Conflicting)
-                    }
-                    _ => (entry, SlotState::Committed),
-                },
-                (Some(entry), _) => (entry, SlotState::Uncommitted),
-                (None, Some(entry)) if node.status != NodeStatus::Down => {
-                    (entry, SlotState::Missing)
-                }
-                (None, _) => continue,
+            let state = if slot < log.commit_index || equals(committed_entry(slot)) {
+                SlotState::Committed
+            } else if leader_log.is_some_and(|log| !equals(log.get(slot))) {
+                SlotState::Conflicting
+            } else if slot >= commit_index {
+                SlotState::Uncommitted
+            } else if committed_entry(slot).is_some_and(|other| other.command != entry.command) {
+                SlotState::Conflicting
+            } else {
+                SlotState::Committed
             };
             table
                 .term_labels
@@ -347,6 +277,7 @@ pub fn log_table(cluster: &ClusterView, columns: usize) -> LogTable {
                 state,
                 term: entry.term,
                 command: entry.command,
+                change: entry.change.clone(),
             });
         }
     }

@@ -55,7 +55,7 @@ fn inconsistent_log_cells(cluster: &ClusterView) -> Vec<LogCell> {
         };
         let is_same_command = committed.command == cell.command;
         match cell.state {
-            SlotState::Committed | SlotState::Missing => !is_same_command,
+            SlotState::Committed => !is_same_command,
             SlotState::Conflicting => is_same_command && committed.term == cell.term,
             SlotState::Uncommitted => false,
         }
