@@ -1,6 +1,7 @@
 //! Accessible names for nodes and clients.
 
 use quorate_core::i18n::{Lang, render, t};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Response;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
@@ -25,6 +26,7 @@ pub(crate) fn drawn_node_aria_label(
     node: &NodeDetail,
     cluster: &ClusterView,
     in_selection: bool,
+    is_paused: bool,
     lang: Lang,
 ) -> String {
     let number = node.id.display_number().to_string();
@@ -32,10 +34,27 @@ pub(crate) fn drawn_node_aria_label(
     let mut label = parts(node, cluster, in_selection, lang);
     let others = label.split_off(1);
     label.extend(visible_text);
-    let others = others.into_iter().filter(|part| !label.contains(part));
+    let others = others
+        .into_iter()
+        .filter(|part| !label.iter().any(|text| text.contains(part)));
     let others: Vec<String> = others.collect();
     label.extend(others);
+    // During playback, every heartbeat would make a screen reader start over.
+    if is_paused {
+        label.extend(countdowns(node, cluster).map(|countdown| render(&countdown, lang)));
+    }
     label.join(", ")
+}
+
+/// Describes the timers whose remaining time the stage draws.
+fn countdowns(node: &NodeDetail, cluster: &ClusterView) -> impl Iterator<Item = LocalizedMsg> {
+    let timers = node.timers.iter().filter(|_| cluster.shows_election_timers);
+    timers.map(|(timer, due)| msg!("stage.timer_due", timer = timer.clone(), time = *due))
+}
+
+fn commit_mark(node: &NodeDetail, cluster: &ClusterView) -> Option<LocalizedMsg> {
+    let index = node.view.log.as_ref()?.commit_index;
+    Some(msg!("flow.term", name = cluster.commit_mark?, term = index))
 }
 
 fn visible_text(groups: &[ShapeGroup]) -> impl Iterator<Item = String> {
@@ -58,6 +77,9 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
     }
     // The role may repeat the status.
     parts.dedup();
+    let labels = &node.labels;
+    let details = labels.details.iter().chain(labels.vote.first());
+    parts.extend(details.map(|detail| render(detail, lang)));
     let flags = [
         (cluster.is_cut_off(node.id), key!("stage.cut_off")),
         (node.is_refusing, key!("stage.refusing")),
@@ -66,6 +88,7 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
     ];
     let flags = flags.into_iter().filter(|(applies, _)| *applies);
     parts.extend(flags.map(|(_, key)| t(lang, key).to_owned()));
+    parts.extend(commit_mark(node, cluster).map(|mark| render(&mark, lang)));
     parts.extend(
         node.view
             .caption

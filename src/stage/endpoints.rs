@@ -18,6 +18,7 @@ pub(super) fn use_endpoint_buttons(
     cluster: &ClusterView,
     layout: &StageLayout,
     selection: Selection,
+    is_paused: bool,
 ) -> Html {
     let lang = use_app_context().lang;
     let tab_stop = use_state(|| Endpoint::Node(NodeId(0)));
@@ -41,7 +42,8 @@ pub(super) fn use_endpoint_buttons(
         let (in_selection, selected, status, name) = match endpoint {
             Endpoint::Node(id) => {
                 let (node, in_selection) = (cluster.nodes.get(id.index())?, is_in_selection(id));
-                let name = drawn_node_aria_label(groups, node, cluster, in_selection, lang);
+                let name =
+                    drawn_node_aria_label(groups, node, cluster, in_selection, is_paused, lang);
                 let selected = selection == Selection::Node(id);
                 (in_selection, selected, Some(node.status), name)
             }

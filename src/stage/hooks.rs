@@ -45,7 +45,11 @@ pub(super) fn use_layout(
         (
             width,
             height,
-            (has_buttons, cluster.can_choose_replicas),
+            (
+                has_buttons,
+                cluster.can_choose_replicas,
+                cluster.shows_election_timers,
+            ),
             arrangement,
             members,
             tree,

@@ -143,7 +143,13 @@ pub fn StageView(props: &StageViewProps) -> Html {
         .iter()
         .position(|group| group.kind == GroupKind::Body);
     let (backdrop, bodies) = groups.split_at(first_body.unwrap_or(groups.len()));
-    let endpoints = use_endpoint_buttons(bodies, cluster, &stage_layout, props.selection);
+    let endpoints = use_endpoint_buttons(
+        bodies,
+        cluster,
+        &stage_layout,
+        props.selection,
+        props.paused,
+    );
     let layer = |is_ground: bool| {
         let groups = backdrop
             .iter()

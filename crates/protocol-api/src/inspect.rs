@@ -49,6 +49,11 @@ pub trait Inspect: Protocol {
         None
     }
 
+    /// Returns the candidate that the node has voted for in that term.
+    fn voted_for(&self, _durable: &Self::Durable) -> Option<NodeId> {
+        None
+    }
+
     /// Returns the node's log, if the protocol has one.
     fn log_view(&self, _durable: &Self::Durable, _volatile: &Self::Volatile) -> Option<LogView> {
         None
@@ -248,6 +253,7 @@ macro_rules! protocol_info {
             term_name: quorate_core::key!("term_name.term"),
             decision_verb: quorate_core::key!("decided_name.committed"),
             commit_mark: None,
+            shows_election_timers: false,
             refusal_reason: None,
             has_write_once_keys: false,
             orders_writes: true,

@@ -383,6 +383,13 @@ macro_rules! any_protocol {
                 }
             }
 
+            fn voted_for(&self, durable: &AnyDurable) -> Option<NodeId> {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.voted_for(durable),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
             fn log_view(&self, durable: &AnyDurable, volatile: &AnyVolatile) -> Option<LogView> {
                 match (self, durable, volatile) {
                     $((

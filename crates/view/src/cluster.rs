@@ -73,6 +73,7 @@ pub fn cluster_view_showing(
         info: &info,
         spotlight: &spotlight,
         requests: &requests,
+        tallies: &tallies,
     };
     let nodes = (0..run.protocol().size()).map(NodeId);
     let nodes: Vec<_> = nodes
@@ -106,6 +107,7 @@ pub fn cluster_view_showing(
         has_read_quorums: info.has_read_quorums,
         leader_name: info.leader_name,
         commit_mark: info.commit_mark,
+        shows_election_timers: info.shows_election_timers,
         datacenters: info.datacenters,
     }
 }

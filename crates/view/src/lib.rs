@@ -227,6 +227,8 @@ pub struct ClusterView {
     pub leader_name: TextKey,
     /// The protocol's word for a node's commit index, if each log marks it.
     pub commit_mark: Option<TextKey>,
+    /// Whether election timers are shown even while they are far from expiring.
+    pub shows_election_timers: bool,
 }
 
 impl ClusterView {

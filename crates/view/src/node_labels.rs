@@ -4,8 +4,11 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand};
+use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
+use quorate_protocol_api::tally::Subject;
+use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind, TallyView};
+use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run, WriteFate};
 
 use crate::node::shows_key;
@@ -14,9 +17,13 @@ use crate::spotlight::{Spotlight, TallyVerdict};
 /// The labels of one node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeLabels {
-    /// The role that the node believes it has, with its term if the protocol has terms. In manual
-    /// mode, it has the node's promise, which is all that a plain acceptor shows.
+    /// The role that the node believes it has.
     pub role: LocalizedMsg,
+    /// What every node shows, whatever its role: its term or, in manual mode, its promise.
+    pub details: Vec<LocalizedMsg>,
+    /// Whom the node has voted for, while that election is open or on the stage. The longest wording
+    /// comes first.
+    pub vote: Vec<LocalizedMsg>,
     /// The value that the node has applied, preferably for the key of the latest request.
     pub value: Option<LocalizedMsg>,
     pub write: Option<UnappliedWrite>,
@@ -31,6 +38,14 @@ pub enum UnappliedWrite {
     Committed(LocalizedMsg),
     /// It was discarded or lost after the last action, or the screen is about it.
     Lost(Command),
+}
+
+impl NodeLabels {
+    /// Returns the role followed by the details, such as "leader, term 2".
+    pub fn role_with_details(&self) -> LocalizedMsg {
+        let join = |first, second| msg!("stage.and", first = first, second = second);
+        self.details.iter().cloned().fold(self.role.clone(), join)
+    }
 }
 
 impl UnappliedWrite {
@@ -53,6 +68,7 @@ pub(crate) struct NodeLabeler<'a> {
     pub spotlight: &'a Spotlight,
     /// The recent requests, newest first.
     pub requests: &'a [RequestState],
+    pub tallies: &'a Tallies<'a>,
 }
 
 impl NodeLabeler<'_> {
@@ -71,41 +87,54 @@ impl NodeLabeler<'_> {
         });
         let lost = || self.lost_write(node).map(UnappliedWrite::Lost);
         NodeLabels {
-            role: self
-                .role_with_promise(node, view)
-                .unwrap_or_else(|| self.role_in_term(node, view)),
+            role: view.role.clone(),
+            details: self.details(node),
+            vote: self.vote(node, view).unwrap_or_default(),
             value: applied.map(|command| msg!("value.command", command = command)),
             write: self.stored_write(node, view).or_else(lost),
         }
     }
 
-    fn role_with_promise(&self, node: NodeId, view: &NodeViewModel) -> Option<LocalizedMsg> {
+    fn details(&self, node: NodeId) -> Vec<LocalizedMsg> {
+        let protocol = self.run.protocol();
         let durable = &self.run.cursor().world.nodes[node.index()].durable;
-        let promise = self.run.protocol().promise(durable);
-        let promise = promise.filter(|_| self.run.is_manual())?;
-        match view.kind {
-            RoleKind::Down => None,
-            RoleKind::Follower | RoleKind::Voted => Some(promise),
-            _ => {
-                let role = view.role.clone();
-                Some(msg!(
-                    "stage.role_with_promise",
-                    role = role,
-                    promise = promise
-                ))
-            }
-        }
+        let term = self
+            .term(node)
+            .filter(|_| !protocol.is_external_service(node));
+        let term = term.map(|term| msg!("flow.term", name = self.info.term_name, term = term));
+        // The user chooses the next message by the promises of the nodes.
+        let promise = protocol.promise(durable).filter(|_| self.run.is_manual());
+        term.into_iter().chain(promise).collect()
     }
 
-    fn role_in_term(&self, node: NodeId, view: &NodeViewModel) -> LocalizedMsg {
+    fn term(&self, node: NodeId) -> Option<u32> {
         let durable = &self.run.cursor().world.nodes[node.index()].durable;
-        let (role, term) = match (view.kind, self.run.protocol().term(durable)) {
-            (RoleKind::Down, _) | (_, None) => return view.role.clone(),
-            (RoleKind::Leader, Some(term)) => (self.info.leader_name(), term),
-            (_, Some(term)) => (view.role.clone(), term),
+        self.run.protocol().term(durable)?.try_into().ok()
+    }
+
+    fn vote(&self, node: NodeId, view: &NodeViewModel) -> Option<Vec<LocalizedMsg>> {
+        let durable = &self.run.cursor().world.nodes[node.index()].durable;
+        let candidate = self.run.protocol().voted_for(durable)?;
+        let term = self.term(node)?;
+        let is_election = |view: &TallyView| view.tally.subject == Subject::Election { term };
+        let is_on_stage = self
+            .spotlight
+            .tallies
+            .iter()
+            .any(|shown| is_election(shown));
+        let is_open = self
+            .tallies
+            .open_at(candidate)
+            .is_some_and(|open| is_election(&open));
+        if view.kind == RoleKind::Down || !(is_on_stage || is_open) {
+            return None;
+        }
+        let long = if candidate == node {
+            msg!("stage.voted_for.itself")
+        } else {
+            msg!("stage.voted_for.node", node = candidate)
         };
-        let (name, term) = (self.info.term_name, term as u32);
-        msg!("stage.role_in_term", role = role, name = name, term = term)
+        Some(vec![long, msg!("stage.voted_for", node = candidate)])
     }
 
     /// Returns the write of which the node does not know the result.

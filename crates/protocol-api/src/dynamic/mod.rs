@@ -269,6 +269,7 @@ forward! {
         fn describe_node(me: NodeId, durable: &DynValue => get, volatile: &DynValue => get)
             -> NodeReport;
         fn term(durable: &DynValue => get) -> Option<u64>;
+        fn voted_for(durable: &DynValue => get) -> Option<NodeId>;
         fn log_view(durable: &DynValue => get, volatile: &DynValue => get) -> Option<LogView>;
         fn key_report(durable: &DynValue => get, key: Key) -> Option<KeyReport>;
         fn undecided_vote(durable: &DynValue => get) -> Option<(LogCommand, LocalizedMsg)>;

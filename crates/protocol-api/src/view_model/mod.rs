@@ -197,6 +197,8 @@ pub struct ProtocolInfo {
     pub decision_verb: TextKey,
     /// Text key of the protocol's word for a node's commit index, if each log should mark it.
     pub commit_mark: Option<TextKey>,
+    /// Whether election timers are so central that they are shown even while far from expiring.
+    pub shows_election_timers: bool,
     /// Text key of the reason why a plain write fails, if the protocol has only one.
     pub refusal_reason: Option<TextKey>,
     /// Whether the protocol decides one value for each key, and refuses further writes to it.

@@ -124,6 +124,10 @@ impl Inspect for KafkaIsr {
         }
     }
 
+    fn term(&self, durable: &Durable) -> Option<u64> {
+        Some(durable.leader_and_isr.leader_epoch.into())
+    }
+
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         (!matches!(volatile.role, Role::Controller { .. })).then(|| {
             durable.log.to_view(volatile.high_watermark, |epoch| {

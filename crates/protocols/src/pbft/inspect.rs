@@ -116,7 +116,7 @@ impl Inspect for Pbft {
     fn describe_node(&self, me: NodeId, durable: &Durable, _: &Volatile) -> NodeReport {
         let view = durable.view;
         let (role, kind) = match durable.in_view_change {
-            true => (msg!("pbft.role.changing", view = view), RoleKind::Candidate),
+            true => (msg!("pbft.role.changing"), RoleKind::Candidate),
             false if self.primary(view) == me => (msg!("pbft.role.primary"), RoleKind::Leader),
             false => (msg!("role.backup"), RoleKind::Follower),
         };
@@ -125,6 +125,10 @@ impl Inspect for Pbft {
             kind,
             caption: None,
         }
+    }
+
+    fn term(&self, durable: &Durable) -> Option<u64> {
+        Some(durable.view.into())
     }
 
     fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {

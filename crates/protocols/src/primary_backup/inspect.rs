@@ -185,6 +185,10 @@ impl Inspect for PrimaryBackup {
         Some(durable.term.into())
     }
 
+    fn voted_for(&self, durable: &Durable) -> Option<NodeId> {
+        durable.voted_for
+    }
+
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         (volatile.role != Role::Sentinel).then(|| {
             durable

@@ -57,6 +57,7 @@ impl Inspect for Raft {
             best_effort_property: (config.read_mode != ReadMode::Stale && !config.sessions)
                 .then_some(PropertyId::Linearizable),
             response_deadline: response_deadline(config.timeout),
+            shows_election_timers: true,
             ..protocol_info!(self, raft)
         }
     }
@@ -84,12 +85,9 @@ impl Inspect for Raft {
     }
 
     fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
-        let (term, members) = (durable.current_term, durable.log.members());
+        let members = durable.log.members();
         let (role, kind) = match &volatile.role {
-            Role::Leader(_) => (
-                msg!("raft.role.leader_of_term", term = term),
-                RoleKind::Leader,
-            ),
+            Role::Leader(_) => (msg!("raft.role.leader"), RoleKind::Leader),
             Role::Candidate(_) => (msg!("role.candidate"), RoleKind::Candidate),
             Role::PreCandidate(_) => (msg!("raft.role.pre_candidate"), RoleKind::Candidate),
             Role::Follower if members.is_voter(me) => {
@@ -100,19 +98,19 @@ impl Inspect for Raft {
             }
             Role::Follower => (msg!("raft.role.non_member"), RoleKind::NonVoter),
         };
-        let caption = match volatile.role {
-            Role::Follower | Role::Leader(_) => None,
-            _ => Some(msg!("caption.candidate", term = term)),
-        };
         NodeReport {
             role,
             kind,
-            caption,
+            caption: None,
         }
     }
 
     fn term(&self, durable: &Durable) -> Option<u64> {
         Some(durable.current_term.into())
+    }
+
+    fn voted_for(&self, durable: &Durable) -> Option<NodeId> {
+        durable.voted_for
     }
 
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {

@@ -98,6 +98,8 @@ pub struct StageLayout {
     pub block_tree: Option<BlockTreeLayout>,
     /// The number of columns, if the quorums are the lines of a grid.
     grid_width: Option<u8>,
+    /// The protocol wants its election timers shown.
+    has_election_timers: bool,
 }
 
 impl StageLayout {
@@ -118,6 +120,7 @@ impl StageLayout {
         let blank = StageLayout {
             datacenter_nodes: cluster.datacenters.clone(),
             grid_width: cluster.flow.as_ref().and_then(|flow| flow.grid_width),
+            has_election_timers: cluster.shows_election_timers,
             ..StageLayout::blank(viewport, &cluster.sides, nodes, clients)
         };
         let mut layout = match (&cluster.blocktree, arrangement) {
@@ -161,6 +164,7 @@ impl StageLayout {
             log_grid: None,
             block_tree: None,
             grid_width: None,
+            has_election_timers: false,
         }
     }
 
@@ -249,6 +253,14 @@ impl StageLayout {
             .filter(|side| Some(*side) == self.side_of(b));
         let region = side.and_then(|side| self.regions.get(side).copied());
         region.unwrap_or(self.viewport.bounds())
+    }
+
+    /// Returns whether every election timer is shown. On a crowded stage, only those are that are about
+    /// to expire.
+    pub(crate) fn shows_all_timers(&self) -> bool {
+        self.has_election_timers
+            && self.arrangement == Arrangement::Ring
+            && self.nodes.len() <= MAX_MESH_NODES.into()
     }
 
     /// Returns the smallest node radius.

@@ -8,7 +8,6 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::f64::consts::TAU;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId};
@@ -21,10 +20,10 @@ use quorate_view::shards::keys_in_transit;
 use quorate_view::{InFlightMessage, in_flight_messages};
 
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
-use super::{Foreground, Ripple, flow, keys};
-use crate::geometry::outline::{CircularArc, MarkerShape, Outline};
+use super::{Foreground, Ripple, countdowns, flow, keys};
+use crate::geometry::outline::{MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
-use crate::layout::{Disc, StageLayout};
+use crate::layout::StageLayout;
 use crate::picture::{Anchor, ColorToken, Paint, Picture, TextStyle};
 use crate::text_metrics::text_width;
 
@@ -45,9 +44,6 @@ const MAX_FULL_SIZE_MARKERS: usize = 400;
 /// With more messages than this, all markers are squares, which render about three times as fast as
 /// circles.
 const MAX_SHAPED_MARKERS: usize = 1_500;
-
-/// An election timer is shown once this fraction of the longest timeout is left.
-const TIMER_WARNING: f64 = 0.25;
 
 /// The context in which moving objects are drawn.
 #[derive(Clone, Copy)]
@@ -108,7 +104,7 @@ impl MessageLayer {
             ripple.draw(run.position().at, &mut self.picture);
         }
         if self.only_message.is_none() {
-            self.draw_timers(run, context);
+            countdowns::draw(&mut self.picture, run, context);
         }
         // In a load test, a bar stands for the queued messages. A flowchart has no place for those
         // of other requests.
@@ -208,30 +204,6 @@ impl MessageLayer {
                 Some(visibility) => draw_lost(&mut self.picture, *position, visibility.into()),
                 None => draw_marker(&mut self.picture, message, *position, r),
             }
-        }
-    }
-
-    /// Draws the remaining time of election timers as arcs around their nodes.
-    fn draw_timers(&mut self, run: &Run, context: DrawContext) {
-        for (node, remaining) in run.election_countdowns() {
-            let is_shown = remaining < TIMER_WARNING || context.selected_node == Some(node);
-            let Some(Disc { center, r }) = context.layout.node(node).filter(|_| is_shown) else {
-                continue;
-            };
-            if let Some(size) = context.layout.diamond(node) {
-                flow::messages::draw_timer(&mut self.picture, center, size, remaining);
-                continue;
-            }
-            let width = (r * 0.09).max(1.5);
-            let arc = CircularArc {
-                center,
-                r: r + width,
-                from: -TAU / 4.0,
-                // An SVG arc whose endpoints coincide is not drawn, so stop short of a full turn.
-                to: TAU * (remaining.min(0.999) - 0.25),
-            };
-            let paint = Paint::line(ColorToken::Pending, width);
-            self.picture.draw(Outline::CircularArc(arc), paint);
         }
     }
 

@@ -9,6 +9,7 @@ mod blocktree;
 mod cards;
 mod client;
 pub mod conversation;
+mod countdowns;
 pub(crate) mod flow;
 mod foreground;
 mod frame;
@@ -22,6 +23,7 @@ pub mod marks;
 mod messages;
 mod node;
 pub mod partitions;
+mod tag;
 mod tallies;
 mod tally_text;
 

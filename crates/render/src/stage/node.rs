@@ -5,7 +5,7 @@
 
 use std::cmp::Reverse;
 
-use quorate_core::i18n::{Lang, TextKey, format_command, render, t};
+use quorate_core::i18n::{Lang, TextKey, format_command, render};
 use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
@@ -81,9 +81,7 @@ impl NodePainter<'_> {
             (None, Some(place), Some(value)) if self.cluster.shards.is_some() => {
                 self.draw_plain_note(node, place, value, ColorToken::Foreground)
             }
-            (None, Some(place), value) => self
-                .draw_replica_note(node, place)
-                .or_else(|| self.draw_note(node, place, value)),
+            (None, Some(place), value) => self.draw_ring_note(node, place, value),
             (None, None, _) => None,
         });
         groups
@@ -111,11 +109,11 @@ impl NodePainter<'_> {
         [body].into_iter().chain(letters).chain(outline).collect()
     }
 
-    fn load(&self, node: &NodeDetail) -> Option<NodeLoadView> {
+    pub(super) fn load(&self, node: &NodeDetail) -> Option<NodeLoadView> {
         Some(self.cluster.load.as_ref()?.nodes[node.id.index()])
     }
 
-    fn role_color(&self, node: &NodeDetail) -> ColorToken {
+    pub(super) fn role_color(&self, node: &NodeDetail) -> ColorToken {
         match (node.status, node.view.kind, self.load(node)) {
             (NodeStatus::Paused, ..) => ColorToken::Pending,
             (NodeStatus::Up, ..) if !node.twins.is_empty() || node.is_refusing => {
@@ -129,54 +127,27 @@ impl NodePainter<'_> {
         }
     }
 
-    /// Returns the node's role or status, if it is worth a tag.
-    fn role(&self, node: &NodeDetail) -> Option<String> {
-        let role = node.labels.role.clone();
-        let message = match (node.status, node.view.kind) {
-            (NodeStatus::Down, _) => down_label(node).into(),
-            (NodeStatus::Paused, _) => msg!("stage.paused"),
-            _ if !node.twins.is_empty() => msg!("stage.byzantine", role = role),
-            _ if node.is_refusing => msg!("stage.refusing"),
-            (_, RoleKind::Coordinator | RoleKind::Follower) if self.cluster.load.is_some() => {
-                msg!("load.busy", percent = self.load(node)?.busy_percent?)
-            }
-            (_, RoleKind::Follower | RoleKind::Voted) => {
-                let is_in_focus = [self.focus.selected, self.focus.played].contains(&Some(node.id));
-                // The user chooses the next message by the terms and promises of the nodes.
-                let is_manual = self.cluster.manual_since.is_some();
-                (is_in_focus || node.is_service || is_manual).then_some(role)?
-            }
-            _ => role,
-        };
-        Some(render(&message, self.lang))
-    }
-
-    fn draw_tag(&self, node: &NodeDetail, place: Rect) -> Option<ShapeGroup> {
-        let mut texts = shortenings(&self.role(node)?);
-        let (mut kind, mut color) = (GroupKind::Tag, self.role_color(node));
-        if self.focus.played == Some(node.id) {
-            let you = t(self.lang, key!("play.you"));
-            texts = texts.iter().map(|role| format!("{you} · {role}")).collect();
-            texts.push(you.to_owned());
-            (kind, color) = (GroupKind::PlayerLabel, ColorToken::Foreground);
-        }
-        let fill = if color == ColorToken::Inactive {
-            ColorToken::Muted
-        } else {
-            color
-        };
-        let label = Label::fit(
-            texts,
-            MIN_FONT_SIZE,
-            place,
-            self.layout.nodes[node.id.index()].center.x,
-        )?;
-        let paint = Paint::fill(fill).with_stroke(ColorToken::Background, 1.5);
-        Some(label.draw(
-            ShapeGroup::new(node.id, kind),
-            paint,
-            ColorToken::Background,
-        ))
+    /// Draws what the node has voted for, or else another note about it.
+    fn draw_ring_note(
+        &self,
+        node: &NodeDetail,
+        place: Rect,
+        value: Option<&str>,
+    ) -> Option<ShapeGroup> {
+        let remarks = node.labels.vote.iter().cloned();
+        let mut remarks = remarks.chain(self.cluster.replica_note(node));
+        let remark = remarks.find_map(|remark| {
+            let text = render(&remark, self.lang);
+            self.draw_plain_note(node, place, &text, ColorToken::Foreground)
+        });
+        // The cells of a log already show what the node has stored.
+        let is_in_log = self.layout.log_grid.is_some()
+            && node
+                .labels
+                .write
+                .as_ref()
+                .is_some_and(|write| write.label().is_some());
+        remark.or_else(|| self.draw_note(node, place, value).filter(|_| !is_in_log))
     }
 
     /// Draws the write that the node has not applied, or else the protocol's own caption.
@@ -221,23 +192,13 @@ impl NodePainter<'_> {
             }
             None => {
                 // Leave out what the tag or the value already says.
-                let role = self.role(node).unwrap_or_default();
-                let caption = caption.filter(|caption| !role.ends_with(caption))?;
+                let caption = caption.filter(|caption| !self.tag_parts(node).contains(caption))?;
                 let rest = value.and_then(|value| caption.strip_prefix(value));
                 let rest = rest.filter(|rest| !rest.starts_with(|c: char| c.is_ascii_digit()));
                 let text = rest.unwrap_or(&caption).trim_start_matches([' ', '·']);
                 self.draw_plain_note(node, place, text, ColorToken::Muted)
             }
         }
-    }
-
-    fn draw_replica_note(&self, node: &NodeDetail, place: Rect) -> Option<ShapeGroup> {
-        let mut texts = self
-            .cluster
-            .replica_note(node)
-            .into_iter()
-            .map(|note| render(&note, self.lang));
-        texts.find_map(|text| self.draw_plain_note(node, place, &text, ColorToken::Foreground))
     }
 
     fn draw_plain_note(
@@ -285,7 +246,7 @@ impl NodePainter<'_> {
             msg!(
                 "stage.summary.role",
                 node = node.id,
-                role = node.labels.role.clone()
+                role = node.labels.role_with_details()
             )
         });
         let parts: Vec<String> = values
@@ -304,7 +265,7 @@ impl NodePainter<'_> {
 }
 
 /// Text on a rounded box.
-struct Label {
+pub(super) struct Label {
     text: String,
     size: f64,
     bounds: Rect,
@@ -313,7 +274,7 @@ struct Label {
 impl Label {
     /// Returns the first of `texts` that fits into `place`, centered on `x` as far as possible. A
     /// truncated word or value would mislead, so there is no label if none fits.
-    fn fit(texts: Vec<String>, size: f64, place: Rect, x: f64) -> Option<Label> {
+    pub(super) fn fit(texts: Vec<String>, size: f64, place: Rect, x: f64) -> Option<Label> {
         let (text, size) = first_fitting(texts, size, place.w - LABEL_PADDING)?;
         let w = (text_width(&text, size) + 2.0 * LABEL_PADDING).min(place.w);
         let x = (x - w / 2.0).min(place.right() - w).max(place.x);
@@ -321,7 +282,7 @@ impl Label {
         Some(Label { text, size, bounds })
     }
 
-    fn draw(&self, mut group: ShapeGroup, paint: Paint, ink: ColorToken) -> ShapeGroup {
+    pub(super) fn draw(&self, mut group: ShapeGroup, paint: Paint, ink: ColorToken) -> ShapeGroup {
         group.shapes.extend([
             Shape::Path(Outline::Rect(self.bounds, self.bounds.h * 0.45), paint),
             centered_text(self.bounds.center(), &self.text, self.size, ink),

@@ -114,6 +114,8 @@ impl PanelData {
                 };
                 node.labels = NodeLabels {
                     role: msg!("play.unknown_state"),
+                    details: Vec::new(),
+                    vote: Vec::new(),
                     value: Some(msg!("play.unknown_state")),
                     write: None,
                 };
@@ -128,6 +130,7 @@ impl PanelData {
         cluster.spotlight = Spotlight::default();
         (cluster.flow, cluster.load, cluster.shards) = (None, None, None);
         cluster.manual = None;
+        cluster.shows_election_timers = false;
         cluster.received_values.clear();
         cluster.coordinator = cluster.coordinator.filter(|node| *node == viewpoint);
     }

@@ -139,14 +139,14 @@ fn acceptor_shows_its_promise_and_what_it_has_accepted() {
     let nodes = cluster_view(&majority_not_chosen(11_000)).nodes.into_iter();
     let labels = nodes.map(|node| match node.labels.write {
         Some(UnappliedWrite::Undecided(accepted)) => {
-            [node.labels.role, accepted].map(|label| render(&label, Lang::En))
+            [node.labels.details[0].clone(), accepted].map(|label| render(&label, Lang::En))
         }
         write => panic!("{write:?}"),
     });
     let expected = [
-        ["proposer, promised (3,3)", "(1,1): x = 1"],
-        ["proposer, promised (2,2)", "(2,2): x = 2"],
-        ["proposer, promised (3,3)", "(3,3): x = 1"],
+        ["promised (3,3)", "(1,1): x = 1"],
+        ["promised (2,2)", "(2,2): x = 2"],
+        ["promised (3,3)", "(3,3): x = 1"],
     ];
     assert_eq!(labels.collect::<Vec<_>>(), expected);
 }

@@ -19,7 +19,7 @@ impl Inspect for CoordinatorVote {
     }
 
     fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
-        let (term, log) = (durable.current_term, &durable.log);
+        let log = &durable.log;
         let last = log.entries_from(log.first_slot()).last();
         let undecided = last.filter(|(_, entry)| !entry.decided);
         let mut report = voter_report(
@@ -33,13 +33,20 @@ impl Inspect for CoordinatorVote {
             }
             Volatile::Candidate { .. } => {
                 (report.role, report.kind) = (msg!("role.candidate"), RoleKind::Candidate);
-                report.caption = Some(msg!("caption.candidate", term = term));
             }
             Volatile::FindingCoordinator { .. } => {
                 (report.role, report.kind) = (msg!("role.polling"), RoleKind::Candidate);
             }
         }
         report
+    }
+
+    fn term(&self, durable: &Durable) -> Option<u64> {
+        Some(durable.current_term.into())
+    }
+
+    fn voted_for(&self, durable: &Durable) -> Option<NodeId> {
+        durable.voted_for
     }
 
     fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {

@@ -1,4 +1,4 @@
-//! Moves messages along the edges of the flowchart, and draws election timers around its diamonds.
+//! Moves messages along the edges of the flowchart.
 //!
 //! Only the messages of a chart's collector and of its clients have an edge. The edges have the
 //! labels, so the messages need none.
@@ -13,7 +13,7 @@ use crate::geometry::Point;
 use crate::geometry::outline::Outline;
 use crate::geometry::route::Route;
 use crate::layout::StageLayout;
-use crate::layout::flow::{ChartLayout, DiamondSize, FlowLayout};
+use crate::layout::flow::{ChartLayout, FlowLayout};
 use crate::picture::{ColorToken, Paint, Picture};
 use crate::stage::markers::{draw_lost, draw_marker, marker_for, message_color};
 use crate::stage::{DrawContext, MESSAGE_RADIUS};
@@ -23,7 +23,6 @@ const MAX_DETAILED_MESSAGES: usize = 40;
 const PLAIN_MARKER_RADIUS: f64 = 3.6;
 /// The distance from the end of its edge at which a message waits for a paused node.
 const QUEUE_DISTANCE: f64 = 12.0;
-const TIMER_WIDTH: f64 = 3.0;
 
 /// A message with the part of its edge that it has covered.
 struct RoutedMessage {
@@ -100,23 +99,6 @@ fn draw_plain(picture: &mut Picture, routed: &[RoutedMessage]) {
         let paint = Paint::fill(color).with_opacity(opacity);
         picture.draw(Outline::Markers(shape, size, positions), paint);
     }
-}
-
-/// Draws the `remaining` fraction of an election timer along the sides of a diamond.
-pub(in crate::stage) fn draw_timer(
-    picture: &mut Picture,
-    center: Point,
-    size: DiamondSize,
-    remaining: f64,
-) {
-    let [top, right, bottom, left] = size.corners(center, TIMER_WIDTH);
-    let outline = Route::new([top, right, bottom, left, top]);
-    let lines = outline
-        .prefix(remaining * outline.length())
-        .segments()
-        .collect();
-    let paint = Paint::line(ColorToken::Pending, TIMER_WIDTH).round_caps();
-    picture.draw(Outline::Lines(lines), paint);
 }
 
 struct Router<'a> {

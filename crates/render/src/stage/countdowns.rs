@@ -1,0 +1,63 @@
+//! Draws the time that is left of election timers, as gauges around their nodes.
+
+use std::f64::consts::{PI, TAU};
+
+use quorate_core::ids::NodeId;
+use quorate_run::Run;
+
+use super::DrawContext;
+use crate::geometry::outline::{CircularArc, Outline};
+use crate::geometry::route::Route;
+use crate::layout::{Disc, StageLayout};
+use crate::picture::{ColorToken, Paint, Picture};
+
+/// An election timer is about to expire once this fraction of the longest timeout is left.
+const TIMER_WARNING: f64 = 0.25;
+/// A round gauge begins and ends beside the node's tag, which would hide it. It empties clockwise.
+const GAUGE_END: f64 = 1.22 * PI;
+const GAUGE_SWEEP: f64 = 0.72 * TAU;
+const DIAMOND_GAUGE_WIDTH: f64 = 3.0;
+
+pub(super) fn draw(picture: &mut Picture, run: &Run, context: DrawContext) {
+    let layout = context.layout;
+    for (node, remaining) in run.election_countdowns() {
+        if remaining < TIMER_WARNING {
+            draw_gauge(picture, layout, node, remaining, ColorToken::Pending);
+        } else if layout.shows_all_timers() || context.selected_node == Some(node) {
+            draw_gauge(picture, layout, node, remaining, ColorToken::Muted);
+        }
+    }
+}
+
+/// Draws the `remaining` fraction of a period along the outline of a node.
+fn draw_gauge(
+    picture: &mut Picture,
+    layout: &StageLayout,
+    node: NodeId,
+    remaining: f64,
+    color: ColorToken,
+) {
+    let Some(Disc { center, r }) = layout.node(node) else {
+        return;
+    };
+    if let Some(size) = layout.diamond(node) {
+        let [top, right, bottom, left] = size.corners(center, DIAMOND_GAUGE_WIDTH);
+        let outline = Route::new([top, left, bottom, right, top]);
+        let lines = outline
+            .prefix(remaining * outline.length())
+            .segments()
+            .collect();
+        let paint = Paint::line(color, DIAMOND_GAUGE_WIDTH).round_caps();
+        return picture.draw(Outline::Lines(lines), paint);
+    }
+    let width = (r * 0.11).max(1.5);
+    for (fraction, color) in [(1.0, ColorToken::Border), (remaining, color)] {
+        let arc = CircularArc {
+            center,
+            r: r + 1.2 * width,
+            from: GAUGE_END - fraction * GAUGE_SWEEP,
+            to: GAUGE_END,
+        };
+        picture.draw(Outline::CircularArc(arc), Paint::line(color, width));
+    }
+}
