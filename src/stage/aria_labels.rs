@@ -7,7 +7,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_render::picture::Shape;
 use quorate_render::stage::{ShapeGroup, down_label, tally_text};
-use quorate_view::{ClientDetail, ClusterView, NodeDetail};
+use quorate_view::{ClientDetail, ClusterView, NodeDetail, describe_lease};
 
 /// Describes everything that a node's position, shape and badges convey visually.
 pub(crate) fn node_aria_label(
@@ -46,10 +46,16 @@ pub(crate) fn drawn_node_aria_label(
     label.join(", ")
 }
 
-/// Describes the timers whose remaining time the stage draws.
+/// Describes the timers and leases whose remaining time the stage draws.
 fn countdowns(node: &NodeDetail, cluster: &ClusterView) -> impl Iterator<Item = LocalizedMsg> {
     let timers = node.timers.iter().filter(|_| cluster.shows_election_timers);
-    timers.map(|(timer, due)| msg!("stage.timer_due", timer = timer.clone(), time = *due))
+    let timers =
+        timers.map(|(timer, due)| msg!("stage.timer_due", timer = timer.clone(), time = *due));
+    let leases = cluster
+        .leases
+        .iter()
+        .filter(|lease| lease.holder == node.id);
+    timers.chain(leases.flat_map(|lease| describe_lease(*lease).into_iter().take(1)))
 }
 
 fn commit_mark(node: &NodeDetail, cluster: &ClusterView) -> Option<LocalizedMsg> {

@@ -16,7 +16,7 @@ use crate::doubt::KeyReport;
 use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
 use crate::placement::{KeyPlacement, PartialAccess};
 use crate::tally::Tally;
-use crate::view_model::{MessageKind, ProtocolInfo, RoleKind};
+use crate::view_model::{Lease, MessageKind, ProtocolInfo, RoleKind};
 use crate::{PropertyId, Protocol, Slot};
 
 /// A protocol that can describe its state for display.
@@ -51,6 +51,16 @@ pub trait Inspect: Protocol {
 
     /// Returns the candidate that the node has voted for in that term.
     fn voted_for(&self, _durable: &Self::Durable) -> Option<NodeId> {
+        None
+    }
+
+    /// Returns the lease whose time the node keeps. It may have expired.
+    fn lease(
+        &self,
+        _me: NodeId,
+        _durable: &Self::Durable,
+        _volatile: &Self::Volatile,
+    ) -> Option<Lease> {
         None
     }
 

@@ -13,7 +13,7 @@ use quorate_protocol_api::placement::{KeyPlacement, PartialAccess};
 use quorate_protocol_api::replica_choice::ReplicaChoice;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::tally::Tally;
-use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_protocol_api::view_model::{Lease, ProtocolInfo};
 use quorate_protocol_api::writes::{
     Deduplication, LocateWrites, WriteForm, WriteStorage, WriteVersion,
 };
@@ -386,6 +386,17 @@ macro_rules! any_protocol {
             fn voted_for(&self, durable: &AnyDurable) -> Option<NodeId> {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.voted_for(durable),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn lease(&self, me: NodeId, durable: &AnyDurable, volatile: &AnyVolatile) -> Option<Lease> {
+                match (self, durable, volatile) {
+                    $((
+                        Self::$name(protocol),
+                        AnyDurable::$name(durable),
+                        AnyVolatile::$name(volatile),
+                    ) => protocol.lease(me, durable, volatile),)*
                     _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }

@@ -5,12 +5,10 @@
 
 use std::rc::Rc;
 
-use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::Protocol;
-use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
@@ -138,27 +136,6 @@ impl Run {
         } else {
             steps.saturating_sub(1)
         });
-    }
-
-    /// Returns the running nodes that have an election timer, each with its remaining time as a
-    /// fraction of the maximum election timeout.
-    pub fn election_countdowns(&self) -> Vec<(NodeId, f64)> {
-        let cursor = &self.cursor;
-        let now = cursor.world.timer_clock(cursor.at);
-        let nodes = cursor.world.nodes.iter().enumerate();
-        let running = nodes.filter(|(_, node)| node.status == NodeStatus::Up);
-        let remaining = running.filter_map(|(id, node)| {
-            let mut timers = node.timers.iter();
-            let (due, max_timeout) = timers.find_map(|pending| {
-                Some((
-                    pending.due,
-                    self.protocol.max_election_timeout(pending.timer)?,
-                ))
-            })?;
-            let remaining = due.saturating_sub(now).0 as f64 / max_timeout.0.max(1) as f64;
-            Some((NodeId(id as u8), remaining.min(1.0)))
-        });
-        remaining.collect()
     }
 
     /// Returns the message that carried the response to a client's request, if it has arrived by

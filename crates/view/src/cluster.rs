@@ -92,6 +92,7 @@ pub fn cluster_view_showing(
         nodes,
         clients,
         faults,
+        leases: run.lease_countdowns(),
         sides,
         components,
         coordinator,

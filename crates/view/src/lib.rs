@@ -45,6 +45,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_protocol_api::view_model::{MessageViewModel, NodeViewModel, SemanticColor};
 pub use quorate_protocol_api::view_model::{QuorumState, TallyView};
+use quorate_run::countdowns::LeaseCountdown;
 use quorate_run::{LeaderTerm, MessageId, RunPosition};
 use quorate_sim::action::{Action, MessageKey};
 pub use quorate_sim::network::LinkFault;
@@ -60,7 +61,7 @@ pub use history::{
 use load::LoadView;
 use manual::ManualView;
 pub use narration::{NarrationStop, narrate};
-pub use node_labels::{NodeLabels, UnappliedWrite};
+pub use node_labels::{NodeLabels, UnappliedWrite, describe_lease};
 use shards::ShardView;
 pub use sides::Side;
 pub use spotlight::ShownTally;
@@ -191,6 +192,8 @@ pub struct ClusterView {
     pub clients: Vec<ClientDetail>,
     /// The links that are cut or degraded, in link order.
     pub faults: Vec<LinkFault>,
+    /// The leases that have not expired, with the time that they had left when this view was built.
+    pub leases: Vec<LeaseCountdown>,
     /// The connected components of the network, largest first.
     pub components: Vec<NodeSet>,
     /// The sides of a partition in the order of their lowest nodes, or else one side.

@@ -1,6 +1,6 @@
 //! What the stage writes on a node: its role, its value and the write that it has not applied.
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand};
@@ -8,6 +8,7 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind, TallyView};
+use quorate_run::countdowns::LeaseCountdown;
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run, WriteFate};
 
@@ -59,6 +60,21 @@ impl UnappliedWrite {
             UnappliedWrite::Lost(_) => None,
         }
     }
+}
+
+/// Says how long a lease has left, in a long and a short wording.
+pub fn describe_lease(lease: LeaseCountdown) -> [LocalizedMsg; 2] {
+    // Finer steps would change too quickly to be read.
+    let step = Micros::from_millis(if lease.duration > Micros::from_millis(500) {
+        100
+    } else {
+        10
+    });
+    let time = Micros(lease.left.0.next_multiple_of(step.0));
+    [
+        msg!("stage.lease", time = time),
+        msg!("stage.lease.short", time = time),
+    ]
 }
 
 /// Labels the nodes at a run's cursor.

@@ -23,7 +23,7 @@ use crate::placement::{KeyPlacement, PartialAccess};
 use crate::replica_choice::ReplicaChoice;
 use crate::rules::DecisionPoint;
 use crate::tally::Tally;
-use crate::view_model::ProtocolInfo;
+use crate::view_model::{Lease, ProtocolInfo};
 use crate::writes::{Deduplication, LocateWrites, WriteForm, WriteStorage, WriteVersion};
 use crate::{
     Capabilities, Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, Slot,
@@ -270,6 +270,7 @@ forward! {
             -> NodeReport;
         fn term(durable: &DynValue => get) -> Option<u64>;
         fn voted_for(durable: &DynValue => get) -> Option<NodeId>;
+        fn lease(me: NodeId, durable: &DynValue => get, volatile: &DynValue => get) -> Option<Lease>;
         fn log_view(durable: &DynValue => get, volatile: &DynValue => get) -> Option<LogView>;
         fn key_report(durable: &DynValue => get, key: Key) -> Option<KeyReport>;
         fn undecided_vote(durable: &DynValue => get) -> Option<(LogCommand, LocalizedMsg)>;

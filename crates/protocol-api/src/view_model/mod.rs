@@ -4,6 +4,7 @@
 pub mod blocktree;
 mod counting;
 mod kinds;
+mod lease;
 mod property;
 mod tally;
 
@@ -20,6 +21,7 @@ use crate::placement::Handover;
 use crate::{PropertyId, Slot};
 pub use counting::Counting;
 pub use kinds::{MessageKind, RoleKind};
+pub use lease::{Lease, LeaseEnd};
 pub use property::PropertyInfo;
 pub use tally::{QuorumState, TallyView};
 

@@ -8,7 +8,7 @@ use quorate_protocol_api::definition::{ProtocolDefinition, ProtocolPreset};
 use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
+use quorate_protocol_api::view_model::{Lease, LeaseEnd, Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
 
 use super::{Durable, FencedLock, Message, Timer, Volatile};
@@ -65,16 +65,14 @@ impl Inspect for FencedLock {
     fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
         let (role, kind, caption) = if me == self.service() {
             let caption = match durable.holder {
-                Some(holder) => msg!(
-                    "lock.caption.held",
-                    node = holder,
-                    token = durable.last_token
-                ),
+                Some(holder) => msg!("lock.caption.held", node = holder),
                 None => msg!("lock.caption.free"),
             };
             (msg!("lock.role.service"), RoleKind::Follower, Some(caption))
         } else if me == self.store() {
-            (msg!("lock.role.store"), RoleKind::Follower, None)
+            let token = durable.highest_token;
+            let caption = (token > 0).then(|| msg!("lock.caption.highest", token = token));
+            (msg!("lock.role.store"), RoleKind::Follower, caption)
         } else if let Some(token) = volatile.token {
             (
                 msg!("lock.role.holds", token = token),
@@ -89,6 +87,14 @@ impl Inspect for FencedLock {
             kind,
             caption,
         }
+    }
+
+    fn lease(&self, _: NodeId, durable: &Durable, _: &Volatile) -> Option<Lease> {
+        Some(Lease {
+            holder: durable.holder?,
+            duration: self.lease,
+            end: LeaseEnd::AtTimeout,
+        })
     }
 
     fn is_processing(&self, volatile: &Volatile, request: RequestId) -> bool {

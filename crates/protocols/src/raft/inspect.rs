@@ -12,7 +12,7 @@ use quorate_protocol_api::inspect::{
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{Subject, Tally};
-use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
+use quorate_protocol_api::view_model::{Lease, LeaseEnd, Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, Slot, message_report, phase, protocol_info};
 
 use super::log::{Entry, Log};
@@ -111,6 +111,14 @@ impl Inspect for Raft {
 
     fn voted_for(&self, durable: &Durable) -> Option<NodeId> {
         durable.voted_for
+    }
+
+    fn lease(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Option<Lease> {
+        Some(Lease {
+            holder: me,
+            end: LeaseEnd::AtClock(self.lease_end(me, durable, volatile)?),
+            duration: self.0.lease_duration(),
+        })
     }
 
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {

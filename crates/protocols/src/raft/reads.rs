@@ -13,7 +13,7 @@ use quorate_core::op::{Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::tally::TallyOutcome;
 
 use super::replication::AppendReason;
-use super::{Leader, PendingRead, Raft, ReadMode, Role, StepContext};
+use super::{Durable, Leader, PendingRead, Raft, ReadMode, Role, StepContext, Volatile};
 
 /// The number of rounds whose send times are kept. Older rounds cannot establish a lease.
 const MAX_ROUNDS: usize = 16;
@@ -38,6 +38,42 @@ impl Leader {
         let acked = followers.filter(|(_, progress)| progress.acked_round >= round);
         let acked: NodeSet = acked.map(|(i, _)| NodeId(i as u8)).collect();
         acked.with(me)
+    }
+}
+
+impl Volatile {
+    /// Returns whether this node is a leader that has committed an entry in its term, and therefore
+    /// knows of all earlier commits.
+    fn has_committed_in_term(&self) -> bool {
+        match &self.role {
+            Role::Leader(leader) => self.commit_index > leader.term_start,
+            _ => false,
+        }
+    }
+}
+
+impl Raft {
+    /// Returns the time on a leader's own clock until which no other leader can be elected.
+    pub(super) fn lease_end(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> Option<Micros> {
+        let Role::Leader(leader) = &volatile.role else {
+            return None;
+        };
+        if self.0.read_mode != ReadMode::Lease
+            || leader.lease_revoked
+            || !volatile.has_committed_in_term()
+        {
+            return None;
+        }
+        let members = durable.log.members();
+        let confirmed = |round| members.is_quorum(leader.acked_by(round, me));
+        let mut rounds = leader.round_times.iter().rev();
+        let (_, sent_at) = rounds.find(|(round, _)| confirmed(*round))?;
+        Some(sent_at.saturating_add(self.0.lease_duration()))
     }
 }
 
@@ -82,7 +118,7 @@ impl StepContext<'_, Raft> {
     /// Answers the pending reads whose round a quorum has acknowledged.
     pub(super) fn respond_to_ready_reads(&mut self) {
         let members = *self.durable.log.members();
-        let is_caught_up = self.has_committed_in_term();
+        let is_caught_up = self.volatile.has_committed_in_term();
         self.report_reads(|_, acks| {
             TallyOutcome::Reached.when(is_caught_up && members.is_quorum(acks))
         });
@@ -116,33 +152,10 @@ impl StepContext<'_, Raft> {
         self.out.respond(id, Response::Done { value });
     }
 
-    /// Returns whether this node is a leader that has committed an entry in its term, and therefore
-    /// knows of all earlier commits.
-    fn has_committed_in_term(&self) -> bool {
-        match &self.volatile.role {
-            Role::Leader(leader) => self.volatile.commit_index > leader.term_start,
-            _ => false,
-        }
-    }
-
     /// Returns whether, by this node's clock, no other leader can have been elected yet.
     fn has_valid_lease(&self) -> bool {
-        let Role::Leader(leader) = &self.volatile.role else {
-            return false;
-        };
-        if self.config.0.read_mode != ReadMode::Lease
-            || leader.lease_revoked
-            || !self.has_committed_in_term()
-        {
-            return false;
-        }
-        let members = self.durable.log.members();
-        let confirmed = |round| members.is_quorum(leader.acked_by(round, self.me));
-        let mut rounds = leader.round_times.iter().rev();
-        let last_confirmed = rounds.find(|(round, _)| confirmed(*round));
-        last_confirmed.is_some_and(|(_, sent_at)| {
-            self.clock.saturating_sub(*sent_at) < self.config.0.lease_duration()
-        })
+        let end = self.config.lease_end(self.me, self.durable, self.volatile);
+        end.is_some_and(|end| self.clock < end)
     }
 
     /// Redirects a client to the leader, or responds with `Busy` if the leader is unknown.

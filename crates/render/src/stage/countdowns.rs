@@ -1,15 +1,21 @@
-//! Draws the time that is left of election timers, as gauges around their nodes.
+//! Draws the time that is left of election timers and leases, as gauges around their nodes.
 
 use std::f64::consts::{PI, TAU};
 
+use quorate_core::i18n::render;
 use quorate_core::ids::NodeId;
 use quorate_run::Run;
+use quorate_run::countdowns::LeaseCountdown;
+use quorate_view::describe_lease;
 
 use super::DrawContext;
+use super::node::Label;
+use crate::geometry::Rect;
 use crate::geometry::outline::{CircularArc, Outline};
 use crate::geometry::route::Route;
 use crate::layout::{Disc, StageLayout};
 use crate::picture::{ColorToken, Paint, Picture};
+use crate::text_metrics::MIN_FONT_SIZE;
 
 /// An election timer is about to expire once this fraction of the longest timeout is left.
 const TIMER_WARNING: f64 = 0.25;
@@ -17,6 +23,7 @@ const TIMER_WARNING: f64 = 0.25;
 const GAUGE_END: f64 = 1.22 * PI;
 const GAUGE_SWEEP: f64 = 0.72 * TAU;
 const DIAMOND_GAUGE_WIDTH: f64 = 3.0;
+const LEASE_LABEL_OFFSET: f64 = 5.0;
 
 pub(super) fn draw(picture: &mut Picture, run: &Run, context: DrawContext) {
     let layout = context.layout;
@@ -27,6 +34,41 @@ pub(super) fn draw(picture: &mut Picture, run: &Run, context: DrawContext) {
             draw_gauge(picture, layout, node, remaining, ColorToken::Muted);
         }
     }
+    for lease in run.lease_countdowns() {
+        let remaining = (lease.left.0 as f64 / lease.duration.0 as f64).min(1.0);
+        draw_gauge(picture, layout, lease.holder, remaining, ColorToken::Accent);
+        draw_lease_label(picture, lease, context);
+    }
+}
+
+/// Writes the remaining time in the place of the holder's note, unless it has one.
+fn draw_lease_label(
+    picture: &mut Picture,
+    lease: LeaseCountdown,
+    context: DrawContext,
+) -> Option<()> {
+    let layout = context.layout;
+    let place = layout.labels.get(lease.holder.index())?.note?;
+    // This layer is beneath the node, which overlaps the top of that place.
+    let place = Rect {
+        y: place.y + LEASE_LABEL_OFFSET,
+        h: place.h - LEASE_LABEL_OFFSET / 2.0,
+        ..place
+    };
+    if context
+        .foreground
+        .overlaps(Rect::from_center(place.center(), 2.0, 2.0))
+    {
+        return None;
+    }
+    let texts = describe_lease(lease).map(|text| render(&text, context.lang));
+    let x = layout.node(lease.holder)?.center.x;
+    let label = Label::fit(texts.into(), MIN_FONT_SIZE, place, x)?;
+    let paint = Paint::fill(ColorToken::AccentSoft).with_stroke(ColorToken::Accent, 1.2);
+    picture
+        .shapes
+        .extend(label.shapes(paint, ColorToken::Accent));
+    Some(())
 }
 
 /// Draws the `remaining` fraction of a period along the outline of a node.

@@ -282,11 +282,15 @@ impl Label {
         Some(Label { text, size, bounds })
     }
 
-    pub(super) fn draw(&self, mut group: ShapeGroup, paint: Paint, ink: ColorToken) -> ShapeGroup {
-        group.shapes.extend([
+    pub(super) fn shapes(&self, paint: Paint, ink: ColorToken) -> [Shape; 2] {
+        [
             Shape::Path(Outline::Rect(self.bounds, self.bounds.h * 0.45), paint),
             centered_text(self.bounds.center(), &self.text, self.size, ink),
-        ]);
+        ]
+    }
+
+    pub(super) fn draw(&self, mut group: ShapeGroup, paint: Paint, ink: ColorToken) -> ShapeGroup {
+        group.shapes.extend(self.shapes(paint, ink));
         group
     }
 }

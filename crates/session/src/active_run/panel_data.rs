@@ -127,6 +127,7 @@ impl PanelData {
         cluster.components = vec![NodeSet::all(cluster.nodes.len() as u8)];
         cluster.sides = vec![Side::whole(cluster.nodes.len(), cluster.clients.len())];
         cluster.faults.clear();
+        cluster.leases.retain(|lease| lease.holder == viewpoint);
         cluster.spotlight = Spotlight::default();
         (cluster.flow, cluster.load, cluster.shards) = (None, None, None);
         cluster.manual = None;

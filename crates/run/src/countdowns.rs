@@ -1,0 +1,58 @@
+//! The time that election timers and leases have left at the cursor. It changes between events.
+
+use quorate_core::ids::{Micros, NodeId};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::LeaseEnd;
+
+use crate::tree::Run;
+
+/// A lease that has not expired, by the clock of the node that keeps its time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LeaseCountdown {
+    pub holder: NodeId,
+    pub left: Micros,
+    pub duration: Micros,
+}
+
+impl Run {
+    /// Returns the running nodes that have an election timer, each with its remaining time as a
+    /// fraction of the maximum election timeout.
+    pub fn election_countdowns(&self) -> Vec<(NodeId, f64)> {
+        let cursor = &self.cursor;
+        let now = cursor.world.timer_clock(cursor.at);
+        let nodes = (0..).map(NodeId).zip(&cursor.world.nodes);
+        let running = nodes.filter(|(_, node)| node.status == NodeStatus::Up);
+        let remaining = running.filter_map(|(id, node)| {
+            let (due, max_timeout) = node.timers.iter().find_map(|pending| {
+                let max_timeout = self.protocol.max_election_timeout(pending.timer)?;
+                Some((pending.due, max_timeout))
+            })?;
+            let remaining = due.saturating_sub(now).0 as f64 / max_timeout.0.max(1) as f64;
+            Some((id, remaining.min(1.0)))
+        });
+        remaining.collect()
+    }
+
+    pub fn lease_countdowns(&self) -> Vec<LeaseCountdown> {
+        let cursor = &self.cursor;
+        let nodes = (0..).map(NodeId).zip(&cursor.world.nodes);
+        let alive = nodes.filter(|(_, node)| node.status != NodeStatus::Down);
+        let countdowns = alive.filter_map(|(id, node)| {
+            let lease = self.protocol.lease(id, &node.durable, &node.volatile)?;
+            let left = match lease.end {
+                LeaseEnd::AtClock(end) => end.saturating_sub(node.clock(cursor.at)),
+                LeaseEnd::AtTimeout => {
+                    let due = node.timers.iter().map(|pending| pending.due).min()?;
+                    due.saturating_sub(cursor.world.timer_clock(cursor.at))
+                }
+            };
+            (left > Micros::ZERO).then_some(LeaseCountdown {
+                holder: lease.holder,
+                left,
+                duration: lease.duration,
+            })
+        });
+        countdowns.collect()
+    }
+}
