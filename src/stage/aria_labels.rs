@@ -81,11 +81,15 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
         NodeStatus::Paused => parts.push(t(lang, key!("stage.paused")).to_owned()),
         NodeStatus::Down => parts.push(t(lang, down_label(node)).to_owned()),
     }
-    // The role may repeat the status.
-    parts.dedup();
     let labels = &node.labels;
-    let details = labels.details.iter().chain(labels.vote.first());
+    let standing = node.standing.label();
+    let details = standing
+        .iter()
+        .chain(&labels.details)
+        .chain(labels.vote.first());
     parts.extend(details.map(|detail| render(detail, lang)));
+    // The role may repeat the status or the standing.
+    parts.dedup();
     let flags = [
         (cluster.is_cut_off(node.id), key!("stage.cut_off")),
         (node.is_refusing, key!("stage.refusing")),

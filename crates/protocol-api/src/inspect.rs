@@ -254,6 +254,8 @@ macro_rules! protocol_info {
             quorum_depends_on_replies: false,
             best_effort_property: None,
             datacenters: Vec::new(),
+            witnesses: quorate_core::ids::NodeSet::EMPTY,
+            unlinked_groups: Vec::new(),
             handovers: Vec::new(),
             response_deadline: quorate_core::ids::Micros::from_millis(30_000),
             has_leader: true,

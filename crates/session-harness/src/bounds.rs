@@ -225,7 +225,8 @@ impl<'a> RenderedStage<'a> {
             });
             let load = self.cluster.load.as_ref();
             let is_saturated = load.is_some_and(|load| load.nodes[node.index()].is_saturated());
-            if paint.fill != ColorToken::Panel && !is_justified && !is_saturated {
+            let is_filled = ![ColorToken::Panel, ColorToken::Background].contains(&paint.fill);
+            if is_filled && !is_justified && !is_saturated {
                 problems.push(format!("{node:?} is marked as a voter"));
             }
         }

@@ -24,7 +24,9 @@ use crate::shards::ShardView;
 use crate::sides::sides;
 use crate::snapshot::{ClusterSnapshot, cluster_snapshot};
 use crate::spotlight::{Assessor, Spotlight};
-use crate::{ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, NodeDetail, node};
+use crate::{
+    ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, NodeDetail, Standing, node,
+};
 
 /// How long the cross that marks a lost message stays visible.
 const LOSS_FADE_DURATION: Micros = Micros::from_millis(60);
@@ -110,6 +112,7 @@ pub fn cluster_view_showing(
         commit_mark: info.commit_mark,
         shows_election_timers: info.shows_election_timers,
         datacenters: info.datacenters,
+        unlinked_groups: info.unlinked_groups,
     }
 }
 
@@ -172,6 +175,7 @@ fn node_detail(
         is_service: run.protocol().is_external_service(id),
         stores_data: run.protocol().capabilities().is_sharded
             || run.protocol().is_replica(id, &sim_node.durable, Key(0)),
+        standing: Standing::of(run, labeler.info, id),
         labels: labeler.labels(id, &view),
         view,
         tally: tallies.open_at(id),

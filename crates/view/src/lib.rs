@@ -33,6 +33,7 @@ mod sides;
 mod snapshot;
 pub mod spacetime;
 pub mod spotlight;
+mod standing;
 pub mod status;
 mod timeline;
 
@@ -66,6 +67,7 @@ use shards::ShardView;
 pub use sides::Side;
 pub use spotlight::ShownTally;
 use spotlight::Spotlight;
+pub use standing::Standing;
 
 /// A message as drawn between its sender and receiver.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -130,6 +132,7 @@ pub struct NodeDetail {
     pub is_service: bool,
     /// The node keeps data, unlike a controller or a sentinel.
     pub stores_data: bool,
+    pub standing: Standing,
     pub view: NodeViewModel,
     pub labels: NodeLabels,
     /// The most promising of the node's open tallies.
@@ -213,6 +216,8 @@ pub struct ClusterView {
     pub shards: Option<ShardView>,
     /// The nodes of each data center. Empty unless there are several.
     pub datacenters: Vec<NodeSet>,
+    /// Groups of nodes that never send a message to another node of the same group.
+    pub unlinked_groups: Vec<NodeSet>,
     /// The node that collects the votes in progress, or else the leader.
     pub coordinator: Option<NodeId>,
     /// The current position in the protocol's phase chart.

@@ -18,6 +18,8 @@ pub enum RoleKind {
     Follower,
     /// The node has no vote, like a learner in Raft.
     NonVoter,
+    /// The node is outside the cluster's configuration.
+    NonMember,
     Attacker,
     Down,
 }
@@ -28,7 +30,7 @@ impl RoleKind {
             RoleKind::Leader | RoleKind::Coordinator => SemanticColor::Accent,
             RoleKind::Candidate | RoleKind::Waiting => SemanticColor::Pending,
             RoleKind::Voted => SemanticColor::Success,
-            RoleKind::Follower | RoleKind::NonVoter => SemanticColor::Neutral,
+            RoleKind::Follower | RoleKind::NonVoter | RoleKind::NonMember => SemanticColor::Neutral,
             RoleKind::Attacker => SemanticColor::Danger,
             RoleKind::Down => SemanticColor::Inactive,
         }

@@ -181,6 +181,10 @@ pub struct ProtocolInfo {
     pub best_effort_property: Option<PropertyId>,
     /// The nodes of each data center. Empty unless there are several.
     pub datacenters: Vec<NodeSet>,
+    /// The nodes that vote but store no data.
+    pub witnesses: NodeSet,
+    /// Groups of nodes that never send a message to another node of the same group.
+    pub unlinked_groups: Vec<NodeSet>,
     /// The copies that move when the spare node joins. Empty unless there is one.
     pub handovers: Vec<Handover>,
     /// The time after the last fault within which every request should be answered.

@@ -1,6 +1,6 @@
 //! Parameters, metadata and view model of the fenced lock.
 
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{RequestId, Response};
 use quorate_core::{key, msg};
@@ -58,6 +58,10 @@ impl Inspect for FencedLock {
             has_leader: false,
             refusal_reason: Some(key!("status.refusal.stale_token")),
             counting: None,
+            unlinked_groups: vec![
+                NodeSet::all(self.workers),
+                [self.service(), self.store()].into_iter().collect(),
+            ],
             ..protocol_info!(self, lock)
         }
     }

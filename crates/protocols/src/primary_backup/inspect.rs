@@ -1,6 +1,6 @@
 //! Parameters, metadata and view model of primary-backup replication.
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::{ProtocolDefinition, ProtocolPreset};
@@ -122,6 +122,7 @@ impl Inspect for PrimaryBackup {
                 // Sentinels store no data, so election and write quorums never intersect.
                 Electorate::Sentinels | Electorate::NoFailover => Vec::new(),
             },
+            witnesses: self.voters().difference(NodeSet::all(self.nodes)),
             leader_name: key!("primary_backup.role.primary"),
             refusal_reason: Some(key!("status.refusal.few_replicas")),
             ..protocol_info!(self, primary_backup)

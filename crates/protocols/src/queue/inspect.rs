@@ -1,6 +1,6 @@
 //! Parameters, metadata and view model of the work queue.
 
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::{ProtocolDefinition, ProtocolPreset};
@@ -72,6 +72,10 @@ impl Inspect for WorkQueue {
             supports_read: false,
             has_leader: false,
             counting: None,
+            unlinked_groups: vec![
+                NodeSet::all(self.consumers),
+                [self.broker(), self.store()].into_iter().collect(),
+            ],
             decision_verb: key!("decided_name.accepted"),
             ..protocol_info!(self, queue)
         }

@@ -142,6 +142,7 @@ impl Graph<'_> {
     /// `voter` is `None` for a service that reaches several sides.
     fn add_node(&mut self, node: &NodeDetail, voter: Option<&Voter>) {
         let remark = match node.status {
+            _ if !node.standing.is_member() => node.standing.label(),
             NodeStatus::Down => Some(down_label(node).into()),
             NodeStatus::Paused => Some(msg!("stage.paused")),
             _ if !node.twins.is_empty() => Some(msg!("stage.equivocates")),
@@ -151,6 +152,7 @@ impl Graph<'_> {
         };
         let pending = node.labels.write.as_ref().and_then(UnappliedWrite::label);
         let fill = match voter.filter(|voter| voter.takes_part()) {
+            _ if !node.standing.is_member() => Fill::Absent,
             _ if node.status == NodeStatus::Down => Fill::Hatched,
             Some(voter) => fill(voter.tone),
             None => Fill::Pale(ColorToken::Inactive),
@@ -308,6 +310,7 @@ fn class(fill: Fill) -> (&'static str, String) {
     let name = match fill {
         Fill::Empty => "plain",
         Fill::Hatched => "down",
+        Fill::Absent => "absent",
         Fill::Solid(ColorToken::Success) => "decided",
         Fill::Solid(_) => "reached",
         Fill::Pale(ColorToken::Accent) => "idle",

@@ -33,6 +33,10 @@ pub struct NetworkView {
     spare_links: Vec<LinkEnds>,
     /// The links of Byzantine nodes, grouped by the index of the twin that uses them.
     twin_links: Vec<Vec<LinkEnds>>,
+    /// Groups of nodes whose links to each other no message uses.
+    unlinked_groups: Vec<NodeSet>,
+    /// The nodes outside the cluster, which the others ignore.
+    non_members: NodeSet,
     /// A node whose links are drawn even in a large cluster.
     selected: Option<NodeId>,
 }
@@ -97,6 +101,10 @@ impl NetworkView {
             );
             nodes.map(move |node| (own.min(node.into()), own.max(node.into())))
         });
+        let non_members = cluster
+            .nodes
+            .iter()
+            .filter(|node| !node.standing.is_member());
         NetworkView {
             spare_links: spare_links.collect(),
             faulty_links: merge_faults(cluster.faults.iter().filter(is_within_side)),
@@ -104,6 +112,8 @@ impl NetworkView {
                 .map(|(a, b): LinkEnds| (a.min(b), a.max(b)))
                 .collect(),
             twin_links,
+            unlinked_groups: cluster.unlinked_groups.clone(),
+            non_members: non_members.map(|node| node.id).collect(),
             selected,
         }
     }
@@ -127,8 +137,16 @@ impl NetworkView {
     fn mesh(&self, layout: &StageLayout) -> impl Iterator<Item = LinkEnds> {
         let links = layout.links(self.selected).into_iter();
         links
+            .filter(|(a, b)| self.is_in_use(*a, *b))
             .map(|(a, b)| (a.into(), b.into()))
             .chain(self.spare_links.iter().copied())
+    }
+
+    fn is_in_use(&self, a: NodeId, b: NodeId) -> bool {
+        let ends = NodeSet::EMPTY.with(a).with(b);
+        let is_unlinked = |group: &NodeSet| ends.difference(*group).is_empty();
+        ends.intersection(self.non_members).is_empty()
+            && !self.unlinked_groups.iter().any(is_unlinked)
     }
 
     /// Leaves out a link that would seem to end at another node or client.

@@ -11,9 +11,9 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_view::load::NodeLoadView;
-use quorate_view::{ClusterView, NodeDetail, UnappliedWrite};
+use quorate_view::{ClusterView, NodeDetail, Standing, UnappliedWrite};
 
-use super::marks::{Fill, NodeMark, centered_text, chip_paint};
+use super::marks::{Fill, NodeForm, NodeMark, centered_text, chip_paint};
 use super::{Badge, Focus, GroupKind, GroupOwner, ShapeGroup, blocktree, keys, load};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
@@ -34,6 +34,16 @@ pub fn down_label(node: &NodeDetail) -> TextKey {
     }
 }
 
+impl NodeForm {
+    fn of(node: &NodeDetail) -> NodeForm {
+        match node.standing {
+            _ if node.is_service => NodeForm::Square,
+            Standing::Witness => NodeForm::Hexagon,
+            _ => NodeForm::Circle,
+        }
+    }
+}
+
 /// Draws the nodes of one cluster.
 pub(super) struct NodePainter<'a> {
     pub cluster: &'a ClusterView,
@@ -47,6 +57,7 @@ impl NodePainter<'_> {
     pub(super) fn draw(&self, node: &NodeDetail, fill: Fill) -> Vec<ShapeGroup> {
         let (disc, load) = (self.layout.nodes[node.id.index()], self.load(node));
         let fill = match load {
+            _ if !node.standing.is_member() => Fill::Absent,
             _ if node.status == NodeStatus::Down => Fill::Hatched,
             Some(load) if load.is_saturated() => Fill::Pale(ColorToken::Danger),
             _ => fill,
@@ -61,7 +72,7 @@ impl NodePainter<'_> {
         let branch_color = blocktree::node_border_color(self.layout, self.cluster, node.id);
         let mark = NodeMark {
             border: branch_color.unwrap_or_else(|| self.role_color(node)),
-            is_service: node.is_service,
+            form: NodeForm::of(node),
             ..NodeMark::new(disc, node.id.display_number().to_string(), value, fill)
         };
         let mut groups = self.draw_body(node, &mark);
@@ -115,6 +126,7 @@ impl NodePainter<'_> {
 
     pub(super) fn role_color(&self, node: &NodeDetail) -> ColorToken {
         match (node.status, node.view.kind, self.load(node)) {
+            _ if !node.standing.is_member() => ColorToken::Inactive,
             (NodeStatus::Paused, ..) => ColorToken::Pending,
             (NodeStatus::Up, ..) if !node.twins.is_empty() || node.is_refusing => {
                 ColorToken::Danger
@@ -157,6 +169,9 @@ impl NodePainter<'_> {
         place: Rect,
         value: Option<&str>,
     ) -> Option<ShapeGroup> {
+        if !node.standing.is_member() {
+            return None;
+        }
         let x = self.layout.nodes[node.id.index()].center.x;
         let fit = |texts| Label::fit(texts, NOTE_FONT_SIZE, place, x);
         let group = ShapeGroup::new(node.id, GroupKind::Note);

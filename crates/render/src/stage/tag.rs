@@ -7,7 +7,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_view::NodeDetail;
+use quorate_view::{NodeDetail, Standing};
 
 use super::node::{Label, NodePainter};
 use super::{GroupKind, ShapeGroup, down_label};
@@ -29,7 +29,9 @@ impl NodePainter<'_> {
         }
         let filled = |fill| Paint::fill(fill).with_stroke(ColorToken::Background, 1.5);
         let (paint, ink) = match color {
-            ColorToken::Inactive if node.status == NodeStatus::Down => {
+            ColorToken::Inactive
+                if node.status == NodeStatus::Down && node.standing.is_member() =>
+            {
                 (filled(ColorToken::Muted), ColorToken::Background)
             }
             ColorToken::Inactive | ColorToken::Muted => (
@@ -74,7 +76,11 @@ impl NodePainter<'_> {
             NodeStatus::Up => [role, None],
         };
         let details = node.labels.details.iter().cloned();
+        let details = details.filter(|_| node.standing != Standing::Witness);
+        // Nothing else matters about a node outside the cluster.
         let parts = parts.into_iter().flatten().chain(details);
+        let parts = parts.filter(|_| node.standing.is_member());
+        let parts = parts.chain(node.standing.label());
         parts.map(|part| render(&part, self.lang)).collect()
     }
 
@@ -87,7 +93,11 @@ impl NodePainter<'_> {
             }
             RoleKind::Follower | RoleKind::Voted => {
                 let is_in_focus = [self.focus.selected, self.focus.played].contains(&Some(node.id));
-                (is_in_focus || node.is_service).then_some(role)
+                // Where services do part of the work, the other nodes are not replicas either.
+                let is_specialized = node.is_service
+                    || node.standing == Standing::Witness
+                    || !self.cluster.unlinked_groups.is_empty();
+                (is_in_focus || is_specialized).then_some(role)
             }
             _ => Some(role),
         }

@@ -11,7 +11,7 @@ use quorate_run::probe::Diagnosis;
 use quorate_run::{BranchId, BranchSummary, ClientOp, PropertyState, Run, RunPosition};
 use quorate_view::spotlight::Spotlight;
 use quorate_view::status::{Status, status};
-use quorate_view::{ClusterView, NodeLabels, Side, UnappliedWrite, cluster_view_showing};
+use quorate_view::{ClusterView, NodeLabels, Side, Standing, UnappliedWrite, cluster_view_showing};
 
 use crate::Hidden;
 
@@ -105,6 +105,9 @@ impl PanelData {
                 node.status = NodeStatus::Up;
                 node.skew_permille = 0;
                 node.is_refusing = false;
+                if !node.standing.is_member() {
+                    node.standing = Standing::Ordinary;
+                }
                 node.twins.clear();
                 node.view = NodeViewModel {
                     role: msg!("play.unknown_state"),

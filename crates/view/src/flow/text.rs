@@ -16,7 +16,12 @@ use crate::spotlight::ShownTally;
 /// Says what the collector has received, and what it needs. A finished count is in the past tense.
 pub(super) fn count(shown: &ShownTally, has_read_quorums: bool) -> Wordings {
     let (tally, node) = (&shown.tally, shown.tally.collector);
-    let Count { votes, total, .. } = tally.count();
+    let Count {
+        votes,
+        total,
+        voters,
+        ..
+    } = tally.count();
     let (count, short) = match tally.requirement {
         Requirement::Joint { .. } => (tally.count_label(), tally.count_label()),
         _ => (
@@ -24,7 +29,9 @@ pub(super) fn count(shown: &ShownTally, has_read_quorums: bool) -> Wordings {
                 "flow.count",
                 count = votes,
                 total = total,
-                unit = if tally.refusers().is_empty() {
+                unit = if total != voters.len() {
+                    key!("flow.unit.votes")
+                } else if tally.refusers().is_empty() {
                     unit(tally.subject)
                 } else {
                     key!("flow.unit.yes_votes")

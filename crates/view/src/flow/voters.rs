@@ -13,7 +13,7 @@ use super::traffic::Exchange;
 use super::{Passage, Tone, Vote, Voter, Wordings, text};
 use crate::replica_notes::QuotedReply;
 use crate::spotlight::{ShownTally, TallyVerdict};
-use crate::{LossReason, NodeDetail, UnappliedWrite};
+use crate::{LossReason, NodeDetail, Standing, UnappliedWrite};
 
 impl ChartBuilder<'_> {
     pub(super) fn voter(&self, node: &NodeDetail) -> Voter {
@@ -32,8 +32,9 @@ impl ChartBuilder<'_> {
                 (Passage::Unused, Vote::NotCalled)
             };
             return Voter {
-                ask: node.stores_data.then_some(ask),
+                ask: (node.stores_data && node.standing.is_member()).then_some(ask),
                 vote: may_vote(node).then_some(vote),
+                vote_label: weight_label(node),
                 ..without_edges
             };
         };
@@ -121,7 +122,7 @@ impl ChartBuilder<'_> {
             }
             Vote::No => vec![msg!("flow.no")],
             Vote::Late => vec![msg!("flow.late")],
-            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => Vec::new(),
+            Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => weight_label(node),
         }
     }
 
@@ -172,8 +173,13 @@ impl ChartBuilder<'_> {
     }
 }
 
+fn weight_label(node: &NodeDetail) -> Wordings {
+    let is_weighted = matches!(node.standing, Standing::Weighted(_));
+    Vec::from_iter(node.standing.label().filter(|_| is_weighted))
+}
+
 pub(super) fn may_vote(node: &NodeDetail) -> bool {
-    node.stores_data && node.view.kind != RoleKind::NonVoter
+    node.stores_data && node.standing.is_member() && node.view.kind != RoleKind::NonVoter
 }
 
 /// A voter takes the full color of a decision only once it has learned of it.

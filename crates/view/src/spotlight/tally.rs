@@ -5,9 +5,9 @@ use std::ops::Deref;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocol_api::tally::{Requirement, Tally, TallyOutcome};
+use quorate_core::{key, msg};
+use quorate_protocol_api::tally::{Count, Requirement, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_run::liveness::{Obstacle, RequestLiveness};
 use quorate_run::{Run, WriteFate};
@@ -189,7 +189,24 @@ impl ShownTally {
     /// Returns the count with its verdict, such as "3 of 7: no majority" or, once it is finished,
     /// "committed at 4 of 7". `leader_name` is the protocol's word for its leader.
     pub fn verdict_text(&self, leader_name: TextKey) -> LocalizedMsg {
-        let (tally, count) = (&self.tally, self.tally.count_label());
+        let tally = &self.tally;
+        let Count {
+            votes,
+            total,
+            voters,
+            ..
+        } = tally.count();
+        // A weighted count would otherwise be taken for a number of nodes.
+        let count = if total == voters.len() {
+            tally.count_label()
+        } else {
+            msg!(
+                "flow.count",
+                count = votes,
+                total = total,
+                unit = key!("flow.unit.votes")
+            )
+        };
         let decided = self.decision_verb;
         let result = match self.verdict {
             TallyVerdict::Counting => return count,

@@ -96,8 +96,8 @@ fn check_tallies(run: &Run, node: &NodeDetail, context: &str) {
             // has no copy to count before it has joined, or of a key that it still waits for.
             subject if !awaited.is_empty() => {
                 let key = subject.command().and_then(Command::key);
-                let lacks_copy =
-                    kind == RoleKind::NonVoter || key.is_some_and(|key| awaited.contains(&key));
+                let lacks_copy = matches!(kind, RoleKind::NonVoter | RoleKind::NonMember)
+                    || key.is_some_and(|key| awaited.contains(&key));
                 tally.request.is_some() && !(lacks_copy && tally.yes.contains(node.id))
             }
             _ => kind.drives_requests(),

@@ -5,8 +5,8 @@ use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_view::NodeDetail;
 use quorate_view::flow::Voter;
+use quorate_view::{NodeDetail, Standing};
 
 use super::boxes::BORDER_WIDTH;
 use super::{ChartPainter, fill, text};
@@ -39,6 +39,7 @@ impl ChartPainter<'_> {
             .find(|voter| voter.node == node.id)?;
         let (size, center) = (self.flow.diamond, self.layout.nodes[node.id.index()].center);
         let fill = match node.status {
+            _ if !node.standing.is_member() => Fill::Absent,
             NodeStatus::Down => Fill::Hatched,
             _ if voter.takes_part() => fill(voter.tone),
             _ => Fill::Pale(ColorToken::Inactive),
@@ -109,6 +110,9 @@ impl ChartPainter<'_> {
         let size = Some(self.flow.diamond).filter(|size| size.has_labels)?;
         let texts = match (value, node.status) {
             (Some(value), _) => vec![value.to_owned(), value.replace(' ', "")],
+            _ if node.standing == Standing::Witness => {
+                vec![t(self.lang, key!("stage.no_data")).to_owned()]
+            }
             // A node that holds an undecided value is not empty.
             (None, _) if !node.stores_data || node.labels.write.is_some() => return None,
             (None, NodeStatus::Down) => return None,
@@ -135,6 +139,10 @@ impl ChartPainter<'_> {
             matches!(node.view.kind, RoleKind::Follower | RoleKind::Voted) && !node.is_service;
         let word = |key| vec![t(self.lang, key).to_owned()];
         let (texts, color) = match node.status {
+            _ if !node.standing.is_member() => (
+                vec![render(&node.standing.label()?, self.lang)],
+                ColorToken::Muted,
+            ),
             NodeStatus::Down => (word(down_label(node)), ColorToken::Muted),
             NodeStatus::Paused => (word(key!("stage.paused")), ColorToken::Pending),
             _ if !node.twins.is_empty() => (word(key!("stage.equivocates")), ColorToken::Danger),

@@ -6,6 +6,8 @@
 
 mod tally;
 
+use std::f64::consts::TAU;
+
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::{Disc, MIN_VALUE_RADIUS};
@@ -27,11 +29,18 @@ pub enum Fill {
     Solid(ColorToken),
     /// A crashed node, or the seat of a node that cannot be reached.
     Hatched,
+    /// A node that is not a member of the cluster.
+    Absent,
 }
 
 impl Fill {
     pub(crate) fn paint(self, border: ColorToken, border_width: f64) -> Paint {
         let (fill, stroke) = match self {
+            Fill::Absent => {
+                return Paint::fill(ColorToken::Background)
+                    .with_stroke(ColorToken::Inactive, 1.4)
+                    .dashed(&[3.0, 4.0]);
+            }
             Fill::Empty | Fill::Hatched => (ColorToken::Panel, border),
             Fill::Pale(color) => (pale(color), color),
             Fill::Solid(color) => (color, color),
@@ -44,7 +53,7 @@ impl Fill {
         match self {
             Fill::Empty | Fill::Pale(_) => ColorToken::Foreground,
             Fill::Solid(_) => ColorToken::Background,
-            Fill::Hatched => ColorToken::Muted,
+            Fill::Hatched | Fill::Absent => ColorToken::Muted,
         }
     }
 }
@@ -69,8 +78,16 @@ pub struct NodeMark {
     pub fill: Fill,
     /// The color of the border, unless the fill has a color.
     pub border: ColorToken,
-    /// External services are squares.
-    pub is_service: bool,
+    pub form: NodeForm,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodeForm {
+    Circle,
+    /// An external service.
+    Square,
+    /// A witness, which votes but stores no data.
+    Hexagon,
 }
 
 impl NodeMark {
@@ -81,7 +98,7 @@ impl NodeMark {
             value,
             fill,
             border: ColorToken::Inactive,
-            is_service: false,
+            form: NodeForm::Circle,
         }
     }
 
@@ -100,17 +117,23 @@ impl NodeMark {
     pub(super) fn body_with(&self, has_second_line: bool) -> Vec<Shape> {
         let Disc { center, r } = self.disc;
         let border_width = (r * 0.08).clamp(1.2, 3.5);
-        let outline = if self.is_service {
-            Outline::Rect(Rect::from_center(center, 1.85 * r, 1.85 * r), r * 0.3)
-        } else {
-            Outline::Circle(center, r)
+        let (outline, inner_radius) = match self.form {
+            NodeForm::Circle => (Outline::Circle(center, r), r),
+            NodeForm::Square => {
+                let bounds = Rect::from_center(center, 1.85 * r, 1.85 * r);
+                (Outline::Rect(bounds, r * 0.3), bounds.w / 2.0)
+            }
+            NodeForm::Hexagon => {
+                let corner = |index: u8| Point::polar(center, f64::from(index) * TAU / 6.0, r);
+                (Outline::Polygon((0..6).map(corner).collect()), 0.87 * r)
+            }
         };
         let mut shapes = vec![Shape::Path(
             outline,
             self.fill.paint(self.border, border_width),
         )];
         if self.fill == Fill::Hatched {
-            let lines = hatch_circle(center, r - border_width / 2.0);
+            let lines = hatch_circle(center, inner_radius - border_width / 2.0);
             shapes.push(Shape::Path(Outline::Lines(lines), HATCH_PAINT));
         }
         let (offset, size) = if has_second_line {

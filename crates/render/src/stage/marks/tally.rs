@@ -1,5 +1,7 @@
 //! A tally as a card: its title, one seat per voter with a mark at the threshold, and a verdict.
 
+use std::iter::repeat_n;
+
 use super::{Fill, HATCH_PAINT, centered_text, hatch_rect, pale};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
@@ -21,7 +23,7 @@ const MAX_SEAT_WIDTH: f64 = 36.0;
 pub struct Seat {
     /// Shown where there is room for it. Empty until the voter has voted.
     pub name: String,
-    /// The number of votes that the voter has.
+    /// The number of votes that the voter has. The seat is drawn once for each.
     pub weight: u8,
     pub fill: Fill,
     /// The voter said no, or has lost its copy.
@@ -65,7 +67,7 @@ impl TallyMark {
                 ColorToken::Pending,
             ),
             Fill::Pale(color) => (color, pale(color), color),
-            Fill::Empty | Fill::Hatched => (
+            Fill::Empty | Fill::Hatched | Fill::Absent => (
                 ColorToken::Inactive,
                 ColorToken::InactiveSoft,
                 ColorToken::Foreground,
@@ -193,17 +195,18 @@ impl SeatPainter<'_> {
 
     /// Draws seats from left to right, and returns the x coordinate of the threshold's mark.
     fn draw_row(&mut self, row: &SeatRow, area: Rect) -> Option<f64> {
-        let total: f64 = row.seats.iter().map(|seat| f64::from(seat.weight)).sum();
-        let unit = (area.w / total).min(MAX_SEAT_WIDTH);
-        let mut rest = area.cell_in_row(0, 1, unit * total, 0.0);
-        let mark = row.threshold.map(|votes| rest.x + unit * f64::from(votes));
-        let place = |seat: &Seat| {
-            let cell;
-            (cell, rest) = rest.split_left(unit * f64::from(seat.weight));
-            Rect::from_center(cell.center(), cell.w - (unit * 0.2).min(5.0), cell.h)
-        };
-        let places: Vec<Rect> = row.seats.iter().map(place).collect();
-        self.draw_seats(&row.seats, &places);
+        let votes = row
+            .seats
+            .iter()
+            .flat_map(|seat| repeat_n(seat, seat.weight.into()));
+        let votes: Vec<Seat> = votes.cloned().collect();
+        let unit = (area.w / votes.len() as f64).min(MAX_SEAT_WIDTH);
+        let left = area.center().x - unit * votes.len() as f64 / 2.0;
+        let mark = row.threshold.map(|votes| left + unit * f64::from(votes));
+        let gap = (unit * 0.2).min(5.0);
+        let place = |index| area.cell_in_row(index, votes.len(), unit - gap, gap);
+        let places: Vec<Rect> = (0..votes.len()).map(place).collect();
+        self.draw_seats(&votes, &places);
         let x = mark?;
         let line = Outline::line(point(x, area.y - 1.5), point(x, area.bottom() + 2.5));
         let paint = Paint::line(ColorToken::Foreground, (unit * 0.2).clamp(1.6, 2.6));
