@@ -58,6 +58,13 @@ fn countdowns(node: &NodeDetail, cluster: &ClusterView) -> impl Iterator<Item = 
     timers.chain(leases.flat_map(|lease| describe_lease(*lease).into_iter().take(1)))
 }
 
+fn grid_cell(node: &NodeDetail, cluster: &ClusterView) -> Option<LocalizedMsg> {
+    let width = cluster.grid_width?;
+    let row = msg!("stage.row", number = node.id.0 / width + 1);
+    let column = msg!("stage.column", number = node.id.0 % width + 1);
+    Some(msg!("stage.and", first = row, second = column))
+}
+
 fn commit_mark(node: &NodeDetail, cluster: &ClusterView) -> Option<LocalizedMsg> {
     let index = node.view.log.as_ref()?.commit_index;
     Some(msg!("flow.term", name = cluster.commit_mark?, term = index))
@@ -98,6 +105,7 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
     ];
     let flags = flags.into_iter().filter(|(applies, _)| *applies);
     parts.extend(flags.map(|(_, key)| t(lang, key).to_owned()));
+    parts.extend(grid_cell(node, cluster).map(|cell| render(&cell, lang)));
     parts.extend(commit_mark(node, cluster).map(|mark| render(&mark, lang)));
     parts.extend(
         node.view

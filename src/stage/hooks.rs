@@ -40,7 +40,6 @@ pub(super) fn use_layout(
         cluster.datacenters.clone(),
     );
     let tree = cluster.blocktree.clone().map(|tree| (tree, settled));
-    let grid_width = cluster.flow.as_ref().map(|flow| flow.grid_width);
     let places = use_memo(
         (
             width,
@@ -53,7 +52,7 @@ pub(super) fn use_layout(
             arrangement,
             members,
             tree,
-            grid_width,
+            (cluster.flow.is_some(), cluster.grid_width),
         ),
         |_| {
             let mut viewport = Viewport::from_pixels(width, height);

@@ -3,7 +3,9 @@
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::{MessageKind, MessageViewModel, NodeViewModel};
+use quorate_protocol_api::view_model::{
+    MessageKind, MessageViewModel, NodeViewModel, ProtocolInfo,
+};
 use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_run::any::AnyProtocol;
 use quorate_run::probe::Diagnosis;
@@ -109,11 +111,21 @@ pub fn cluster_view_showing(
             .is_ok(),
         has_read_quorums: info.has_read_quorums,
         leader_name: info.leader_name,
+        grid_width: grid_width(&info),
         commit_mark: info.commit_mark,
         shows_election_timers: info.shows_election_timers,
         datacenters: info.datacenters,
         unlinked_groups: info.unlinked_groups,
     }
+}
+
+fn grid_width(info: &ProtocolInfo) -> Option<u8> {
+    let mut kinds = info
+        .intersections
+        .iter()
+        .flat_map(|it| [&it.first, &it.second]);
+    let width = kinds.find_map(|kind| kind.quorum.grid_width());
+    width.filter(|width| *width > 1)
 }
 
 fn client_details(run: &Run) -> Vec<ClientDetail> {

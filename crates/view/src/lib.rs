@@ -216,6 +216,8 @@ pub struct ClusterView {
     pub shards: Option<ShardView>,
     /// The nodes of each data center. Empty unless there are several.
     pub datacenters: Vec<NodeSet>,
+    /// The number of columns, if the quorums are the lines of a grid.
+    pub grid_width: Option<u8>,
     /// Groups of nodes that never send a message to another node of the same group.
     pub unlinked_groups: Vec<NodeSet>,
     /// The node that collects the votes in progress, or else the leader.
@@ -245,9 +247,13 @@ impl ClusterView {
         self.nodes.iter().any(|node| node.view.log.is_some())
     }
 
-    /// Returns `true` if the cluster has queues, shards or data centers, which only the ring shows.
+    /// Returns `true` if the cluster has queues, shards or data centers, which only the ring shows, or a
+    /// grid, for which a flowchart has little room.
     pub fn needs_ring(&self) -> bool {
-        self.load.is_some() || self.shards.is_some() || !self.datacenters.is_empty()
+        self.load.is_some()
+            || self.shards.is_some()
+            || !self.datacenters.is_empty()
+            || self.grid_width.is_some()
     }
 
     /// Returns the layouts that apply to the protocol. The first is the ring.

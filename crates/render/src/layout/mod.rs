@@ -9,6 +9,7 @@
 
 pub(crate) mod clients;
 pub mod flow;
+pub mod grid;
 mod link;
 pub mod logs;
 mod message_label;
@@ -26,6 +27,7 @@ use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect};
 use crate::viewport::Viewport;
 use flow::FlowLayout;
+use grid::Grid;
 use logs::LogGrid;
 pub use places::{LabelPlaces, TALLY_HEIGHT, TallyArea};
 
@@ -93,11 +95,13 @@ pub struct StageLayout {
     pub summaries: Vec<(NodeSet, Rect)>,
     /// The rings that are too large for straight links, each with its center.
     large_rings: Vec<(NodeSet, Point)>,
+    /// One for each side that is shown in full, if the quorums are the lines of a grid.
+    pub grids: Vec<Grid>,
     pub flow: Option<FlowLayout>,
     pub log_grid: Option<LogGrid>,
     pub block_tree: Option<BlockTreeLayout>,
     /// The number of columns, if the quorums are the lines of a grid.
-    grid_width: Option<u8>,
+    grid_width: Option<usize>,
     /// The protocol wants its election timers shown.
     has_election_timers: bool,
 }
@@ -119,7 +123,7 @@ impl StageLayout {
         };
         let blank = StageLayout {
             datacenter_nodes: cluster.datacenters.clone(),
-            grid_width: cluster.flow.as_ref().and_then(|flow| flow.grid_width),
+            grid_width: cluster.grid_width.map(usize::from),
             has_election_timers: cluster.shows_election_timers,
             ..StageLayout::blank(viewport, &cluster.sides, nodes, clients)
         };
@@ -160,6 +164,7 @@ impl StageLayout {
             tally_areas: Vec::new(),
             summaries: Vec::new(),
             large_rings: Vec::new(),
+            grids: Vec::new(),
             flow: None,
             log_grid: None,
             block_tree: None,
@@ -209,6 +214,7 @@ impl StageLayout {
         layout.cracks = closing.chain(opening).collect();
         layout.shaded.clear();
         layout.datacenters.clear();
+        layout.grids.clear();
         layout.tally_areas.clear();
         layout.summaries.clear();
         if let Some(flow) = &mut layout.flow {
@@ -303,7 +309,7 @@ impl StageLayout {
             _ => {
                 let is_hub = |node: &NodeId| match self.side_of((*node).into()) {
                     _ if selected == Some(*node) => true,
-                    Some(_) if self.block_tree.is_some() => false,
+                    Some(_) if self.block_tree.is_some() || !self.grids.is_empty() => false,
                     Some(side) => self.sides[side].nodes.len() <= MAX_MESH_NODES,
                     None => all.len() <= MAX_MESH_NODES,
                 };

@@ -84,7 +84,10 @@ impl StageLayout {
                 collectors: side.nodes,
                 bounds: parts.tallies,
             });
-            rings.extend(self.fit_rings(parts.ring, side.nodes));
+            match self.grid_width {
+                Some(columns) => self.place_in_grid(parts.ring, side.nodes, columns),
+                None => rings.extend(self.fit_rings(parts.ring, side.nodes)),
+            }
         }
         // Larger nodes on the smaller side would make it look like the more important one.
         let radii = rings.iter().map(|(_, ring)| ring.r);

@@ -85,6 +85,7 @@ fn covered_area(shape: &Shape, kind: GroupKind) -> Option<Rect> {
         kind,
         GroupKind::Region
             | GroupKind::Datacenter
+            | GroupKind::Grid
             | GroupKind::PartitionLine
             | GroupKind::Edges
             | GroupKind::LogGrid

@@ -10,7 +10,7 @@ use quorate_core::msg;
 use quorate_sim::action::LinkOverride;
 use quorate_view::{ClusterView, LinkFault};
 
-use super::{GroupKind, GroupOwner, ShapeGroup, partitions};
+use super::{GroupKind, GroupOwner, ShapeGroup, grid, partitions};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::StageLayout;
@@ -159,6 +159,7 @@ impl NetworkView {
 
     pub fn draw(&self, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
         let mut groups = partitions::draw(layout);
+        groups.extend(layout.grids.iter().map(|it| grid::draw(*it, lang)));
         // A flowchart shows the state of a link on its edges.
         if layout.flow.is_some() {
             return groups;

@@ -14,6 +14,7 @@ pub(crate) mod flow;
 mod foreground;
 mod frame;
 mod free_space;
+mod grid;
 mod keys;
 mod links;
 mod load;
@@ -68,6 +69,8 @@ pub enum GroupKind {
     Region,
     /// The labeled background of a data center.
     Datacenter,
+    /// The rows and columns of a grid.
+    Grid,
     /// The crack between two sides.
     PartitionLine,
     /// All healthy links.
@@ -157,6 +160,7 @@ impl GroupKind {
     pub fn class_name(self) -> &'static str {
         match self {
             GroupKind::Region => "region",
+            GroupKind::Grid => "quorum-grid",
             GroupKind::PartitionLine => "partition-line",
             GroupKind::Links => "links",
             GroupKind::TwinLinks => "twin-links",

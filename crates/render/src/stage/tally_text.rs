@@ -115,7 +115,7 @@ fn rows(shown: &ShownTally, lang: Lang) -> Vec<SeatRow> {
                 .map(|(name, row)| named(name, row))
                 .collect()
         }
-        _ if only.grid_columns.is_some() => vec![only],
+        _ if tally.quorum_sets().is_some() => vec![only],
         (_, Some(promises), _) => {
             let first = row(promises, promises.tally.count(), lang);
             vec![named(promise, first), named(accept, only)]
@@ -141,9 +141,11 @@ fn rows(shown: &ShownTally, lang: Lang) -> Vec<SeatRow> {
 /// vote, each has a fixed seat instead.
 pub(super) fn row(shown: &ShownTally, count: Count, lang: Lang) -> SeatRow {
     let tally = &shown.tally;
-    let grid_columns = grid_columns(tally);
+    if let Some(row) = grid_line_row(shown, lang) {
+        return row;
+    }
     let mut voters: Vec<NodeId> = tally.voters.iter().collect();
-    if grid_columns.is_none() {
+    if tally.quorum_sets().is_none() {
         let arrival = |node: NodeId| shown.arrivals.iter().position(|voter| *voter == node);
         voters.retain(|node| count.voters.contains(*node));
         voters.sort_by_cached_key(|&node| {
@@ -170,8 +172,28 @@ pub(super) fn row(shown: &ShownTally, count: Count, lang: Lang) -> SeatRow {
         seats: voters.into_iter().map(&mut seat).collect(),
         threshold: count.required,
         threshold_label: label.map_or_else(String::new, |label| render(&label, lang)),
-        grid_columns,
+        grid_columns: None,
     }
+}
+
+/// Returns the seats of the row or column that lacks the fewest votes, if the quorums are such lines.
+fn grid_line_row(shown: &ShownTally, lang: Lang) -> Option<SeatRow> {
+    let tally = &shown.tally;
+    tally.quorum_sets()?.orientation()?;
+    let line = tally.closest_quorum()?;
+    let seat = |node: NodeId| Seat {
+        name: node.display_number().to_string(),
+        is_missing: !tally.yes.contains(node) && !shown.verdict.is_destroyed(),
+        ..seat(shown, node)
+    };
+    let label = threshold_label(shown, t(lang, tally.quorum_name()?).to_owned());
+    Some(SeatRow {
+        name: String::new(),
+        seats: line.iter().map(seat).collect(),
+        threshold: Some(line.len()),
+        threshold_label: render(&label, lang),
+        grid_columns: None,
+    })
 }
 
 fn seat(shown: &ShownTally, node: NodeId) -> Seat {
@@ -213,10 +235,4 @@ fn empty_seat(tally: &Tally, node: NodeId) -> Seat {
         is_struck: false,
         is_missing: false,
     }
-}
-
-/// Returns the number of columns of fixed seats, if it matters which nodes vote.
-fn grid_columns(tally: &Tally) -> Option<usize> {
-    let width = tally.quorum_sets()?.grid_width();
-    Some(width.unwrap_or(tally.voters.len()).into())
 }

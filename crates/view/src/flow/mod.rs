@@ -40,8 +40,6 @@ pub struct FlowView {
     /// The chain of steps: the protocol's phases, followed by recovery.
     pub steps: Vec<TextKey>,
     pub counting: Counting,
-    /// The number of columns, if the quorums are the lines of a grid.
-    pub grid_width: Option<u8>,
     /// One entry for each of [`ClusterView::sides`].
     sides: Vec<Option<Attempt>>,
     /// What the next write will need, if that is known before anyone counts.
@@ -68,10 +66,6 @@ impl FlowView {
         Some(FlowView {
             steps: phases.chain([key!("flow.step.recover")]).collect(),
             counting,
-            grid_width: info.intersections.iter().find_map(|quorums| {
-                let width = quorums.first.quorum.grid_width();
-                width.or(quorums.second.quorum.grid_width())
-            }),
             sides: (0..spotlight.scenes.len())
                 .map(|side| Attempt::of_side(run, spotlight, side, counting))
                 .collect(),

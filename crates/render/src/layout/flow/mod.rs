@@ -194,7 +194,7 @@ impl StageLayout {
         let mut charts = Vec::new();
         for (column, (side, ports)) in sides.zip(ports).enumerate() {
             let area = areas[column];
-            let rows = Rows::fit(area.split_top(clients_height).1)?;
+            let rows = Rows::fit(area.split_top(clients_height).1, self.grid_width.is_some())?;
             let is_last_of_several = column > 0 && column + 1 == areas.len();
             let chart = ChartLayout {
                 side,

@@ -15,6 +15,9 @@ const HEIGHTS: [(f64, f64); 10] = [
     (17.0, 21.0), // its edge
     (28.0, 42.0), // the result
 ];
+/// The positions of the voters and the count in `HEIGHTS`, with their heights if the voters form a
+/// grid. The count then needs no seats.
+const GRID_HEIGHTS: [(usize, (f64, f64)); 2] = [(4, (84.0, 130.0)), (7, (28.0, 36.0))];
 /// How far the rows grow on a tall stage. At 1, they have their preferred heights.
 const MAX_STRETCH: f64 = 1.7;
 
@@ -33,16 +36,20 @@ pub(super) struct Rows {
 
 impl Rows {
     /// Divides the area below the clients, or returns `None` if it is too low.
-    pub(super) fn fit(area: Rect) -> Option<Rows> {
-        let smallest: f64 = HEIGHTS.iter().map(|(smallest, _)| smallest).sum();
-        let preferred: f64 = HEIGHTS.iter().map(|(_, preferred)| preferred).sum();
+    pub(super) fn fit(area: Rect, has_grid: bool) -> Option<Rows> {
+        let mut heights = HEIGHTS;
+        for (index, height) in GRID_HEIGHTS.into_iter().filter(|_| has_grid) {
+            heights[index] = height;
+        }
+        let smallest: f64 = heights.iter().map(|(smallest, _)| smallest).sum();
+        let preferred: f64 = heights.iter().map(|(_, preferred)| preferred).sum();
         let stretch = (area.h - smallest) / (preferred - smallest);
         if stretch < 0.0 {
             return None;
         }
         let mut rest = area;
         let [_, collector, trunk, _, voters, votes, _, count, _, result] =
-            HEIGHTS.map(|(smallest, preferred)| {
+            heights.map(|(smallest, preferred)| {
                 let row;
                 let extra = (preferred - smallest) * stretch.min(MAX_STRETCH);
                 (row, rest) = rest.split_top(smallest + extra);

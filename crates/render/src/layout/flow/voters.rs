@@ -3,8 +3,9 @@
 use quorate_core::ids::NodeId;
 
 use super::rows::Rows;
-use super::{ChartLayout, DiamondSize, LANE_WIDTH};
+use super::{ChartLayout, DiamondSize, LANE_WIDTH, MAX_COUNT_WIDTH, narrowed};
 use crate::geometry::{Rect, point};
+use crate::layout::grid::Grid;
 use crate::layout::places::LABEL_HEIGHT;
 use crate::layout::{Disc, LabelPlaces, StageLayout};
 
@@ -24,6 +25,7 @@ const ROLE_HEIGHT: f64 = 14.0;
 const FRAME_PADDING: f64 = 5.0;
 /// How far a frame extends beyond the fork and the join, toward the diamonds.
 const FRAME_INSET: f64 = 7.0;
+const GRID_CELL_WIDTH: f64 = 70.0;
 const SUMMARY_HEIGHT: f64 = 21.0;
 
 /// Returns whether `count` diamonds fit side by side into `width`.
@@ -57,6 +59,9 @@ impl StageLayout {
     pub(super) fn place_voters(&mut self, charts: &mut [(ChartLayout, Rows)]) -> DiamondSize {
         let most = charts.iter().map(|(chart, _)| chart.nodes.len()).max();
         let (most, rows) = (most.unwrap_or(1), charts[0].1);
+        if let Some(columns) = self.grid_width {
+            return self.place_in_grids(charts, columns);
+        }
         if !fits_in_row(most, rows.voters.w) {
             return self.place_in_frames(charts, most.into());
         }
@@ -97,23 +102,13 @@ impl StageLayout {
     /// Wraps every side's diamonds in a frame. If they are too small for values, a summary at the
     /// bottom of the frame gives those.
     fn place_in_frames(&mut self, charts: &mut [(ChartLayout, Rows)], most: usize) -> DiamondSize {
-        let frame_of = |rows: &Rows| Rect {
-            y: rows.fork + FRAME_INSET,
-            h: rows.join - rows.fork - 1.5 * FRAME_INSET,
-            ..rows.voters
-        };
         let inner = frame_of(&charts[0].1).inflate(-FRAME_PADDING);
-        // Any other rows than those of a grid quorum would be mistaken for them.
-        let fixed_columns = self
-            .grid_width
-            .filter(|_| self.sides.len() == 1)
-            .map(usize::from);
-        let (mut columns, mut w, mut h) = best_grid(most, fixed_columns, inner.w, inner.h);
+        let (mut columns, mut w, mut h) = best_grid(most, inner.w, inner.h);
         let has_labels = w >= MIN_CELL.0 && h >= MIN_CELL.1;
         let size = if has_labels {
             DiamondSize::with_labels(w, h)
         } else {
-            (columns, w, h) = best_grid(most, fixed_columns, inner.w, inner.h - SUMMARY_HEIGHT);
+            (columns, w, h) = best_grid(most, inner.w, inner.h - SUMMARY_HEIGHT);
             DiamondSize::without_labels(w, h)
         };
         for (chart, rows) in charts {
@@ -130,15 +125,36 @@ impl StageLayout {
             for (row, nodes) in nodes.chunks(columns).enumerate() {
                 let y = top + row as f64 * h;
                 for (column, node) in nodes.iter().enumerate() {
-                    let cell = Rect { y, h, ..area }.cell_in_row(
-                        column,
-                        fixed_columns.unwrap_or(nodes.len()),
-                        w,
-                        0.0,
-                    );
+                    let cell = Rect { y, h, ..area }.cell_in_row(column, nodes.len(), w, 0.0);
                     self.place_diamond(*node, cell, size);
                 }
             }
+        }
+        size
+    }
+
+    /// Gives every side the whole grid, in a frame that also has the summary of its values.
+    fn place_in_grids(
+        &mut self,
+        charts: &mut [(ChartLayout, Rows)],
+        columns: usize,
+    ) -> DiamondSize {
+        let max_cell = point(MAX_CELL_WIDTH, MAX_CELL_HEIGHT_IN_FRAME);
+        let width = (GRID_CELL_WIDTH * columns as f64).max(MAX_COUNT_WIDTH);
+        let mut size = DiamondSize::without_labels(0.0, 0.0);
+        for (chart, rows) in charts {
+            let frame = narrowed(frame_of(rows), width);
+            let inner = frame.inflate(-FRAME_PADDING);
+            let (area, summary) = inner.split_top(inner.h - SUMMARY_HEIGHT);
+            let grid = Grid::fit(area, self.nodes.len(), columns, max_cell);
+            for node in chart.nodes.iter() {
+                let cell = grid.cell(node);
+                size = DiamondSize::without_labels(0.9 * cell.w, cell.h);
+                self.place_diamond(node, cell, size);
+            }
+            chart.frame = Some(frame);
+            self.summaries.push((chart.nodes, summary));
+            self.grids.push(grid);
         }
         size
     }
@@ -162,15 +178,18 @@ impl StageLayout {
     }
 }
 
+fn frame_of(rows: &Rows) -> Rect {
+    Rect {
+        y: rows.fork + FRAME_INSET,
+        h: rows.join - rows.fork - 1.5 * FRAME_INSET,
+        ..rows.voters
+    }
+}
+
 /// Returns the number of columns and the cell size that make `count` diamonds largest.
-fn best_grid(
-    count: usize,
-    fixed_columns: Option<usize>,
-    width: f64,
-    height: f64,
-) -> (usize, f64, f64) {
+fn best_grid(count: usize, width: f64, height: f64) -> (usize, f64, f64) {
     let grid = |rows: usize| {
-        let columns = fixed_columns.unwrap_or(count.div_ceil(rows));
+        let columns = count.div_ceil(rows);
         let rows = count.div_ceil(columns);
         let w = (width / columns as f64).min(MAX_CELL_WIDTH);
         (

@@ -49,7 +49,7 @@ impl ChartPainter<'_> {
         );
         let share = match &rows[..] {
             [] => 1.0,
-            [row] if row.grid_columns.is_none() => TEXT_SHARES[0],
+            [_] => TEXT_SHARES[0],
             _ => TEXT_SHARES[1],
         };
         let (upper, lower) = inner.split_top(inner.h * share);
@@ -75,6 +75,8 @@ impl ChartPainter<'_> {
 
     fn seat_rows(&self) -> Vec<SeatRow> {
         match &self.chart.count.seats {
+            // The grid itself shows which nodes have voted.
+            _ if self.nodes.cluster.grid_width.is_some() => Vec::new(),
             Seats::None => Vec::new(),
             Seats::Empty { required, total } => vec![empty_row(*required, *total)],
             Seats::Counted(shown) => {
@@ -86,10 +88,7 @@ impl ChartPainter<'_> {
                 let shown = &shown;
                 let row = |count: Count| {
                     let mut row = tally_text::row(shown, count, self.lang);
-                    let voters = row
-                        .grid_columns
-                        .map_or(count.voters, |_| shown.tally.voters);
-                    self.mark_cut_off_seats(&mut row, shown, voters);
+                    self.mark_cut_off_seats(&mut row, shown, count.voters);
                     self.match_diamonds(&mut row);
                     row
                 };

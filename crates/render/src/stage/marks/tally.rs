@@ -128,11 +128,7 @@ pub(in crate::stage) fn seat_shapes(
     let height = area.h / rows.len() as f64;
     for (index, row) in rows.iter().enumerate() {
         let (y, h) = (area.y + index as f64 * height + 1.0, height - 2.0);
-        let place = Rect { y, h, ..area };
-        match row.grid_columns {
-            Some(columns) => painter.draw_grid(&row.seats, columns, place),
-            None => _ = painter.draw_row(row, place),
-        }
+        painter.draw_row(row, Rect { y, h, ..area });
     }
     shapes
 }
