@@ -180,12 +180,14 @@ impl App {
             supports_read: panels.protocol.supports_read,
             can_choose_replicas: panels.cluster.can_choose_replicas,
             draft: active.pointer.draft(),
+            are_transient: session.view() == View::Present,
         });
+        let has_unused_clients = has_buttons && session.is_user_in_control();
         // The layout switcher describes the first of two stages.
         let on_fallback = (side == Side::First).then(|| self.on_layout_fallback.clone());
         html! {
             <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout} {on_fallback}
-                {selection} picks_nodes={active.pointer.picks_nodes()} {requests}
+                {selection} picks_nodes={active.pointer.picks_nodes()} {requests} {has_unused_clients}
                 has_conversation={self.offers_manual_mode() && side == active.comparison.side}
                 has_action_bar={self.parent.is_some()} selected_key={active.selected_key}
                 has_tool={active.pointer.armed().is_some()} played_node={chrome.played_node}

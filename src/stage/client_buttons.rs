@@ -15,6 +15,8 @@ use crate::context::{Button, use_app_context};
 const MOUSE_HEIGHT_PX: f64 = 30.0;
 const TOUCH_HEIGHT_PX: f64 = 44.0;
 const FONT_SIZE_PX: f64 = 14.0;
+/// The query under which presentation.css hides the buttons.
+const HOVER_QUERY: &str = "(hover: hover)";
 
 /// The requests that every client offers.
 #[derive(Clone, Copy, PartialEq)]
@@ -26,6 +28,8 @@ pub struct ClientRequests {
     pub can_choose_replicas: bool,
     /// The request whose replicas are being chosen.
     pub draft: Option<RequestDraft>,
+    /// The buttons are hidden while the pointer rests.
+    pub are_transient: bool,
 }
 
 /// Returns the minimum height of the buttons for the primary pointing device.
@@ -34,6 +38,13 @@ pub(super) fn button_height_px() -> f64 {
         TOUCH_HEIGHT_PX
     } else {
         MOUSE_HEIGHT_PX
+    }
+}
+
+impl ClientRequests {
+    /// Returns whether the buttons float beside their cards. Without a mouse, they are never hidden.
+    pub(super) fn are_floating(self) -> bool {
+        self.are_transient && prefs::media_matches(HOVER_QUERY)
     }
 }
 

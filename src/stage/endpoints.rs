@@ -27,7 +27,7 @@ pub(super) fn use_endpoint_buttons(
         let set = tab_stop.setter();
         use_callback((), move |endpoint, ()| set.set(endpoint))
     };
-    let tab_stop = if exists(cluster, *tab_stop) {
+    let tab_stop = if layout.position(*tab_stop).is_some() {
         *tab_stop
     } else {
         Endpoint::Node(NodeId(0))
@@ -62,11 +62,4 @@ pub(super) fn use_endpoint_buttons(
         .chunk_by(|a, b| a.owner == b.owner)
         .filter_map(body)
         .collect()
-}
-
-fn exists(cluster: &ClusterView, endpoint: Endpoint) -> bool {
-    match endpoint {
-        Endpoint::Node(node) => node.index() < cluster.nodes.len(),
-        Endpoint::Client(client) => client.index() < cluster.clients.len(),
-    }
 }

@@ -31,37 +31,31 @@ pub(super) fn use_layout(
     // An iframe on an upcoming slide has zero size, and browsers may report its real size late.
     let size = size.filter(|(width, height)| *width > 0.0 && *height > 0.0);
     let (width, height) = size.unwrap_or(DEFAULT_SIZE);
-    let has_buttons = props.requests.is_some();
+    let mut viewport = Viewport::from_pixels(width, height);
+    viewport.has_unused_clients = props.has_unused_clients;
+    match props.requests {
+        Some(requests) if requests.are_floating() => viewport.has_floating_buttons = true,
+        Some(_) => viewport = viewport.with_client_buttons(button_height_px()),
+        None => {}
+    }
     let settled = props.reduced_motion || props.paused;
+    let unused_clients: Vec<bool> = cluster.clients.iter().map(|it| it.is_unused).collect();
     let members = (
         cluster.nodes.len(),
-        cluster.clients.len(),
+        unused_clients,
         cluster.sides.clone(),
         cluster.datacenters.clone(),
     );
-    let tree = cluster.blocktree.clone().map(|tree| (tree, settled));
-    let places = use_memo(
-        (
-            width,
-            height,
-            (
-                has_buttons,
-                cluster.can_choose_replicas,
-                cluster.shows_election_timers,
-            ),
-            arrangement,
-            members,
-            tree,
-            (cluster.flow.is_some(), cluster.grid_width),
-        ),
-        |_| {
-            let mut viewport = Viewport::from_pixels(width, height);
-            if has_buttons {
-                viewport = viewport.with_client_buttons(button_height_px());
-            }
-            StageLayout::for_cluster(viewport, arrangement, cluster, settled)
-        },
+    let features = (
+        cluster.flow.is_some(),
+        cluster.grid_width,
+        cluster.can_choose_replicas,
+        cluster.shows_election_timers,
     );
+    let tree = cluster.blocktree.clone().map(|tree| (tree, settled));
+    let places = use_memo((viewport, arrangement, members, features, tree), |_| {
+        StageLayout::for_cluster(viewport, arrangement, cluster, settled)
+    });
     // Only the places are cached. Which nodes and clients fill a chart can change with any event.
     let mut layout = StageLayout::clone(&places);
     layout.focus_on(cluster, focus.into());

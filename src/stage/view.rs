@@ -58,6 +58,9 @@ pub struct StageViewProps {
     /// Puts Write and Read buttons on the clients.
     #[prop_or_default]
     pub requests: Option<ClientRequests>,
+    /// Also draws the clients that a prepared run never uses.
+    #[prop_or_default]
+    pub has_unused_clients: bool,
     /// In manual mode, offers the selected node's waiting messages and timers.
     #[prop_or_default]
     pub has_conversation: bool,

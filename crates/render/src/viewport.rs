@@ -16,6 +16,10 @@ pub struct Viewport {
     pub client_button_height: f64,
     /// Write and Read each have a second button, which chooses the replicas.
     pub has_replica_buttons: bool,
+    /// The clients' buttons come and go, so they float beside their cards and have no room reserved.
+    pub has_floating_buttons: bool,
+    /// The user is in control, so a client is drawn even if the run's plan never uses it.
+    pub has_unused_clients: bool,
 }
 
 /// The size, in units, that holds two sides of a partition in full. The scale is the largest at
@@ -44,6 +48,8 @@ impl Viewport {
             scale,
             client_button_height: 0.0,
             has_replica_buttons: false,
+            has_floating_buttons: false,
+            has_unused_clients: false,
         }
     }
 

@@ -29,13 +29,17 @@ pub struct DrawingArea {
 }
 
 impl DrawingArea {
-    pub fn layout(self, cluster: &ClusterView, layout: LayoutName) -> StageLayout {
+    pub fn viewport(self) -> Viewport {
         let mut viewport = Viewport::from_pixels(self.size.0, self.size.1);
         if let Some(height) = self.button_height {
             viewport = viewport.with_client_buttons(height);
         }
+        viewport
+    }
+
+    pub fn layout(self, cluster: &ClusterView, layout: LayoutName) -> StageLayout {
         let arrangement = Arrangement::from_layout(layout, cluster.coordinator);
-        StageLayout::for_cluster(viewport, arrangement, cluster, true)
+        StageLayout::for_cluster(self.viewport(), arrangement, cluster, true)
     }
 }
 
@@ -169,7 +173,8 @@ impl<'a> RenderedStage<'a> {
                     problems.push(format!("{node:?} is in the wrong region"));
                 }
             }
-            for (client, bounds) in self.cluster.clients.iter().zip(&self.layout.clients) {
+            for (id, bounds) in &self.layout.clients {
+                let client = &self.cluster.clients[id.index()];
                 let reaches_side = !client.reachable.intersection(side.nodes).is_empty();
                 let reaches_others = !client.reachable.difference(side.nodes).is_empty();
                 let is_placed = client

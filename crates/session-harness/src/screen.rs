@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::key;
 use quorate_render::geometry::Rect;
-use quorate_render::layout::StageLayout;
+use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup};
 use quorate_session::{Selection, Session, View};
@@ -70,7 +70,10 @@ impl ScreenReader {
 fn stage(session: &Session, area: DrawingArea) -> Vec<Part> {
     let active = session.active_run();
     let cluster = &active.panels.cluster;
-    let layout = area.layout(cluster, active.layout);
+    let mut viewport = area.viewport();
+    viewport.has_unused_clients = session.is_user_in_control();
+    let arrangement = Arrangement::from_layout(active.layout, cluster.coordinator);
+    let layout = StageLayout::for_cluster(viewport, arrangement, cluster, true);
     let groups = RenderedStage::new(active.run(), cluster, &layout, session.lang()).groups;
     let [mut clients, mut collectors, mut labels, mut counts] = [const { Vec::new() }; 4];
     let (mut nodes, mut votes) = (BTreeMap::new(), Vec::new());
@@ -177,6 +180,7 @@ fn color(body: &ShapeGroup) -> &'static str {
     };
     match paint.fill {
         ColorToken::Success => " (green)",
+        ColorToken::SuccessSoft => " (pale green)",
         ColorToken::Accent => " (blue)",
         ColorToken::Vote => " (amber)",
         ColorToken::DangerSoft => " (red)",

@@ -12,7 +12,7 @@ use quorate_run::probe::Diagnosis;
 use quorate_run::record::RecordedMessage;
 use quorate_run::tallies::Tallies;
 use quorate_run::{MessageId, Run, RunPosition, describe_command};
-use quorate_sim::action::Action;
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::observer::SimEvent;
 
 use crate::blocktree::blocktree;
@@ -146,8 +146,23 @@ fn client_details(run: &Run) -> Vec<ClientDetail> {
             last_result: last_result(run, client.id),
             position: world.network.client_position(client.id),
             reachable: world.nodes_reachable_from(client.id),
+            is_unused: is_unused(run, client.id),
         })
         .collect()
+}
+
+/// See [`ClientDetail::is_unused`].
+pub(crate) fn is_unused(run: &Run, id: ClientId) -> bool {
+    let scenario = run.initial_scenario();
+    let is_prepared = !scenario.schedule.is_empty() && scenario.clients.request_interval.is_none();
+    let involves_client = |entry: &TimedAction| match entry.action {
+        Action::Request { client, .. } | Action::RequestOnce { client, .. } => client == id,
+        Action::Cut { from, to, .. } | Action::Degrade { a: from, b: to, .. } => {
+            [from, to].contains(&id.into())
+        }
+        _ => false,
+    };
+    is_prepared && !run.has_user_actions() && !run.schedule().iter().any(involves_client)
 }
 
 /// Returns the client's last request and its response, unless that request is still pending.

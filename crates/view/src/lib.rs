@@ -173,6 +173,8 @@ pub struct ClientDetail {
     pub position: Option<NodeId>,
     /// The running nodes to which the client can send a request.
     pub reachable: NodeSet,
+    /// The run is a prepared one in which the client never acts, and the user has not acted either.
+    pub is_unused: bool,
 }
 
 /// The values that one node has received from the other nodes. The UI shows it as one row of a

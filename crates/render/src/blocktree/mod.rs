@@ -65,7 +65,9 @@ impl StageLayout {
     pub(crate) fn with_block_tree(mut self, tree: &Blocktree, skip_transitions: bool) -> Self {
         let (nodes, clients, tree) =
             block_tree_layout(self.viewport, tree, self.clients.len(), skip_transitions);
-        (self.nodes, self.clients) = (nodes, clients);
+        self.nodes = nodes;
+        let ids: Vec<_> = self.clients.keys().copied().collect();
+        self.set_clients(&ids, clients);
         let pairs = tree.groups.windows(2);
         let cracks = pairs.filter_map(|pair| self.crack_between(&pair[0], &pair[1], &tree));
         self.cracks = cracks.collect();

@@ -34,7 +34,7 @@ pub fn flowchart(cluster: &ClusterView, focus: ChartFocus, lang: Lang) -> Option
     for client in cluster
         .clients
         .iter()
-        .filter(|client| is_shared(client.id.into()))
+        .filter(|client| !client.is_unused && is_shared(client.id.into()))
     {
         graph.add_client(client.id);
     }
@@ -78,7 +78,9 @@ impl Graph<'_> {
             .lone_node()
             .map_or_else(|| format!("collector{number}"), node_id);
         for client in &cluster.sides[side].clients {
-            self.add_client(*client);
+            if !cluster.clients[client.index()].is_unused {
+                self.add_client(*client);
+            }
         }
         if chart.lone_node().is_none() {
             self.add_collector(&collector, chart);
@@ -168,7 +170,8 @@ impl Graph<'_> {
 
     fn add_client_edges(&mut self, side: usize, chart: &Chart, collector: &str, result: &str) {
         let cluster = self.cluster;
-        for client in cluster.clients.iter().map(|client| client.id) {
+        let clients = cluster.clients.iter().filter(|client| !client.is_unused);
+        for client in clients.map(|client| client.id) {
             let home = cluster
                 .sides
                 .iter()

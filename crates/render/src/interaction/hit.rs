@@ -106,9 +106,9 @@ fn node_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTa
 }
 
 fn client_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTarget> {
-    let clients = layout.clients.iter().enumerate();
+    let clients = layout.clients.iter();
     nearest(
-        clients.map(|(i, rect)| (ClientId(i as u8), rect.distance(pointer))),
+        clients.map(|(id, card)| (*id, card.distance(pointer))),
         tolerance,
     )
     .map(HitTarget::Client)
@@ -182,7 +182,7 @@ mod tests {
             Some(HitTarget::Node(NodeId(3)))
         );
         assert_eq!(
-            hit(layout.clients[0].center(), HitTolerance::MOUSE),
+            hit(layout.clients[&ClientId(0)].center(), HitTolerance::MOUSE),
             Some(HitTarget::Client(ClientId(0)))
         );
         assert_eq!(hit(point(2.0, 2.0), HitTolerance::TOUCH), None);

@@ -1,6 +1,6 @@
 //! Arrow-key navigation between the nodes and clients on the stage.
 
-use quorate_core::ids::{ClientId, Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId};
 
 use crate::geometry::{Point, point};
 use crate::layout::StageLayout;
@@ -38,7 +38,7 @@ pub fn neighbor(layout: &StageLayout, from: Endpoint, direction: Direction) -> O
 
 fn endpoints(layout: &StageLayout) -> impl Iterator<Item = Endpoint> {
     let nodes = (0..layout.nodes.len() as u8).map(|i| Endpoint::Node(NodeId(i)));
-    nodes.chain((0..layout.clients.len() as u8).map(|i| Endpoint::Client(ClientId(i))))
+    nodes.chain(layout.clients.keys().copied().map(Endpoint::Client))
 }
 
 #[cfg(test)]

@@ -1,11 +1,12 @@
 //! Places clients: cards for the first two or three of a group, and chips for the rest.
 //!
-//! A card has room for its Write and Read buttons, which are HTML elements laid over the stage.
+//! A card's Write and Read buttons are HTML elements laid over the stage. It has room for them, unless
+//! they are hidden most of the time. They then float beside it.
 
 use quorate_core::ids::ClientId;
 
 use super::{GAP, StageLayout};
-use crate::geometry::Rect;
+use crate::geometry::{Rect, point};
 use crate::viewport::Viewport;
 
 /// The height of a card's two lines of text.
@@ -24,6 +25,8 @@ pub(super) const MIN_WIDE_CARD_WIDTH: f64 = MIN_TEXT_WIDTH + BUTTONS_WIDTH;
 /// The width of four buttons in one row, and in two.
 const REPLICA_BUTTONS_WIDTHS: (f64, f64) = (310.0, 170.0);
 const BUTTON_HEIGHT: f64 = 30.0;
+const FLOATING_BUTTON_HEIGHT: f64 = 22.0;
+const FLOATING_GAP: f64 = 3.0;
 const BUTTON_PADDING: f64 = 6.0;
 /// Chips become narrower than this only to fit into two rows.
 const PREFERRED_CHIP_WIDTH: f64 = 84.0;
@@ -37,6 +40,11 @@ impl Viewport {
             client_button_height: height + 2.0 * BUTTON_PADDING,
             ..self
         }
+    }
+
+    /// Returns whether the cards have buttons, inside or beside them.
+    pub(super) fn has_buttons(self) -> bool {
+        self.client_button_height > 0.0 || self.has_floating_buttons
     }
 
     /// Returns the height of one button, or 0 if there are none.
@@ -79,7 +87,7 @@ impl Viewport {
 
     /// Returns the height of a card's buttons, with their padding.
     fn buttons_height(self, card_width: f64) -> f64 {
-        if self.has_two_button_rows(card_width) {
+        if self.client_button_height > 0.0 && self.has_two_button_rows(card_width) {
             2.0 * (self.client_button_height - BUTTON_PADDING)
         } else {
             self.client_button_height
@@ -90,13 +98,17 @@ impl Viewport {
 /// Places `count` clients at the top of `area`. Cards are side by side if it is wide enough, and
 /// otherwise above one another as far as its height allows.
 pub(super) fn place_clients(viewport: Viewport, area: Rect, count: usize) -> Vec<Rect> {
-    let min_width = MIN_CARD_WIDTH.max(viewport.min_buttons_width());
+    let has_room_for_buttons = viewport.client_button_height > 0.0;
+    let min_width = if has_room_for_buttons {
+        MIN_CARD_WIDTH.max(viewport.min_buttons_width())
+    } else {
+        MIN_CARD_WIDTH
+    };
     let columns = ((area.w + GAP) / (min_width + GAP)) as usize;
-    let has_buttons = viewport.client_button_height > 0.0;
     // A chip has no buttons, and a row for a single one would save little room.
-    let max_cards = MAX_CARDS + usize::from(has_buttons && count == MAX_CARDS + 1);
+    let max_cards = MAX_CARDS + usize::from(viewport.has_buttons() && count == MAX_CARDS + 1);
     let columns = columns.min(count).clamp(1, max_cards);
-    let buttons_width = has_buttons.then(|| viewport.buttons_width());
+    let buttons_width = has_room_for_buttons.then(|| viewport.buttons_width());
     let max_width = TEXT_WIDTH + buttons_width.unwrap_or_default();
     let (w, h) = viewport.card_size(((area.w + GAP) / columns as f64 - GAP).min(max_width));
     let rows = (((area.h + GAP) / (h + GAP)) as usize).clamp(1, max_cards / columns);
@@ -128,7 +140,7 @@ pub(super) fn bottom_of(clients: &[Rect], area: Rect) -> f64 {
 impl StageLayout {
     /// Splits a client's box into the area of its text and the area of its buttons, if it has any.
     pub(crate) fn client_areas(&self, client: ClientId) -> Option<(Rect, Option<Rect>)> {
-        let bounds = *self.clients.get(client.index())?;
+        let bounds = *self.clients.get(&client)?;
         let height = self.viewport.buttons_height(bounds.w);
         if height == 0.0 || bounds.h < CARD_HEIGHT {
             return Some((bounds, None));
@@ -146,17 +158,63 @@ impl StageLayout {
 
     /// Returns whether a client's card is too narrow to have its buttons in one row.
     pub fn has_two_button_rows(&self, client: ClientId) -> bool {
-        let card = self.clients.get(client.index());
+        let card = self.clients.get(&client);
         card.is_some_and(|card| self.viewport.has_two_button_rows(card.w))
     }
 
     /// Returns the bounds of a client's buttons in pixels, or `None` if it has none.
     pub fn client_buttons_px(&self, client: ClientId) -> Option<Rect> {
-        let (area, scale) = (self.client_areas(client)?.1?, self.viewport.scale);
+        let area = if self.viewport.has_floating_buttons {
+            self.floating_buttons(client)?
+        } else {
+            self.client_areas(client)?.1?
+        };
+        let scale = self.viewport.scale;
         Some(Rect::from_center(
             area.center() * scale,
             area.w * scale,
             area.h * scale,
         ))
+    }
+
+    /// Returns a place next to a card where its buttons cover nothing that can be clicked, or else the
+    /// card itself.
+    fn floating_buttons(&self, client: ClientId) -> Option<Rect> {
+        let card = *self
+            .clients
+            .get(&client)
+            .filter(|card| card.h >= CARD_HEIGHT)?;
+        let rows = if self.has_two_button_rows(client) {
+            2.0
+        } else {
+            1.0
+        };
+        let w = self.viewport.min_buttons_width();
+        let h = rows * FLOATING_BUTTON_HEIGHT;
+        let sideways = (card.w + w) / 2.0 + FLOATING_GAP;
+        let offsets = [
+            point(sideways, 0.0),
+            point(-sideways, 0.0),
+            point(0.0, (card.h + h) / 2.0 + FLOATING_GAP),
+        ];
+        let region = self.common_region(client.into(), client.into());
+        let charts = self.flow.iter().flat_map(|flow| &flow.charts);
+        let boxes: Vec<Rect> = (self.clients.values().copied())
+            .chain(charts.map(|chart| chart.collector))
+            .chain(self.flow.iter().filter_map(|flow| flow.steps))
+            .chain(self.tally_areas.iter().map(|area| area.bounds))
+            .chain(self.labels.iter().filter_map(|labels| labels.tag))
+            .collect();
+        let is_free = |place: &Rect| {
+            region.contains_rect(*place)
+                && !boxes.iter().any(|other| other.overlaps(*place))
+                && self
+                    .nodes
+                    .iter()
+                    .all(|disc| place.distance(disc.center) > disc.r)
+        };
+        let places = offsets.map(|offset| Rect::from_center(card.center() + offset, w, h));
+        let on_card = Rect::from_center(card.center(), w.min(card.w - GAP), h.min(card.h));
+        Some(places.into_iter().find(is_free).unwrap_or(on_card))
     }
 }

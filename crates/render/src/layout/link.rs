@@ -150,12 +150,9 @@ impl StageLayout {
         match endpoint {
             Endpoint::Node(_) => self.position(endpoint),
             // The inset keeps the point within the rounded corners.
-            Endpoint::Client(client) => Some(
-                self.clients
-                    .get(client.index())?
-                    .inflate(-3.0)
-                    .clamp(target),
-            ),
+            Endpoint::Client(client) => {
+                Some(self.clients.get(&client)?.inflate(-3.0).clamp(target))
+            }
         }
     }
 
@@ -203,7 +200,7 @@ impl StageLayout {
             .filter(|disc| !ends.contains(&disc.center));
         let mut cards = self
             .clients
-            .iter()
+            .values()
             .filter(|card| !ends.iter().any(|end| card.contains(*end)));
         nodes.all(|disc| curve.distance(disc.center) > disc.r + clearance)
             && cards.all(|card| curve.segments().all(|(p, _)| !card.contains(p)))
@@ -275,7 +272,7 @@ mod tests {
                 for (client, node) in (0..2).flat_map(|a| (0..nodes).map(move |b| (a, b))) {
                     let (a, b) = (ClientId(client).into(), NodeId(node).into());
                     assert_clear(&layout, a, b);
-                    let other = layout.clients[usize::from(1 - client)].inflate(-2.0);
+                    let other = layout.clients[&ClientId(1 - client)].inflate(-2.0);
                     let mut segments = layout.link(a, b).into_iter().flat_map(QuadBezier::segments);
                     assert!(
                         !segments.any(|(p, _)| other.contains(p)),

@@ -155,7 +155,9 @@ impl StageLayout {
         // Make the band higher if the clients have rows of chips.
         let overflow = bottom_of(&place(TALLY_HEIGHT).1, bounds) - GAP - bounds.bottom();
         let (above, clients, tallies) = place(TALLY_HEIGHT + overflow.max(0.0));
-        self.clients = clients;
+        for (card, place) in self.clients.values_mut().zip(clients) {
+            *card = place;
+        }
         self.tally_areas.push(TallyArea {
             collectors: NodeSet::all(self.nodes.len() as u8),
             bounds: tallies.split_left(GAP).1,

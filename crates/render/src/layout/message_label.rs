@@ -86,7 +86,7 @@ impl StageLayout {
     /// Returns the box of a client, or of a node with the middle part of its labels.
     fn footprint(&self, endpoint: Endpoint) -> Rect {
         match endpoint {
-            Endpoint::Client(client) => self.clients[client.index()],
+            Endpoint::Client(client) => self.clients.get(&client).copied().unwrap_or_default(),
             Endpoint::Node(node) => {
                 let (disc, labels) = (self.nodes[node.index()], self.labels[node.index()]);
                 let size = 2.0 * (disc.r + labels.tag.map_or(0.0, |_| LabelPlaces::OVERHANG));

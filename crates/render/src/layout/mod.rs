@@ -17,7 +17,9 @@ mod places;
 mod regions;
 mod ring;
 
-use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use std::collections::BTreeMap;
+
+use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::flow::ChartFocus;
 use quorate_view::{ClusterView, Side};
@@ -78,8 +80,8 @@ pub struct StageLayout {
     pub nodes: Vec<Disc>,
     /// One entry per node.
     pub labels: Vec<LabelPlaces>,
-    /// The box of each client.
-    pub clients: Vec<Rect>,
+    /// The box of each client that is drawn.
+    pub clients: BTreeMap<ClientId, Rect>,
     /// The bounds of each side. Empty unless the nodes are in rings.
     pub regions: Vec<Rect>,
     /// The regions that are tinted, to set them off from their neighbors.
@@ -116,16 +118,18 @@ impl StageLayout {
         cluster: &ClusterView,
         skip_transitions: bool,
     ) -> StageLayout {
-        let (nodes, clients) = (cluster.nodes.len(), cluster.clients.len());
+        let clients = cluster.clients.iter();
+        let drawn = clients.filter(|client| viewport.has_unused_clients || !client.is_unused);
+        let clients: Vec<ClientId> = drawn.map(|client| client.id).collect();
         let viewport = Viewport {
-            has_replica_buttons: cluster.can_choose_replicas && viewport.client_button_height > 0.0,
+            has_replica_buttons: cluster.can_choose_replicas && viewport.has_buttons(),
             ..viewport
         };
         let blank = StageLayout {
             datacenter_nodes: cluster.datacenters.clone(),
             grid_width: cluster.grid_width.map(usize::from),
             has_election_timers: cluster.shows_election_timers,
-            ..StageLayout::blank(viewport, &cluster.sides, nodes, clients)
+            ..StageLayout::blank(viewport, &cluster.sides, cluster.nodes.len(), &clients)
         };
         let mut layout = match (&cluster.blocktree, arrangement) {
             (Some(tree), _) => blank.with_block_tree(tree, skip_transitions),
@@ -145,17 +149,26 @@ impl StageLayout {
         clients: usize,
     ) -> StageLayout {
         let sides = [Side::whole(nodes, clients)];
-        StageLayout::blank(viewport, &sides, nodes, clients).arrange(arrangement)
+        StageLayout::blank(viewport, &sides, nodes, &sides[0].clients).arrange(arrangement)
     }
 
-    fn blank(viewport: Viewport, sides: &[Side], nodes: usize, clients: usize) -> StageLayout {
+    fn blank(
+        viewport: Viewport,
+        sides: &[Side],
+        nodes: usize,
+        clients: &[ClientId],
+    ) -> StageLayout {
+        let mut sides = sides.to_vec();
+        for side in &mut sides {
+            side.clients.retain(|client| clients.contains(client));
+        }
         StageLayout {
             viewport,
             arrangement: Arrangement::Ring,
-            sides: sides.to_vec(),
+            sides,
             nodes: vec![Disc::default(); nodes],
             labels: vec![LabelPlaces::default(); nodes],
-            clients: vec![Rect::default(); clients],
+            clients: clients.iter().map(|id| (*id, Rect::default())).collect(),
             regions: Vec::new(),
             shaded: Vec::new(),
             cracks: Vec::new(),
@@ -205,8 +218,9 @@ impl StageLayout {
             let r = from.r + (disc.r - from.r) * t;
             *disc = Disc { center, r };
         }
-        for (client, from) in layout.clients.iter_mut().zip(&earlier.clients) {
-            *client = Rect::from_center(from.center().lerp(client.center(), t), client.w, client.h);
+        for (id, card) in &mut layout.clients {
+            let from = earlier.clients.get(id).unwrap_or(card).center();
+            *card = Rect::from_center(from.lerp(card.center(), t), card.w, card.h);
         }
         let shortened = |[from, to]: &[Point; 2], t: f64| [*from, from.lerp(*to, t)];
         let closing = earlier.cracks.iter().map(|crack| shortened(crack, 1.0 - t));
@@ -231,7 +245,7 @@ impl StageLayout {
     pub fn position(&self, endpoint: Endpoint) -> Option<Point> {
         match endpoint {
             Endpoint::Node(node) => self.node(node).map(|disc| disc.center),
-            Endpoint::Client(client) => self.clients.get(client.index()).map(|r| r.center()),
+            Endpoint::Client(client) => self.clients.get(&client).map(|card| card.center()),
         }
     }
 
@@ -247,7 +261,7 @@ impl StageLayout {
                 }
             }
             Endpoint::Client(client) => {
-                Outline::Rect(self.clients.get(client.index())?.inflate(4.0), 15.0)
+                Outline::Rect(self.clients.get(&client)?.inflate(4.0), 15.0)
             }
         })
     }
@@ -286,6 +300,14 @@ impl StageLayout {
     pub(crate) fn are_separated(&self, a: Endpoint, b: Endpoint) -> bool {
         self.sides.len() > 1
             && matches!((self.side_of(a), self.side_of(b)), (Some(a), Some(b)) if a != b)
+    }
+
+    /// Returns the clients that reach several sides.
+    fn shared_clients(&self) -> Vec<ClientId> {
+        let clients = self.clients.keys().copied();
+        clients
+            .filter(|id| self.side_of((*id).into()).is_none())
+            .collect()
     }
 
     /// Returns the nodes side by side, followed by the services that reach several sides.

@@ -211,8 +211,7 @@ impl StageLayout {
     /// Places the clients and services that belong to no side, and returns the area below them.
     fn place_strip(&mut self) -> Rect {
         let is_shared = |endpoint: Endpoint| self.side_of(endpoint).is_none();
-        let clients = (0..self.clients.len() as u8).map(ClientId);
-        let clients: Vec<ClientId> = clients.filter(|id| is_shared((*id).into())).collect();
+        let clients = self.shared_clients();
         let services = NodeSet::all(self.nodes.len() as u8).iter();
         let services: Vec<_> = services.filter(|id| is_shared((*id).into())).collect();
         let stage = self.viewport.bounds();
@@ -275,7 +274,7 @@ impl StageLayout {
             for client in side.clients {
                 let width = TRAY_CLIENT_CELLS * size;
                 let chip = Rect::from_center(next_center(width), 0.95 * width, CHIP_HEIGHT);
-                self.clients[client.index()] = chip;
+                self.clients.insert(client, chip);
             }
             for node in side.nodes.iter() {
                 let (center, r) = (next_center(size), 0.43 * size);
@@ -284,10 +283,8 @@ impl StageLayout {
         }
     }
 
-    pub(super) fn set_clients(&mut self, clients: &[ClientId], places: Vec<Rect>) {
-        for (client, place) in clients.iter().zip(places) {
-            self.clients[client.index()] = place;
-        }
+    pub(crate) fn set_clients(&mut self, clients: &[ClientId], places: Vec<Rect>) {
+        self.clients.extend(clients.iter().copied().zip(places));
     }
 }
 
@@ -315,7 +312,7 @@ mod tests {
                 for card in layout.tally_areas[0].cards(2) {
                     assert!(
                         layout.viewport.bounds().contains_rect(card)
-                            && !layout.clients.iter().any(|client| client.overlaps(card)),
+                            && !layout.clients.values().any(|client| client.overlaps(card)),
                         "{width} × {height}, {clients} clients: {card:?}"
                     );
                 }

@@ -30,7 +30,7 @@ pub(crate) fn draw(
         return Vec::new();
     };
     let (bounds, owner) = (
-        layout.clients[client.id.index()],
+        layout.clients[&client.id],
         GroupOwner::Endpoint(client.id.into()),
     );
     let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Client, 1.8);

@@ -126,8 +126,8 @@ fn layout_problems(run: &Run, viewport: Viewport) -> Vec<String> {
             Rect::from_center(block.center, block.size, block.size),
         ));
     }
-    let clients = layout.clients.iter().enumerate();
-    elements.extend(clients.map(|(client, rect)| (format!("client {client}"), *rect)));
+    let clients = layout.clients.iter();
+    elements.extend(clients.map(|(client, rect)| (format!("{client:?}"), *rect)));
     let groups = draw_cluster(&cluster, &layout, Focus::default(), Lang::En);
     let captions = groups
         .iter()

@@ -120,14 +120,14 @@ impl DrawnStage<'_> {
                 );
             }
         }
-        for client in &self.cluster.clients {
+        for client in self.cluster.clients.iter().filter(|it| !it.is_unused) {
             let (owner, id) = (GroupOwner::Endpoint(client.id.into()), client.id.letter());
             require(
                 self.group(owner, GroupKind::Body).is_some(),
                 format!("client {id}"),
             );
             // A chip may have room for only the client's letter.
-            let is_wide = self.layout.clients[client.id.index()].w > 120.0;
+            let is_wide = self.layout.clients[&client.id].w > 120.0;
             if let Some((request, _, _)) = client.pending.filter(|_| is_wide) {
                 let request_text = format_command(request, Lang::En);
                 require(

@@ -49,6 +49,11 @@ impl Player {
         self.side_panel.reset();
     }
 
+    /// Returns whether the user is in control of the run, and not watching a lesson, a slide or a tour.
+    pub fn is_user_in_control(&self) -> bool {
+        self.view == View::Explore && self.tour().is_none()
+    }
+
     /// Returns the tour, while it is in control of playback.
     pub fn tour(&self) -> Option<Tour> {
         let active = &self.active_run;

@@ -224,7 +224,7 @@ impl StageLayout {
             charts: charts.into_iter().map(|(chart, _)| chart).collect(),
             diamond,
             steps: steps.map(|steps| steps.split_top(bottom - steps.y).0),
-            shared_clients: self.shared_port(),
+            shared_clients: self.port_around(self.shared_clients()),
             is_sliding: false,
         });
         Some(self)
@@ -252,14 +252,8 @@ impl StageLayout {
         ports.flatten().collect()
     }
 
-    fn shared_port(&self) -> Option<Port> {
-        let clients = (0..self.clients.len() as u8).map(ClientId);
-        let shared = clients.filter(|id| self.side_of((*id).into()).is_none());
-        self.port_around(shared.collect())
-    }
-
     fn port_around(&self, clients: Vec<ClientId>) -> Option<Port> {
-        let cards = clients.iter().map(|id| self.clients[id.index()]);
+        let cards = clients.iter().map(|id| self.clients[id]);
         let padding = if clients.len() > 1 {
             GROUP_PADDING
         } else {

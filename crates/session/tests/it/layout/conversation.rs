@@ -67,7 +67,7 @@ fn covered(bounds: Rect, layout: &StageLayout, groups: &[ShapeGroup]) -> Option<
                 }
                 None => bounds.distance(disc.center) < disc.r,
             });
-    let covers_client = layout.clients.iter().any(|card| card.overlaps(bounds));
+    let covers_client = layout.clients.values().any(|card| card.overlaps(bounds));
     (covers_node || covers_client).then(|| "a node or client".to_owned())
 }
 

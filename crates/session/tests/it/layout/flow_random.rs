@@ -209,5 +209,5 @@ fn places(area: DrawingArea, cluster: &ClusterView) -> Option<Places> {
     } = area.layout(cluster, LayoutName::Chart);
     let charts = flow?.charts.into_iter();
     let boxes = charts.map(|chart| [chart.collector, chart.count, chart.result]);
-    Some((nodes, clients, boxes.collect()))
+    Some((nodes, clients.into_values().collect(), boxes.collect()))
 }

@@ -52,7 +52,10 @@ fn service_and_client_that_reach_both_sides_are_above_the_crack() {
             panic!("expected one crack: {:?}", layout.cracks);
         };
         let controller = layout.nodes[3];
-        assert!(controller.center.y + controller.r < top.y && layout.clients[0].bottom() < top.y);
+        assert!(
+            controller.center.y + controller.r < top.y
+                && layout.clients[&ClientId(0)].bottom() < top.y
+        );
         let stage = RenderedStage::new(&demo.run, &cluster, &layout, Lang::En);
         assert_eq!(stage.problems(), [""; 0]);
     }
