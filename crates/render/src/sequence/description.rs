@@ -1,9 +1,10 @@
 //! Describes the rows of a sequence diagram in words, for screen readers and tooltips.
 
 use quorate_core::i18n::render_capitalized;
-use quorate_core::ids::EndpointSet;
+use quorate_core::ids::{Endpoint, EndpointSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_run::endpoint_label;
 use quorate_view::sequence::{ArrowState, Fold, MessageGroup, NoteKind, RowContent, ShownRow};
 
 use super::Columns;
@@ -63,6 +64,11 @@ impl Columns {
 
     /// Names a client or a service, or else lists the nodes among `participants`.
     fn name_all(&self, participants: EndpointSet) -> LocalizedMsg {
+        // A client may share its lifeline with others.
+        if let [client @ Endpoint::Client(_)] = participants.iter().take(2).collect::<Vec<_>>()[..]
+        {
+            return endpoint_label(client);
+        }
         let mut lifelines = self.of(participants).map(|column| &column.lifeline);
         let nodes = participants.nodes;
         match lifelines.find(|lifeline| nodes.is_empty() || lifeline.members == participants) {

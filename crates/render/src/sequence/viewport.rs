@@ -12,6 +12,8 @@ use super::{ROW_HEIGHT, row_top};
 const OVERSCAN: f64 = 120.0;
 /// Scrolling to within this distance of the end makes the view follow new rows again.
 const END_TOLERANCE: f64 = 4.0;
+/// How far the pins of a note reach above its row.
+const PIN_OVERHANG: f64 = 1.0;
 /// The number of rows that Page Up and Page Down move the focus by.
 const ROWS_PER_PAGE: usize = 10;
 
@@ -44,7 +46,7 @@ pub struct SequenceFrame {
     pub first_row: usize,
     pub lifelines: Rc<[Lifeline]>,
     pub detail: Detail,
-    /// The height of all rows.
+    /// The height of all rows, and of the blank below them that lets the view end between two rows.
     pub content_height: f64,
     /// The offset that the page must scroll to, or `None` to leave the scroll position to the user.
     pub scroll_to: Option<f64>,
@@ -69,6 +71,11 @@ pub enum FocusMove {
     PageDown,
     First,
     Last,
+}
+
+/// Returns the scroll offset at which a row is the first in view, including the pins on its border.
+fn offset_of(index: usize) -> f64 {
+    row_top(index) - PIN_OVERHANG
 }
 
 impl SequenceViewport {
@@ -124,8 +131,8 @@ impl SequenceViewport {
             (FocusMove::PageDown, Some(index)) => index + ROWS_PER_PAGE,
         };
         let index = index.min(last);
-        let top = self.top.min(row_top(index));
-        self.top = top.max(row_top(index + 1) - self.height);
+        let top = self.top.min(offset_of(index));
+        self.top = top.max(self.top_revealing(index + 1));
         self.is_scrolled_away = index < last && self.top < self.max_top() - END_TOLERANCE;
         self.focused_row = Some(index);
         self.must_scroll = true;
@@ -136,21 +143,30 @@ impl SequenceViewport {
     pub fn toggle_fold(&mut self, index: usize) {
         let old_count = self.log.row_count();
         self.log.toggle_fold(index);
-        let end = row_top(index + 1 + self.log.row_count().saturating_sub(old_count));
+        let end = index + 1 + self.log.row_count().saturating_sub(old_count);
         self.top = self
             .top
-            .max(end - self.height)
-            .min(row_top(index))
+            .max(self.top_revealing(end))
+            .min(offset_of(index))
             .min(self.max_top());
         self.must_scroll = true;
         self.is_scrolled_away = self.top < self.max_top() - END_TOLERANCE;
         self.focused_row = Some(index);
     }
 
+    /// Returns the offset at which the newest row is in view.
     fn max_top(&self) -> f64 {
-        (row_top(self.log.row_count()) - self.height)
-            .max(0.0)
-            .ceil()
+        self.top_revealing(self.log.row_count())
+    }
+
+    /// Returns the smallest offset at which the rows before `end` fit. It lies between two rows, so that
+    /// the header does not slice one.
+    fn top_revealing(&self, end: usize) -> f64 {
+        let overflow = row_top(end) - self.height;
+        if overflow <= 0.0 {
+            return 0.0;
+        }
+        offset_of(((overflow - offset_of(0)) / ROW_HEIGHT).ceil().max(1.0) as usize)
     }
 
     /// Moves the diagram toward the run's cursor and returns what to render.
@@ -180,7 +196,11 @@ impl SequenceViewport {
             first_row,
             lifelines: Rc::clone(self.log.lifelines()),
             detail: self.log.detail(),
-            content_height: row_top(self.log.row_count()),
+            content_height: if max_top > 0.0 {
+                max_top + self.height
+            } else {
+                row_top(row_count)
+            },
             scroll_to: if self.is_scrolled_away {
                 must_scroll.then_some(top)
             } else {

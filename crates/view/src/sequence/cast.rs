@@ -14,10 +14,13 @@ use quorate_sim::action::Action;
 
 use super::story::Topic;
 use super::{MAX_SEPARATE_NODES, MessageGroup};
+use crate::cluster::is_unused;
 use crate::node::service_name;
 
 /// The number of nodes that keep their own lifelines in a large cluster.
 const MAX_LEADS: usize = 3;
+/// With more clients than this, those on one side share a lifeline.
+const MAX_SEPARATE_CLIENTS: usize = 4;
 /// In a large cluster, any further sides share the lifelines of the last one.
 const MAX_SEPARATE_SIDES: usize = 3;
 
@@ -142,7 +145,7 @@ impl Cast {
     }
 
     /// Returns the lifelines from left to right. Each side of the last partition stays together, with
-    /// its clients on the outside. Nodes share a lifeline only if `may_group` is set.
+    /// its clients on the outside. Participants share a lifeline only if `may_group` is set.
     pub fn lifelines(&self, run: &Run, may_group: bool) -> Vec<Lifeline> {
         let is_grouped = may_group && self.links.len() > MAX_SEPARATE_NODES.into();
         let mut sides = self.last_partition.as_ref().unwrap_or(&self.sides).to_vec();
@@ -153,16 +156,20 @@ impl Cast {
         let mut lifelines = Vec::new();
         for (index, side) in sides.into_iter().enumerate() {
             let is_first = index == 0;
-            let clients = self
+            let mut clients: Vec<Lifeline> = self
                 .clients(run)
-                .filter(|client| client.home.map_or(is_first, |home| side.contains(home)));
+                .filter(|client| client.home.map_or(is_first, |home| side.contains(home)))
+                .collect();
+            if may_group && self.clients(run).count() > MAX_SEPARATE_CLIENTS && clients.len() > 1 {
+                clients = vec![shared_lifeline(&clients)];
+            }
             let nodes = if is_grouped {
                 self.grouped_nodes(run, side, is_first)
             } else {
                 side.iter().map(|node| node_lifeline(run, node)).collect()
             };
             if is_first {
-                lifelines.extend(clients.chain(nodes));
+                lifelines.extend(clients.into_iter().chain(nodes));
             } else {
                 lifelines.extend(nodes.into_iter().chain(clients));
             }
@@ -174,7 +181,8 @@ impl Cast {
         let count = run.cursor().world.clients.len();
         let clients = (0..MAX_CLIENTS).map(ClientId).zip(self.homes);
         let existing = clients.filter(move |(id, home)| id.index() < count || home.is_some());
-        existing.map(|(id, home)| single_lifeline(id.into(), home))
+        let in_use = existing.filter(|(id, _)| !is_unused(run, *id));
+        in_use.map(|(id, home)| single_lifeline(id.into(), home))
     }
 
     /// Returns the lifelines of one side: its leads, the other running nodes, the crashed ones and
@@ -261,6 +269,16 @@ fn single_lifeline(endpoint: Endpoint, home: Option<NodeId>) -> Lifeline {
         name: endpoint_label(endpoint),
         label: msg!("value.text", text = endpoint.short_label()),
         home,
+    }
+}
+
+fn shared_lifeline(clients: &[Lifeline]) -> Lifeline {
+    let members = clients.iter().map(|client| client.members);
+    Lifeline {
+        members: members.fold(EndpointSet::default(), EndpointSet::union),
+        name: msg!("sequence.clients", count = clients.len() as u32),
+        label: msg!("sequence.clients", count = clients.len() as u32),
+        home: clients.iter().find_map(|client| client.home),
     }
 }
 
