@@ -1,15 +1,21 @@
 //! The block tree at the cursor, with its recent changes for animation.
 
+use std::collections::BTreeMap;
+
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use quorate_run::Run;
 
+use crate::Side;
+
 /// The duration of the animation after a change.
 pub const ANIMATION_DURATION: Micros = Micros::from_millis(24);
 /// The number of block heights shown, counted down from the highest.
 const VISIBLE_HEIGHTS: u32 = 24;
+/// The number of blocks shown of a chain that has fallen further behind.
+pub const MIN_VISIBLE_CHAIN: u32 = 3;
 
 /// The recent blocks of a blockchain run, including forks.
 #[derive(Clone, PartialEq, Debug)]
@@ -24,8 +30,8 @@ pub struct Blocktree {
     pub confirmation_depth: Option<u8>,
     /// Tip changes that are still being animated, newest first.
     pub tip_changes: Vec<RecentTipChange>,
-    /// The groups of nodes that can reach each other.
-    pub components: Vec<NodeSet>,
+    /// The nodes on each side of a partition, or else all nodes.
+    pub sides: Vec<NodeSet>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -67,7 +73,7 @@ impl Blocktree {
     }
 }
 
-pub(crate) fn blocktree(run: &Run, components: &[NodeSet]) -> Option<Blocktree> {
+pub(crate) fn blocktree(run: &Run, sides: &[Side]) -> Option<Blocktree> {
     let world = &run.cursor().world;
     let chains: Vec<_> = (0u8..)
         .map(NodeId)
@@ -81,7 +87,19 @@ pub(crate) fn blocktree(run: &Run, components: &[NodeSet]) -> Option<Blocktree> 
     let history = &run.trace().blocks;
     let mined = history.mined.iter().filter(|mined| mined.steps <= steps);
     let max_height = mined.clone().map(|mined| mined.block.height).max()?;
-    let blocks = mined.filter(|mined| mined.block.height + VISIBLE_HEIGHTS > max_height);
+    let tips: Vec<ChainTip> = chains.iter().map(|chain| chain.tip()).collect();
+    // The depth of each block below the nearest tip. Children come after their parents.
+    let mut depths: BTreeMap<BlockId, u32> = tips.iter().map(|tip| (tip.block, 0)).collect();
+    for block in mined.clone().rev().map(|mined| mined.block) {
+        let depth = depths.get(&block.id).map(|depth| depth + 1);
+        if let Some((parent, depth)) = block.parent.zip(depth.filter(|it| *it < MIN_VISIBLE_CHAIN))
+        {
+            depths.entry(parent).or_insert(depth);
+        }
+    }
+    let blocks = mined.filter(|mined| {
+        mined.block.height + VISIBLE_HEIGHTS > max_height || depths.contains_key(&mined.block.id)
+    });
     let tip_changes = history.tip_changes.iter().rev();
     let tip_changes = tip_changes
         .skip_while(|change| change.steps > steps)
@@ -103,7 +121,7 @@ pub(crate) fn blocktree(run: &Run, components: &[NodeSet]) -> Option<Blocktree> 
                 previous_tip: change.previous_tip,
             })
             .collect(),
-        components: components.to_vec(),
-        tips: chains.iter().map(|chain| chain.tip()).collect(),
+        sides: sides.iter().map(|side| side.nodes).collect(),
+        tips,
     })
 }

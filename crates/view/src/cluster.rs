@@ -92,7 +92,7 @@ pub fn cluster_view_showing(
         load: LoadView::new(run, &clients, &sides, shards.as_ref()),
         shards,
         received_values: received_values(run, &nodes),
-        blocktree: blocktree(run, &components),
+        blocktree: blocktree(run, &sides),
         nodes,
         clients,
         faults,

@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::Micros;
-use quorate_protocol_api::view_model::blocktree::BlockId;
-use quorate_view::blocktree::{Blocktree, VisibleBlock};
+use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView};
+use quorate_view::blocktree::{Blocktree, MIN_VISIBLE_CHAIN, VisibleBlock};
 
 use super::lanes::{LaneAssignment, MAX_LANE, MinerGroup};
 use super::{BLOCK_PITCH, MARGIN};
@@ -25,7 +25,7 @@ const MIN_VISIBLE_BLOCKS: f64 = 3.6;
 const MAX_RADIUS: f64 = 33.0;
 const MIN_RADIUS: f64 = 6.5;
 const NODE_GAP: f64 = 18.0;
-/// Gap between node groups in the same network component.
+/// Gap between node groups on the same side of any partition.
 const GROUP_GAP: f64 = 20.0;
 /// Gap between node groups on different sides of a partition.
 const PARTITION_GAP: f64 = 36.0;
@@ -178,7 +178,7 @@ impl Dimensions {
         {
             tips[tip_change.node.index()] = tip_change.previous_tip;
         }
-        let lanes = LaneAssignment::new(&blocks, &tips, &tree.components);
+        let lanes = LaneAssignment::new(&blocks, &tips, &tree.sides);
         let step = self.block_size * BLOCK_PITCH;
         let capacity = ((self.main_extent - self.group_length()) / step).max(1.0);
         let min_height = blocks
@@ -190,13 +190,34 @@ impl Dimensions {
         let count = f64::from(lanes.max_height - min_height + 1).min(capacity);
         let end = (self.main_extent + count * step - self.group_length()) / 2.0;
         let main_pos = |height: u32| end - step * (f64::from(lanes.max_height - height) + 0.5);
+        let place = |height: u32, row: f64| self.to_point(main_pos(height), row * self.row_height);
         let positions = blocks.iter().filter_map(|VisibleBlock { block, .. }| {
-            let lane = lanes.blocks.get(&block.id)?;
-            let position = self.to_point(main_pos(block.height), lane.row * self.row_height);
-            Some((block.id, position))
+            Some((
+                block.id,
+                place(block.height, lanes.blocks.get(&block.id)?.row),
+            ))
         });
+        let mut positions: BTreeMap<BlockId, Point> = positions.collect();
+        // The end of a side's chain stays in view, however far that side falls behind.
+        let lowest_in_view = (lanes.max_height + 1).saturating_sub(capacity as u32);
+        for group in lanes.groups.iter().filter(|_| tree.sides.len() > 1) {
+            let is_own = |block: &&BlockView| lanes.blocks.get(&block.id) == Some(&group.lane);
+            let mut chain = tree.ancestors(group.tip);
+            let chain = chain.next().into_iter().chain(chain.take_while(is_own));
+            let chain: Vec<&BlockView> = chain
+                .take(MIN_VISIBLE_CHAIN.min(capacity as u32 / 2) as usize)
+                .collect();
+            if chain
+                .last()
+                .is_some_and(|first| first.height < lowest_in_view)
+            {
+                for (height, block) in (lowest_in_view..).zip(chain.into_iter().rev()) {
+                    positions.insert(block.id, place(height, group.lane.row));
+                }
+            }
+        }
         Keyframe {
-            blocks: positions.collect(),
+            blocks: positions,
             nodes: self.place_nodes(tree, &lanes, end),
             lanes,
         }
@@ -206,14 +227,10 @@ impl Dimensions {
     /// overlap.
     fn place_nodes(&self, tree: &Blocktree, lanes: &LaneAssignment, end: f64) -> Vec<Disc> {
         let groups = &lanes.groups;
-        let component = |group: &MinerGroup| {
-            let mut components = tree.components.iter();
-            components.position(|component| !component.intersection(group.nodes).is_empty())
-        };
         let gaps: Vec<f64> = groups
             .windows(2)
             .map(|pair| {
-                if component(&pair[0]) == component(&pair[1]) {
+                if pair[0].side == pair[1].side {
                     GROUP_GAP
                 } else {
                     PARTITION_GAP

@@ -3,9 +3,12 @@
 //! A lane is a signed offset from the center line, measured in rows.
 //!
 //! A *tip* is the last block of a node's chain. A *private* chain is one that an attacker mines
-//! without publishing it. A *component* is a set of nodes that can reach each other.
+//! without publishing it. In a partition, each side keeps its lane and its color, whichever chain is
+//! longer, and even before it has mined a block of its own.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
+use std::iter::successors;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
@@ -17,6 +20,8 @@ pub(crate) const MAX_LANE: f64 = 1.6;
 const PRIVATE_LANE: f64 = 1.15;
 /// Lane of the trunk while a private chain exists.
 const PUBLIC_LANE: f64 = -0.5;
+/// Lane of each side of a partition in two.
+const SIDE_LANE: f64 = 0.9;
 /// Minimum offset between blocks of the same height.
 const MIN_LANE_GAP: f64 = 0.85;
 
@@ -24,7 +29,7 @@ const MIN_LANE_GAP: f64 = 0.85;
 pub enum ChainBranch {
     /// A common ancestor of all tips.
     Trunk,
-    /// One of several competing branches, numbered in lane order.
+    /// One of several competing branches, numbered in lane order or, in a partition, by side.
     Competing(usize),
     /// A branch that no node builds on any more.
     Abandoned,
@@ -37,10 +42,12 @@ pub struct Lane {
     pub branch: ChainBranch,
 }
 
-/// Nodes that build on the same branch and are in the same network component.
+/// Nodes that build on the same branch and are on the same side of any partition.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MinerGroup {
     pub nodes: NodeSet,
+    /// The index of their side.
+    pub side: usize,
     /// The block in front of which the group is drawn.
     pub tip: BlockId,
     pub lane: Lane,
@@ -63,8 +70,17 @@ struct TreeNode<'a> {
     block: &'a BlockView,
     parent: Option<usize>,
     children: Vec<usize>,
-    /// Indices of the tips that are this block or its descendants.
-    tips: std::ops::Range<usize>,
+    /// Indices of the tips that are this block or its descendants, in ascending order.
+    tips: Vec<usize>,
+}
+
+/// The last block of a chain that one side builds on.
+#[derive(Clone, Copy)]
+struct Tip {
+    /// Index into the tree.
+    block: usize,
+    side: usize,
+    is_private: bool,
 }
 
 impl LaneAssignment {
@@ -73,51 +89,44 @@ impl LaneAssignment {
     pub(crate) fn new(
         blocks: &[&VisibleBlock],
         node_tips: &[ChainTip],
-        components: &[NodeSet],
+        sides: &[NodeSet],
     ) -> LaneAssignment {
         let mut tree = build_tree(blocks);
-        let is_tip = |id: BlockId| node_tips.iter().any(|node_tip| node_tip.block == id);
-        let is_private = |id: BlockId| {
-            let mut matching = node_tips
-                .iter()
-                .filter(|node_tip| node_tip.block == id)
-                .peekable();
-            matching.peek().is_some() && matching.all(|node_tip| node_tip.is_secret)
-        };
-        let mut tips = Vec::new();
-        for root in 0..tree.len() {
-            if tree[root].parent.is_none() {
-                collect_tips(&mut tree, root, &is_tip, &is_private, &mut tips);
+        let tips = find_tips(&tree, node_tips, sides);
+        for (index, tip) in tips.iter().enumerate() {
+            for ancestor in ancestors(&tree, tip.block).collect::<Vec<_>>() {
+                tree[ancestor].tips.push(index);
             }
         }
-        let weight = |tip: &usize| (tree[*tip].block.justified, tree[*tip].block.height);
-        let weights: Vec<_> = tips.iter().map(weight).collect();
-        let private: Vec<bool> = tips
-            .iter()
-            .map(|tip| is_private(tree[*tip].block.id))
-            .collect();
         let has_private_chain = node_tips.iter().any(|node_tip| node_tip.is_secret);
         let trunk = if has_private_chain { PUBLIC_LANE } else { 0.0 };
-        let rows = tip_rows(&weights, &private, trunk);
+        let is_partitioned = sides.len() > 1;
+        let rows = tip_rows(&tree, &tips, trunk);
+        let tip_lane = |(index, (tip, row)): (usize, (&Tip, f64))| Lane {
+            row,
+            branch: match tips.len() {
+                1 => ChainBranch::Trunk,
+                _ if is_partitioned => ChainBranch::Competing(tip.side),
+                _ => ChainBranch::Competing(index),
+            },
+        };
+        let tip_lanes: Vec<Lane> = tips.iter().zip(rows).enumerate().map(tip_lane).collect();
+        let heights = blocks.iter().map(|visible| visible.block.height);
         let mut lanes = LaneAssignment {
-            max_height: blocks
-                .iter()
-                .map(|visible| visible.block.height)
-                .max()
-                .unwrap_or(0),
+            max_height: heights.max().unwrap_or(0),
             ..LaneAssignment::default()
         };
         for tree_node in &tree {
-            let subtree_tips = &tree_node.tips;
-            let lane = match subtree_tips.len() {
-                0 => continue,
-                count if count == tips.len() => Lane {
+            let lane = match &tree_node.tips[..] {
+                [] => continue,
+                all if all.len() == tips.len() => Lane {
                     row: trunk,
                     branch: ChainBranch::Trunk,
                 },
-                count => Lane {
-                    row: rows[subtree_tips.clone()].iter().sum::<f64>() / count as f64,
-                    branch: ChainBranch::Competing(subtree_tips.start),
+                some => Lane {
+                    row: some.iter().map(|tip| tip_lanes[*tip].row).sum::<f64>()
+                        / some.len() as f64,
+                    branch: tip_lanes[some[0]].branch,
                 },
             };
             lanes.blocks.insert(tree_node.block.id, lane);
@@ -132,8 +141,63 @@ impl LaneAssignment {
                 lanes.place_abandoned(&tree, index);
             }
         }
-        lanes.groups = group_nodes(&tree, &tips, &rows, node_tips, components, &lanes.blocks);
+        let tips: Vec<(Tip, Lane)> = tips.into_iter().zip(tip_lanes).collect();
+        for (side, nodes) in sides.iter().enumerate() {
+            for node in nodes.iter() {
+                lanes.add_to_group(&tree, &tips, side, node, node_tips[node.index()]);
+            }
+        }
+        // The sort is stable, so the sides keep their order.
         lanes
+            .groups
+            .sort_by(|a, b| a.lane.row.total_cmp(&b.lane.row));
+        lanes
+    }
+
+    fn add_to_group(
+        &mut self,
+        tree: &[TreeNode<'_>],
+        tips: &[(Tip, Lane)],
+        side: usize,
+        node: NodeId,
+        node_tip: ChainTip,
+    ) {
+        let Some(own) = tree
+            .iter()
+            .find(|it| it.block.id == node_tip.block)
+            .or(tree.first())
+        else {
+            return;
+        };
+        let ahead = own.tips.iter().map(|index| tips[*index]);
+        let ahead: Vec<(Tip, Lane)> = ahead
+            .filter(|(tip, _)| tip.side == side && (node_tip.is_secret || !tip.is_private))
+            .collect();
+        let (tip, mut lane) = match ahead[..] {
+            // A lagging node joins the group at the tip of its branch.
+            [(tip, lane)] => (tree[tip.block].block.id, lane),
+            _ => {
+                let Some(lane) = self.blocks.get(&own.block.id) else {
+                    return;
+                };
+                (own.block.id, *lane)
+            }
+        };
+        if node_tip.is_secret {
+            lane.row = PRIVATE_LANE;
+        }
+        let mut groups = self.groups.iter_mut();
+        match groups.find(|it| (it.side, it.tip, it.is_private) == (side, tip, node_tip.is_secret))
+        {
+            Some(group) => group.nodes = group.nodes.with(node),
+            None => self.groups.push(MinerGroup {
+                nodes: NodeSet::EMPTY.with(node),
+                side,
+                tip,
+                lane,
+                is_private: node_tip.is_secret,
+            }),
+        }
     }
 
     /// Puts an abandoned branch in the nearest free lane beside its parent.
@@ -192,7 +256,7 @@ fn build_tree<'a>(blocks: &[&'a VisibleBlock]) -> Vec<TreeNode<'a>> {
             block,
             parent,
             children: Vec::new(),
-            tips: 0..0,
+            tips: Vec::new(),
         });
         if let Some(parent) = parent {
             let children: &mut Vec<usize> = &mut tree[parent].children;
@@ -209,58 +273,80 @@ fn build_tree<'a>(blocks: &[&'a VisibleBlock]) -> Vec<TreeNode<'a>> {
     tree
 }
 
-/// Collects the tips of the subtree at `index` in lane order, private tips last. A block with a public
-/// tip among its descendants is not itself a tip.
-fn collect_tips(
-    tree: &mut [TreeNode<'_>],
-    index: usize,
-    is_tip: &dyn Fn(BlockId) -> bool,
-    is_private: &dyn Fn(BlockId) -> bool,
-    tips: &mut Vec<usize>,
-) {
-    let start = tips.len();
-    let mut children = tree[index].children.clone();
-    children.sort_by_key(|child| is_private(first_leaf(tree, *child)));
-    for child in children {
-        collect_tips(tree, child, is_tip, is_private, tips);
-    }
-    // If all descendant tips are private, honest nodes still build on this block.
-    let mut descendants = tips[start..].iter();
-    if is_tip(tree[index].block.id) && descendants.all(|tip| is_private(tree[*tip].block.id)) {
-        tips.insert(start, index);
-        let descendants = tree
-            .iter_mut()
-            .filter(|tree_node| !tree_node.tips.is_empty());
-        for tree_node in descendants.filter(|tree_node| tree_node.tips.start >= start) {
-            tree_node.tips = tree_node.tips.start + 1..tree_node.tips.end + 1;
-        }
-    }
-    tree[index].tips = start..tips.len();
+/// Returns a block and its visible ancestors.
+fn ancestors(tree: &[TreeNode<'_>], index: usize) -> impl Iterator<Item = usize> {
+    successors(Some(index), |index| tree[*index].parent)
 }
 
-/// Follows first children down to a leaf.
-fn first_leaf(tree: &[TreeNode<'_>], mut index: usize) -> BlockId {
-    while let Some(child) = tree[index].children.first() {
-        index = *child;
+/// Returns the tips in lane order: by side, with private ones last. A block is not a tip of a side that
+/// also builds on one of its public descendants.
+fn find_tips(tree: &[TreeNode<'_>], node_tips: &[ChainTip], sides: &[NodeSet]) -> Vec<Tip> {
+    let mut tips = Vec::new();
+    for (side, nodes) in sides.iter().enumerate() {
+        let candidates = tree.iter().enumerate().filter_map(|(block, tree_node)| {
+            let builders = nodes.iter().map(|node| node_tips[node.index()]);
+            let secrecy = builders
+                .filter(|it| it.block == tree_node.block.id)
+                .map(|it| it.is_secret);
+            Some(Tip {
+                block,
+                side,
+                is_private: secrecy.min()?,
+            })
+        });
+        let candidates: Vec<Tip> = candidates.collect();
+        let is_extended = |tip: &Tip| {
+            let mut public = candidates.iter().filter(|other| !other.is_private);
+            public.any(|other| {
+                ancestors(tree, other.block)
+                    .skip(1)
+                    .any(|it| it == tip.block)
+            })
+        };
+        tips.extend(candidates.iter().filter(|tip| !is_extended(tip)));
     }
-    tree[index].block.id
+    tips.sort_by_cached_key(|tip: &Tip| (tip.is_private, tip.side, path_to(tree, tip.block)));
+    tips
 }
 
-/// Returns the lane of each tip. Of two public tips, the heavier one is closer to the center line.
-fn tip_rows(weights: &[(u32, u32)], private: &[bool], trunk: f64) -> Vec<f64> {
-    match (weights, private) {
-        ([_], _) => vec![trunk],
-        ([_, _], [_, true]) => vec![trunk, PRIVATE_LANE],
-        ([first, second], _) => {
-            let row = |weight, rival_weight| match Ord::cmp(weight, rival_weight) {
-                std::cmp::Ordering::Greater => 0.55,
-                std::cmp::Ordering::Equal => 0.75,
-                std::cmp::Ordering::Less => 1.0,
+/// Returns the position of each ancestor of a block among its siblings, starting at the root.
+fn path_to(tree: &[TreeNode<'_>], block: usize) -> Vec<usize> {
+    let position = |index: usize| match tree[index].parent {
+        Some(parent) => tree[parent]
+            .children
+            .iter()
+            .take_while(|it| **it != index)
+            .count(),
+        None => index,
+    };
+    let mut path: Vec<usize> = ancestors(tree, block).map(position).collect();
+    path.reverse();
+    path
+}
+
+/// Returns the lane of each tip. Of two public tips on one side, the heavier one is closer to the center
+/// line.
+fn tip_rows(tree: &[TreeNode<'_>], tips: &[Tip], trunk: f64) -> Vec<f64> {
+    match tips {
+        [_] => vec![trunk],
+        [_, second] if second.is_private => vec![trunk, PRIVATE_LANE],
+        [first, second] if first.side != second.side => vec![-SIDE_LANE, SIDE_LANE],
+        [first, second] => {
+            let weight = |tip: &Tip| {
+                (
+                    tree[tip.block].block.justified,
+                    tree[tip.block].block.height,
+                )
+            };
+            let row = |tip, rival| match weight(tip).cmp(&weight(rival)) {
+                Ordering::Greater => 0.55,
+                Ordering::Equal => 0.75,
+                Ordering::Less => 1.0,
             };
             vec![-row(first, second), row(second, first)]
         }
         _ => {
-            let count = weights.len();
+            let count = tips.len();
             let spacing = (2.0 * MAX_LANE / (count.max(2) - 1) as f64).min(1.15);
             let first = -spacing * (count.max(1) - 1) as f64 / 2.0;
             (0..count)
@@ -268,63 +354,4 @@ fn tip_rows(weights: &[(u32, u32)], private: &[bool], trunk: f64) -> Vec<f64> {
                 .collect()
         }
     }
-}
-
-fn group_nodes(
-    tree: &[TreeNode<'_>],
-    tips: &[usize],
-    rows: &[f64],
-    node_tips: &[ChainTip],
-    components: &[NodeSet],
-    lanes: &BTreeMap<BlockId, Lane>,
-) -> Vec<MinerGroup> {
-    let mut groups: Vec<(usize, MinerGroup)> = Vec::new();
-    for (node, node_tip) in node_tips.iter().enumerate() {
-        let node = NodeId(node as u8);
-        let tree_node = tree
-            .iter()
-            .find(|tree_node| tree_node.block.id == node_tip.block);
-        // A node whose tip is too old to be shown is placed at the oldest visible block.
-        let Some(tree_node) = tree_node.or(tree.first()) else {
-            continue;
-        };
-        // A lagging node joins the group at the tip of its branch.
-        let tip = match tree_node.tips.len() {
-            1 => tree[tips[tree_node.tips.start]].block.id,
-            _ => tree_node.block.id,
-        };
-        let mut lane = lanes[&tip];
-        if let (1, ChainBranch::Competing(_)) = (tree_node.tips.len(), lane.branch) {
-            lane.row = rows[tree_node.tips.start];
-        }
-        if node_tip.is_secret {
-            lane.row = PRIVATE_LANE;
-        }
-        let component = components
-            .iter()
-            .position(|component| component.contains(node));
-        let component = component.unwrap_or(components.len());
-        let existing = groups.iter_mut().find(|(index, group)| {
-            (*index, group.tip, group.is_private) == (component, tip, node_tip.is_secret)
-        });
-        match existing {
-            Some((_, group)) => {
-                group.nodes.insert(node);
-            }
-            None => groups.push((
-                component,
-                MinerGroup {
-                    nodes: NodeSet::EMPTY.with(node),
-                    tip,
-                    lane,
-                    is_private: node_tip.is_secret,
-                },
-            )),
-        }
-    }
-    groups.sort_by(|(_, a), (_, b)| {
-        let rows = a.lane.row.total_cmp(&b.lane.row);
-        rows.then(a.nodes.iter().next().cmp(&b.nodes.iter().next()))
-    });
-    groups.into_iter().map(|(_, group)| group).collect()
 }

@@ -9,7 +9,7 @@
 mod keyframe;
 pub mod lanes;
 
-use quorate_core::ids::Micros;
+use quorate_core::ids::{ClientId, Micros};
 use quorate_protocol_api::view_model::blocktree::BlockId;
 use quorate_view::blocktree::{ANIMATION_DURATION, Blocktree};
 
@@ -27,6 +27,8 @@ const SMALL_CLIENT_WIDTH: f64 = 64.0;
 const CLIENT_GAP: f64 = 8.0;
 /// Distance between consecutive blocks, in block sizes.
 pub const BLOCK_PITCH: f64 = 1.36;
+/// The distance that a crack keeps from the center of a block, in block sizes.
+const CRACK_CLEARANCE: f64 = 0.8;
 /// Rotation of the blocks of an abandoned branch.
 const ABANDONED_TILT: f64 = 7.0 * std::f64::consts::PI / 180.0;
 
@@ -66,7 +68,9 @@ impl StageLayout {
         let (nodes, clients, tree) =
             block_tree_layout(self.viewport, tree, self.clients.len(), skip_transitions);
         self.nodes = nodes;
-        let ids: Vec<_> = self.clients.keys().copied().collect();
+        // Each client is level with its side, and one that reaches all sides lies between them.
+        let mut ids: Vec<ClientId> = self.clients.keys().copied().collect();
+        ids.sort_by_key(|id| self.side_of((*id).into()).map_or(1, |side| 2 * side));
         self.set_clients(&ids, clients);
         let pairs = tree.groups.windows(2);
         let cracks = pairs.filter_map(|pair| self.crack_between(&pair[0], &pair[1], &tree));
@@ -92,14 +96,23 @@ impl StageLayout {
         let (a, b) = (first.nodes.iter().next()?, second.nodes.iter().next()?);
         let (first, second) = (self.group_bounds(first), self.group_bounds(second));
         let both = first.union(second).inflate(MARGIN);
-        let crack = if tree.is_vertical {
+        let (middle, axis, length) = if tree.is_vertical {
             let x = (first.right() + second.x) / 2.0;
-            [point(x, both.y), point(x, both.bottom())]
+            (point(x, both.bottom()), point(0.0, 1.0), both.h)
         } else {
             let y = (first.bottom() + second.y) / 2.0;
-            [point(both.x, y), point(both.right(), y)]
+            (point(both.right(), y), point(1.0, 0.0), both.w)
         };
-        self.are_separated(a.into(), b.into()).then_some(crack)
+        // The crack reaches back between the two chains, up to the first block in its way.
+        let in_the_way = tree.blocks.iter().filter(|block| {
+            block.branch == ChainBranch::Trunk
+                || (block.center - middle).cross(axis).abs() < CRACK_CLEARANCE * tree.block_size
+        });
+        let room = in_the_way
+            .map(|block| (middle - block.center).dot(axis) - BLOCK_PITCH * tree.block_size);
+        let length = room.fold(middle.dot(axis) - MARGIN, f64::min).max(length);
+        self.are_separated(a.into(), b.into())
+            .then_some([middle - axis * length, middle])
     }
 }
 
