@@ -2,8 +2,9 @@
 //! scenarios and a range of stage sizes.
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::params::ParamValue;
+use quorate_render::blocktree::lanes::{ChainBranch, MinerGroup};
 use quorate_render::geometry::Rect;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;
@@ -11,8 +12,11 @@ use quorate_render::stage::{Focus, GroupKind, draw_cluster};
 use quorate_render::viewport::Viewport;
 use quorate_run::catalog;
 use quorate_run::{Run, open};
+use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, VERSION, parse};
-use quorate_test_support::{all_scenarios, list_repo_dir, read_repo_file};
+use quorate_test_support::{
+    all_scenarios, list_repo_dir, open_scenario, read_repo_file, scenario_with,
+};
 use quorate_view::cluster_view;
 
 /// Stage sizes in pixels, from a phone to a projector.
@@ -91,6 +95,43 @@ fn block_tree_layouts_have_no_overlaps() {
         problems.len(),
         &problems[..problems.len().min(40)]
     );
+}
+
+#[test]
+fn sides_of_a_partition_keep_their_lanes_and_their_tips_in_view() {
+    // A single miner among nine falls far behind, and at first it has no block of its own.
+    for minority in [NodeSet::all(1), NodeSet::all(4)] {
+        let mut run = open_scenario(&scenario_with("blockchain", &[("nodes", "9")]));
+        run.advance_to(Micros::from_millis(3_000));
+        run.act(Action::Partition(minority))
+            .expect("the network is whole");
+        for _ in 0..200 {
+            run.advance_to(run.position().at.saturating_add(Micros::from_millis(500)));
+            let cluster = cluster_view(&run);
+            let viewport = Viewport::from_pixels(888.0, 460.0);
+            let layout = StageLayout::for_cluster(viewport, Arrangement::Ring, &cluster, true);
+            let tree = layout.block_tree.expect("the layout has a block tree");
+            assert!(
+                tree.groups
+                    .is_sorted_by_key(|group| !minority.contains(first_node(group)))
+            );
+            for group in &tree.groups {
+                let side = usize::from(!minority.contains(first_node(group)));
+                assert_eq!(group.lane.branch, ChainBranch::Competing(side));
+                let tip = tree.blocks.iter().find(|block| block.id == group.tip);
+                assert!(
+                    tip.is_some_and(|tip| tip.size > 0.9 * tree.block_size),
+                    "{:?}",
+                    run.position()
+                );
+            }
+            assert_eq!(layout_problems(&run, viewport), [] as [String; 0]);
+        }
+    }
+}
+
+fn first_node(group: &MinerGroup) -> NodeId {
+    group.nodes.iter().next().expect("a group has a node")
 }
 
 /// Describes every element that overlaps another or leaves the viewport.

@@ -7,6 +7,7 @@
 
 mod blocktree;
 mod busy_diagram;
+mod concepts;
 mod export;
 mod picture;
 mod sequence;

@@ -7,7 +7,7 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_render::layout::logs::{LogCell, SlotState};
+use quorate_render::layout::logs::{LogCell, SlotState, log_table};
 use quorate_run::{MessageId, PropertyState, PropertyStatus, Run, open};
 use quorate_sim::action::Action;
 use quorate_test_support::any_action::any_action;
@@ -60,9 +60,7 @@ fn inconsistent_log_cells(cluster: &ClusterView) -> Vec<LogCell> {
             SlotState::Uncommitted => false,
         }
     };
-    let cells = quorate_render::layout::logs::log_table(cluster, 32)
-        .cells
-        .into_iter();
+    let cells = log_table(cluster, 32).cells.into_iter();
     cells.filter(is_inconsistent).collect()
 }
 
@@ -94,6 +92,11 @@ proptest! {
         let agreement_holds = |state: &PropertyState| state.property.id == PropertyId::Agreement && state.status == PropertyStatus::Holds;
         if run.properties().iter().any(agreement_holds) && cluster.blocktree.is_none() {
             prop_assert_eq!(inconsistent_log_cells(&cluster), []);
+        }
+        for cell in log_table(&cluster, 32).cells {
+            let log = cluster.nodes[cell.node.index()].view.log.as_ref();
+            let entry = log.and_then(|log| log.get(cell.slot));
+            prop_assert_eq!(entry.map(|entry| entry.command), Some(cell.command));
         }
         // A message shown as in flight can be dropped.
         let ids = (0..run.messages_sent()).map(MessageId);

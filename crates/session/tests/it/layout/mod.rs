@@ -54,6 +54,33 @@ fn demo_marks_keep_their_places() {
 }
 
 #[test]
+fn terms_weights_grids_and_witnesses_keep_their_places() {
+    let variants: [(&str, &[(&str, &str)]); 6] = [
+        ("raft", &[("reads", "lease")]),
+        ("vote", &[("mode", "coordinator")]),
+        ("paxos", &[("mode", "single"), ("quorums", "weighted")]),
+        ("paxos", &[("mode", "multi"), ("quorums", "grid")]),
+        ("primary_backup", &[("voters", "sentinels")]),
+        ("lock", &[]),
+    ];
+    let mut problems = Problems::default();
+    for (protocol, params) in variants {
+        for size in [3, 5, 9] {
+            let demo = Demo::open_like(&scenario_with(protocol, params), size);
+            let demo = demo.expect("the protocol allows this size");
+            demo.visit_states(&mut |state, run| {
+                let name = format!("{protocol} with {params:?}, {size} nodes, {state}");
+                let cluster = cluster_view(run);
+                for layout in [LayoutName::Ring, LayoutName::Chart] {
+                    problems.check(&name, run, &cluster, layout, &[LAPTOP, PROJECTOR, PHONE]);
+                }
+            });
+        }
+    }
+    problems.assert_none(2_000);
+}
+
+#[test]
 fn queues_keys_and_data_centers_keep_their_places() {
     let mut problems = Problems::default();
     for nodes in ["4", "6", "12", "30"] {

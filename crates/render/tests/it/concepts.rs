@@ -1,0 +1,232 @@
+//! The marks for terms, timers, leases, links and clients. The transcripts of `quorate-session` have the
+//! words that change only with events.
+
+use quorate_core::i18n::Lang;
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_render::geometry::outline::Outline;
+use quorate_render::layout::{Arrangement, StageLayout};
+use quorate_render::picture::{ColorToken, Shape};
+use quorate_render::stage::{GroupKind, NetworkView, StageFrame};
+use quorate_render::viewport::Viewport;
+use quorate_run::{Run, catalog};
+use quorate_sim::action::Action;
+use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
+use quorate_view::cluster_view;
+
+fn laptop() -> Viewport {
+    Viewport::from_pixels(888.0, 460.0)
+}
+
+fn ring(run: &Run, viewport: Viewport) -> StageLayout {
+    StageLayout::for_cluster(viewport, Arrangement::Ring, &cluster_view(run), true)
+}
+
+fn frame(run: &Run) -> StageFrame {
+    StageFrame::draw(
+        run,
+        &cluster_view(run),
+        &ring(run, laptop()),
+        Lang::En,
+        true,
+    )
+}
+
+fn example(id: &str) -> Run {
+    open_scenario(&catalog::by_id(id).expect("the example exists"))
+}
+
+fn texts<'a>(shapes: impl IntoIterator<Item = &'a Shape>) -> Vec<String> {
+    let texts = shapes.into_iter().filter_map(|shape| match shape {
+        Shape::Text { text, .. } => Some(text.replace('\u{a0}', " ")),
+        Shape::Path(..) => None,
+    });
+    texts.collect()
+}
+
+/// Returns the angle that each gauge covers.
+fn gauges(run: &Run) -> Vec<f64> {
+    let shapes = frame(run).moving.picture.shapes.into_iter();
+    let sweeps = shapes.filter_map(|shape| match shape {
+        Shape::Path(Outline::CircularArc(arc), paint) if paint.stroke != ColorToken::Border => {
+            Some(arc.to - arc.from)
+        }
+        _ => None,
+    });
+    sweeps.collect()
+}
+
+fn settled(protocol: &str, nodes: usize) -> Run {
+    let mut run = open_scenario(&scenario_with(protocol, &[("nodes", &nodes.to_string())]));
+    run.advance_to(millis(5_000));
+    run
+}
+
+#[test]
+fn every_node_shows_its_term() {
+    for (protocol, name) in [("raft", "term"), ("vote", "term"), ("zab", "epoch")] {
+        for nodes in [3, 5, 9] {
+            let groups = frame(&settled(protocol, nodes)).groups;
+            let tags = groups.iter().filter(|group| group.kind == GroupKind::Tag);
+            let tags = texts(tags.flat_map(|group| &group.shapes));
+            let with_term = tags.iter().filter(|tag| tag.contains(name));
+            assert_eq!(with_term.count(), nodes, "{protocol}: {tags:?}");
+        }
+    }
+}
+
+#[test]
+fn only_small_raft_clusters_show_timers_that_are_far_from_expiring() {
+    let cases = [
+        ("raft", 3, 2),
+        ("raft", 9, 8),
+        ("raft", 11, 0),
+        ("vote", 5, 0),
+    ];
+    for (protocol, nodes, shown) in cases {
+        assert_eq!(
+            gauges(&settled(protocol, nodes)).len(),
+            shown,
+            "{protocol}, {nodes}"
+        );
+    }
+}
+
+#[test]
+fn election_timer_runs_down_until_a_heartbeat_resets_it() {
+    let mut run = settled("raft", 2);
+    let mut sweeps = Vec::new();
+    for _ in 0..50 {
+        run.advance_to(run.position().at.saturating_add(millis(20)));
+        sweeps.extend(gauges(&run));
+    }
+    let resets = sweeps.windows(2).filter(|pair| pair[1] > pair[0]).count();
+    let declines = sweeps.windows(2).filter(|pair| pair[1] < pair[0]).count();
+    assert!(resets > 0 && declines > 2 * resets, "{sweeps:?}");
+}
+
+/// The service grants a lease of two seconds at 180 ms, and its holder is paused.
+#[test]
+fn lease_runs_down_between_events_and_passes_to_the_next_holder() {
+    let mut run = example("lock-fencing");
+    for (at, holder, left) in [
+        (1_080, 0, "1100 ms"),
+        (1_880, 0, "300 ms"),
+        (2_280, 1, "1900 ms"),
+    ] {
+        run.advance_to(millis(at));
+        let labels = texts(&frame(&run).moving.picture.shapes);
+        assert!(
+            labels.contains(&format!("lease: {left} left")),
+            "{at}: {labels:?}"
+        );
+        let holders = run.lease_countdowns().into_iter().map(|lease| lease.holder);
+        assert_eq!(holders.collect::<Vec<_>>(), [NodeId(holder)]);
+    }
+}
+
+#[test]
+fn lease_of_a_leader_runs_by_its_own_clock() {
+    let time_until_expiry = |permille: i16| {
+        let params = [("nodes", "3"), ("reads", "lease")];
+        let mut run = open_scenario(&scenario_with("raft", &params));
+        run.advance_to(millis(5_000));
+        let lease = run.lease_countdowns()[0];
+        let node = lease.holder;
+        if permille != 0 {
+            run.act(Action::Skew { node, permille })
+                .expect("the node runs");
+        }
+        run.act(Action::Isolate(node))
+            .expect("the network is whole");
+        while run.lease_countdowns().iter().any(|it| it.holder == node) {
+            run.advance_to(run.position().at.saturating_add(millis(1)));
+        }
+        run.position().at.saturating_sub(millis(5_000)).0 as f64 / lease.left.0 as f64
+    };
+    assert!((time_until_expiry(0) - 1.0).abs() < 0.05);
+    assert!((time_until_expiry(1_000) - 2.0).abs() < 0.05);
+}
+
+#[test]
+fn links_are_left_out_only_if_no_message_uses_them() {
+    let entries = all_scenarios().iter().map(|entry| entry.scenario());
+    let scenarios = entries.filter(|scenario| ["lock", "queue"].contains(&&*scenario.protocol));
+    let mut messages = 0;
+    for scenario in scenarios {
+        let mut run = open_scenario(&scenario);
+        let layout = ring(&run, laptop());
+        let links = NetworkView::new(&cluster_view(&run), None).visible_links(&layout);
+        // Each worker talks to both services, and to no one else.
+        assert_eq!(links.len(), 2 * (layout.nodes.len() - 2));
+        run.advance_to(millis(10_000));
+        let sent = run
+            .trace()
+            .messages_between(Micros::ZERO, run.position().at);
+        for key in sent
+            .map(|(_, message)| message.key)
+            .filter(|key| key.is_between_nodes())
+        {
+            assert!(
+                links.contains(&(key.from.min(key.to), key.from.max(key.to))),
+                "{key:?}"
+            );
+            messages += 1;
+        }
+    }
+    assert!(messages > 20);
+}
+
+#[test]
+fn unused_client_is_left_out_until_the_user_takes_over() {
+    let mut scenario = catalog::by_id("lock-fencing").expect("the example exists");
+    scenario.clients.count = 3;
+    let mut run = open_scenario(&scenario);
+    let drawn = |run: &Run, viewport| ring(run, viewport).clients.into_keys().collect::<Vec<_>>();
+    assert_eq!(drawn(&run, laptop()), [0, 1].map(ClientId));
+    let in_control = Viewport {
+        has_unused_clients: true,
+        ..laptop()
+    };
+    assert_eq!(drawn(&run, in_control), [0, 1, 2].map(ClientId));
+    run.act(Action::Kill(NodeId(1))).expect("the node runs");
+    assert_eq!(drawn(&run, laptop()), [0, 1, 2].map(ClientId));
+}
+
+#[test]
+fn floating_buttons_move_nothing_and_cover_no_other_node_or_client() {
+    let projector = Viewport::from_pixels(1152.0, 880.0);
+    let floating = Viewport {
+        has_floating_buttons: true,
+        ..projector
+    };
+    for id in [
+        "vote-partition",
+        "register-stale-read",
+        "blockchain-partition",
+    ] {
+        let mut run = example(id);
+        for at in [0, 3_000] {
+            run.advance_to(millis(at));
+            let cluster = cluster_view(&run);
+            for arrangement in [Arrangement::Ring, Arrangement::Flow] {
+                let [plain, layout] = [projector, floating].map(|viewport| {
+                    StageLayout::for_cluster(viewport, arrangement, &cluster, true)
+                });
+                assert_eq!(
+                    (&plain.clients, &plain.nodes),
+                    (&layout.clients, &layout.nodes)
+                );
+                for client in layout.clients.keys() {
+                    let buttons = layout
+                        .client_buttons_px(*client)
+                        .expect("a card has buttons");
+                    let covers = |center| buttons.contains(center * projector.scale);
+                    let others = layout.clients.iter().filter(|(other, _)| *other != client);
+                    let mut centers = (others.map(|(_, card)| card.center()))
+                        .chain(layout.nodes.iter().map(|disc| disc.center));
+                    assert!(!centers.any(covers), "{id} at {at} in {arrangement:?}");
+                }
+            }
+        }
+    }
+}
