@@ -1,16 +1,16 @@
 //! Shares the area beside a ring between tallies and the cards about the whole cluster.
 
-use quorate_core::i18n::{Lang, render_capitalized};
+use quorate_core::i18n::{Lang, render, render_capitalized};
 use quorate_core::msg;
 use quorate_core::op::Key;
 use quorate_view::ClusterView;
 
 use super::marks::centered_text;
 use super::{GroupKind, GroupOwner, ShapeGroup, flow, keys, load, tallies};
-use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
+use crate::geometry::{Rect, point};
 use crate::layout::{StageLayout, TallyArea};
-use crate::picture::{ColorToken, Paint, Shape};
+use crate::picture::{ColorToken, Paint, Shape, wrap_lines};
 use crate::text_metrics::{MIN_FONT_SIZE, ellipsize, first_fitting};
 
 const CORNER_RADIUS: f64 = 11.0;
@@ -18,6 +18,7 @@ const LINE_HEIGHT: f64 = 27.0;
 const LINE_FONT_SIZE: f64 = 16.0;
 const VERDICT_FONT_SIZE: f64 = 22.0;
 const PADDING: f64 = 6.0;
+const REASON_LINE_HEIGHT: f64 = 20.0;
 /// The card of the keys and two tallies.
 const MAX_CARDS: usize = 3;
 
@@ -26,7 +27,7 @@ const MAX_CARDS: usize = 3;
 pub(super) struct CardPlaces {
     throughput: Option<Rect>,
     keys: Option<Rect>,
-    /// The sides that show their condition, each with its place.
+    /// The sides that show their condition or a refusal, each with its place.
     conditions: Vec<(usize, Rect)>,
     pub tallies: Vec<Rect>,
 }
@@ -57,8 +58,9 @@ impl CardPlaces {
                 .zip(&cluster.sides)
                 .enumerate();
             let sides: Vec<usize> = scenes
-                .filter(|(_, (scene, side))| {
-                    scene.shown_condition().is_some()
+                .filter(|(index, (scene, side))| {
+                    (scene.shown_condition().is_some()
+                        || cluster.spotlight.refusal(*index).is_some())
                         && side.nodes.difference(area.collectors).is_empty()
                 })
                 .map(|(index, _)| index)
@@ -71,7 +73,7 @@ impl CardPlaces {
     }
 }
 
-/// Draws the throughput, and the keys or the condition of each side.
+/// Draws the throughput, and the keys, the condition or the refused write of each side.
 pub(super) fn draw(
     cluster: &ClusterView,
     layout: &StageLayout,
@@ -82,9 +84,10 @@ pub(super) fn draw(
     for area in &layout.tally_areas {
         let places = CardPlaces::new(cluster, *area);
         let conditions = places.conditions.iter();
-        groups.extend(
-            conditions.filter_map(|(side, bounds)| draw_condition(cluster, *side, *bounds, lang)),
-        );
+        groups.extend(conditions.filter_map(|&(side, bounds)| {
+            draw_condition(cluster, side, bounds, lang)
+                .or_else(|| draw_refusal(cluster, side, bounds, lang))
+        }));
         if let (Some(load), Some(bounds)) = (&cluster.load, places.throughput) {
             groups.push(load::draw_throughput(load, bounds, lang));
         }
@@ -112,12 +115,7 @@ fn draw_condition(
     };
     let title = render_capitalized(&title, lang);
     let (mut group, middle, footer) = card(GroupKind::Condition, bounds, &title, color);
-    let band = Rect {
-        x: middle.x + PADDING,
-        w: middle.w - 2.0 * PADDING,
-        h: middle.h + footer.h - PADDING,
-        ..middle
-    };
+    let band = band(middle, footer);
     group.draw(Outline::Rect(band, PADDING), fill.paint(color, 1.0));
     let verdict = flow::text::line(
         &[verdict, condition.title()],
@@ -128,6 +126,43 @@ fn draw_condition(
     );
     group.shapes.extend(verdict);
     Some(group)
+}
+
+fn draw_refusal(
+    cluster: &ClusterView,
+    side: usize,
+    bounds: Rect,
+    lang: Lang,
+) -> Option<ShapeGroup> {
+    let (command, reason) = cluster.spotlight.refusal(side)?;
+    let color = ColorToken::Danger;
+    let title = render(&msg!("stage.refused", command = command), lang);
+    let (mut group, middle, footer) = card(GroupKind::Condition, bounds, &title, color);
+    let band = band(middle, footer);
+    group.draw(
+        Outline::Rect(band, PADDING),
+        Paint::fill(ColorToken::DangerSoft),
+    );
+    let reason = render_capitalized(&reason.into(), lang);
+    let lines = wrap_lines(&reason, LINE_FONT_SIZE, band.w - 2.0 * PADDING);
+    for (index, line) in lines.iter().enumerate() {
+        let from_center = index as f64 - (lines.len() - 1) as f64 / 2.0;
+        let center = band.center() + point(0.0, from_center * REASON_LINE_HEIGHT);
+        group
+            .shapes
+            .push(centered_text(center, line, LINE_FONT_SIZE, color));
+    }
+    Some(group)
+}
+
+/// Returns the area that fills a card below its title.
+fn band(middle: Rect, footer: Rect) -> Rect {
+    Rect {
+        x: middle.x + PADDING,
+        w: middle.w - 2.0 * PADDING,
+        h: middle.h + footer.h - PADDING,
+        ..middle
+    }
 }
 
 /// Returns a card with a title, and the areas of its middle and its last line.

@@ -15,8 +15,9 @@ mod quorum;
 mod scene;
 mod tally;
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, NodeSet};
-use quorate_core::op::RequestId;
+use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::view_model::{Counting, TallyView};
 use quorate_run::probe::Diagnosis;
 use quorate_run::record::TallyRecord;
@@ -91,6 +92,18 @@ impl Spotlight {
     /// Returns the most important tally of a side.
     pub fn first_tally(&self, side: usize) -> Option<&ShownTally> {
         self.tallies.iter().find(|shown| shown.side == side)
+    }
+
+    /// Returns the write that a side shows with the reason why it was refused, if no tally explains that.
+    pub fn refusal(&self, side: usize) -> Option<(Command, TextKey)> {
+        let account = self.account(self.scenes.get(side)?.request()?)?;
+        match account.progress {
+            RequestProgress::Discarded {
+                cause: DiscardCause::Refused(reason),
+                ..
+            } if self.first_tally(side).is_none() => Some((account.state.command, reason)),
+            _ => None,
+        }
     }
 
     /// Removes the conditions of the sides, which would answer a question about the next request.

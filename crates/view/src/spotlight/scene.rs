@@ -171,15 +171,16 @@ impl<'a> SceneBuilder<'a> {
 
     fn is_current(&self, request: &RequestState) -> bool {
         let Some(condition) = &self.condition else {
-            // Without a condition to take its place, the last request outlasts a fault or repair.
-            let since = self
-                .run
-                .cursor()
-                .faults
-                .last_change
-                .map(|change| change.step);
-            return response_step(self.run, request).is_none_or(|step| Some(step) > since)
-                || self.run.requests().next_back().as_ref() == Some(request)
+            // Without a condition to take its place, the last request outlasts a fault or repair,
+            // unless an earlier one was still open then.
+            let last_change = self.run.cursor().faults.last_change;
+            let since = last_change.map(|change| change.step);
+            let was_open = |request: &RequestState| {
+                response_step(self.run, request).is_none_or(|step| Some(step) > since)
+            };
+            let is_last = self.run.requests().next_back().as_ref() == Some(request);
+            return was_open(request)
+                || is_last && !self.requests.iter().any(was_open)
                 || self.is_anomaly(request);
         };
         let since = condition.cause.step;
