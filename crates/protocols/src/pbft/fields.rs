@@ -7,11 +7,11 @@ use quorate_core::msg;
 use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::Slot;
 use quorate_protocol_api::fields;
-use quorate_protocol_api::fields::{InspectorField, ListFields, entry_item};
+use quorate_protocol_api::fields::{FieldValue, InspectorField, ListFields, entry_item};
 
 use super::inspect::view_label;
 use super::view_change::compute_reproposals;
-use super::{Certificate, Durable, Message, Pbft, Volatile, WATERMARK_WINDOW};
+use super::{Certificate, Durable, Message, Pbft, View, Volatile, WATERMARK_WINDOW};
 
 impl ListFields for Pbft {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {
@@ -25,7 +25,7 @@ impl ListFields for Pbft {
         fields! {
             "v": "pbft.field.view" => durable.view,
             "p": "pbft.field.primary" => self.primary(durable.view),
-            "message log": "pbft.field.log" => log.to_view(|view| view, view_label),
+            "message log": "pbft.field.log" => log.to_view(|view| view.0, view_label),
             "prepared": "pbft.field.prepared" => sequence_numbers(prepared.iter()),
             "committed-local": "pbft.field.committed_local" => sequence_numbers(committed),
             "h": "pbft.field.low_water_mark" => log.applied_end(),
@@ -83,7 +83,7 @@ impl ListFields for Pbft {
                 let senders: NodeSet = view_change_quorum.iter().map(|(node, _)| *node).collect();
                 let reproposals = compute_reproposals(view_change_quorum).into_iter();
                 let reproposals = reproposals.map(|(slot, log_command)| {
-                    entry_item(slot + 1, log_command.command, view_label(*view))
+                    entry_item(slot + 1, log_command.command, view_label(view.0))
                 });
                 fields! {
                     "v + 1": "pbft.field.new_view" => *view,
@@ -124,6 +124,12 @@ impl ListFields for Pbft {
     }
 }
 
+impl FieldValue for View {
+    fn into_items(self) -> Vec<LocalizedMsg> {
+        self.0.into_items()
+    }
+}
+
 fn sequence_numbers<'a>(slots: impl Iterator<Item = &'a Slot>) -> Vec<LocalizedMsg> {
     slots
         .map(|slot| msg!("pbft.sequence_number", n = slot + 1))
@@ -135,7 +141,7 @@ fn certificate_items(certificates: &[(Slot, Certificate)]) -> Vec<LocalizedMsg> 
         entry_item(
             slot + 1,
             certificate.log_command.command,
-            view_label(certificate.view),
+            view_label(certificate.view.0),
         )
     });
     items.collect()

@@ -128,12 +128,12 @@ impl Inspect for Pbft {
     }
 
     fn term(&self, durable: &Durable) -> Option<u64> {
-        Some(durable.view.into())
+        Some(durable.view.0.into())
     }
 
     fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {
         let log = &durable.log;
-        Some(log.to_view(|view| view, view_label))
+        Some(log.to_view(|view| view.0, view_label))
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
@@ -166,10 +166,10 @@ impl Inspect for Pbft {
                 Poll,
                 VIEW,
                 "pbft.message.view_change",
-                view = view_change.view
+                view = view_change.view.0
             ),
             Message::NewView { view, .. } => {
-                message_report!(Proposal, VIEW, "pbft.message.new_view", view = *view)
+                message_report!(Proposal, VIEW, "pbft.message.new_view", view = view.0)
             }
             Message::Status { .. } => message_report!(Notice, BACKGROUND, "pbft.message.status"),
             Message::StateTransfer { .. } => {

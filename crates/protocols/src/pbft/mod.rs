@@ -68,16 +68,60 @@ pub struct Defects {
     pub trust_first_reply: bool,
 }
 
+/// The number of a view, a period in which one replica is the primary.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct View(pub u32);
+
+impl View {
+    /// The view in which every replica starts.
+    pub const FIRST: View = View(1);
+
+    fn next(self) -> View {
+        View(self.0 + 1)
+    }
+}
+
+impl Default for View {
+    fn default() -> View {
+        View::FIRST
+    }
+}
+
+/// What a Prepare or Commit message supports in its slot.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Vote {
+    pub view: View,
+    pub log_command: LogCommand,
+}
+
 /// A set of replicas that signed matching Prepare or Commit messages. Valid if they form a quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Certificate {
-    pub view: u32,
+    pub view: View,
     pub log_command: LogCommand,
     pub signers: NodeSet,
 }
 
-/// Each replica's latest vote as `(view, value)`.
-type Votes = BTreeMap<NodeId, (u32, LogCommand)>;
+impl Certificate {
+    fn new(vote: Vote, signers: NodeSet) -> Certificate {
+        Certificate {
+            view: vote.view,
+            log_command: vote.log_command,
+            signers,
+        }
+    }
+
+    /// Returns the vote that the signers have cast.
+    fn vote(&self) -> Vote {
+        Vote {
+            view: self.view,
+            log_command: self.log_command,
+        }
+    }
+}
+
+/// Each replica's latest vote.
+type Votes = BTreeMap<NodeId, Vote>;
 
 /// The votes received for one slot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -91,7 +135,7 @@ pub struct SlotVotes {
 /// A replica's request to move to a new view.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ViewChange {
-    pub view: u32,
+    pub view: View,
     /// The replica's checkpoint: all lower slots are decided and compacted.
     pub checkpoint: Slot,
     pub certificates: Vec<(Slot, Certificate)>,
@@ -100,10 +144,10 @@ pub struct ViewChange {
 /// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
-    pub view: u32,
+    pub view: View,
     /// A view change to `view` is in progress.
     pub in_view_change: bool,
-    pub log: SlotLog<u32>,
+    pub log: SlotLog<View>,
     pub slot_votes: BTreeMap<Slot, SlotVotes>,
     /// The view-change messages that started the last view, kept for replicas that missed its
     /// NewView.
@@ -132,28 +176,28 @@ pub enum Message {
         command: Command,
     },
     PrePrepare {
-        view: u32,
+        view: View,
         slot: Slot,
         log_command: LogCommand,
     },
     Prepare {
-        view: u32,
+        view: View,
         slot: Slot,
         log_command: LogCommand,
     },
     Commit {
-        view: u32,
+        view: View,
         slot: Slot,
         log_command: LogCommand,
     },
     ViewChange(ViewChange),
     NewView {
-        view: u32,
+        view: View,
         view_change_quorum: Vec<(NodeId, ViewChange)>,
     },
     /// Reports the sender's progress, so that its peers retransmit what it is missing.
     Status {
-        view: u32,
+        view: View,
         in_view_change: bool,
         applied: Slot,
     },
@@ -186,9 +230,9 @@ impl Pbft {
         self.size() - self.f
     }
 
-    /// Returns the primary of a view. Views are numbered from 1.
-    pub(crate) fn primary(&self, view: u32) -> NodeId {
-        NodeId(((view - 1) % u32::from(self.size())) as u8)
+    /// Returns the primary of a view.
+    pub(crate) fn primary(&self, view: View) -> NodeId {
+        NodeId(((view.0 - View::FIRST.0) % u32::from(self.size())) as u8)
     }
 
     /// Returns whether a certificate has a quorum of signers.
@@ -240,7 +284,7 @@ impl Protocol for Pbft {
             ..LogLimits::default()
         };
         Durable {
-            view: 1,
+            view: View::FIRST,
             log: SlotLog::new(limits),
             ..Durable::default()
         }
@@ -263,7 +307,9 @@ impl Protocol for Pbft {
         if is_restart {
             cx.recover();
         } else if cx.is_active_primary() {
-            cx.out.emit(ProtocolEvent::BecameLeader { term: 1 });
+            cx.out.emit(ProtocolEvent::BecameLeader {
+                term: View::FIRST.0,
+            });
         }
         volatile
     }
@@ -280,7 +326,7 @@ impl Protocol for Pbft {
     }
 
     fn default_node(&self, _: ClientId) -> NodeId {
-        self.primary(1)
+        self.primary(View::FIRST)
     }
 
     fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {

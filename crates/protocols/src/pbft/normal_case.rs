@@ -5,7 +5,7 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_protocol_api::tally::{TallyOutcome, VoteKind};
 use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot};
 
-use super::{Certificate, Message, Pbft, Timer, Votes, WATERMARK_WINDOW};
+use super::{Certificate, Message, Pbft, Timer, View, Vote, Votes, WATERMARK_WINDOW};
 use crate::StepContext;
 use crate::common::slots::Entry;
 
@@ -31,9 +31,10 @@ impl StepContext<'_, Pbft> {
                 slot,
                 log_command,
             } => {
+                let vote = Vote { view, log_command };
                 if self.accepts_votes(slot) || self.was_committed_before(view, slot, log_command) {
                     let votes = self.durable.slot_votes.entry(slot).or_default();
-                    record_vote(&mut votes.prepares, from, (view, log_command));
+                    record_vote(&mut votes.prepares, from, vote);
                     self.check_prepared(slot);
                 }
             }
@@ -42,10 +43,11 @@ impl StepContext<'_, Pbft> {
                 slot,
                 log_command,
             } => {
+                let vote = Vote { view, log_command };
                 if self.accepts_votes(slot) {
                     let votes = self.durable.slot_votes.entry(slot).or_default();
-                    record_vote(&mut votes.commits, from, (view, log_command));
-                    self.check_committed(slot, (view, log_command));
+                    record_vote(&mut votes.commits, from, vote);
+                    self.check_committed(slot, vote);
                 }
             }
             Message::ViewChange(view_change) => self.on_view_change(from, view_change),
@@ -57,9 +59,7 @@ impl StepContext<'_, Pbft> {
                 view,
                 in_view_change,
                 applied,
-            } => {
-                self.on_status(from, (view, in_view_change), applied);
-            }
+            } => self.on_status(from, view, in_view_change, applied),
             Message::StateTransfer {
                 snapshot,
                 certificates,
@@ -190,9 +190,10 @@ impl StepContext<'_, Pbft> {
         let view = self.durable.view;
         let (me, primary) = (self.me, self.config.primary(view));
         let votes = self.durable.slot_votes.entry(slot).or_default();
+        let vote = Vote { view, log_command };
         // The pre-prepare counts as the primary's prepare.
-        record_vote(&mut votes.prepares, primary, (view, log_command));
-        record_vote(&mut votes.prepares, me, (view, log_command));
+        record_vote(&mut votes.prepares, primary, vote);
+        record_vote(&mut votes.prepares, me, vote);
         if me != primary {
             let message = Message::Prepare {
                 view,
@@ -210,7 +211,7 @@ impl StepContext<'_, Pbft> {
     }
 
     /// Returns whether `slot` holds `log_command`, committed in a view before `view`.
-    fn was_committed_before(&self, view: u32, slot: Slot, log_command: LogCommand) -> bool {
+    fn was_committed_before(&self, view: View, slot: Slot, log_command: LogCommand) -> bool {
         self.durable.log.get(slot).is_some_and(|entry| {
             entry.decided && entry.ballot < view && entry.log_command == log_command
         })
@@ -218,12 +219,12 @@ impl StepContext<'_, Pbft> {
 
     fn check_prepared(&mut self, slot: Slot) {
         let votes = self.durable.slot_votes.entry(slot).or_default();
-        let Some(&(view, log_command)) = votes.prepares.get(&self.me) else {
+        let Some(&vote) = votes.prepares.get(&self.me) else {
             return;
         };
-        let signers = voters_for(&votes.prepares, (view, log_command));
-        let already_prepared = votes.commits.get(&self.me) == Some(&(view, log_command));
-        let is_current_view = view == self.durable.view && !self.durable.in_view_change;
+        let signers = voters_for(&votes.prepares, vote);
+        let already_prepared = votes.commits.get(&self.me) == Some(&vote);
+        let is_current_view = vote.view == self.durable.view && !self.durable.in_view_change;
         if !is_current_view || already_prepared {
             return;
         }
@@ -233,51 +234,38 @@ impl StepContext<'_, Pbft> {
         } else {
             TallyOutcome::Reached
         };
-        self.report_votes(
-            VoteKind::Prepare,
-            slot,
-            (view, log_command),
-            success.when(has_quorum),
-        );
+        self.report_votes(VoteKind::Prepare, slot, vote, success.when(has_quorum));
         if !has_quorum {
             return;
         }
         let votes = self.durable.slot_votes.entry(slot).or_default();
-        record_vote(&mut votes.commits, self.me, (view, log_command));
+        record_vote(&mut votes.commits, self.me, vote);
         let message = Message::Commit {
-            view,
+            view: vote.view,
             slot,
-            log_command,
+            log_command: vote.log_command,
         };
         self.out.broadcast(self.me, self.config.size(), &message);
         if self.durable.log.is_decided(slot) {
             return; // the slot keeps its commit certificate, and is not executed again
         }
-        let certificate = Certificate {
-            view,
-            log_command,
-            signers,
-        };
+        let certificate = Certificate::new(vote, signers);
         votes.certificate = Some(certificate);
         if self.config.defects.skip_commit {
             return self.decide(slot, certificate);
         }
-        self.check_committed(slot, (view, log_command));
+        self.check_committed(slot, vote);
     }
 
-    fn check_committed(&mut self, slot: Slot, (view, log_command): (u32, LogCommand)) {
+    fn check_committed(&mut self, slot: Slot, vote: Vote) {
         let votes = self.durable.slot_votes.entry(slot).or_default();
-        let signers = voters_for(&votes.commits, (view, log_command));
-        let certificate = Certificate {
-            view,
-            log_command,
-            signers,
-        };
-        let is_prepared = self.is_prepared(slot, view, log_command);
+        let signers = voters_for(&votes.commits, vote);
+        let certificate = Certificate::new(vote, signers);
+        let is_prepared = self.is_prepared(slot, vote);
         let has_quorum = self.has_commit_quorum(slot, signers);
-        if is_prepared && (has_quorum || view == self.durable.view) {
+        if is_prepared && (has_quorum || vote.view == self.durable.view) {
             let outcome = TallyOutcome::Committed.when(has_quorum);
-            self.report_votes(VoteKind::Commit, slot, (view, log_command), outcome);
+            self.report_votes(VoteKind::Commit, slot, vote, outcome);
         }
         if !has_quorum {
             return;
@@ -307,10 +295,8 @@ impl StepContext<'_, Pbft> {
         let votes = self.durable.slot_votes.entry(slot).or_default();
         votes
             .prepares
-            .retain(|_, (view, _)| *view > certificate.view);
-        votes
-            .commits
-            .retain(|_, (view, _)| *view > certificate.view);
+            .retain(|_, vote| vote.view > certificate.view);
+        votes.commits.retain(|_, vote| vote.view > certificate.view);
         votes.certificate = Some(certificate);
         self.out.persist();
         self.out.emit(ProtocolEvent::Stored { slot, log_command });
@@ -355,15 +341,15 @@ impl StepContext<'_, Pbft> {
 
 /// Records a vote. A vote in a later view replaces an earlier one; within a view, the first vote
 /// counts.
-fn record_vote(votes: &mut Votes, from: NodeId, vote: (u32, LogCommand)) {
+fn record_vote(votes: &mut Votes, from: NodeId, vote: Vote) {
     let recorded = votes.entry(from).or_insert(vote);
-    if recorded.0 < vote.0 {
+    if recorded.view < vote.view {
         *recorded = vote;
     }
 }
 
 /// Returns the replicas that cast exactly this vote.
-pub(crate) fn voters_for(votes: &Votes, vote: (u32, LogCommand)) -> NodeSet {
+pub(crate) fn voters_for(votes: &Votes, vote: Vote) -> NodeSet {
     let matching = votes.iter().filter(|(_, recorded)| **recorded == vote);
     matching.map(|(node, _)| *node).collect()
 }

@@ -5,11 +5,10 @@
 //! decision would show nothing.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::LogCommand;
 use quorate_protocol_api::rules::{DecisionPoint, nodes_label, quorum_label};
 use quorate_protocol_api::{Protocol as _, Slot, check, decision_point, define_rules};
 
-use super::{Pbft, WATERMARK_WINDOW};
+use super::{Pbft, View, Vote, WATERMARK_WINDOW};
 use crate::StepContext;
 
 define_rules! {
@@ -57,7 +56,7 @@ pub(super) const DECISION_POINTS: &[DecisionPoint] = &[
 
 /// The rules of the normal case.
 impl StepContext<'_, Pbft> {
-    pub(super) fn is_in_view(&mut self, view: u32) -> bool {
+    pub(super) fn is_in_view(&mut self, view: View) -> bool {
         let (own_view, in_view_change) = (self.durable.view, self.durable.in_view_change);
         check!(self.out, IN_VIEW, view == own_view && !in_view_change,
             state { "v" => own_view, "inViewChange" => in_view_change },
@@ -65,7 +64,7 @@ impl StepContext<'_, Pbft> {
         )
     }
 
-    pub(super) fn is_from_primary(&mut self, sender: NodeId, view: u32) -> bool {
+    pub(super) fn is_from_primary(&mut self, sender: NodeId, view: View) -> bool {
         let primary = self.config.primary(view);
         check!(self.out, FROM_PRIMARY, sender == primary,
             state { "primary(v)" => primary },
@@ -100,13 +99,12 @@ impl StepContext<'_, Pbft> {
         )
     }
 
-    pub(super) fn is_prepared(&mut self, slot: Slot, view: u32, log_command: LogCommand) -> bool {
+    pub(super) fn is_prepared(&mut self, slot: Slot, vote: Vote) -> bool {
         let votes = self.durable.slot_votes.get(&slot);
         let certificate = votes.and_then(|votes| votes.certificate);
-        let is_prepared = certificate
-            .is_some_and(|prepared| (prepared.view, prepared.log_command) == (view, log_command));
+        let is_prepared = certificate.is_some_and(|prepared| prepared.vote() == vote);
         check!(self.out, IS_PREPARED, is_prepared,
-            state { "v" => view, "prepared(m, v, n)" => is_prepared },
+            state { "v" => vote.view, "prepared(m, v, n)" => is_prepared },
         )
     }
 
@@ -128,7 +126,7 @@ impl StepContext<'_, Pbft> {
         )
     }
 
-    pub(super) fn has_not_entered(&mut self, view: u32) -> bool {
+    pub(super) fn has_not_entered(&mut self, view: View) -> bool {
         let (own_view, in_view_change) = (self.durable.view, self.durable.in_view_change);
         check!(self.out, VIEW_NOT_ENTERED, view > own_view || view == own_view && in_view_change,
             state { "v" => own_view, "inViewChange" => in_view_change },

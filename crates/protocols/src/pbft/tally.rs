@@ -1,13 +1,12 @@
 //! The tallies that a PBFT replica reports: prepares, commits and view-change messages.
 
 use quorate_core::ids::NodeSet;
-use quorate_core::op::LogCommand;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::{Protocol as _, Slot};
 
-use super::Pbft;
 use super::inspect::{COMMIT, PREPARE, VIEW};
 use super::normal_case::voters_for;
+use super::{Pbft, Vote};
 use crate::StepContext;
 
 impl StepContext<'_, Pbft> {
@@ -17,7 +16,7 @@ impl StepContext<'_, Pbft> {
         &mut self,
         kind: VoteKind,
         slot: Slot,
-        (view, log_command): (u32, LogCommand),
+        vote: Vote,
         outcome: TallyOutcome,
     ) {
         self.out.report_tallies(|| {
@@ -26,21 +25,21 @@ impl StepContext<'_, Pbft> {
                 VoteKind::Prepare => (&slot_votes.prepares, PREPARE),
                 _ => (&slot_votes.commits, COMMIT),
             };
-            let conflicting = votes
-                .iter()
-                .filter(|(_, vote)| vote.0 == view && vote.1 != log_command);
+            let conflicting = votes.iter().filter(|(_, other)| {
+                other.view == vote.view && other.log_command != vote.log_command
+            });
             (!self.durable.log.is_decided(slot)).then(|| Tally {
                 subject: Subject::Value {
                     kind,
-                    term: view,
+                    term: vote.view.0,
                     slot,
-                    command: log_command.command,
+                    command: vote.log_command.command,
                 },
-                request: log_command.request,
+                request: vote.log_command.request,
                 collector: self.me,
                 phase,
                 voters: NodeSet::all(self.config.size()),
-                yes: voters_for(votes, (view, log_command)),
+                yes: voters_for(votes, vote),
                 no: conflicting.map(|(node, _)| *node).collect(),
                 not_asked: NodeSet::EMPTY,
                 replies: Vec::new(),
@@ -57,7 +56,7 @@ impl StepContext<'_, Pbft> {
             let received = self.volatile.view_changes.iter();
             let matching = received.filter(|(_, view_change)| view_change.view == view);
             Tally {
-                subject: Subject::ViewChange { view },
+                subject: Subject::ViewChange { view: view.0 },
                 request: None,
                 collector: self.me,
                 phase: VIEW,

@@ -7,7 +7,7 @@ use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot, TimerDuration};
 
 use super::{
     Certificate, MAX_RETRANSMITTED_SLOTS, Message, Pbft, STATUS_INTERVAL, StepContext, Timer,
-    VIEW_CHANGE_TIMEOUT, ViewChange, WATERMARK_WINDOW,
+    VIEW_CHANGE_TIMEOUT, View, ViewChange, WATERMARK_WINDOW,
 };
 use crate::common::slots::Snapshot;
 
@@ -46,7 +46,7 @@ impl StepContext<'_, Pbft> {
 
     pub(super) fn on_view_timeout(&mut self) {
         self.volatile.view_timer_running = false;
-        self.start_view_change(self.durable.view + 1);
+        self.start_view_change(self.durable.view.next());
     }
 
     /// Resumes an interrupted view change after a restart, and asks for anything missed.
@@ -59,7 +59,7 @@ impl StepContext<'_, Pbft> {
     }
 
     /// Leaves the current view and broadcasts a view-change message for `view`.
-    fn start_view_change(&mut self, view: u32) {
+    fn start_view_change(&mut self, view: View) {
         self.out.abandon_tallies();
         (self.durable.view, self.durable.in_view_change) = (view, true);
         self.out.persist();
@@ -175,7 +175,7 @@ impl StepContext<'_, Pbft> {
 
     /// Enters a view. The view-change messages authenticate the NewView, so any replica may relay
     /// it.
-    pub(super) fn on_new_view(&mut self, view: u32, view_changes: Vec<(NodeId, ViewChange)>) {
+    pub(super) fn on_new_view(&mut self, view: View, view_changes: Vec<(NodeId, ViewChange)>) {
         let signers: NodeSet = view_changes.iter().map(|(node, _)| *node).collect();
         let is_valid = |view_change: &ViewChange| {
             view_change.view == view && self.is_valid_view_change(view_change)
@@ -200,7 +200,7 @@ impl StepContext<'_, Pbft> {
         self.volatile.view_timer_running = false;
         self.out.cancel_timer(Timer::ViewChange);
         if self.is_active_primary() {
-            self.out.emit(ProtocolEvent::BecameLeader { term: view });
+            self.out.emit(ProtocolEvent::BecameLeader { term: view.0 });
         }
         for (slot, log_command) in reproposals {
             self.accept_reproposal(slot, log_command);
@@ -244,7 +244,8 @@ impl StepContext<'_, Pbft> {
     pub(super) fn on_status(
         &mut self,
         to: NodeId,
-        (view, in_view_change): (u32, bool),
+        view: View,
+        in_view_change: bool,
         applied: Slot,
     ) {
         let log = &self.durable.log;

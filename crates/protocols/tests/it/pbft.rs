@@ -3,7 +3,7 @@
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::Output;
-use quorate_protocols::pbft::{Certificate, Defects, Message, Pbft, ViewChange};
+use quorate_protocols::pbft::{Certificate, Defects, Message, Pbft, View, ViewChange};
 
 use crate::single_node::TestNode;
 
@@ -37,7 +37,7 @@ fn backup() -> TestNode<Pbft> {
 
 fn pre_prepare(view: u32) -> Message {
     Message::PrePrepare {
-        view,
+        view: View(view),
         slot: 0,
         log_command: WRITE,
     }
@@ -45,7 +45,7 @@ fn pre_prepare(view: u32) -> Message {
 
 fn prepare(view: u32) -> Message {
     Message::Prepare {
-        view,
+        view: View(view),
         slot: 0,
         log_command: WRITE,
     }
@@ -53,7 +53,7 @@ fn prepare(view: u32) -> Message {
 
 fn commit(view: u32) -> Message {
     Message::Commit {
-        view,
+        view: View(view),
         slot: 0,
         log_command: WRITE,
     }
@@ -63,17 +63,17 @@ fn commit(view: u32) -> Message {
 fn new_view() -> Message {
     let signers = NodeSet::all(3);
     let certificate = Certificate {
-        view: 1,
+        view: View(1),
         log_command: WRITE,
         signers,
     };
     let view_change = ViewChange {
-        view: 2,
+        view: View(2),
         checkpoint: 0,
         certificates: vec![(0, certificate)],
     };
     Message::NewView {
-        view: 2,
+        view: View(2),
         view_change_quorum: signers
             .iter()
             .map(|node| (node, view_change.clone()))
@@ -118,6 +118,9 @@ fn new_view_repeats_both_phases_of_a_committed_request_but_not_its_execution() {
         }
         // A state transfer needs the certificate that proves the commit.
         let certificate = backup.durable.slot_votes[&0].certificate;
-        assert_eq!(certificate.map(|certificate| certificate.view), Some(1));
+        assert_eq!(
+            certificate.map(|certificate| certificate.view),
+            Some(View(1))
+        );
     }
 }

@@ -246,10 +246,10 @@ impl FaultRun<AnyProtocol> {
 pub fn message_subject(message: &AnyMessage) -> Option<MessageSubject> {
     Some(match *message {
         AnyMessage::Pbft(ref message) => match *message {
-            pbft::Message::PrePrepare { view, slot, .. } => ("pre-prepare", view, slot),
-            pbft::Message::Prepare { view, slot, .. } => ("prepare", view, slot),
-            pbft::Message::Commit { view, slot, .. } => ("commit", view, slot),
-            pbft::Message::NewView { view, .. } => ("new view", view, 0),
+            pbft::Message::PrePrepare { view, slot, .. } => ("pre-prepare", view.0, slot),
+            pbft::Message::Prepare { view, slot, .. } => ("prepare", view.0, slot),
+            pbft::Message::Commit { view, slot, .. } => ("commit", view.0, slot),
+            pbft::Message::NewView { view, .. } => ("new view", view.0, 0),
             _ => return None,
         },
         AnyMessage::Zab(ref message) => match message.body {
