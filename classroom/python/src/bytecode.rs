@@ -23,6 +23,36 @@ pub(crate) const BUILTIN_VARIABLES: [(&str, Instruction); 3] = [
 /// The keyword under which a call passes its positional arguments as one list, as for `f(*args)`.
 pub(crate) const SPREAD_KEYWORD: &str = "*";
 
+/// A function, method, lambda or module body: an index into [`Program::functions`].
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct FunctionIndex(pub(crate) u16);
+
+impl FunctionIndex {
+    pub(crate) fn index(self) -> usize {
+        self.0.into()
+    }
+}
+
+/// A class that the program defines: an index into [`Program::classes`].
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ClassIndex(pub(crate) u16);
+
+impl ClassIndex {
+    pub(crate) fn index(self) -> usize {
+        self.0.into()
+    }
+}
+
+/// A global variable: an index into [`Program::globals`].
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct GlobalIndex(pub(crate) u16);
+
+impl GlobalIndex {
+    pub(crate) fn index(self) -> usize {
+        self.0.into()
+    }
+}
+
 /// A bytecode instruction. Instructions pop their operands from the stack and push their result.
 /// Jump targets are instruction indices.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -39,8 +69,8 @@ pub enum Instruction {
     /// Pushes the contents of the cell that a local slot refers to.
     LoadCell(u16),
     StoreCell(u16),
-    LoadGlobal(u16),
-    StoreGlobal(u16),
+    LoadGlobal(GlobalIndex),
+    StoreGlobal(GlobalIndex),
     /// Pushes this node.
     LoadSelf,
     /// Pushes a tuple of all nodes.
@@ -122,16 +152,16 @@ pub enum Instruction {
     Format(u16),
     /// Concatenates this many values as strings.
     Concat(u16),
-    /// Creates a closure. The operands are the function index and the number of captured values.
-    MakeClosure(u16, u16),
+    /// Creates a closure. The operands are the function and the number of captured values.
+    MakeClosure(FunctionIndex, u16),
 }
 
 /// The default value of a parameter.
 #[derive(Clone, PartialEq, Debug)]
 pub enum DefaultValue {
     Constant(Val),
-    /// The index of a hidden global, which is assigned when the definition is executed.
-    Global(u16),
+    /// A hidden global, which is assigned when the definition is executed.
+    Global(GlobalIndex),
     /// An index into the values that a closure has captured.
     Captured(u16),
 }
@@ -218,7 +248,7 @@ impl CodeObject {
     }
 }
 
-/// A compiled program. Functions are identified by their index into `functions`.
+/// A compiled program.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Program {
     pub source: String,
@@ -230,10 +260,10 @@ pub struct Program {
     pub keywords: Vec<Vec<Symbol>>,
     pub classes: Vec<Class>,
     /// The methods of the node class, including inherited ones.
-    pub methods: Vec<(Symbol, u16)>,
+    pub methods: Vec<(Symbol, FunctionIndex)>,
     pub globals: Vec<Symbol>,
     /// The top-level statements, if any. They run before `__init__` and `start`.
-    pub module: Option<u16>,
+    pub module: Option<FunctionIndex>,
     /// The offsets of the loops of those generator expressions that are evaluated as lists.
     pub eager_generators: Vec<SourceOffset>,
 
@@ -252,7 +282,7 @@ impl Program {
         Some(Symbol(index as u16))
     }
 
-    pub fn method(&self, name: Symbol) -> Option<u16> {
+    pub fn method(&self, name: Symbol) -> Option<FunctionIndex> {
         let (_, code) = self
             .methods
             .iter()
@@ -260,17 +290,17 @@ impl Program {
         Some(*code)
     }
 
-    pub fn method_named(&self, name: &str) -> Option<u16> {
+    pub fn method_named(&self, name: &str) -> Option<FunctionIndex> {
         self.method(self.symbol(name)?)
     }
 
-    pub(crate) fn code(&self, code: u16) -> &CodeObject {
-        &self.functions[usize::from(code)]
+    pub(crate) fn code(&self, code: FunctionIndex) -> &CodeObject {
+        &self.functions[code.index()]
     }
 
     /// Returns whether `method` may return `True`. The analysis is conservative: it only rules out
     /// methods that always return other constants.
-    pub fn may_return_true(&self, method: u16) -> bool {
+    pub fn may_return_true(&self, method: FunctionIndex) -> bool {
         let ops = &self.code(method).ops;
         let is_jump_target = |pc: usize| {
             ops.iter().any(|op| match op {

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use crate::ast::{CompareOp, Symbol};
-use crate::bytecode::Program;
+use crate::bytecode::{ClassIndex, FunctionIndex, GlobalIndex, Program};
 use crate::error::ExceptionType;
 use crate::value::Val;
 use crate::vm::RuntimeError;
@@ -32,8 +32,7 @@ pub(crate) fn comparison_of(method: &str) -> Option<CompareOp> {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ClassId {
     Exception(ExceptionType),
-    /// An index into [`Program::classes`].
-    Defined(u16),
+    Defined(ClassIndex),
 }
 
 /// Determines how instances are compared and displayed.
@@ -62,11 +61,11 @@ pub struct Class {
     pub name: Rc<str>,
     pub base: Option<ClassId>,
     pub kind: ClassKind,
-    /// The function index of each method, including inherited ones.
-    pub methods: Vec<(Symbol, u16)>,
+    /// The function of each method, including inherited ones.
+    pub methods: Vec<(Symbol, FunctionIndex)>,
     /// The hidden global that stores each class attribute, including inherited ones. The node class
     /// stores its attributes on the node instead.
-    pub attributes: Vec<(Symbol, u16)>,
+    pub attributes: Vec<(Symbol, GlobalIndex)>,
     /// The default, without fields, unless this is a dataclass, a named tuple or a subclass of one.
     pub record: Record,
     /// Whether `total_ordering` derives the missing comparison methods.
@@ -113,7 +112,7 @@ impl Instance {
         let (class_name, kind) = match class {
             ClassId::Exception(exception) => (exception.name().into(), ClassKind::Exception),
             ClassId::Defined(index) => {
-                let class = &program.classes[usize::from(index)];
+                let class = &program.classes[index.index()];
                 (class.name.clone(), class.kind)
             }
         };
@@ -159,7 +158,7 @@ impl Program {
     pub(crate) fn class(&self, class: ClassId) -> Option<&Class> {
         match class {
             ClassId::Exception(_) => None,
-            ClassId::Defined(index) => Some(&self.classes[usize::from(index)]),
+            ClassId::Defined(index) => Some(&self.classes[index.index()]),
         }
     }
 
@@ -167,17 +166,16 @@ impl Program {
         Some(&self.class(class)?.record)
     }
 
-    /// Returns the function index of a class's method.
-    pub(crate) fn method_of(&self, class: ClassId, name: &str) -> Option<u16> {
+    pub(crate) fn method_of(&self, class: ClassId, name: &str) -> Option<FunctionIndex> {
         self.find_member(&self.class(class)?.methods, name)
     }
 
-    /// Returns the index of the global that stores a class attribute.
-    pub(crate) fn class_attribute(&self, class: ClassId, name: &str) -> Option<u16> {
+    /// Returns the global that stores a class attribute.
+    pub(crate) fn class_attribute(&self, class: ClassId, name: &str) -> Option<GlobalIndex> {
         self.find_member(&self.class(class)?.attributes, name)
     }
 
-    fn find_member(&self, members: &[(Symbol, u16)], name: &str) -> Option<u16> {
+    fn find_member<T: Copy>(&self, members: &[(Symbol, T)], name: &str) -> Option<T> {
         let (_, index) = members
             .iter()
             .find(|(symbol, _)| self.resolve(*symbol) == name)?;
@@ -187,7 +185,7 @@ impl Program {
     pub(crate) fn is_subclass(&self, class: ClassId, ancestor: ClassId) -> bool {
         let base = |class: &ClassId| match *class {
             ClassId::Exception(exception) => exception.base().map(ClassId::Exception),
-            ClassId::Defined(index) => self.classes[usize::from(index)].base,
+            ClassId::Defined(index) => self.classes[index.index()].base,
         };
         std::iter::successors(Some(class), base).any(|class| class == ancestor)
     }

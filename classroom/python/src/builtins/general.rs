@@ -126,7 +126,7 @@ pub(crate) fn zip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn reversed(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    if let Some(Obj::Set(_) | Obj::Iterator(..)) = as_object(&vm.heap, args.first()) {
+    if let Some(Obj::Set(_) | Obj::Iterator { .. }) = as_object(&vm.heap, args.first()) {
         return Err(vm_error!(
             TypeError,
             "python.expected_sequence",

@@ -13,7 +13,7 @@ use crate::ast::{
     compile_error, unsupported_error, unsupported_feature,
 };
 use crate::builtins::library::is_special_name;
-use crate::bytecode::{CodeObject, Instruction};
+use crate::bytecode::{ClassIndex, CodeObject, FunctionIndex, Instruction};
 use crate::class::{ClassId, ClassKind, MethodKind, comparison_of};
 use crate::value::Val;
 
@@ -84,8 +84,8 @@ impl Compiler {
                 _ => return self.unsupported_decorator(decorator),
             }
         }
-        let index = self.program.classes.len() as u16;
-        let first_own_function = self.program.functions.len() as u16;
+        let index = ClassIndex(self.program.classes.len() as u16);
+        let first_own_function = FunctionIndex(self.program.functions.len() as u16);
         for stmt in &def.body {
             let StmtKind::FunctionDef(method) = &stmt.kind else {
                 for name in assigned_names(std::slice::from_ref(stmt)) {
@@ -121,7 +121,11 @@ impl Compiler {
     }
 
     /// Reserves the function index of a method.
-    fn declare_method(&mut self, def: &FunctionDef, class_kind: ClassKind) -> CompileResult<u16> {
+    fn declare_method(
+        &mut self,
+        def: &FunctionDef,
+        class_kind: ClassKind,
+    ) -> CompileResult<FunctionIndex> {
         let is_node_class = class_kind == ClassKind::Node;
         let mut kind = MethodKind::Instance;
         for decorator in &def.decorators {
@@ -196,7 +200,7 @@ impl Compiler {
             for name in &names {
                 self.check_class_attribute(class, name, value)?;
             }
-            let value = if self.program.classes[usize::from(class)].kind == ClassKind::Enum {
+            let value = if self.program.classes[class.index()].kind == ClassKind::Enum {
                 &self.enum_member(class, &targets[0], value, &mut members)?
             } else {
                 value
@@ -219,7 +223,12 @@ impl Compiler {
 
     /// Refuses the class attributes that are more than data in CPython: special names, and
     /// functions, which become methods.
-    fn check_class_attribute(&self, class: u16, name: &str, value: &Expr) -> CompileResult<()> {
+    fn check_class_attribute(
+        &self,
+        class: ClassIndex,
+        name: &str,
+        value: &Expr,
+    ) -> CompileResult<()> {
         if is_special_name(name) {
             return unsupported_feature(value.offset, name);
         }
@@ -231,49 +240,45 @@ impl Compiler {
             }
             _ => false,
         };
-        if is_function
-            && !self.program.classes[usize::from(class)]
-                .record
-                .has_field(name)
-        {
+        if is_function && !self.program.classes[class.index()].record.has_field(name) {
             return unsupported_feature(value.offset, &format!("class …: {name} = function"));
         }
         Ok(())
     }
 
     /// Emits code that pushes the value of a class's name.
-    pub(super) fn emit_class(&mut self, offset: SourceOffset, class: u16) {
-        if self.program.classes[usize::from(class)].kind == ClassKind::Node {
+    pub(super) fn emit_class(&mut self, offset: SourceOffset, class: ClassIndex) {
+        if self.program.classes[class.index()].kind == ClassKind::Node {
             self.builder.emit(offset, Instruction::LoadSelf);
         } else {
             self.emit_constant(offset, &Val::Class(ClassId::Defined(class)));
         }
     }
 
-    pub(super) fn class_index(&self, name: &str) -> Option<u16> {
+    pub(super) fn class_index(&self, name: &str) -> Option<ClassIndex> {
         let index = self
             .program
             .classes
             .iter()
             .position(|class| *class.name == *name)?;
-        Some(index as u16)
+        Some(ClassIndex(index as u16))
     }
 
     /// Returns the class whose body, as opposed to one of its methods, is being compiled.
-    pub(super) fn class_body(&self) -> Option<u16> {
+    pub(super) fn class_body(&self) -> Option<ClassIndex> {
         self.current_class
             .filter(|_| self.builder.kind == super::CodeKind::Module)
     }
 
     /// Returns the class whose body is being compiled, if that has already assigned `name`.
-    pub(super) fn class_body_defining(&self, name: &str) -> Option<u16> {
+    pub(super) fn class_body_defining(&self, name: &str) -> Option<ClassIndex> {
         self.class_body()
             .filter(|_| self.class_body_names.iter().any(|other| other == name))
     }
 
     pub(super) fn is_in_node_class(&self) -> bool {
         self.current_class
-            .is_some_and(|class| self.program.classes[usize::from(class)].kind == ClassKind::Node)
+            .is_some_and(|class| self.program.classes[class.index()].kind == ClassKind::Node)
     }
 
     /// Matches `self` inside the node class.
@@ -283,7 +288,7 @@ impl Compiler {
 }
 
 /// Adds a method or attribute, and returns the index of the one that it replaces.
-fn override_member(members: &mut Vec<(Symbol, u16)>, name: Symbol, index: u16) -> Option<u16> {
+fn override_member<T>(members: &mut Vec<(Symbol, T)>, name: Symbol, index: T) -> Option<T> {
     if let Some((_, existing)) = members.iter_mut().find(|(existing, _)| *existing == name) {
         return Some(std::mem::replace(existing, index));
     }

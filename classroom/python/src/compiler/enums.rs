@@ -5,6 +5,7 @@ use std::rc::Rc;
 use super::Compiler;
 use super::functions::constant_value;
 use crate::ast::{CompileResult, Expr, unsupported_feature};
+use crate::bytecode::ClassIndex;
 use crate::class::{ClassId, EnumMember};
 use crate::value::{Val, compare_numbers};
 
@@ -13,7 +14,7 @@ impl Compiler {
     /// value that one of those has makes `target` an alias of that member.
     pub(super) fn enum_member(
         &self,
-        class: u16,
+        class: ClassIndex,
         target: &Expr,
         value: &Expr,
         members: &mut Vec<Rc<EnumMember>>,
@@ -36,7 +37,7 @@ impl Compiler {
         let member = original.cloned().unwrap_or_else(|| {
             Rc::new(EnumMember {
                 class: ClassId::Defined(class),
-                class_name: self.program.classes[usize::from(class)].name.clone(),
+                class_name: self.program.classes[class.index()].name.clone(),
                 name: name.into(),
                 value: constant,
             })

@@ -13,7 +13,7 @@ use crate::ast::{
     CompileResult, Expr, ExprKind, FunctionDef, Param, SourceOffset, Stmt, StmtKind, compile_error,
     default_values,
 };
-use crate::bytecode::{DefaultValue, Instruction};
+use crate::bytecode::{DefaultValue, FunctionIndex, Instruction};
 use crate::value::Val;
 
 impl Compiler {
@@ -21,10 +21,10 @@ impl Compiler {
     pub(super) fn compile_declared_function(
         &mut self,
         def: &FunctionDef,
-        index: usize,
+        function: FunctionIndex,
     ) -> CompileResult<()> {
         self.builder = CodeBuilder {
-            code: self.program.functions[index].clone(),
+            code: self.program.functions[function.index()].clone(),
             ..CodeBuilder::default()
         };
         let is_helper_method = self.current_class.is_some() && !self.is_in_node_class();
@@ -33,7 +33,8 @@ impl Compiler {
         }
         self.compile_function_body(def, &[])?;
         let name = self.intern(&def.name);
-        self.program.functions[index] = std::mem::take(&mut self.builder).finish(name, def.offset);
+        self.program.functions[function.index()] =
+            std::mem::take(&mut self.builder).finish(name, def.offset);
         Ok(())
     }
 

@@ -9,6 +9,7 @@ use crate::ast::{
     Call, ClassDef, CompileResult, Expr, ExprKind, SourceOffset, compile_error, unsupported_feature,
 };
 use crate::builtins::library::is_special_name;
+use crate::bytecode::{ClassIndex, FunctionIndex};
 use crate::class::{Class, ClassId, ClassKind, MethodKind};
 use crate::error::ExceptionType;
 use crate::value::Val;
@@ -36,7 +37,7 @@ impl Compiler {
                 class = Class {
                     name: class.name,
                     base: Some(ClassId::Defined(index)),
-                    ..self.program.classes[usize::from(index)].clone()
+                    ..self.program.classes[index.index()].clone()
                 };
             } else if let Some(exception) = ExceptionType::from_name(&name) {
                 (class.base, class.kind) =
@@ -73,7 +74,7 @@ impl Compiler {
         let Some(class) = self.current_class else {
             return compile_error(offset, msg!("python.undefined_name", name = "super"));
         };
-        let class = &self.program.classes[usize::from(class)];
+        let class = &self.program.classes[class.index()];
         if !has_implicit_arguments(super_call, &class.name) {
             return unsupported_feature(offset, "super(…)");
         }
@@ -111,7 +112,7 @@ impl Compiler {
     pub(super) fn resolve_class_call(&self, call: &Call) -> CompileResult<Option<Call>> {
         let offset = call.function.offset;
         if let Some(class) = self.node_class(&call.function) {
-            let name = &self.program.classes[usize::from(class)].name;
+            let name = &self.program.classes[class.index()].name;
             return unsupported_feature(offset, &format!("{name}(…)"));
         }
         let ExprKind::Attribute(receiver, method) = &call.function.kind else {
@@ -148,34 +149,35 @@ impl Compiler {
             return Ok(());
         };
         let classes = &self.program.classes;
-        let member = |class: u16| {
+        let member = |class: ClassIndex| {
             let class = ClassId::Defined(class);
             (
                 self.program.method_of(class, name),
                 self.program.class_attribute(class, name),
             )
         };
-        let is_overridden = (base..classes.len() as u16).any(|class| {
-            classes[usize::from(class)].kind == ClassKind::Node && member(class) != member(base)
+        let mut later_classes = (base.0..classes.len() as u16).map(ClassIndex);
+        let is_overridden = later_classes.any(|class| {
+            classes[class.index()].kind == ClassKind::Node && member(class) != member(base)
         });
         if is_overridden {
-            let base = &classes[usize::from(base)].name;
+            let base = &classes[base.index()].name;
             return unsupported_feature(offset, &format!("{base}.{name}"));
         }
         Ok(())
     }
 
     /// Returns the class that `expr` names, if that is the node class or one of its bases.
-    fn node_class(&self, expr: &Expr) -> Option<u16> {
+    fn node_class(&self, expr: &Expr) -> Option<ClassIndex> {
         let name = expr.as_identifier()?;
         let class = self.class_index(name)?;
-        let is_node_class = self.program.classes[usize::from(class)].kind == ClassKind::Node;
+        let is_node_class = self.program.classes[class.index()].kind == ClassKind::Node;
         (is_node_class && self.builder.find_local(name).is_none()).then_some(class)
     }
 }
 
 /// Returns a call of the function `code` with the arguments of `call`.
-fn direct_call(code: u16, call: &Call) -> Call {
+fn direct_call(code: FunctionIndex, call: &Call) -> Call {
     Call {
         function: Expr::literal(call.function.offset, Val::Function(code)),
         ..call.clone()

@@ -24,7 +24,9 @@ use crate::ast::{
     Symbol, compile_error, unsupported_error,
 };
 use crate::builtins;
-use crate::bytecode::{BUILTIN_ATTRIBUTES, CodeObject, Program};
+use crate::bytecode::{
+    BUILTIN_ATTRIBUTES, ClassIndex, CodeObject, FunctionIndex, GlobalIndex, Program,
+};
 use crate::class::Record;
 use crate::error::ErrorCategory;
 use crate::parser::parse;
@@ -55,11 +57,11 @@ pub fn compile(source: &str) -> CompileResult<Program> {
     }
     let definitions = compiler.declare(&statements)?;
     let mut errors = Vec::new();
-    for (index, definition) in definitions.iter().enumerate() {
+    for (function, definition) in (0..).map(FunctionIndex).zip(&definitions) {
         compiler.current_class = definition.class;
         errors.extend(
             compiler
-                .compile_declared_function(definition.def, index)
+                .compile_declared_function(definition.def, function)
                 .err(),
         );
     }
@@ -99,15 +101,15 @@ fn is_main_guard(stmt: &Stmt) -> bool {
 /// A top-level function or a method.
 struct Definition<'a> {
     def: &'a FunctionDef,
-    /// The index of the class that it belongs to.
-    class: Option<u16>,
+    /// The class that it belongs to.
+    class: Option<ClassIndex>,
 }
 
 #[derive(Default)]
 struct Compiler {
     program: Program,
     /// The name and index of each top-level function.
-    functions: Vec<(String, u16)>,
+    functions: Vec<(String, FunctionIndex)>,
     imports: Vec<ImportedName>,
     /// A name that is not defined may come from a `from … import *`.
     has_wildcard_import: bool,
@@ -115,8 +117,8 @@ struct Compiler {
     attributes: Vec<String>,
     /// The name of the value parameter of the `write` method. See [`Program::value_position`].
     value_param: String,
-    /// The index of the class whose method or body is being compiled.
-    current_class: Option<u16>,
+    /// The class whose method or body is being compiled.
+    current_class: Option<ClassIndex>,
     /// The attributes that the class body being compiled has assigned so far.
     class_body_names: Vec<String>,
     /// The dataclasses and named tuples, and their subclasses, by name.
@@ -174,15 +176,15 @@ impl Compiler {
     /// Refuses a function or class whose name is also bound to something else. Its uses are resolved
     /// at compile time, so they cannot depend on which binding came last.
     fn check_not_rebound(&self, stmt: &Stmt) -> CompileResult<()> {
-        let (name, other) = match &stmt.kind {
-            StmtKind::FunctionDef(def) => (&*def.name, self.class_index(&def.name)),
-            StmtKind::Class(class) => (&*class.name, self.function_index(&class.name)),
+        let (name, has_namesake) = match &stmt.kind {
+            StmtKind::FunctionDef(def) => (&*def.name, self.class_index(&def.name).is_some()),
+            StmtKind::Class(class) => (&*class.name, self.function_index(&class.name).is_some()),
             _ => return Ok(()),
         };
-        match other.or(self.global_index(name)) {
-            Some(_) => unsupported_error(stmt.offset, msg!("python.duplicate_name", name = name)),
-            None => Ok(()),
+        if has_namesake || self.global_index(name).is_some() {
+            return unsupported_error(stmt.offset, msg!("python.duplicate_name", name = name));
         }
+        Ok(())
     }
 
     fn declare_function(&mut self, def: &FunctionDef) -> CompileResult<()> {
@@ -201,11 +203,11 @@ impl Compiler {
     }
 
     /// Returns the index of a global, adding it if necessary.
-    fn declare_global(&mut self, name: &str) -> u16 {
+    fn declare_global(&mut self, name: &str) -> GlobalIndex {
         self.global_index(name).unwrap_or_else(|| {
             let symbol = self.intern(name);
             self.program.globals.push(symbol);
-            self.program.globals.len() as u16 - 1
+            GlobalIndex(self.program.globals.len() as u16 - 1)
         })
     }
 
@@ -235,9 +237,9 @@ impl Compiler {
         Ok(())
     }
 
-    fn add_code(&mut self, code: CodeObject) -> u16 {
+    fn add_code(&mut self, code: CodeObject) -> FunctionIndex {
         self.program.functions.push(code);
-        self.program.functions.len() as u16 - 1
+        FunctionIndex(self.program.functions.len() as u16 - 1)
     }
 
     fn intern(&mut self, identifier: &str) -> Symbol {
@@ -258,7 +260,7 @@ impl Compiler {
         index as u16
     }
 
-    fn function_index(&self, name: &str) -> Option<u16> {
+    fn function_index(&self, name: &str) -> Option<FunctionIndex> {
         let (_, code) = self
             .functions
             .iter()

@@ -8,7 +8,7 @@ use crate::ast::{
     BinaryOp, CompileResult, Expr, ExprKind, SourceOffset, Stmt, StmtKind, compile_error,
     unsupported_error, unsupported_feature,
 };
-use crate::bytecode::Instruction;
+use crate::bytecode::{GlobalIndex, Instruction};
 
 impl Compiler {
     pub(super) fn compile_block(&mut self, block: &[Stmt]) -> CompileResult<()> {
@@ -267,10 +267,10 @@ impl Compiler {
         Ok(())
     }
 
-    pub(super) fn global_index(&self, name: &str) -> Option<u16> {
+    pub(super) fn global_index(&self, name: &str) -> Option<GlobalIndex> {
         let mut globals = self.program.globals.iter();
         let index = globals.position(|item| self.program.resolve(*item) == name)?;
-        Some(index as u16)
+        Some(GlobalIndex(index as u16))
     }
 
     /// Returns whether the program defines `name`, shadowing any built-in of that name.

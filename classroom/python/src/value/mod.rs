@@ -13,6 +13,7 @@ use quorate_core::msg;
 
 use crate::ast::Symbol;
 use crate::builtins::BuiltinId;
+use crate::bytecode::FunctionIndex;
 use crate::class::{ClassId, ClassKind, EnumMember, Instance};
 pub(crate) use repr::BoundedString;
 pub use repr::{display_string, write_display};
@@ -57,10 +58,10 @@ pub enum Val {
     Range(i64, i64, i64),
     /// The result of `random(min, max)`: a range from which the simulator samples a delay.
     RandomRange(OrderedFloat, OrderedFloat),
-    /// A user-defined function, by its index in the program.
-    Function(u16),
-    /// A function index and the values and cells that the function captured.
-    Closure(Rc<(u16, Vec<Val>)>),
+    /// A user-defined function.
+    Function(FunctionIndex),
+    /// A function and the values and cells that it captured.
+    Closure(Rc<(FunctionIndex, Vec<Val>)>),
     Builtin(BuiltinId),
     /// A method bound to its receiver, such as `votes.get`.
     BoundMethod(Rc<(Val, Symbol)>),
@@ -89,9 +90,14 @@ pub enum Obj {
     Instance(Box<Instance>),
     /// A variable that a function shares with the functions nested in it.
     Cell(Val),
-    /// The result of `iter(…)`: a collection, the position of its next item, and the length that it
-    /// must keep if it is a dict, a set or a deque.
-    Iterator(Val, i64, Option<i64>),
+    /// The result of `iter(…)`.
+    Iterator {
+        sequence: Val,
+        /// The position of the next item.
+        position: i64,
+        /// The length that `sequence` must keep, if it is a dict, a set or a deque.
+        fixed_length: Option<i64>,
+    },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -153,6 +159,15 @@ impl Replies {
 }
 
 impl Obj {
+    /// Returns an iterator at the start of `sequence`.
+    pub(crate) fn iterator(sequence: Val, fixed_length: Option<i64>) -> Obj {
+        Obj::Iterator {
+            sequence,
+            position: 0,
+            fixed_length,
+        }
+    }
+
     /// Returns the elements of a list, set, reply list or named tuple.
     pub(crate) fn items(&self) -> Option<&[Val]> {
         match self {
@@ -179,7 +194,7 @@ impl Obj {
             Obj::List(items, _) | Obj::Set(items) => items.iter_mut().for_each(visit),
             Obj::Replies(replies) => replies.received.iter_mut().for_each(visit),
             Obj::Instance(instance) => instance.values.iter_mut().for_each(visit),
-            Obj::Cell(val) | Obj::Iterator(val, ..) => visit(val),
+            Obj::Cell(val) | Obj::Iterator { sequence: val, .. } => visit(val),
             Obj::Dict(pairs, kind) => {
                 if let DictKind::Default(factory) = kind {
                     visit(factory);
@@ -261,7 +276,7 @@ pub(crate) fn as_list<'a>(heap: &'a [Obj], val: &Val) -> Option<(&'a [Val], bool
 pub(crate) fn is_incomplete_replies(heap: &[Obj], val: &Val) -> bool {
     match as_object(heap, val) {
         Some(Obj::Replies(replies)) => replies.pending != 0 && !replies.is_single,
-        Some(Obj::Iterator(sequence, ..)) => is_incomplete_replies(heap, sequence),
+        Some(Obj::Iterator { sequence, .. }) => is_incomplete_replies(heap, sequence),
         _ => false,
     }
 }
@@ -324,7 +339,7 @@ pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
         Val::EnumMember(member) => msg!("python.kind.instance", class = &*member.class_name),
         Val::Ref(address) => match &heap[*address as usize] {
             Obj::Instance(instance) => msg!("python.kind.instance", class = &*instance.class_name),
-            Obj::Iterator(..) => msg!("python.kind.iterator"),
+            Obj::Iterator { .. } => msg!("python.kind.iterator"),
             Obj::List(_, ListKind::Deque) => msg!("python.kind.instance", class = "deque"),
             Obj::List(..) | Obj::Cell(_) | Obj::Free => msg!("python.kind.list"),
             Obj::Dict(..) => msg!("python.kind.dict"),

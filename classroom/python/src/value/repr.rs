@@ -122,7 +122,7 @@ impl<'a> BoundedString<'a> {
     fn push_obj(&mut self, obj: &Obj, quoted: bool) {
         match obj {
             Obj::Cell(val) => self.push(val, quoted),
-            Obj::Iterator(..) => self.text.push_str("iterator"),
+            Obj::Iterator { .. } => self.text.push_str("iterator"),
             Obj::Instance(exception) if exception.kind == ClassKind::Exception => {
                 self.push_exception(exception, quoted);
             }

@@ -4,7 +4,7 @@ use super::run::Flow;
 use super::{CallFrame, RuntimeResult, Vm};
 use crate::ast::Symbol;
 use crate::builtins;
-use crate::bytecode::{CodeObject, DefaultValue};
+use crate::bytecode::{CodeObject, DefaultValue, FunctionIndex};
 use crate::class::{ClassId, ClassKind, Instance, MethodKind};
 use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{Obj, Val};
@@ -218,7 +218,7 @@ impl Vm<'_> {
     /// Creates the frame for a call with the given matched arguments and captured values.
     pub(super) fn new_frame(
         &self,
-        code: u16,
+        code: FunctionIndex,
         mut args: Vec<Val>,
         captured: &[Val],
     ) -> RuntimeResult<CallFrame> {

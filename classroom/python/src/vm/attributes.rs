@@ -8,7 +8,7 @@ use crate::builtins::has_method;
 use crate::builtins::library::is_unsupported_attribute;
 use crate::builtins::reflection::builtin_type_name;
 use crate::builtins::sets::has_hashable_type;
-use crate::bytecode::{DISK, ID};
+use crate::bytecode::{DISK, FunctionIndex, ID};
 use crate::class::{ClassId, ClassKind, Instance, MethodKind};
 use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{Obj, Val, as_instance};
@@ -75,7 +75,7 @@ impl Vm<'_> {
 
     pub(super) fn class_attribute(&self, class: ClassId, name: &str) -> Option<Val> {
         let global = self.program.class_attribute(class, name)?;
-        Some(self.volatile.globals[usize::from(global)].clone()).filter(|val| *val != Val::Unbound)
+        Some(self.volatile.globals[global.index()].clone()).filter(|val| *val != Val::Unbound)
     }
 
     /// Returns the class in which the attributes of an instance, enum member or class are found.
@@ -88,7 +88,7 @@ impl Vm<'_> {
     }
 
     /// Returns the function index of a method of this node, a helper class or one of its instances.
-    pub(super) fn local_method(&self, object: &Val, name: Symbol) -> Option<u16> {
+    pub(super) fn local_method(&self, object: &Val, name: Symbol) -> Option<FunctionIndex> {
         match object {
             Val::Node(node) if *node == self.me => self.program.method(name),
             _ => self
@@ -228,7 +228,7 @@ impl Vm<'_> {
                 name = name
             ));
         }
-        self.volatile.globals[usize::from(global)] = val;
+        self.volatile.globals[global.index()] = val;
         Ok(())
     }
 }

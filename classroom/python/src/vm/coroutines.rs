@@ -3,6 +3,7 @@
 use super::gc::contains_ref;
 use super::run::RunOutcome;
 use super::{Caller, Coroutine, RuntimeError, Timer, Vm, VmOutput, WaitState};
+use crate::bytecode::FunctionIndex;
 use crate::error::{ErrorCategory, VmError, vm_error};
 use crate::value::{Packet, Val, display_string, str_value};
 
@@ -10,7 +11,7 @@ use crate::value::{Packet, Val, display_string, str_value};
 const MAX_COROUTINES: usize = 200;
 
 impl Vm<'_> {
-    pub(super) fn spawn(&mut self, code: u16, args: Vec<Val>, caller: Caller) {
+    pub(super) fn spawn(&mut self, code: FunctionIndex, args: Vec<Val>, caller: Caller) {
         if self.volatile.coroutines.len() >= MAX_COROUTINES {
             return self.record_error(vm_error!(
                 ResourceLimit,

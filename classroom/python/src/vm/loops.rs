@@ -20,7 +20,9 @@ impl Vm<'_> {
             Some(Obj::Replies(replies)) => {
                 replies.pending != 0 && replies.received.len() as i64 <= position
             }
-            Some(Obj::Iterator(sequence, position, _)) => self.awaits_reply_at(sequence, *position),
+            Some(Obj::Iterator {
+                sequence, position, ..
+            }) => self.awaits_reply_at(sequence, *position),
             _ => false,
         }
     }
@@ -60,10 +62,10 @@ impl Vm<'_> {
         match (&iterable, as_object(&self.heap, &iterable)) {
             (_, Some(Obj::Dict(..) | Obj::Set(_) | Obj::List(_, ListKind::Deque))) => {
                 let length = length(&self.heap, &iterable);
-                Ok(self.allocate(Obj::Iterator(iterable, 0, length)))
+                Ok(self.allocate(Obj::iterator(iterable, length)))
             }
             (Val::Tuple(_) | Val::Range(..), _)
-            | (_, Some(Obj::List(..) | Obj::Replies(_) | Obj::Iterator(..))) => Ok(iterable),
+            | (_, Some(Obj::List(..) | Obj::Replies(_) | Obj::Iterator { .. })) => Ok(iterable),
             _ => {
                 let items = self.items(&iterable)?;
                 self.new_list(items)
@@ -75,8 +77,8 @@ impl Vm<'_> {
     pub(crate) fn new_iterator(&mut self, iterable: Val) -> RuntimeResult<Val> {
         let sequence = self.make_indexable(iterable)?;
         Ok(match as_object(&self.heap, &sequence) {
-            Some(Obj::Iterator(..)) => sequence,
-            _ => self.allocate(Obj::Iterator(sequence, 0, None)),
+            Some(Obj::Iterator { .. }) => sequence,
+            _ => self.allocate(Obj::iterator(sequence, None)),
         })
     }
 
@@ -86,7 +88,7 @@ impl Vm<'_> {
             unreachable!("a loop's position is an integer");
         };
         let (item, position) = match as_object(&self.heap, &iterable) {
-            Some(Obj::Iterator(..) | Obj::Replies(Replies { consume: true, .. })) => {
+            Some(Obj::Iterator { .. } | Obj::Replies(Replies { consume: true, .. })) => {
                 (self.advance(&iterable)?, 0)
             }
             _ => (self.item_at(&iterable, position), position + 1),
@@ -111,7 +113,11 @@ impl Vm<'_> {
                 }) => {
                     return Ok((!items.is_empty()).then(|| items.remove(0)));
                 }
-                Obj::Iterator(sequence, position, fixed_length) => {
+                Obj::Iterator {
+                    sequence,
+                    position,
+                    fixed_length,
+                } => {
                     let (sequence, current, fixed_length) =
                         (sequence.clone(), *position, *fixed_length);
                     *position += 1;
@@ -121,7 +127,7 @@ impl Vm<'_> {
                     let item = self.item_at(&sequence, current);
                     if item.is_none() {
                         // An iterator stays exhausted even if its collection grows.
-                        *self.object_mut(*address) = Obj::Iterator(Val::Tuple([].into()), 0, None);
+                        *self.object_mut(*address) = Obj::iterator(Val::Tuple([].into()), None);
                     }
                     return Ok(item);
                 }

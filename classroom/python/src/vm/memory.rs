@@ -118,7 +118,10 @@ impl Vm<'_> {
 
     /// Returns the items of an iterable: its elements, characters or dict keys.
     pub(crate) fn items(&self, iterable: &Val) -> RuntimeResult<Vec<Val>> {
-        if let Some(Obj::Iterator(sequence, position, _)) = value::as_object(&self.heap, iterable) {
+        if let Some(Obj::Iterator {
+            sequence, position, ..
+        }) = value::as_object(&self.heap, iterable)
+        {
             return Ok(self
                 .items(sequence)?
                 .into_iter()

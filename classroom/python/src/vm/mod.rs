@@ -25,7 +25,7 @@ mod step;
 use std::cell::Cell;
 
 use crate::ast::{SourceOffset, Symbol};
-use crate::bytecode::Program;
+use crate::bytecode::{FunctionIndex, Program};
 use crate::error::{VmError, unsupported};
 use crate::value::{DictKind, Obj, Packet, Val};
 pub use state::{
@@ -137,7 +137,7 @@ impl<'a> Vm<'a> {
         }
     }
 
-    fn spawn_and_run(&mut self, code: u16, args: Vec<Val>, caller: Caller) {
+    fn spawn_and_run(&mut self, code: FunctionIndex, args: Vec<Val>, caller: Caller) {
         if self.durable.stopped {
             return;
         }

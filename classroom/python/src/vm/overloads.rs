@@ -3,6 +3,7 @@
 use super::{RuntimeResult, Vm};
 use crate::ast::CompareOp;
 use crate::builtins::comparisons;
+use crate::bytecode::FunctionIndex;
 use crate::class::{COMPARISON_METHODS, ClassId};
 use crate::value::Val;
 
@@ -76,7 +77,11 @@ impl Vm<'_> {
 
     /// Returns the method that decides `comparison`, and the comparison that it implements. `!=` falls
     /// back on `==`, and with `total_ordering` any ordering method provides all four.
-    fn comparison_method(&self, class: ClassId, comparison: CompareOp) -> Option<(CompareOp, u16)> {
+    fn comparison_method(
+        &self,
+        class: ClassId,
+        comparison: CompareOp,
+    ) -> Option<(CompareOp, FunctionIndex)> {
         let find = |is_wanted: &dyn Fn(CompareOp) -> bool| {
             let mut methods = COMPARISON_METHODS.iter().filter(|(op, _)| is_wanted(*op));
             methods.find_map(|(op, name)| Some((*op, self.program.method_of(class, name)?)))

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use quorate_core::localized::LocalizedMsg;
 
 use crate::ast::{SourceOffset, Symbol};
+use crate::bytecode::FunctionIndex;
 use crate::error::ErrorCategory;
 use crate::value::{Obj, Packet, Val};
 
@@ -138,7 +139,7 @@ pub enum WaitState {
 /// The activation record of a function call.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct CallFrame {
-    pub code: u16,
+    pub code: FunctionIndex,
     /// The index of the next instruction. While blocked on replies, this is the instruction to
     /// retry.
     pub pc: u32,

@@ -6,7 +6,7 @@ use super::run::Flow;
 use super::{CallFrame, RuntimeResult, Timer, Vm, WaitState};
 use crate::ast::Symbol;
 use crate::builtins::{comparisons, format, index, library, nodes, operators, sets};
-use crate::bytecode::{BUILTIN_VARIABLES, Instruction, SPREAD_KEYWORD};
+use crate::bytecode::{BUILTIN_VARIABLES, GlobalIndex, Instruction, SPREAD_KEYWORD};
 use crate::error::{unsupported, vm_error};
 use crate::value::{DictKind, ListKind, Obj, Val, as_object};
 
@@ -36,9 +36,9 @@ impl<'a> Vm<'a> {
                 *self.object_mut(address) = Obj::Cell(frame.pop());
             }
             Instruction::LoadSelf => frame.push(Val::Node(self.me)),
-            Instruction::LoadGlobal(index) => frame.push(self.read_global(index)?),
-            Instruction::StoreGlobal(index) => {
-                self.volatile.globals[usize::from(index)] = frame.pop();
+            Instruction::LoadGlobal(global) => frame.push(self.read_global(global)?),
+            Instruction::StoreGlobal(global) => {
+                self.volatile.globals[global.index()] = frame.pop();
             }
             Instruction::LoadNodes => {
                 frame.push(Val::Tuple((0..self.node_count).map(Val::Node).collect()));
@@ -194,11 +194,9 @@ impl<'a> Vm<'a> {
         Ok(())
     }
 
-    pub(super) fn read_global(&self, index: u16) -> RuntimeResult<Val> {
-        read_variable(&self.volatile.globals[usize::from(index)]).map_err(|error| {
-            let name = self
-                .program
-                .resolve(self.program.globals[usize::from(index)]);
+    pub(super) fn read_global(&self, global: GlobalIndex) -> RuntimeResult<Val> {
+        read_variable(&self.volatile.globals[global.index()]).map_err(|error| {
+            let name = self.program.resolve(self.program.globals[global.index()]);
             // Until the global is assigned, CPython finds the built-in of that name.
             let is_builtin = library::lookup(name).is_some()
                 || BUILTIN_VARIABLES
