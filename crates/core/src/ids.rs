@@ -114,6 +114,11 @@ impl NodeSet {
     /// The number of bits in the mask.
     const CAPACITY: u8 = u128::BITS as u8;
 
+    /// Returns the set that contains node `i` if bit `i` is set.
+    pub fn from_bits(bits: u128) -> NodeSet {
+        NodeSet(bits)
+    }
+
     /// Returns the set of the nodes `0..n`.
     pub fn all(n: u8) -> NodeSet {
         debug_assert!(n <= MAX_NODES, "a cluster has at most {MAX_NODES} nodes");

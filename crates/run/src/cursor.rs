@@ -52,11 +52,12 @@ impl Cursor {
         monitor.observe(&world, &monitor_events);
         let mut fates = FateTracker::new(&*world.protocol, scenario);
         fates.observe(&world, &monitor, &monitor_events);
+        let faults = FaultHistory::new(&world);
         Cursor {
             world,
             monitor,
             fates,
-            faults: FaultHistory::default(),
+            faults,
             timeout_with_quorum: None,
             next_action_index: 0,
             at: Micros::ZERO,
@@ -130,8 +131,12 @@ impl Cursor {
         };
         let mut stepper = Stepper::resume(schedule, self.next_action_index);
         let advanced = stepper.step(&mut self.world, &mut recorder);
-        if stepper.next_action_index() > self.next_action_index && advanced {
-            self.faults.observe(&self.world);
+        if stepper.next_action_index() > self.next_action_index {
+            let action = schedule[self.next_action_index].action;
+            let effect = self.faults.observe(&self.world, action);
+            if is_new && let Some(effect) = effect {
+                trace.record_fault(effect);
+            }
         }
         self.next_action_index = stepper.next_action_index();
         if is_new {

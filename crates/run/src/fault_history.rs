@@ -1,25 +1,27 @@
 //! When the cluster last broke or was repaired.
 //!
 //! This follows the state of the nodes and the network, not the schedule. An action that changes
-//! nothing is ignored, and actions with the same effect are alike.
+//! nothing is ignored, and actions with the same effect are alike. The trace keeps each
+//! [`FaultEffect`] that is found here.
 
 use std::ops::Range;
 use std::rc::Rc;
 
 use quorate_core::ids::NodeSet;
-use quorate_protocol_api::host::NodeStatus;
+use quorate_sim::action::Action;
+use quorate_sim::fault_state::FaultState;
 use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;
+use crate::record::FaultEffect;
 
 /// The latest fault or repair, and the latest partition.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct FaultHistory {
     pub last_change: Option<Change>,
     pub(crate) last_partition: Option<Partition>,
-    stopped_nodes: usize,
-    refusing_nodes: u8,
-    cut_links: u32,
+    /// The faults that are in force.
+    state: Rc<FaultState>,
 }
 
 /// A fault or a repair.
@@ -54,32 +56,59 @@ impl Change {
     }
 }
 
-impl FaultHistory {
-    /// Takes note of the action that `world` has just executed.
-    pub(crate) fn observe(&mut self, world: &World<AnyProtocol>) {
-        let step = world.steps() - 1;
-        let nodes = world.nodes.iter();
-        let stopped_nodes = nodes.filter(|node| node.status != NodeStatus::Up).count();
-        let refusing_nodes = world.refusing_nodes().len();
-        let cut_links = world.network.cut_count();
-        let kind = if stopped_nodes > self.stopped_nodes
-            || refusing_nodes > self.refusing_nodes
-            || cut_links > self.cut_links
+impl ChangeKind {
+    /// Classifies an effect. Returns `None` if it is of none of these kinds, such as a slower link.
+    fn of(effect: &FaultEffect) -> Option<ChangeKind> {
+        let FaultEffect { before, after, .. } = effect;
+        if !effect.stopped().is_empty()
+            || after.refusing.len() > before.refusing.len()
+            || after.cut_links.len() > before.cut_links.len()
         {
-            ChangeKind::Fault
-        } else if stopped_nodes < self.stopped_nodes || refusing_nodes < self.refusing_nodes {
-            ChangeKind::Revival
-        } else if cut_links < self.cut_links {
-            ChangeKind::Heal
+            Some(ChangeKind::Fault)
+        } else if !effect.revived().is_empty() || after.refusing.len() < before.refusing.len() {
+            Some(ChangeKind::Revival)
+        } else if after.cut_links.len() < before.cut_links.len() {
+            Some(ChangeKind::Heal)
         } else {
-            return;
+            None
+        }
+    }
+}
+
+impl FaultHistory {
+    pub(crate) fn new(world: &World<AnyProtocol>) -> FaultHistory {
+        FaultHistory {
+            last_change: None,
+            last_partition: None,
+            state: Rc::new(world.fault_state()),
+        }
+    }
+
+    /// Takes note of the action that `world` has just executed, and returns its effect, if any.
+    pub(crate) fn observe(
+        &mut self,
+        world: &World<AnyProtocol>,
+        action: Action,
+    ) -> Option<FaultEffect> {
+        let state = world.fault_state();
+        if state == *self.state {
+            return None;
+        }
+        let step = world.steps() - 1;
+        let effect = FaultEffect {
+            step,
+            at: world.now(),
+            action,
+            before: std::mem::replace(&mut self.state, Rc::new(state)),
+            after: Rc::clone(&self.state),
         };
-        if cut_links != self.cut_links {
+        if effect.after.cut_links != effect.before.cut_links {
             self.observe_components(step, world.network.components());
         }
-        self.last_change = Some(Change { step, kind });
-        (self.stopped_nodes, self.cut_links) = (stopped_nodes, cut_links);
-        self.refusing_nodes = refusing_nodes;
+        if let Some(kind) = ChangeKind::of(&effect) {
+            self.last_change = Some(Change { step, kind });
+        }
+        Some(effect)
     }
 
     fn observe_components(&mut self, step: u64, components: Vec<NodeSet>) {

@@ -19,6 +19,7 @@ mod client_routing;
 pub mod delay;
 mod deliver;
 mod digest;
+pub mod fault_state;
 pub mod load;
 pub mod manual;
 pub mod network;

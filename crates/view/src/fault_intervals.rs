@@ -1,231 +1,127 @@
-//! Derives from a branch's actions the intervals during which each fault was active.
+//! Derives from the recorded effects of actions the intervals during which each fault was active.
 
-use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
-use quorate_core::op::AdminCommand;
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_run::describe_action;
-use quorate_sim::action::{Action, LinkOverride};
+use quorate_run::record::FaultEffect;
+use quorate_sim::fault_state::{DegradedLink, FaultState};
+use quorate_sim::network::LinkSet;
 
 use crate::FaultInterval;
 
-/// Returns the fault intervals that the actions up to `now` cause in a cluster of `nodes` nodes.
-pub(crate) fn fault_intervals(
-    actions: impl Iterator<Item = (u64, Micros, Action)>,
-    nodes: u8,
-    now: Micros,
-) -> Vec<FaultInterval> {
-    let mut intervals: Vec<(FaultKind, FaultInterval)> = Vec::new();
-    for (_, at, action) in actions.take_while(|(_, at, _)| *at <= now) {
-        let mut close = |ends: &dyn Fn(&mut FaultKind) -> bool| {
-            for (fault, interval) in &mut intervals {
-                if interval.to.is_none() && ends(fault) {
-                    interval.to = Some(at);
-                }
-            }
-        };
-        let opened = match action {
-            Action::Kill(node) => {
-                close(&|fault| *fault == FaultKind::Paused(node));
-                Some((FaultKind::Down(node), Some(Endpoint::Node(node))))
-            }
-            Action::LoseDisk(node) => {
-                close(&|fault| {
-                    [
-                        FaultKind::Paused(node),
-                        FaultKind::Down(node),
-                        FaultKind::Refusing(node),
-                    ]
-                    .contains(fault)
-                });
-                Some((FaultKind::Down(node), Some(Endpoint::Node(node))))
-            }
-            Action::Pause(node) => Some((FaultKind::Paused(node), Some(Endpoint::Node(node)))),
-            Action::Equivocate { node, .. } => {
-                Some((FaultKind::Byzantine, Some(Endpoint::Node(node))))
-            }
-            Action::Admin {
-                node,
-                command: AdminCommand::VoteNo,
-            } => Some((FaultKind::Refusing(node), Some(Endpoint::Node(node)))),
-            Action::Admin {
-                node,
-                command: AdminCommand::VoteYes,
-            } => {
-                close(&|fault| *fault == FaultKind::Refusing(node));
-                None
-            }
-            Action::Restart(node) => {
-                close(&|fault| *fault == FaultKind::Down(node));
-                None
-            }
-            Action::Resume(node) => {
-                close(&|fault| *fault == FaultKind::Paused(node));
-                None
-            }
-            Action::Cut { from, to, both } => {
-                let mut cut = vec![(from, to)];
-                if both {
-                    cut.push((to, from));
-                }
-                Some((FaultKind::Cut(cut), None))
-            }
-            Action::Degrade {
-                a,
-                b,
-                settings: fault,
-            } => {
-                close(&|old| {
-                    *old == FaultKind::Degraded(a, b) || *old == FaultKind::Degraded(b, a)
-                });
-                let is_degraded = fault != LinkOverride::default();
-                is_degraded.then_some((FaultKind::Degraded(a, b), None))
-            }
-            Action::Partition(group) => Some((FaultKind::partition(group, nodes), None)),
-            Action::Isolate(node) => {
-                let alone = NodeSet::EMPTY.with(node);
-                Some((FaultKind::partition(alone, nodes), None))
-            }
-            Action::Heal { from, to, both } => {
-                let is_healed = |link: &(Endpoint, Endpoint)| {
-                    *link == (from, to) || both && *link == (to, from)
-                };
-                close(&|fault| match fault {
-                    FaultKind::Cut(cut) => {
-                        cut.retain(|link| !is_healed(link));
-                        cut.is_empty()
-                    }
-                    _ => false,
-                });
-                None
-            }
-            Action::HealAll => {
-                let is_node_fault = |fault: &FaultKind| {
-                    matches!(
-                        fault,
-                        FaultKind::Down(_)
-                            | FaultKind::Paused(_)
-                            | FaultKind::Refusing(_)
-                            | FaultKind::Byzantine
-                    )
-                };
-                close(&|fault| !is_node_fault(fault));
-                None
-            }
-            _ => None,
-        };
-        if let Some((fault, endpoint)) = opened {
-            let description = describe_action(&action);
-            intervals.push((
-                fault,
-                FaultInterval {
-                    from: at,
-                    to: None,
-                    endpoint,
-                    description,
-                },
-            ));
+/// Returns an interval for each fault that one of `effects` begins, in that order.
+pub(crate) fn fault_intervals(effects: &[FaultEffect]) -> Vec<FaultInterval> {
+    let mut intervals: Vec<FaultInterval> = Vec::new();
+    // The faults that have not ended, each with the index of its interval.
+    let mut active: Vec<(usize, Fault)> = Vec::new();
+    for effect in effects {
+        let ended = active.extract_if(.., |(_, fault)| !fault.persists_in(&effect.after));
+        for (index, _) in ended {
+            intervals[index].to = Some(effect.at);
+        }
+        for fault in new_faults(effect) {
+            intervals.push(FaultInterval {
+                from: effect.at,
+                to: None,
+                endpoint: fault.endpoint(),
+                description: describe_action(&effect.action),
+            });
+            active.push((intervals.len() - 1, fault));
         }
     }
     intervals
-        .into_iter()
-        .map(|(_, interval)| interval)
-        .collect()
 }
 
-/// The fault of an interval that has not ended yet.
-#[derive(PartialEq)]
-enum FaultKind {
-    Down(NodeId),
-    Paused(NodeId),
-    Refusing(NodeId),
-    /// The directed links that are still cut.
-    Cut(Vec<(Endpoint, Endpoint)>),
-    Degraded(Endpoint, Endpoint),
-    /// A node is Byzantine. This fault is never repaired.
+/// A fault that has its own interval.
+enum Fault {
+    Node(NodeId, NodeFault),
+    /// The links that one action has cut, and that have been cut ever since.
+    Cut(LinkSet),
+    /// The links that one action has degraded, and that have had the same settings ever since.
+    Degraded(Vec<DegradedLink>),
+}
+
+impl Fault {
+    /// Removes the links that `state` has repaired, and returns whether any of the fault is left.
+    fn persists_in(&mut self, state: &FaultState) -> bool {
+        match self {
+            Fault::Node(node, fault) => fault.nodes(state).contains(*node),
+            Fault::Cut(links) => {
+                *links = links.intersection(&state.cut_links);
+                !links.is_empty()
+            }
+            Fault::Degraded(links) => {
+                links.retain(|link| state.degraded_links.contains(link));
+                !links.is_empty()
+            }
+        }
+    }
+
+    fn endpoint(&self) -> Option<Endpoint> {
+        match *self {
+            Fault::Node(node, _) => Some(node.into()),
+            Fault::Cut(_) | Fault::Degraded(_) => None,
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+enum NodeFault {
+    /// The node has crashed, and still has its disk.
+    Crashed,
+    DiskLost,
+    Paused,
+    Refusing,
     Byzantine,
 }
 
-impl FaultKind {
-    /// Returns a cut of every link between `group` and the other nodes.
-    fn partition(group: NodeSet, nodes: u8) -> FaultKind {
-        let mut cut = Vec::new();
-        for inside in group.iter() {
-            for outside in NodeSet::all(nodes).difference(group).iter() {
-                cut.extend([
-                    (inside.into(), outside.into()),
-                    (outside.into(), inside.into()),
-                ]);
-            }
+impl NodeFault {
+    const ALL: [NodeFault; 5] = [
+        NodeFault::Crashed,
+        NodeFault::DiskLost,
+        NodeFault::Paused,
+        NodeFault::Refusing,
+        NodeFault::Byzantine,
+    ];
+
+    /// Returns the nodes that have this fault.
+    fn nodes(self, state: &FaultState) -> NodeSet {
+        // Every field is named, so that a new one does not compile until the timeline handles it.
+        let FaultState {
+            crashed,
+            disk_lost,
+            paused,
+            refusing,
+            byzantine,
+            cut_links: _,
+            degraded_links: _,
+            placed_clients: _,
+        } = *state;
+        match self {
+            NodeFault::Crashed => crashed.difference(disk_lost),
+            NodeFault::DiskLost => disk_lost,
+            NodeFault::Paused => paused,
+            NodeFault::Refusing => refusing,
+            NodeFault::Byzantine => byzantine,
         }
-        FaultKind::Cut(cut)
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Returns the end of each fault interval in milliseconds, for actions one millisecond apart.
-    fn ends(actions: &[Action]) -> Vec<Option<u64>> {
-        let at = |index: u64| Micros::from_millis(index);
-        let numbered = (0u64..).zip(actions);
-        let timed = numbered.map(|(index, action)| (index, at(index), *action));
-        let intervals = fault_intervals(timed, 3, at(actions.len() as u64));
-        let ends = intervals
-            .iter()
-            .map(|interval| interval.to.map(|to| to.0 / 1_000));
-        ends.collect()
+/// Returns the faults that are in force after an action, but were not before it.
+fn new_faults(effect: &FaultEffect) -> Vec<Fault> {
+    let FaultEffect { before, after, .. } = effect;
+    let mut faults = Vec::new();
+    for fault in NodeFault::ALL {
+        let nodes = fault.nodes(after).difference(fault.nodes(before));
+        faults.extend(nodes.iter().map(|node| Fault::Node(node, fault)));
     }
-
-    fn cut(from: u8, to: u8, both: bool) -> Action {
-        let (from, to) = (NodeId(from).into(), NodeId(to).into());
-        Action::Cut { from, to, both }
+    let cut = after.cut_links.difference(&before.cut_links);
+    if !cut.is_empty() {
+        faults.push(Fault::Cut(cut));
     }
-
-    fn heal(from: u8, to: u8, both: bool) -> Action {
-        let (from, to) = (NodeId(from).into(), NodeId(to).into());
-        Action::Heal { from, to, both }
+    let mut degraded = after.degraded_links.clone();
+    degraded.retain(|link| !before.degraded_links.contains(link));
+    if !degraded.is_empty() {
+        faults.push(Fault::Degraded(degraded));
     }
-
-    #[test]
-    fn cut_lasts_until_both_directions_heal() {
-        assert_eq!(ends(&[cut(0, 1, true), heal(1, 0, true)]), [Some(1)]);
-        assert_eq!(ends(&[cut(0, 1, true), heal(1, 0, false)]), [None]);
-        let one_by_one = [cut(0, 1, true), heal(1, 0, false), heal(0, 1, false)];
-        assert_eq!(ends(&one_by_one), [Some(2)]);
-        assert_eq!(ends(&[cut(0, 1, true), heal(0, 2, true)]), [None]);
-        assert_eq!(ends(&[cut(0, 1, true), Action::HealAll]), [Some(1)]);
-        let isolated = [Action::Isolate(NodeId(0)), heal(0, 1, true)];
-        assert_eq!(ends(&isolated), [None]);
-        assert_eq!(
-            ends(&[isolated[0], isolated[1], heal(2, 0, true)]),
-            [Some(2)]
-        );
-    }
-
-    #[test]
-    fn one_way_cuts_have_separate_intervals() {
-        let each = [cut(0, 1, false), cut(1, 0, false)];
-        assert_eq!(ends(&each), [None, None]);
-        let ends_after = |action| ends(&[each[0], each[1], action]);
-        assert_eq!(ends_after(heal(0, 1, false)), [Some(2), None]);
-        assert_eq!(ends_after(heal(1, 0, false)), [None, Some(2)]);
-        assert_eq!(ends_after(heal(1, 0, true)), [Some(2), Some(2)]);
-        assert_eq!(ends(&[cut(0, 1, false), heal(1, 0, false)]), [None]);
-    }
-
-    #[test]
-    fn degradation_lasts_until_link_is_reconfigured() {
-        let set = |slow_percent| Action::Degrade {
-            a: NodeId(0).into(),
-            b: NodeId(1).into(),
-            settings: LinkOverride {
-                slow_percent,
-                loss_permille: None,
-            },
-        };
-        assert_eq!(ends(&[set(Some(300)), heal(0, 1, true)]), [None]);
-        let slower = [set(Some(300)), set(Some(900)), set(None)];
-        assert_eq!(ends(&slower), [Some(1), Some(2)]);
-        assert_eq!(ends(&[set(Some(300)), Action::HealAll]), [Some(1)]);
-    }
+    faults
 }

@@ -5,8 +5,8 @@
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::msg;
+use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::{Protocol, ProtocolEvent};
 use quorate_run::record::{MarkerEvent, RecordedMessage, TraceMarker, leader_terms};
 use quorate_run::{MessageId, Run, describe_action, endpoint_label};
 use quorate_sim::action::Action;
@@ -210,11 +210,11 @@ fn filtered_timeline(
         markers: markers
             .filter_map(|marker| timeline_marker(marker, run.protocol()))
             .collect(),
-        faults: fault_intervals(run.trace().actions(), run.protocol().size(), run.end().at)
+        faults: fault_intervals(run.trace().faults.effects())
             .into_iter()
             .filter(|fault| fault.from <= to && fault.to.is_none_or(|end| end >= from))
             .collect(),
-        leader_terms: leader_terms(run.trace().markers.iter())
+        leader_terms: leader_terms(run.trace())
             .into_iter()
             .filter(|term| term.from <= to && term.to.is_none_or(|end| end >= from))
             .collect(),
@@ -230,13 +230,11 @@ fn is_manual_timeout(run: &Run, marker: &TraceMarker) -> bool {
 
 /// Returns whether a node has restarted in its old role, and so has won no election.
 pub(crate) fn is_resumed_leadership(run: &Run, marker: &TraceMarker) -> bool {
-    matches!(
-        marker.event,
-        MarkerEvent::Protocol(_, ProtocolEvent::BecameLeader { .. })
-    ) && matches!(
-        run.trace().event(marker.step).map(|event| event.kind),
-        Some(SimEvent::Action(Action::Restart(_)))
-    )
+    let MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { .. }) = marker.event else {
+        return false;
+    };
+    let effect = run.trace().faults.at_step(marker.step);
+    effect.is_some_and(|effect| effect.restarted().contains(node))
 }
 
 /// Returns a message's delivery status as of `at`. A message lost on sending is reported as lost

@@ -6,6 +6,7 @@
 
 mod blocks;
 mod entries;
+mod faults;
 mod labels;
 mod leaders;
 mod recorder;
@@ -16,7 +17,7 @@ use std::collections::VecDeque;
 use quorate_check::consistency::ConsistencyMonitor;
 use quorate_core::ids::Micros;
 use quorate_core::op::RequestId;
-use quorate_sim::action::Action;
+use quorate_protocol_api::tally::TallyReport;
 use quorate_sim::manual::NEVER;
 use quorate_sim::observer::DeliveryStatus;
 use quorate_sim::world::World;
@@ -28,6 +29,7 @@ pub use blocks::BlockHistory;
 pub use entries::{
     MarkerEvent, MessageId, Operation, RecordedEvent, RecordedMessage, Reschedule, TraceMarker,
 };
+pub use faults::{FaultEffect, FaultLog};
 pub use leaders::{LeaderTerm, leader_terms};
 pub(crate) use recorder::Recorder;
 pub use tallies::{TallyHistory, TallyRecord};
@@ -61,6 +63,7 @@ pub struct Trace {
     pub consistency: Option<ConsistencyMonitor>,
     /// An index of notable events, such as faults, elections and decisions.
     pub markers: VecDeque<TraceMarker>,
+    pub faults: FaultLog,
     pub tallies: TallyHistory,
     /// Whether protocols are asked to report their tallies.
     pub records_tallies: bool,
@@ -82,6 +85,7 @@ impl Default for Trace {
             operations_truncated: false,
             consistency: None,
             markers: VecDeque::new(),
+            faults: FaultLog::default(),
             tallies: TallyHistory::default(),
             records_tallies: true,
             blocks: BlockHistory::default(),
@@ -103,14 +107,6 @@ impl Trace {
     /// Returns the step number of the oldest retained event.
     pub fn first_step(&self) -> u64 {
         self.first_step
-    }
-
-    /// Returns the recorded actions in order, each with its step and time.
-    pub fn actions(&self) -> impl Iterator<Item = (u64, Micros, Action)> {
-        self.markers.iter().filter_map(|marker| match marker.event {
-            MarkerEvent::Action(action) => Some((marker.step, marker.at, action)),
-            _ => None,
-        })
     }
 
     /// Returns the event with this zero-based step number, if it is retained.
@@ -224,6 +220,7 @@ impl Trace {
             }
         });
         trace.markers.retain(|marker| marker.step < steps);
+        trace.faults.rewind_to(steps);
         trace.tallies.rewind_to(steps);
         trace.now = at;
         trace
@@ -257,6 +254,7 @@ impl Trace {
             + self.messages.capacity() * size_of::<RecordedMessage>()
             + self.operations.capacity() * size_of::<Operation>()
             + self.markers.capacity() * size_of::<TraceMarker>()
+            + self.faults.bytes()
             + self.tallies.bytes()
             + self.blocks.bytes()
     }
@@ -302,6 +300,15 @@ impl Trace {
             step: self.steps() - 1,
             at: self.now,
         }
+    }
+
+    /// Records the effect of the current event. A node that crashes abandons its tallies.
+    pub(crate) fn record_fault(&mut self, effect: FaultEffect) {
+        let now = self.current_event();
+        for node in effect.crashed().iter() {
+            self.tallies.on_report(now, node, TallyReport::AllAbandoned);
+        }
+        self.faults.push(effect);
     }
 
     fn push_marker(&mut self, event: MarkerEvent) {

@@ -54,9 +54,6 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         if let SimEvent::Action(action) = event {
             trace.push_marker(MarkerEvent::Action(action));
         }
-        if let SimEvent::Action(Action::Kill(node) | Action::LoseDisk(node)) = event {
-            self.on_tally(node, TallyReport::AllAbandoned);
-        }
     }
 
     fn on_send(&mut self, message: SentMessage<'_, AnyProtocol>) {

@@ -46,7 +46,7 @@ impl ObservedRun {
             last_planned: BTreeMap::new(),
         };
         observed.observe_tallies();
-        for leader in leader_terms(observed.run.trace().markers.iter()) {
+        for leader in leader_terms(observed.run.trace()) {
             observed.election.on_leader(leader.term);
         }
         observed

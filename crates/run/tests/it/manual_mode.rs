@@ -8,6 +8,7 @@ use quorate_protocol_api::{PropertyId, PropertyKind};
 use quorate_run::any::AnyDurable;
 use quorate_run::liveness::request_liveness;
 use quorate_run::probe::diagnose;
+use quorate_run::record::MarkerEvent;
 use quorate_run::{PropertyStatus, Run, catalog};
 use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::scenario::{Scenario, permalink};
@@ -73,7 +74,9 @@ fn figures_skip_no_action_and_end_at_rest_in_manual_mode() {
     ] {
         let mut run = open_scenario(&scenario);
         run.advance_to(HOUR);
-        assert_eq!(run.trace().actions().count(), scenario.schedule.len());
+        let markers = run.trace().markers.iter();
+        let applied = markers.filter(|marker| matches!(marker.event, MarkerEvent::Action(_)));
+        assert_eq!(applied.count(), scenario.schedule.len());
         assert!(run.is_manual() && !run.is_moving());
     }
 }

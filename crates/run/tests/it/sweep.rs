@@ -263,7 +263,7 @@ fn split_votes_are_first_elections_without_a_winner() {
     raft.network.delay = Delay::Fixed(ms(300));
     let sweep = Sweep::new(raft, ms(6_000));
     let lacks_first_term = |seed: &u64| {
-        let terms = leader_terms(simulate(&sweep, *seed).trace().markers.iter());
+        let terms = leader_terms(simulate(&sweep, *seed).trace());
         terms.iter().all(|leader| leader.term > 1)
     };
     let split_votes = (1..=30).filter(lacks_first_term).count() as u64;

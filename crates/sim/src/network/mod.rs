@@ -3,15 +3,19 @@
 //!
 //! A peer is a node or a client. A link is one direction between two peers.
 
+mod link_set;
+
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 
 use crate::action::{LinkOverride, MessageKey};
 use crate::delay::MAX_DELAY;
+use crate::fault_state::DegradedLink;
 use crate::rng::{KeyedRng, RngPurpose};
 use crate::scenario::NetworkSettings;
+pub use link_set::LinkSet;
 
-/// The maximum number of nodes and clients together. Each needs one bit in a `u128` row of
-/// `Network::cut`.
+/// The maximum number of nodes and clients together. Each needs one bit in a `u128` row of a
+/// [`LinkSet`].
 const MAX_PEERS: u8 = 127;
 /// The loss rate at which every message is lost.
 const TOTAL_LOSS_PERMILLE: u16 = 1_000;
@@ -24,8 +28,7 @@ pub struct Network {
     node_count: u8,
     /// The number of nodes plus the number of clients.
     peer_count: u8,
-    /// A bit matrix: bit `to` of row `from` is set if that link is cut.
-    cut: Vec<u128>,
+    cut: LinkSet,
     /// Per-link overrides as `(from, to, override)`, sorted by link.
     overrides: Vec<(u8, u8, LinkOverride)>,
     /// The number of messages sent on each link. The count seeds the random delay and loss of the
@@ -71,7 +74,7 @@ impl Network {
             seed,
             node_count: nodes,
             peer_count: peers,
-            cut: vec![0; usize::from(peers)],
+            cut: LinkSet::new(nodes),
             overrides: Vec::new(),
             sent: vec![0; links],
             client_positions: vec![None; clients.into()],
@@ -89,7 +92,6 @@ impl Network {
         let peers = usize::from(self.peer_count);
         self.sent = grow_matrix(&self.sent, peers);
         self.last_arrival = grow_matrix(&self.last_arrival, peers);
-        self.cut.push(0);
         self.client_positions.push(None);
         self.peer_count += 1;
         assert!(
@@ -98,12 +100,8 @@ impl Network {
         );
     }
 
-    /// Returns the index of a peer: nodes first, then clients.
     fn peer_index(&self, peer: Endpoint) -> u8 {
-        match peer {
-            Endpoint::Node(node) => node.0,
-            Endpoint::Client(client) => self.node_count + client.0,
-        }
+        peer_index(self.node_count, peer)
     }
 
     fn peer(&self, index: u8) -> Endpoint {
@@ -209,7 +207,7 @@ impl Network {
     }
 
     pub(crate) fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
-        self.cut[usize::from(self.peer_index(from))] >> self.peer_index(to) & 1 == 1
+        self.cut.contains(from, to)
     }
 
     /// Puts a client on the same side of any partition as `node`.
@@ -242,12 +240,10 @@ impl Network {
     }
 
     pub fn set_cut(&mut self, from: Endpoint, to: Endpoint, cut: bool) {
-        let bit = 1u128 << self.peer_index(to);
-        let from = usize::from(self.peer_index(from));
         if cut {
-            self.cut[from] |= bit;
+            self.cut.insert(from, to);
         } else {
-            self.cut[from] &= !bit;
+            self.cut.remove(from, to);
         }
     }
 
@@ -284,17 +280,37 @@ impl Network {
 
     /// Restores all links and removes all overrides.
     pub fn heal(&mut self) {
-        self.cut.fill(0);
+        self.cut.clear();
         self.overrides.clear();
     }
 
     pub fn is_healthy(&self) -> bool {
-        self.overrides.is_empty() && self.cut.iter().all(|&row| row == 0)
+        self.overrides.is_empty() && self.cut.is_empty()
     }
 
     /// Returns the number of directed links that are cut.
     pub fn cut_count(&self) -> u32 {
-        self.cut.iter().map(|row| row.count_ones()).sum()
+        self.cut.len()
+    }
+
+    pub(crate) fn cut_links(&self) -> &LinkSet {
+        &self.cut
+    }
+
+    pub(crate) fn degraded_links(&self) -> impl Iterator<Item = DegradedLink> {
+        self.overrides
+            .iter()
+            .map(|&(from, to, settings)| DegradedLink {
+                from: self.peer(from),
+                to: self.peer(to),
+                settings,
+            })
+    }
+
+    /// Returns each client that has been placed, with the node that it is next to.
+    pub(crate) fn placed_clients(&self) -> impl Iterator<Item = (ClientId, NodeId)> {
+        let positions = (0..).map(ClientId).zip(&self.client_positions);
+        positions.filter_map(|(client, node)| Some((client, (*node)?)))
     }
 
     /// Returns every link that is cut or has an override, in link order.
@@ -391,6 +407,14 @@ impl Network {
     /// Returns whether neither direction between two nodes is cut.
     fn is_linked(&self, a: NodeId, b: NodeId) -> bool {
         !self.is_cut(a.into(), b.into()) && !self.is_cut(b.into(), a.into())
+    }
+}
+
+/// Returns the index of a peer: nodes first, then clients.
+fn peer_index(node_count: u8, peer: Endpoint) -> u8 {
+    match peer {
+        Endpoint::Node(node) => node.0,
+        Endpoint::Client(client) => node_count + client.0,
     }
 }
 

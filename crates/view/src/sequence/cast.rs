@@ -8,9 +8,9 @@ use quorate_core::msg;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::MessageKind;
-use quorate_run::record::MarkerEvent;
+use quorate_run::record::FaultEffect;
 use quorate_run::{Run, endpoint_label};
-use quorate_sim::action::Action;
+use quorate_sim::fault_state::FaultState;
 
 use super::story::Topic;
 use super::{MAX_SEPARATE_NODES, MessageGroup};
@@ -43,12 +43,9 @@ pub(super) struct Cast {
     pub sides: Rc<[NodeSet]>,
     /// The last value of `sides` with more than one side. It keeps lifelines in place after a heal.
     last_partition: Option<Rc<[NodeSet]>>,
-    /// For each node, the nodes that it can send to.
-    links: Vec<NodeSet>,
-    crashed: NodeSet,
-    paused: NodeSet,
-    /// The node that each client has been placed next to.
-    homes: [Option<NodeId>; MAX_CLIENTS as usize],
+    /// All nodes of the cluster.
+    nodes: NodeSet,
+    faults: Rc<FaultState>,
     /// The nodes that have most recently been sent a request or made a proposal, oldest first.
     leads: Vec<NodeId>,
 }
@@ -56,38 +53,20 @@ pub(super) struct Cast {
 impl Cast {
     /// Returns the state after the first `steps` events.
     pub fn before(run: &Run, steps: u64) -> Cast {
-        let all = NodeSet::all(run.protocol().size());
+        let nodes = NodeSet::all(run.protocol().size());
         let mut cast = Cast {
-            sides: Rc::new([all]),
-            links: vec![all; all.len().into()],
+            sides: Rc::new([nodes]),
+            nodes,
             ..Cast::default()
         };
-        let markers = run.trace().markers.iter();
-        for marker in markers.take_while(|marker| marker.step < steps) {
-            if let MarkerEvent::Action(action) = marker.event {
-                cast.on_action(action);
-            }
+        for effect in run.trace().faults.during(0..steps) {
+            cast.on_fault(effect);
         }
         cast
     }
 
-    pub fn on_action(&mut self, action: Action) {
-        let all = NodeSet::all(self.links.len() as u8);
-        match action {
-            Action::Kill(node) | Action::LoseDisk(node) => self.crashed = self.crashed.with(node),
-            Action::Pause(node) => self.paused = self.paused.with(node),
-            Action::Restart(node) | Action::Resume(node) => {
-                self.crashed.remove(node);
-                self.paused.remove(node);
-            }
-            Action::PlaceClient { client, node } => self.homes[client.index()] = Some(node),
-            Action::Partition(group) => self.partition(group),
-            Action::Isolate(node) => self.partition(NodeSet::EMPTY.with(node)),
-            Action::HealAll => self.links.fill(all),
-            Action::Cut { from, to, both } => self.set_link(from, to, both, NodeSet::without),
-            Action::Heal { from, to, both } => self.set_link(from, to, both, NodeSet::with),
-            _ => return,
-        }
+    pub fn on_fault(&mut self, effect: &FaultEffect) {
+        self.faults = Rc::clone(&effect.after);
         let sides = self.find_sides();
         if *sides != *self.sides {
             self.sides = sides.into();
@@ -113,9 +92,9 @@ impl Cast {
 
     /// Returns whether `voter` is running, and can exchange messages with `collector`.
     fn is_connected(&self, voter: NodeId, collector: NodeId) -> bool {
-        !self.crashed.union(self.paused).contains(voter)
-            && self.links[voter.index()].contains(collector)
-            && self.links[collector.index()].contains(voter)
+        !self.faults.stopped().contains(voter)
+            && self.reachable_from(voter).contains(collector)
+            && self.reachable_from(collector).contains(voter)
     }
 
     /// Returns the voters that are running and connected to a tally's collector.
@@ -147,7 +126,7 @@ impl Cast {
     /// Returns the lifelines from left to right. Each side of the last partition stays together, with
     /// its clients on the outside. Participants share a lifeline only if `may_group` is set.
     pub fn lifelines(&self, run: &Run, may_group: bool) -> Vec<Lifeline> {
-        let is_grouped = may_group && self.links.len() > MAX_SEPARATE_NODES.into();
+        let is_grouped = may_group && self.nodes.len() > MAX_SEPARATE_NODES;
         let mut sides = self.last_partition.as_ref().unwrap_or(&self.sides).to_vec();
         if is_grouped && sides.len() > MAX_SEPARATE_SIDES {
             let rest = sides.drain(MAX_SEPARATE_SIDES - 1..).reduce(NodeSet::union);
@@ -179,7 +158,8 @@ impl Cast {
 
     fn clients(&self, run: &Run) -> impl Iterator<Item = Lifeline> {
         let count = run.cursor().world.clients.len();
-        let clients = (0..MAX_CLIENTS).map(ClientId).zip(self.homes);
+        let clients = (0..MAX_CLIENTS).map(ClientId);
+        let clients = clients.map(|id| (id, self.faults.client_position(id)));
         let existing = clients.filter(move |(id, home)| id.index() < count || home.is_some());
         let in_use = existing.filter(|(id, _)| !is_unused(run, *id));
         in_use.map(|(id, home)| single_lifeline(id.into(), home))
@@ -192,7 +172,7 @@ impl Cast {
         let services: NodeSet = side.iter().filter(is_service).collect();
         let members = side.difference(services);
         let leads = members.intersection(self.leads.iter().copied().collect());
-        let crashed = members.difference(leads).intersection(self.crashed);
+        let crashed = members.difference(leads).intersection(self.faults.crashed);
         let others = members.difference(leads).difference(crashed);
         let others_label = if others == members {
             msg!("sequence.node_count", count = others.len())
@@ -226,36 +206,18 @@ impl Cast {
         lifelines
     }
 
-    fn partition(&mut self, group: NodeSet) {
-        for (node, links) in (0..).map(NodeId).zip(&mut self.links) {
-            *links = if group.contains(node) {
-                links.intersection(group)
-            } else {
-                links.difference(group)
-            };
-        }
-    }
-
-    fn set_link(
-        &mut self,
-        from: Endpoint,
-        to: Endpoint,
-        both: bool,
-        change: fn(NodeSet, NodeId) -> NodeSet,
-    ) {
-        if let (Some(from), Some(to)) = (from.node(), to.node()) {
-            self.links[from.index()] = change(self.links[from.index()], to);
-            if both {
-                self.links[to.index()] = change(self.links[to.index()], from);
-            }
-        }
+    /// Returns the nodes that `node` can send to, including itself.
+    fn reachable_from(&self, node: NodeId) -> NodeSet {
+        self.nodes
+            .difference(self.faults.cut_links.nodes_from(node))
     }
 
     fn find_sides(&self) -> Vec<NodeSet> {
         let mut sides: Vec<NodeSet> = Vec::new();
-        for links in &self.links {
-            let joined = sides.extract_if(.., |side| !side.intersection(*links).is_empty());
-            let side = joined.fold(*links, NodeSet::union);
+        for node in self.nodes.iter() {
+            let reachable = self.reachable_from(node);
+            let joined = sides.extract_if(.., |side| !side.intersection(reachable).is_empty());
+            let side = joined.fold(reachable, NodeSet::union);
             sides.push(side);
         }
         sides.sort_by_key(|side| side.iter().next());

@@ -2,9 +2,10 @@
 
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Tally;
-use quorate_run::record::{MarkerEvent, RecordedEvent, RecordedMessage, Trace, TraceMarker};
+use quorate_run::record::{
+    FaultEffect, MarkerEvent, RecordedEvent, RecordedMessage, Trace, TraceMarker,
+};
 use quorate_run::{MessageId, Run, RunPosition};
-use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 
 use super::CountedVotes;
@@ -81,12 +82,16 @@ impl<'a> EventContext<'a> {
 
     /// Returns whether the sender of a message has crashed or been paused since it sent it.
     pub fn has_sender_stopped(self, message: &RecordedMessage) -> bool {
-        self.markers_since(message).any(|marker| match marker {
-            MarkerEvent::Action(
-                Action::Kill(node) | Action::LoseDisk(node) | Action::Pause(node),
-            ) => message.key.from == node.into(),
-            _ => false,
-        })
+        let Some(sender) = message.key.from.node() else {
+            return false;
+        };
+        let since = self.trace().faults.during(message.send_step + 1..self.step);
+        since.iter().any(|effect| effect.stopped().contains(sender))
+    }
+
+    /// Returns what the event did to the nodes and links, if it is a fault or a repair.
+    pub fn fault_effect(self) -> Option<&'a FaultEffect> {
+        self.trace().faults.at_step(self.step)
     }
 
     /// Returns the tallies that the event changed, newest first.

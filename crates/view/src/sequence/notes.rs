@@ -74,9 +74,15 @@ impl StoryBuilder {
 
     /// Adds the note for an action, unless arrows show it.
     pub(super) fn add_action(&mut self, context: EventContext<'_>) {
-        let (SimEvent::Action(action), Some((_, marker))) =
-            (context.event.kind, context.markers().next())
-        else {
+        let SimEvent::Action(action) = context.event.kind else {
+            return;
+        };
+        let sides_before = Rc::clone(&self.cast.sides);
+        let effect = context.fault_effect();
+        if let Some(effect) = effect {
+            self.cast.on_fault(effect);
+        }
+        let Some((_, marker)) = context.markers().next() else {
             return;
         };
         if let (Action::FireTimer { node, .. }, Some(timer)) = (action, context.event.timer)
@@ -84,8 +90,6 @@ impl StoryBuilder {
         {
             return self.add_fired_timer(context, node, timer);
         }
-        let sides_before = Rc::clone(&self.cast.sides);
-        self.cast.on_action(action);
         let Some(mut note) = marker_note(context.run, marker) else {
             return;
         };
@@ -120,8 +124,10 @@ impl StoryBuilder {
             _ => {}
         }
         let place = self.add_note(context, topic, None, note);
-        if let Action::Restart(node) | Action::Resume(node) = action {
-            self.add_actors(place.story, Endpoint::Node(node).into());
+        if let Some(effect) = effect
+            && !effect.revived().is_empty()
+        {
+            self.add_actors(place.story, effect.revived().into());
         }
     }
 

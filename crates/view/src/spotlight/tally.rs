@@ -11,8 +11,6 @@ use quorate_protocol_api::tally::{Count, Requirement, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_run::liveness::{Obstacle, RequestLiveness};
 use quorate_run::{Run, WriteFate};
-use quorate_sim::action::Action;
-use quorate_sim::observer::SimEvent;
 
 use super::RequestAccount;
 
@@ -251,11 +249,8 @@ pub(super) fn is_same_vote(a: &Tally, b: &Tally) -> bool {
 
 /// Returns whether a count that last changed at `step` was ended by a crash of its collector.
 pub(super) fn has_collector_crashed(run: &Run, step: u64) -> bool {
-    let event = run.trace().event(step).map(|event| event.kind);
-    matches!(
-        event,
-        Some(SimEvent::Action(Action::Kill(_) | Action::LoseDisk(_)))
-    )
+    let effect = run.trace().faults.at_step(step);
+    effect.is_some_and(|effect| !effect.crashed().is_empty())
 }
 
 /// Returns the yes voters of a tally as of `step`, in the order in which they were counted.

@@ -6,6 +6,7 @@ mod after_heal;
 mod asymmetric_partitions;
 mod availability_status;
 mod claims;
+mod faults;
 mod flow;
 mod last_action;
 mod load;
