@@ -4,7 +4,7 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_render::export::flowchart::flowchart;
 use quorate_session::badge::Badge;
-use quorate_session::{Intent, MenuId, Panel, Selection, Side, View};
+use quorate_session::{ComparisonSide, Intent, MenuId, Panel, Selection, View};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::cluster_sizes::ClusterSizes;
 use quorate_view::flow::ChartFocus;
@@ -127,7 +127,11 @@ impl App {
         let layouts = layout_switcher(
             active.layout,
             self.is_layout_fallback,
-            active.on_side(Side::First).panels.cluster.layouts(),
+            active
+                .on_side(ComparisonSide::First)
+                .panels
+                .cluster
+                .layouts(),
             lang,
         );
         let panel = html! {

@@ -6,28 +6,28 @@ use quorate_protocol_api::definition::MODE_PARAM;
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::last_common_position;
-use quorate_session::Side;
+use quorate_session::ComparisonSide;
 
 use super::App;
 use crate::dialogs::branches::branch_name;
 
 impl App {
     /// Returns the name of the example program or branch shown on `side`, if it has one.
-    pub(super) fn side_name(&self, side: Side) -> Option<String> {
+    pub(super) fn side_name(&self, side: ComparisonSide) -> Option<String> {
         let first = self.session.active_run();
         let second = first.comparison.second()?;
         if first.program() == second.program() {
             return self.branch_name(side);
         }
         let program = match side {
-            Side::First => first.program()?,
-            Side::Second => second.program()?,
+            ComparisonSide::First => first.program()?,
+            ComparisonSide::Second => second.program()?,
         };
         let example = self.session.presets().find_by_program(program)?;
         Some(example.name.in_lang(self.session.lang()).to_owned())
     }
 
-    fn branch_name(&self, side: Side) -> Option<String> {
+    fn branch_name(&self, side: ComparisonSide) -> Option<String> {
         let session = &self.session;
         let active = session.active_run();
         let compared = active.comparison.branch()?;

@@ -5,7 +5,7 @@
 //! dialog offers after a panic.
 
 use gloo::render::request_animation_frame;
-use quorate_session::Side;
+use quorate_session::ComparisonSide;
 
 use super::{App, Msg, late};
 use crate::browser::crash;
@@ -94,9 +94,11 @@ impl App {
             (tools.paint)(self);
         }
         let (session, active) = (&self.session, self.session.active_run());
-        self.stage.paint(active.on_side(Side::First).run());
+        self.stage
+            .paint(active.on_side(ComparisonSide::First).run());
         if active.comparison.second().is_some() {
-            self.second_stage.paint(active.on_side(Side::Second).run());
+            self.second_stage
+                .paint(active.on_side(ComparisonSide::Second).run());
         }
         self.timeline.paint(active);
         // Changing text forces a layout, so the clock updates less often than the canvases.

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_session::{Intent, Side, Tool, View};
+use quorate_session::{ComparisonSide, Intent, Tool, View};
 use yew::prelude::*;
 
 use super::App;
@@ -64,15 +64,15 @@ impl App {
             let is_own = side == active.comparison.own_side();
             html! {
                 <StatusLineView status={active.on_side(side).status()} {audience_prompt}
-                    toast={toast.filter(|_| side == Side::First)}
+                    toast={toast.filter(|_| side == ComparisonSide::First)}
                     chosen_request={active.on_side(side).panels.chosen_request}
                     is_interactive={is_own && self.parent.is_none()} />
             }
         };
         html! {
             <>
-                { line(Side::First) }
-                if active.comparison.second().is_some() { { line(Side::Second) } }
+                { line(ComparisonSide::First) }
+                if active.comparison.second().is_some() { { line(ComparisonSide::Second) } }
             </>
         }
     }

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_session::{Intent, Selection, Side, View};
+use quorate_session::{ComparisonSide, Intent, Selection, View};
 use yew::prelude::*;
 
 use super::App;
@@ -117,9 +117,9 @@ impl App {
     pub(super) fn stages(&self) -> Html {
         let (session, active) = (&self.session, self.session.active_run());
         if active.comparison.second().is_none() {
-            return self.render_stage(Side::First);
+            return self.render_stage(ComparisonSide::First);
         }
-        let column = |side: Side| {
+        let column = |side: ComparisonSide| {
             let setup = || {
                 let [own, other] = [side, side.other()].map(|side| {
                     let shown = active.on_side(side);
@@ -132,8 +132,8 @@ impl App {
             };
             let name = self.side_name(side).unwrap_or_else(setup);
             let id = match side {
-                Side::First => "side-first",
-                Side::Second => "side-second",
+                ComparisonSide::First => "side-first",
+                ComparisonSide::Second => "side-second",
             };
             html! {
                 <SideScope {side} key={id}>
@@ -153,18 +153,18 @@ impl App {
                 <p class="fork-note" data-testid="fork-summary" hidden={active.comparison.branch().is_none()}>
                     { self.fork_summary() }
                 </p>
-                { column(Side::First) }
-                { column(Side::Second) }
+                { column(ComparisonSide::First) }
+                { column(ComparisonSide::Second) }
             </div>
         }
     }
 
-    fn render_stage(&self, side: Side) -> Html {
+    fn render_stage(&self, side: ComparisonSide) -> Html {
         let (session, active) = (&self.session, self.session.active_run());
         let panels = &active.on_side(side).panels;
         let handle = match side {
-            Side::First => &self.stage,
-            Side::Second => &self.second_stage,
+            ComparisonSide::First => &self.stage,
+            ComparisonSide::Second => &self.second_stage,
         };
         let selection = if side == active.comparison.side {
             active.selection
@@ -184,7 +184,7 @@ impl App {
         });
         let has_unused_clients = has_buttons && session.is_user_in_control();
         // The layout switcher describes the first of two stages.
-        let on_fallback = (side == Side::First).then(|| self.on_layout_fallback.clone());
+        let on_fallback = (side == ComparisonSide::First).then(|| self.on_layout_fallback.clone());
         html! {
             <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout} {on_fallback}
                 {selection} picks_nodes={active.pointer.picks_nodes()} {requests} {has_unused_clients}

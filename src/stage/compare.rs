@@ -1,13 +1,13 @@
 //! Routes intents to one of two compared runs.
 
-use quorate_session::{Intent, Side};
+use quorate_session::{ComparisonSide, Intent};
 use yew::prelude::*;
 
 use crate::context::{AppContext, use_app_context};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct SideScopeProps {
-    pub side: Side,
+    pub side: ComparisonSide,
     pub children: Html,
 }
 

@@ -43,8 +43,8 @@ pub use document::{Document, Origin, RunId};
 pub use effect::{Announcement, BrowserEffect};
 pub use extension::hidden::Hidden;
 pub use input::intent::{
-    BranchIntent, Intent, MenuId, Panel, PendingTool, PresentIntent, RequestDraft, RequestKind,
-    Selection, Side, Theme, Tool, View,
+    BranchIntent, ComparisonSide, Intent, MenuId, Panel, PendingTool, PresentIntent, RequestDraft,
+    RequestKind, Selection, Theme, Tool, View,
 };
 pub use modal::Modal;
 pub use player::Player;

@@ -10,7 +10,7 @@ use quorate_classroom::lesson::state::LearnIntent;
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_session::search::SearchIntent;
-use quorate_session::{Intent, Selection, Side, Tool, View};
+use quorate_session::{ComparisonSide, Intent, Selection, Tool, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 
@@ -157,7 +157,11 @@ fn typing_keeps_the_layout_the_selection_and_the_side() {
     let active = user.session.active_run();
     assert_eq!(
         (active.layout, active.selection, active.comparison.side),
-        (LayoutName::Chart, Selection::Node(NodeId(1)), Side::Second)
+        (
+            LayoutName::Chart,
+            Selection::Node(NodeId(1)),
+            ComparisonSide::Second
+        )
     );
 }
 

@@ -9,7 +9,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::BranchId;
-use quorate_session::{BranchIntent, Intent, Panel, PendingTool, Selection, Side, Tool};
+use quorate_session::{BranchIntent, ComparisonSide, Intent, Panel, PendingTool, Selection, Tool};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 
@@ -87,7 +87,10 @@ fn escape_leaves_innermost_mode() {
 fn compared_runs_share_faults() {
     let mut user = open_example_run();
     user.dispatch(Intent::OpenTool(Tool::Compare));
-    assert_eq!(user.session.active_run().comparison.side, Side::Second);
+    assert_eq!(
+        user.session.active_run().comparison.side,
+        ComparisonSide::Second
+    );
     let rule = user.session.active_run().panels.protocol.rules[0].id;
     user.dispatch(Intent::DisableRule(rule, true));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(3))));
@@ -106,7 +109,7 @@ fn compared_runs_share_faults() {
     // The link includes the second run, which also stays open when the first run's settings change.
     let link = user.link();
     let change = Box::new(Intent::DisableRule(rule, true));
-    user.dispatch(Intent::OnSide(Side::First, change));
+    user.dispatch(Intent::OnSide(ComparisonSide::First, change));
     assert!(user.session.active_run().comparison.second().is_some());
     let reopened = Launch {
         link: Some(&link),
@@ -121,7 +124,10 @@ fn compared_runs_share_faults() {
 fn slide_of_a_comparison_has_the_selected_side_and_says_so() {
     let mut user = open_example_run();
     user.dispatch(Intent::OpenTool(Tool::Compare));
-    for (side, name) in [(Side::Second, "second side"), (Side::First, "first side")] {
+    for (side, name) in [
+        (ComparisonSide::Second, "second side"),
+        (ComparisonSide::First, "first side"),
+    ] {
         let add = Box::new(LectureIntent::AddSlide.into());
         user.dispatch(Intent::OnSide(side, add));
         let lecture = user.session.classroom().lectures.selected().unwrap();

@@ -39,8 +39,8 @@ use quorate_session::playback::speed::Speed;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{
-    BranchIntent, Intent, MenuId, Modal, Panel, PendingTool, PresentIntent, RequestDraft,
-    RequestKind, Session, Side, Theme, Tool, View,
+    BranchIntent, ComparisonSide, Intent, MenuId, Modal, Panel, PendingTool, PresentIntent,
+    RequestDraft, RequestKind, Session, Theme, Tool, View,
 };
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::all_protocols;
@@ -188,8 +188,8 @@ impl Generator<'_> {
         OpenRun::new(article, row, link.destination().expect("the target exists"))
     }
 
-    fn side(&mut self) -> Side {
-        any_variant!(self, Side { 1 => First, 1 => Second, })
+    fn side(&mut self) -> ComparisonSide {
+        any_variant!(self, ComparisonSide { 1 => First, 1 => Second, })
     }
 
     fn panel(&mut self) -> Panel {

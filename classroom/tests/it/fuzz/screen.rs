@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use quorate_classroom::activity::Activity;
 use quorate_classroom::extension::ClassroomSession as _;
-use quorate_session::{Session, Side};
+use quorate_session::{ComparisonSide, Session};
 use quorate_session_harness::screen::ScreenReader;
 use quorate_sim::scenario::file::LayoutName;
 
@@ -66,7 +66,7 @@ fn read_visualizer(session: &Session) -> Screen {
     let branches = active.panels.branches.iter();
     let branches: Vec<_> = branches.map(|it| (it.parent, &it.name)).collect();
     let second_setup = active.document().second.as_ref().map(|_| {
-        let second = active.on_side(Side::Second);
+        let second = active.on_side(ComparisonSide::Second);
         (second.run().scenario(), second.now())
     });
     let narration = (

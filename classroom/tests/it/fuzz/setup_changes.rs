@@ -10,7 +10,7 @@ use quorate_classroom::extension::ClassroomSession as _;
 use quorate_protocol_api::params::{NO, ParamKind, YES};
 use quorate_run::RunPosition;
 use quorate_session::active_run::setup::Environment;
-use quorate_session::{ActiveRun, Intent, RunId, Session, Side, Tool};
+use quorate_session::{ActiveRun, ComparisonSide, Intent, RunId, Session, Tool};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::BranchTree;
@@ -197,7 +197,7 @@ fn check_sides_agree(active: &ActiveRun) {
     if active.document().second.is_none() || active.is_replaying() {
         return;
     }
-    let [first, second] = [Side::First, Side::Second].map(|side| {
+    let [first, second] = [ComparisonSide::First, ComparisonSide::Second].map(|side| {
         let mut scenario = active.on_side(side).run().scenario();
         // An override names a rule of one protocol.
         let is_shared = |entry: &TimedAction| !matches!(entry.action, Action::OverrideRule { .. });

@@ -12,7 +12,7 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
 use super::presets::Presets;
-use crate::{ActiveRun, Clock, Document, Side, playback};
+use crate::{ActiveRun, Clock, ComparisonSide, Document, playback};
 
 /// The real time that the second run may spend simulating in each call, to catch up with the first
 /// run.
@@ -24,7 +24,7 @@ pub struct Comparison {
     /// The branch that the second run shows, if two branches are compared.
     branch: Option<BranchId>,
     /// The selected side, which the panels describe and commands apply to.
-    pub side: Side,
+    pub side: ComparisonSide,
     /// The first run's change counter when the second run was last derived from it.
     synced_revision: Option<u64>,
     /// Whether the second run has yet to reach the simulated time of the first run.
@@ -74,7 +74,7 @@ impl ActiveRun {
         };
         let Some(scenario) = scenario else {
             (comparison.second, comparison.branch) = (None, None);
-            comparison.side = Side::First;
+            comparison.side = ComparisonSide::First;
             return Ok(());
         };
         let shown = comparison.second().map(ActiveRun::initial_scenario);
@@ -143,8 +143,8 @@ impl Comparison {
 
     /// Returns the side on which the first run is shown. Of two branches, the selected one is the
     /// first run's current branch.
-    pub fn own_side(&self) -> Side {
-        self.branch().map_or(Side::First, |_| self.side)
+    pub fn own_side(&self) -> ComparisonSide {
+        self.branch().map_or(ComparisonSide::First, |_| self.side)
     }
 
     /// Returns the second run if its side is selected.
@@ -164,7 +164,7 @@ impl Comparison {
     }
 
     /// Chooses the branch to show beside the current one, if any, and the selected side.
-    pub(crate) fn show(&mut self, branch: Option<BranchId>, side: Side) {
+    pub(crate) fn show(&mut self, branch: Option<BranchId>, side: ComparisonSide) {
         (self.branch, self.side) = (branch, side);
         self.invalidate();
     }

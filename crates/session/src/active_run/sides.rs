@@ -10,27 +10,27 @@ use quorate_core::{key, msg};
 use quorate_sim::action::Action;
 
 use crate::input::commands::heal_all;
-use crate::{ActiveRun, Selection, Side};
+use crate::{ActiveRun, ComparisonSide, Selection};
 
-impl Side {
-    pub fn other(self) -> Side {
+impl ComparisonSide {
+    pub fn other(self) -> ComparisonSide {
         match self {
-            Side::First => Side::Second,
-            Side::Second => Side::First,
+            ComparisonSide::First => ComparisonSide::Second,
+            ComparisonSide::Second => ComparisonSide::First,
         }
     }
 
     fn name(self) -> TextKey {
         match self {
-            Side::First => key!("compare.first"),
-            Side::Second => key!("compare.second"),
+            ComparisonSide::First => key!("compare.first"),
+            ComparisonSide::Second => key!("compare.second"),
         }
     }
 }
 
 impl ActiveRun {
     /// Returns the run that is shown on `side`. Without a comparison, that is this run.
-    pub fn on_side(&self, side: Side) -> &ActiveRun {
+    pub fn on_side(&self, side: ComparisonSide) -> &ActiveRun {
         match self.comparison.second() {
             Some(second) if side != self.comparison.own_side() => second,
             _ => self,
@@ -53,7 +53,7 @@ impl ActiveRun {
     }
 
     /// Selects a side, if there are two.
-    pub(crate) fn select_side(&mut self, side: Side) {
+    pub(crate) fn select_side(&mut self, side: ComparisonSide) {
         if self.comparison.second().is_none() || side == self.comparison.side {
             return;
         }
@@ -88,7 +88,7 @@ impl ActiveRun {
     pub fn repairs(&self) -> Vec<Action> {
         let mut repairs = heal_all(&self.panels.cluster);
         if self.document.second.is_some() {
-            let mut others = heal_all(&self.on_side(Side::Second).panels.cluster);
+            let mut others = heal_all(&self.on_side(ComparisonSide::Second).panels.cluster);
             others.retain(|action| !repairs.contains(action));
             repairs.extend(others);
         }
@@ -113,21 +113,21 @@ impl ActiveRun {
         if actions.contains(&Action::Manual(true)) {
             return Err(msg!("manual.not_while_compared"));
         }
-        let mut trials =
-            [Side::First, Side::Second].map(|side| self.on_side(side).run.copy_to_cursor());
+        let mut trials = [ComparisonSide::First, ComparisonSide::Second]
+            .map(|side| self.on_side(side).run.copy_to_cursor());
         let mut notice = None;
         for &action in actions {
             let (side, reason) = match trials.each_mut().map(|run| run.act(action)) {
                 [Ok(()), Ok(())] => continue,
-                [Err(reason), Ok(())] => (Side::First, reason),
-                [Ok(()), Err(reason)] => (Side::Second, reason),
+                [Err(reason), Ok(())] => (ComparisonSide::First, reason),
+                [Ok(()), Err(reason)] => (ComparisonSide::Second, reason),
                 [Err(first), Err(second)] => {
                     return Err(if self.is_focused() { first } else { second });
                 }
             };
             match (action, side) {
                 // These would make that side's scenario invalid.
-                (Action::OverrideRule { .. }, Side::First) => return Err(reason),
+                (Action::OverrideRule { .. }, ComparisonSide::First) => return Err(reason),
                 _ if action.chosen_replicas().is_some() => return Err(reason),
                 // That side has nothing to repair.
                 (Action::Restart(_) | Action::Resume(_) | Action::HealAll, _) => {}

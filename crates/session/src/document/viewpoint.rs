@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Document;
 use crate::playback::tour::Tour;
-use crate::{Selection, Side};
+use crate::{ComparisonSide, Selection};
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Snapshot {
@@ -38,7 +38,7 @@ pub(crate) struct Moment {
     /// The branch that is shown beside the current one.
     pub compared_branch: Option<BranchId>,
     /// The selected side of a comparison.
-    pub side: Side,
+    pub side: ComparisonSide,
 }
 
 impl Snapshot {

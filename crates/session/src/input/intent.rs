@@ -180,7 +180,7 @@ pub struct RequestDraft {
 
 /// One of the two runs in a side-by-side comparison.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub enum Side {
+pub enum ComparisonSide {
     #[default]
     First,
     Second,
@@ -300,7 +300,7 @@ pub enum Intent {
     /// Restarts the run without the user's actions.
     ResetRun,
     /// Selects one side of a comparison, and then applies the intent.
-    OnSide(Side, Box<Intent>),
+    OnSide(ComparisonSide, Box<Intent>),
     /// Notifies the user that a new version of the app is ready.
     UpdateAvailable,
     /// Reloads into the new version.

@@ -14,7 +14,7 @@ use crate::active_run::sandbox;
 use crate::active_run::setup::SetupChange;
 use crate::files::OpenedScenario;
 use crate::playback::tour::Tour;
-use crate::{BrowserEffect, Document, Edit, Panel, Selection, Side, View};
+use crate::{BrowserEffect, ComparisonSide, Document, Edit, Panel, Selection, View};
 
 impl Player {
     /// Opens a document that is built in or has been validated, as one undo step. Panics if it is invalid.
@@ -184,7 +184,7 @@ impl Player {
             let nodes = ParamValue::Number(active.panels.cluster.nodes.len() as u32 + 1);
             let setup = sandbox::with_nodes_if_valid(active.run.scenario(), nodes);
             self.edit(Edit::Compare(Some(Rc::new(setup))))?;
-            self.active_run.select_side(Side::Second);
+            self.active_run.select_side(ComparisonSide::Second);
         }
         self.active_run.on_focus_changed();
         Ok(())
@@ -199,7 +199,9 @@ impl Player {
         if document.second.is_some() {
             self.edit(Edit::Compare(None))?;
         }
-        self.active_run.comparison.show(Some(branch), Side::First);
+        self.active_run
+            .comparison
+            .show(Some(branch), ComparisonSide::First);
         self.sync_comparison();
         self.active_run.on_focus_changed();
         Ok(true)

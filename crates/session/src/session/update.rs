@@ -13,7 +13,8 @@ use crate::input::{clients, commands, keyboard_selection};
 use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
 use crate::{
-    BrowserEffect, Intent, Modal, PointerMode, RequestKind, Selection, Side, ToastKind, Tool, View,
+    BrowserEffect, ComparisonSide, Intent, Modal, PointerMode, RequestKind, Selection, ToastKind,
+    Tool, View,
 };
 
 impl Session {
@@ -32,7 +33,7 @@ impl Session {
         let intent = match command {
             // The embedding page is told about the first run only.
             EmbedCommand::Apply(intent) if !self.active_run.is_focused() => {
-                Intent::OnSide(Side::First, Box::new(intent))
+                Intent::OnSide(ComparisonSide::First, Box::new(intent))
             }
             EmbedCommand::Apply(intent) => intent,
             EmbedCommand::GoToTime(time) => {

@@ -7,7 +7,7 @@ use quorate_run::{BranchId, PropertyStatus};
 use quorate_session::files::FilesIntent;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::{ShareIntent, ShareTab};
-use quorate_session::{ActiveRun, BranchIntent, Intent, Selection, Side, Tool, View};
+use quorate_session::{ActiveRun, BranchIntent, ComparisonSide, Intent, Selection, Tool, View};
 
 use super::setup::{kill, notice, open_example, open_explore, schedule, tree};
 use crate::flows::search_worker::SearchWorker;
@@ -15,24 +15,24 @@ use crate::flows::user::TestUser;
 
 const COMPARE: Intent = Intent::OpenTool(Tool::Compare);
 
-fn on(side: Side, intent: Intent) -> Intent {
+fn on(side: ComparisonSide, intent: Intent) -> Intent {
     Intent::OnSide(side, Box::new(intent))
 }
 
-fn shown(user: &TestUser, side: Side) -> &ActiveRun {
+fn shown(user: &TestUser, side: ComparisonSide) -> &ActiveRun {
     user.session.active_run().on_side(side)
 }
 
 /// Returns the numbers of the nodes that are down on each side.
 fn down(user: &TestUser) -> [Vec<u8>; 2] {
-    [Side::First, Side::Second].map(|side| {
+    [ComparisonSide::First, ComparisonSide::Second].map(|side| {
         let nodes = shown(user, side).panels.cluster.nodes.iter();
         let down = nodes.filter(|node| node.status == NodeStatus::Down);
         down.map(|node| node.id.0 + 1).collect()
     })
 }
 
-fn kill_by_hand(user: &mut TestUser, side: Side, node: u8) {
+fn kill_by_hand(user: &mut TestUser, side: ComparisonSide, node: u8) {
     user.dispatch(on(side, Intent::Select(Selection::Node(NodeId(node)))));
     user.press_keys(&["k"]);
 }
@@ -44,10 +44,10 @@ fn search_is_about_the_selected_side() {
     user.dispatch(kill(4));
     user.dispatch(COMPARE);
     for (param, value) in [("nodes", 3), ("read", 1), ("write", 1)] {
-        user.dispatch(on(Side::Second, Intent::SetParam(param, value)));
+        user.dispatch(on(ComparisonSide::Second, Intent::SetParam(param, value)));
     }
     user.dispatch(Intent::Search(SearchIntent::Open));
-    let second = shown(&user, Side::Second).run().scenario();
+    let second = shown(&user, ComparisonSide::Second).run().scenario();
     let target = user.session.search().state().target.as_ref().unwrap();
     assert_eq!(*target.scenario, second);
 
@@ -63,7 +63,10 @@ fn search_is_about_the_selected_side() {
 
 #[test]
 fn change_of_one_side_keeps_the_other_and_what_they_share() {
-    for (side, other) in [(Side::Second, Side::First), (Side::First, Side::Second)] {
+    for (side, other) in [
+        (ComparisonSide::Second, ComparisonSide::First),
+        (ComparisonSide::First, ComparisonSide::Second),
+    ] {
         let mut user = open_example("register-first-reply");
         user.dispatch(kill(1));
         user.dispatch(Intent::Write(ClientId(0)));
@@ -93,23 +96,32 @@ fn mode_of_the_second_side_leaves_the_first_run_alone() {
     let first = tree(&user);
     user.dispatch(Intent::OpenMode("vote", "coordinator"));
     assert_eq!(tree(&user), first);
-    assert_eq!(shown(&user, Side::Second).panels.protocol.id, "vote");
+    assert_eq!(
+        shown(&user, ComparisonSide::Second).panels.protocol.id,
+        "vote"
+    );
 }
 
 #[test]
 fn node_that_only_one_side_has_can_be_killed_and_healed() {
     let mut user = open_explore();
     user.dispatch(COMPARE);
-    kill_by_hand(&mut user, Side::Second, 1);
+    kill_by_hand(&mut user, ComparisonSide::Second, 1);
     assert_eq!(notice(&user), "");
-    kill_by_hand(&mut user, Side::Second, 5);
+    kill_by_hand(&mut user, ComparisonSide::Second, 5);
     assert_eq!(down(&user), [vec![2], vec![2, 6]]);
     assert!(notice(&user).contains("first side"), "{}", notice(&user));
 
     let mut user = user.reload();
     assert_eq!(down(&user), [vec![2], vec![2, 6]]);
-    assert_eq!(user.session.active_run().comparison.side, Side::Second);
-    user.dispatch(on(Side::First, Intent::Select(Selection::Nothing)));
+    assert_eq!(
+        user.session.active_run().comparison.side,
+        ComparisonSide::Second
+    );
+    user.dispatch(on(
+        ComparisonSide::First,
+        Intent::Select(Selection::Nothing),
+    ));
     user.press_keys(&["h"]);
     assert!(down(&user).iter().all(Vec::is_empty));
     user.dispatch(Intent::Undo);
@@ -126,9 +138,9 @@ fn action_on_a_compared_branch_changes_only_that_branch() {
     user.dispatch(Intent::Branches(BranchIntent::Compare(BranchId(0))));
     assert_eq!(down(&user), [vec![5], vec![]]);
 
-    kill_by_hand(&mut user, Side::Second, 1);
+    kill_by_hand(&mut user, ComparisonSide::Second, 1);
     assert_eq!(down(&user), [vec![5], vec![2]]);
-    user.dispatch(on(Side::First, kill(2)));
+    user.dispatch(on(ComparisonSide::First, kill(2)));
     assert_eq!(down(&user), [vec![3, 5], vec![2]]);
     user.dispatch(Intent::Undo);
     assert_eq!(down(&user), [vec![5], vec![2]]);
@@ -139,18 +151,22 @@ fn playback_pauses_at_a_violation_of_the_second_side_and_can_return_there() {
     let mut user = open_example("register-first-reply");
     user.dispatch(Intent::DisableRule("first_reply", false));
     user.dispatch(COMPARE);
-    user.dispatch(on(Side::Second, Intent::SetParam("nodes", 3)));
-    user.dispatch(on(Side::Second, Intent::DisableRule("first_reply", true)));
+    user.dispatch(on(ComparisonSide::Second, Intent::SetParam("nodes", 3)));
+    user.dispatch(on(
+        ComparisonSide::Second,
+        Intent::DisableRule("first_reply", true),
+    ));
     let end = Micros::from_millis(1_400);
     user.wait_for("a pause", |session| {
         !session.active_run().playing || session.active_run().now() > end
     });
-    let second = shown(&user, Side::Second);
+    let second = shown(&user, ComparisonSide::Second);
     let mut properties = second.panels.properties.iter();
     let violated = properties.find(|state| state.status == PropertyStatus::Violated);
     let violation = violated.and_then(|state| state.violated_at).unwrap();
     let is_there = |user: &TestUser| {
-        user.now() == violation.at && shown(user, Side::Second).run().position() == violation
+        user.now() == violation.at
+            && shown(user, ComparisonSide::Second).run().position() == violation
     };
     assert!(is_there(&user));
 
@@ -169,12 +185,12 @@ fn steps_are_events_of_the_selected_side() {
     let mut user = open_example("register-first-reply");
     user.dispatch(COMPARE);
     user.dispatch(Intent::GoToStart);
-    let step = |user: &TestUser| shown(user, Side::Second).run().position().step;
+    let step = |user: &TestUser| shown(user, ComparisonSide::Second).run().position().step;
     let start = step(&user);
     for count in 1..=12 {
         user.dispatch(Intent::StepForward);
         assert_eq!(step(&user), start + count);
-        assert_eq!(shown(&user, Side::Second).now(), user.now());
+        assert_eq!(shown(&user, ComparisonSide::Second).now(), user.now());
     }
     user.dispatch(Intent::StepBack);
     assert_eq!(step(&user), start + 11);
@@ -186,7 +202,7 @@ fn time_passes_while_only_the_second_side_has_work() {
     user.dispatch(COMPARE);
     user.dispatch(Intent::OpenSandbox("raft"));
     user.wait_for("an election", |session| {
-        let second = session.active_run().on_side(Side::Second);
+        let second = session.active_run().on_side(ComparisonSide::Second);
         second.panels.cluster.coordinator.is_some()
     });
 }

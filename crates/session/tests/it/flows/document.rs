@@ -8,7 +8,7 @@ use quorate_session::files::FilesIntent;
 use quorate_session::navigation::HistoryEntry;
 use quorate_session::share::ShareTab;
 use quorate_session::share::embed::EmbedCommand;
-use quorate_session::{BranchIntent, Intent, Side, Tool, View};
+use quorate_session::{BranchIntent, ComparisonSide, Intent, Tool, View};
 use quorate_test_support::read_repo_file;
 use serde_json::{Value, json};
 
@@ -85,12 +85,15 @@ fn reload_keeps_a_comparison_of_branches() {
     for intent in [kill(0), Intent::GoToStart, kill(1), compare] {
         user.dispatch(intent);
     }
-    user.dispatch(Intent::OnSide(Side::Second, Box::new(Intent::Play(false))));
+    user.dispatch(Intent::OnSide(
+        ComparisonSide::Second,
+        Box::new(Intent::Play(false)),
+    ));
     let user = user.reload();
     let comparison = &user.session.active_run().comparison;
     assert_eq!(
         (comparison.branch(), comparison.side),
-        (Some(BranchId(1)), Side::Second)
+        (Some(BranchId(1)), ComparisonSide::Second)
     );
 }
 
