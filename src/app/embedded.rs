@@ -228,7 +228,7 @@ impl App {
             branch: active.panels.branch.0,
             branch_count: active.panels.branches.len() as u32,
             playing: active.playing,
-            has_next: self.session.narration().can_go_forward(),
+            has_next: self.session.narrator().can_go_forward(),
         };
         let last = &parent.last_posted;
         let is_due = !self.session.is_advancing()

@@ -99,7 +99,7 @@ impl App {
         let counter = html! {
             if !session.is_live_demo() {
                 <span class="step-counter" data-testid="step-counter">
-                    { session.narration().step_counter().to_string() }
+                    { session.narrator().step_counter().to_string() }
                 </span>
             }
         };

@@ -49,7 +49,7 @@ impl Export {
             span: options.span(run, export_context.window),
             content,
             scenario: run.scenario(),
-            captions: session.focused_narration().animation_captions(),
+            captions: session.focused_narrator().animation_captions(),
             name_prefix: options.file_name(run, ""),
         }
     }
@@ -90,7 +90,7 @@ impl Exporter {
         if self.request != request {
             self.request = request;
             let end = session
-                .focused_narration()
+                .focused_narrator()
                 .animation_captions()
                 .last()
                 .map(|last| last.at);

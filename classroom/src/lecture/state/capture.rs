@@ -1,7 +1,7 @@
 //! Creating lectures and their slides.
 
 use quorate_session::active_run::presets::Presets;
-use quorate_session::playback::narration::Narration;
+use quorate_session::playback::narration::Narrator;
 
 use crate::activity::Scene;
 use crate::lecture::{self, Lecture, Slide, SlideContent};
@@ -50,7 +50,7 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
     let is_in_lesson = scene.is_step_run && !matches!(slide, Some(SlideContent::Custom(_)));
     let title = title.or(is_in_lesson.then_some(&position.lesson.title));
     let title = title.cloned().unwrap_or_default();
-    let captions = Narration::new(active, presets).captions();
+    let captions = Narrator::new(active, presets).captions();
     Slide {
         layout: Some(layout),
         ..Slide::from_run(active.run(), title, &captions)

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_session::active_run::presets::Presets;
-use quorate_session::playback::narration::{Narration, StepCounter};
+use quorate_session::playback::narration::{Narrator, StepCounter};
 use quorate_sim::scenario::file::Caption;
 
 use crate::activity::Scene;
@@ -25,7 +25,7 @@ impl Scene<'_> {
     }
 
     fn captions(self, presets: &Presets) -> Rc<[Caption]> {
-        let own = || Narration::new(self.active, presets).own_captions();
+        let own = || Narrator::new(self.active, presets).own_captions();
         self.slide_captions().unwrap_or_else(own)
     }
 

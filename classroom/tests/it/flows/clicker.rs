@@ -49,7 +49,7 @@ fn present_with(open: Intent) -> TestUser {
 fn click_through(user: &mut TestUser) -> Vec<String> {
     let caption = |session: &Session| session.caption().map(|caption| caption.en);
     let mut captions: Vec<_> = caption(&user.session).into_iter().collect();
-    while user.session.narration().can_go_forward() {
+    while user.session.narrator().can_go_forward() {
         user.present(PresentIntent::Forward);
         user.wait_for("the next stop", |session| !session.active_run().playing);
         captions.extend(caption(&user.session));
@@ -60,7 +60,7 @@ fn click_through(user: &mut TestUser) -> Vec<String> {
 fn step_counter(user: &TestUser) -> String {
     let counter = user.session.scene().slide_counter();
     counter
-        .unwrap_or_else(|| user.session.narration().step_counter())
+        .unwrap_or_else(|| user.session.narrator().step_counter())
         .to_string()
 }
 

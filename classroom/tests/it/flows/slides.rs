@@ -113,14 +113,14 @@ fn exports_hide_answer_to_open_question() {
     );
     // The exported animation still pauses at each caption, but the captions are blank until the
     // question is answered.
-    let stops = user.session.narration().animation_captions();
+    let stops = user.session.narrator().animation_captions();
     assert!(stops.len() > 1 && stops.iter().all(|stop| stop.en.is_empty()));
     user.dispatch_learn(LearnIntent::Reveal);
     user.wait_for("the answer", |session| {
         session.scene().position.answer_shown
     });
     assert_eq!(user.session.active_run().hidden().question_time(), None);
-    let captions = user.session.narration().animation_captions();
+    let captions = user.session.narrator().animation_captions();
     assert!(captions.iter().all(|stop| !stop.en.is_empty()));
     let upcoming = captions.iter().filter(|stop| stop.at > user.now()).count();
     assert!(upcoming < captions.len(), "{captions:?}");

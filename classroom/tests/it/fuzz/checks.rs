@@ -176,12 +176,12 @@ fn run_queries(session: &Session) {
     }
     if session.embedded().is_some() {
         black_box((
-            session.narration().can_go_forward(),
-            session.narration().can_go_back(),
+            session.narrator().can_go_forward(),
+            session.narrator().can_go_back(),
         ));
     }
     if session.modal().share_tab() == Some(ShareTab::Files) {
-        black_box(session.narration().animation_captions());
+        black_box(session.narrator().animation_captions());
     }
     if let Some(share_state) = session.modal().share_state() {
         black_box((share_state.link(), share_state.is_within_limit()));

@@ -64,14 +64,14 @@ impl ActiveRun {
 
 /// Read-only queries about the captions of a run.
 #[derive(Clone, Copy)]
-pub struct Narration<'a> {
+pub struct Narrator<'a> {
     active: &'a ActiveRun,
     presets: &'a Presets,
 }
 
-impl<'a> Narration<'a> {
-    pub fn new(active: &'a ActiveRun, presets: &'a Presets) -> Narration<'a> {
-        Narration { active, presets }
+impl<'a> Narrator<'a> {
+    pub fn new(active: &'a ActiveRun, presets: &'a Presets) -> Narrator<'a> {
+        Narrator { active, presets }
     }
 
     /// Returns all captions in order. Each applies from its time until the next.

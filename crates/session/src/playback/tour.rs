@@ -91,7 +91,7 @@ impl Player {
     /// Returns the next caption, notable event or conclusion, which one frame must not pass.
     pub(crate) fn tour_stop(&self) -> Option<Stop> {
         let (end, now) = (self.tour()?.end, self.active_run.now());
-        let events = self.narration().generated();
+        let events = self.narrator().generated();
         let captions = self.active_run.file_captions().iter().chain(&*events);
         let times = captions.map(|caption| caption.at);
         let from = times.clone().filter(|at| *at <= now).max();

@@ -18,14 +18,14 @@ impl Player {
         match intent {
             PresentIntent::Forward => {
                 self.start_click();
-                match self.narration().next_stop() {
+                match self.narrator().next_stop() {
                     ClickerStop::Caption(time) => self.play_to(time),
                     stop => self.jump_to_stop(stop, Run::step_forward),
                 }
             }
             PresentIntent::Back => {
                 self.start_click();
-                self.jump_to_stop(self.narration().previous_stop(), Run::step_back);
+                self.jump_to_stop(self.narrator().previous_stop(), Run::step_back);
             }
             PresentIntent::DiscardChanges if self.active_run.what_if().is_some() => {
                 self.discard_what_if();

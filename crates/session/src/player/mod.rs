@@ -33,7 +33,7 @@ use crate::files::FileState;
 use crate::hints::Hint;
 use crate::jobs::JobIds;
 use crate::playback::Playback;
-use crate::playback::narration::Narration;
+use crate::playback::narration::Narrator;
 use crate::playback::presentation::Presentation;
 use crate::playback::speed::SpeedControl;
 use crate::preferences::Preferences;
@@ -119,20 +119,20 @@ impl Player {
         &self.active_run
     }
 
-    pub fn narration(&self) -> Narration<'_> {
-        Narration::new(&self.active_run, &self.presets)
+    pub fn narrator(&self) -> Narrator<'_> {
+        Narrator::new(&self.active_run, &self.presets)
     }
 
-    /// Returns the narration of the run that files and slides are made from.
-    pub fn focused_narration(&self) -> Narration<'_> {
-        Narration::new(self.active_run.focused(), &self.presets)
+    /// Returns the narrator of the run that files and slides are made from.
+    pub fn focused_narrator(&self) -> Narrator<'_> {
+        Narrator::new(self.active_run.focused(), &self.presets)
     }
 
     /// Returns the caption to show at the cursor. Where a tour has none, that is its description.
     pub fn caption(&self) -> Option<Caption> {
-        self.narration().caption(self.view).or_else(|| {
+        self.narrator().caption(self.view).or_else(|| {
             self.tour()?;
-            let LocalizedString { en, zh } = self.narration().summary()?.clone();
+            let LocalizedString { en, zh } = self.narrator().summary()?.clone();
             let at = Micros::ZERO;
             Some(Caption { at, en, zh })
         })

@@ -108,7 +108,7 @@ impl Session {
             .or_else(|| self.extension.as_ref()?.key(player, &name, shift))
             .or_else(|| player.run_binding(&name, shift));
         match self.embedded() {
-            Some(config) => embed::filter_key(config, key, intent, self.narration()),
+            Some(config) => embed::filter_key(config, key, intent, self.narrator()),
             None => intent,
         }
     }

@@ -59,7 +59,7 @@ impl Session {
                 // An animated export needs the run simulated up to its last caption. Skip this
                 // while a question is unanswered.
                 if format == ExportKind::Gif
-                    && let Some(last) = player.focused_narration().animation_captions().last()
+                    && let Some(last) = player.focused_narrator().animation_captions().last()
                     && player.active_run.hidden().question_time().is_none()
                 {
                     let active = &mut player.active_run;

@@ -10,7 +10,7 @@ use quorate_sim::scenario::tree::MAX_STEPS;
 use quorate_sim::scenario::validate::MAX_TIME;
 
 use super::url::UrlFragment;
-use crate::playback::narration::Narration;
+use crate::playback::narration::Narrator;
 use crate::playback::speed::Speed;
 use crate::{Intent, PresentIntent};
 
@@ -113,14 +113,14 @@ pub(crate) fn filter_key(
     config: EmbedConfig,
     key: &str,
     intent: Option<Intent>,
-    narration: Narration,
+    narrator: Narrator,
 ) -> Option<Intent> {
     let Some(click) = clicker_intent(key) else {
         return intent.filter(is_allowed_when_embedded);
     };
     let can_move = match click {
-        PresentIntent::Back => narration.can_go_back(),
-        _ => narration.can_go_forward(),
+        PresentIntent::Back => narrator.can_go_back(),
+        _ => narrator.can_go_forward(),
     };
     (config.captures_keys && can_move).then_some(Intent::Present(click))
 }

@@ -110,7 +110,7 @@ impl ShareState {
             with_lang: true,
             with_layout: true,
             qr_enlarged: false,
-            is_at_end: !player.narration().can_go_forward(),
+            is_at_end: !player.narrator().can_go_forward(),
             omission: parts.omission.clone(),
             copy_status: CopyStatus::NotCopied,
             copied_text: String::new(),

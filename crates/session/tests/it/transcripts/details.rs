@@ -55,7 +55,7 @@ pub fn read(session: &Session, name: &str) -> Result<String, String> {
 }
 
 fn captions(session: &Session) -> Vec<String> {
-    let captions = session.narration().captions();
+    let captions = session.narrator().captions();
     let lines = captions.iter().map(|caption| {
         let text = match session.lang() {
             Lang::En => &caption.en,
