@@ -52,7 +52,7 @@ pub(crate) fn questions(session: &Session, context: &AppContext) -> Html {
 
 /// Renders the name of the figure as a list of the library's figures.
 fn picker(figure: &Figure, session: &Session, context: &AppContext) -> Html {
-    let presets: Vec<_> = session.presets().snapshots().cloned().collect();
+    let presets: Vec<_> = session.presets().given_states().cloned().collect();
     let state = figure.grid().scenario().initial_state;
     let position = presets
         .iter()

@@ -53,7 +53,7 @@ fn protocol(group: &PresetGroup, context: &AppContext) -> Html {
     let scenarios = group
         .scenarios
         .iter()
-        .filter(|preset| !sandbox::is_snapshot(&preset.scenario));
+        .filter(|preset| !sandbox::is_given_state(&preset.scenario));
     let mut runs: Vec<&Preset> = group.defaults.iter().chain(scenarios).collect();
     runs.sort_by_key(|preset| preset.is_known_failure);
     let count = msg!("landing.examples.count", n = runs.len() as u32);

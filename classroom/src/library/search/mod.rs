@@ -49,7 +49,7 @@ pub fn search<'a>(presets: &'a Presets, query: &str) -> Vec<Entry<'a>> {
     let runs = presets.groups.iter().flat_map(|group| {
         let presets = group.defaults.iter().chain(&group.scenarios);
         // A textbook figure has several states, which one feature stands for.
-        let runs = presets.filter(|preset| !sandbox::is_snapshot(&preset.scenario));
+        let runs = presets.filter(|preset| !sandbox::is_given_state(&preset.scenario));
         runs.map(move |preset| Entry::Run(group, preset))
     });
     let entries = keywords::features()

@@ -65,7 +65,7 @@ fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
 #[test]
 fn every_example_shows_each_caption_and_stops_at_its_conclusion() {
     par_map(all_scenarios(), |entry| {
-        if !sandbox::is_snapshot(&entry.scenario()) {
+        if !sandbox::is_given_state(&entry.scenario()) {
             check_tour(&mut open(Intent::OpenPreset(entry.id)), &entry.file());
         }
     });

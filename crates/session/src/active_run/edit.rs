@@ -13,7 +13,7 @@ use super::ActiveRun;
 use super::compare::with_setup;
 use super::setup::SetupChange;
 use crate::Document;
-use crate::document::Snapshot;
+use crate::document::RestorePoint;
 use crate::extension::{ExtensionState, Relation};
 use crate::search::CounterexampleReplay;
 
@@ -55,14 +55,14 @@ pub(crate) struct Edited {
 
 impl ActiveRun {
     /// Returns the document after an edit, or the reason why the edit is refused. `before` is the
-    /// snapshot of this run.
+    /// restore point of this run.
     ///
     /// Only simulation tells whether an action is possible and whether it forks, so an edit of the
     /// branches is made on the run, which is then up to date.
     pub(crate) fn edited(
         &mut self,
         edit: Edit,
-        before: &Rc<Snapshot>,
+        before: &Rc<RestorePoint>,
     ) -> Result<Edited, LocalizedMsg> {
         let (mut document, mut notice) = (self.document.clone(), None);
         document.displaced_params.1.clear();

@@ -18,10 +18,10 @@ use crate::Hidden;
 /// The maximum number of client operations listed in the Check tab.
 const MAX_HISTORY: usize = 40;
 
-/// An immutable snapshot of a run, taken each time the run changes. Cheap to clone into Yew props.
+/// An immutable picture of a run, taken each time the run changes. Cheap to clone into Yew props.
 #[derive(Clone, PartialEq)]
 pub struct PanelData {
-    /// The run's change counter at the time of the snapshot.
+    /// The run's change counter when the data was captured.
     pub revision: u64,
     pub position: RunPosition,
     /// The furthest position simulated so far.
@@ -40,7 +40,7 @@ pub struct PanelData {
     pub history: Rc<Vec<ClientOp>>,
     pub branches: Rc<Vec<BranchSummary>>,
     pub branch: BranchId,
-    /// What was hidden at the time of the snapshot.
+    /// What was hidden when the data was captured.
     pub hidden: Hidden,
     /// The request that is shown at the user's choice.
     pub chosen_request: Option<RequestId>,

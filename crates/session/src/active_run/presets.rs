@@ -145,9 +145,9 @@ impl Presets {
     }
 
     /// Returns the presets that only give an initial state.
-    pub fn snapshots(&self) -> impl Iterator<Item = &Preset> {
+    pub fn given_states(&self) -> impl Iterator<Item = &Preset> {
         let presets = self.groups.iter().rev().flat_map(|group| &group.scenarios);
-        presets.filter(|preset| sandbox::is_snapshot(&preset.scenario))
+        presets.filter(|preset| sandbox::is_given_state(&preset.scenario))
     }
 
     /// Returns the preset whose user-defined protocol has this source code.

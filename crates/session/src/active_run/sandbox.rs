@@ -127,7 +127,7 @@ pub(crate) fn is_default(candidate: &Scenario) -> bool {
 }
 
 /// Returns `true` if the scenario only gives a state to look at. Its run opens paused.
-pub fn is_snapshot(scenario: &Scenario) -> bool {
+pub fn is_given_state(scenario: &Scenario) -> bool {
     scenario.initial_state.is_some() && is_idle(scenario)
 }
 

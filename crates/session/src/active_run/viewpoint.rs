@@ -4,11 +4,11 @@ use quorate_sim::scenario::file::LayoutName;
 
 use super::ActiveRun;
 use crate::Selection;
-use crate::document::{Moment, Snapshot, Viewpoint};
+use crate::document::{Moment, RestorePoint, Viewpoint};
 use crate::playback::pacing::Pacing;
 
 impl ActiveRun {
-    pub(crate) fn snapshot(&self) -> Snapshot {
+    pub(crate) fn restore_point(&self) -> RestorePoint {
         let mut branches = self.run.to_tree().branches;
         let replayed_ends = self.replay.iter().flat_map(|replay| replay.branch_ends());
         for (branch, end) in branches.iter_mut().zip(replayed_ends) {
@@ -16,7 +16,7 @@ impl ActiveRun {
         }
         let mut document = self.document.clone();
         document.branches = branches.into();
-        Snapshot {
+        RestorePoint {
             document,
             viewpoint: self.viewpoint(),
         }

@@ -1,4 +1,4 @@
-//! Converts a snapshot to the fragment of a link, and back.
+//! Converts a restore point to the fragment of a link, and back.
 
 use std::rc::Rc;
 
@@ -7,14 +7,14 @@ use quorate_run::BranchId;
 use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{Scenario, permalink};
 
-use super::{Document, Moment, Origin, Snapshot, Viewpoint};
+use super::{Document, Moment, Origin, RestorePoint, Viewpoint};
 use crate::active_run::presets::Presets;
 use crate::extension::LinkParts;
 use crate::files::OpenedScenario;
 use crate::share::url::UrlFragment;
 
-impl Snapshot {
-    /// Returns the fragment of a link to this snapshot. The patterns name every field, so that a new
+impl RestorePoint {
+    /// Returns the fragment of a link to this restore point. The patterns name every field, so that a new
     /// one does not compile until it is put in links or left out for a reason.
     pub(crate) fn to_fragment(&self, parts: &LinkParts, presets: &Presets) -> UrlFragment {
         let Document {
@@ -75,7 +75,7 @@ impl Snapshot {
     pub(crate) fn from_fragment(
         fragment: &UrlFragment,
         presets: &Presets,
-    ) -> Result<Snapshot, LocalizedMsg> {
+    ) -> Result<RestorePoint, LocalizedMsg> {
         let tree = permalink::decode_tree(&fragment.scenario)?;
         let planned = tree.branches[0].schedule.iter().filter(|it| !it.manual);
         let scenario = Scenario {
@@ -92,7 +92,7 @@ impl Snapshot {
             }
             (None, None) => Origin::Custom,
         };
-        Ok(Snapshot {
+        Ok(RestorePoint {
             document: Document {
                 origin,
                 branches: tree.branches.into(),

@@ -2,7 +2,7 @@
 //!
 //! A [`Document`] has everything that the user has chosen, and a [`Viewpoint`] says where in it they are
 //! looking. Runs and panels are derived from the two. Undo, the browser's history and a reload all
-//! keep a [`Snapshot`] of both, and a link is made from one.
+//! keep a [`RestorePoint`] of both, and a link is made from one.
 
 mod link;
 pub(crate) mod undo;
@@ -24,7 +24,7 @@ use crate::active_run::presets::{Preset, Presets};
 use crate::extension::{ExtensionState, Relation};
 use crate::files::OpenedScenario;
 use crate::search::CounterexampleReplay;
-pub(crate) use viewpoint::{Moment, Snapshot, Viewpoint};
+pub(crate) use viewpoint::{Moment, RestorePoint, Viewpoint};
 
 /// Everything that the user has chosen. The open document changes only through an [`Edit`](crate::Edit).
 #[derive(Clone, Serialize, Deserialize)]
@@ -33,7 +33,7 @@ pub struct Document {
     pub origin: Origin,
     /// The setup and its author's plan, to which Reset returns. It never has an action of the user.
     pub(crate) scenario: Rc<Scenario>,
-    /// The schedule of each branch, in which the user's actions are marked. Only in a [`Snapshot`] are
+    /// The schedule of each branch, in which the user's actions are marked. Only in a [`RestorePoint`] are
     /// their ends up to date with playback.
     pub(crate) branches: Rc<[SavedBranch]>,
     /// The setup that is shown beside this one.
@@ -45,7 +45,7 @@ pub struct Document {
     /// The counterexample that was added as a branch last.
     pub(crate) counterexample: Option<CounterexampleReplay>,
     /// While a presenter tries a *what-if* on a prepared run, the undo step from before its first action.
-    pub(crate) presented: Option<Rc<Snapshot>>,
+    pub(crate) presented: Option<Rc<RestorePoint>>,
     pub extension: ExtensionState,
 }
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{RunId, Snapshot};
+use super::{RestorePoint, RunId};
 
 /// The number of edits that can be undone.
 const MAX_UNDO_STEPS: usize = 200;
@@ -13,22 +13,23 @@ const MAX_UNDO_STEPS: usize = 200;
 #[derive(Clone, Default)]
 pub(crate) struct UndoStack {
     /// What was open before each edit, oldest first.
-    done: Vec<Rc<Snapshot>>,
+    done: Vec<Rc<RestorePoint>>,
     /// What was open before each undo. The next edit clears it.
-    undone: Vec<Rc<Snapshot>>,
+    undone: Vec<Rc<RestorePoint>>,
 }
 
 /// What was open when the user left a place.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Bookmark {
-    pub snapshot: Rc<Snapshot>,
-    /// `None` after a reload, since the snapshots of a whole stack may not fit in storage.
+    #[serde(rename = "snapshot")]
+    pub point: Rc<RestorePoint>,
+    /// `None` after a reload, since the restore points of a whole stack may not fit in storage.
     #[serde(skip)]
     pub undo_stack: Option<UndoStack>,
 }
 
 impl UndoStack {
-    pub(crate) fn record(&mut self, before: Rc<Snapshot>) {
+    pub(crate) fn record(&mut self, before: Rc<RestorePoint>) {
         self.undone.clear();
         if self.done.len() == MAX_UNDO_STEPS {
             self.done.remove(0);
@@ -37,25 +38,25 @@ impl UndoStack {
     }
 
     /// Records a step for each action that has led to `current`, which has come without its history.
-    pub(crate) fn record_actions(&mut self, current: &Snapshot) {
+    pub(crate) fn record_actions(&mut self, current: &RestorePoint) {
         let last = current.before_last_action();
-        let earlier = iter::successors(last, |snapshot| snapshot.before_last_action());
+        let earlier = iter::successors(last, |point| point.before_last_action());
         let earlier: Vec<_> = earlier.take(MAX_UNDO_STEPS).collect();
-        for snapshot in earlier.into_iter().rev() {
-            self.record(snapshot);
+        for point in earlier.into_iter().rev() {
+            self.record(point);
         }
     }
 
     /// Forgets the steps since `run` was opened.
     pub(crate) fn forget_edits_of(&mut self, run: RunId) {
         let mut steps = self.done.iter();
-        let last_kept = steps.rposition(|snapshot| snapshot.document.run != run);
+        let last_kept = steps.rposition(|point| point.document.run != run);
         self.done.truncate(last_kept.map_or(0, |index| index + 1));
         self.undone.clear();
     }
 
     /// Joins the steps of the open what-if into one, which returns to `presented`.
-    pub(crate) fn join_what_if(&mut self, presented: Rc<Snapshot>) {
+    pub(crate) fn join_what_if(&mut self, presented: Rc<RestorePoint>) {
         let mut steps = self.done.iter();
         let start = steps.rposition(|step| step.document.presented.is_none());
         self.done.truncate(start.unwrap_or_default());
@@ -63,17 +64,17 @@ impl UndoStack {
     }
 
     /// Returns what undo would restore.
-    pub(crate) fn last(&self) -> Option<&Snapshot> {
+    pub(crate) fn last(&self) -> Option<&RestorePoint> {
         self.done.last().map(Rc::as_ref)
     }
 
-    pub(crate) fn undo(&mut self, current: Snapshot) -> Option<Rc<Snapshot>> {
+    pub(crate) fn undo(&mut self, current: RestorePoint) -> Option<Rc<RestorePoint>> {
         let earlier = self.done.pop()?;
         self.undone.push(Rc::new(current));
         Some(earlier)
     }
 
-    pub(crate) fn redo(&mut self, current: Snapshot) -> Option<Rc<Snapshot>> {
+    pub(crate) fn redo(&mut self, current: RestorePoint) -> Option<Rc<RestorePoint>> {
         let later = self.undone.pop()?;
         self.done.push(Rc::new(current));
         Some(later)

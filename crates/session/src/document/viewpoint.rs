@@ -13,7 +13,7 @@ use crate::playback::tour::Tour;
 use crate::{ComparisonSide, Selection};
 
 #[derive(Clone, Serialize, Deserialize)]
-pub(crate) struct Snapshot {
+pub(crate) struct RestorePoint {
     pub document: Document,
     pub viewpoint: Viewpoint,
 }
@@ -41,8 +41,8 @@ pub(crate) struct Moment {
     pub side: ComparisonSide,
 }
 
-impl Snapshot {
-    /// Returns the tree of a run that shows this snapshot.
+impl RestorePoint {
+    /// Returns the tree of a run that shows this restore point.
     pub(crate) fn tree(&self) -> BranchTree {
         self.document.tree(self.viewpoint.moment.branch)
     }
@@ -52,8 +52,8 @@ impl Snapshot {
         &self.document.branches[self.viewpoint.moment.branch.0 as usize].schedule
     }
 
-    /// Returns the snapshot from before the user's last action on the current branch.
-    pub(super) fn before_last_action(&self) -> Option<Rc<Snapshot>> {
+    /// Returns the restore point from before the user's last action on the current branch.
+    pub(super) fn before_last_action(&self) -> Option<Rc<RestorePoint>> {
         let (tree, cursor) = self.tree().before_last_action()?;
         let mut earlier = self.clone();
         let (document, moment) = (&mut earlier.document, &mut earlier.viewpoint.moment);

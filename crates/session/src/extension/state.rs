@@ -35,7 +35,7 @@ pub enum Relation {
     Unrelated,
 }
 
-/// An extension's part of a document. It is copied when it is first changed after a snapshot.
+/// An extension's part of a document. It is copied when it is first changed after a restore point.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(from = "Option<String>", into = "Option<String>")]
 pub enum ExtensionState {

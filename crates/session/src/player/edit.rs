@@ -6,7 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_run::BranchId;
 
 use super::Player;
-use crate::document::Snapshot;
+use crate::document::RestorePoint;
 use crate::{ActiveRun, BrowserEffect, Document, Edit, Modal};
 
 /// The number of runs that are kept besides the one on screen. Each limits its own size.
@@ -16,7 +16,7 @@ impl Player {
     /// Makes an edit, as one undo step. Returns the notice about it, if any. An edit that is refused
     /// changes nothing.
     pub fn edit(&mut self, edit: Edit) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
-        let before = Rc::new(self.active_run.snapshot());
+        let before = Rc::new(self.active_run.restore_point());
         let notice = self.apply_edit(edit, &before)?;
         self.undo_stack.record(before);
         self.toasts.dismiss_undo_offers();
@@ -26,13 +26,14 @@ impl Player {
     /// Makes an edit that is no undo step. If it replaces the run, the layout and the selection stay.
     /// Undo continues with the user's actions in the new run, and then with what preceded the old one.
     pub fn amend(&mut self, edit: Edit) -> Result<(), LocalizedMsg> {
-        let before = Rc::new(self.active_run.snapshot());
+        let before = Rc::new(self.active_run.restore_point());
         let needed_ring = self.active_run.panels.cluster.needs_ring();
         self.apply_edit(edit, &before)?;
         if self.active_run.id() != before.document.run {
             self.active_run.keep_looking(&before.viewpoint, needed_ring);
             self.undo_stack.forget_edits_of(before.document.run);
-            self.undo_stack.record_actions(&self.active_run.snapshot());
+            self.undo_stack
+                .record_actions(&self.active_run.restore_point());
         }
         Ok(())
     }
@@ -40,7 +41,7 @@ impl Player {
     fn apply_edit(
         &mut self,
         edit: Edit,
-        before: &Rc<Snapshot>,
+        before: &Rc<RestorePoint>,
     ) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
         let edited = self.active_run.edited(edit, before)?;
         self.show(edited.document)?;

@@ -99,7 +99,7 @@ impl Player {
         self.start_new_run();
         self.wait_for_presenter();
         match preset.narration_end {
-            Some(end) if !sandbox::is_snapshot(&preset.scenario) => self.start_tour(end),
+            Some(end) if !sandbox::is_given_state(&preset.scenario) => self.start_tour(end),
             _ => self.show_description(!self.active_run.file_captions().is_empty()),
         }
         self.skip_first_election();
@@ -115,7 +115,7 @@ impl Player {
         if active.initial_scenario().initial_state.is_some() && active.panels.cluster.has_logs() {
             active.layout = LayoutName::Logs;
         }
-        active.playing = !sandbox::is_snapshot(active.initial_scenario());
+        active.playing = !sandbox::is_given_state(active.initial_scenario());
         self.leave_guided_view();
     }
 
@@ -130,7 +130,7 @@ impl Player {
         let active = &self.active_run;
         if prefers_captions
             || active.program().is_some()
-            || sandbox::is_snapshot(active.initial_scenario())
+            || sandbox::is_given_state(active.initial_scenario())
         {
             self.side_panel.reset();
         } else {

@@ -66,7 +66,7 @@ impl Player {
 
     /// Makes a new run ready for the first write, if it is a sandbox.
     pub(super) fn skip_first_election(&mut self) {
-        if self.is_idle_sandbox() && !sandbox::is_snapshot(self.active_run.initial_scenario()) {
+        if self.is_idle_sandbox() && !sandbox::is_given_state(self.active_run.initial_scenario()) {
             sandbox::advance_until_ready(&mut self.active_run.run);
         }
     }

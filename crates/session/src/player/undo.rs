@@ -1,4 +1,4 @@
-//! Returns to a snapshot: for undo and redo, a link, the browser's history and a reload.
+//! Returns to a restore point: for undo and redo, a link, the browser's history and a reload.
 
 use std::rc::Rc;
 
@@ -7,33 +7,33 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 
 use super::Player;
-use crate::document::Snapshot;
+use crate::document::RestorePoint;
 use crate::document::undo::{Bookmark, UndoStack};
 use crate::{Announcement, BrowserEffect, Edit, PointerMode, View};
 
 impl Player {
     pub fn undo(&mut self) -> Result<(), LocalizedMsg> {
-        let earlier = self.undo_stack.undo(self.active_run.snapshot());
+        let earlier = self.undo_stack.undo(self.active_run.restore_point());
         let earlier = earlier.ok_or_else(|| msg!("toast.nothing_to_undo"))?;
         self.step_to(&earlier, key!("playback.undo"))
     }
 
     pub fn redo(&mut self) -> Result<(), LocalizedMsg> {
-        let later = self.undo_stack.redo(self.active_run.snapshot());
+        let later = self.undo_stack.redo(self.active_run.restore_point());
         let later = later.ok_or_else(|| msg!("toast.nothing_to_redo"))?;
         self.step_to(&later, key!("playback.redo"))
     }
 
     /// Shows a step of the undo stack. Within a run, playback, the layout and the tool stay as they are.
-    fn step_to(&mut self, snapshot: &Snapshot, command: TextKey) -> Result<(), LocalizedMsg> {
-        let is_same_run = snapshot.document.run == self.active_run.id();
+    fn step_to(&mut self, point: &RestorePoint, command: TextKey) -> Result<(), LocalizedMsg> {
+        let is_same_run = point.document.run == self.active_run.id();
         let was_what_if = self.active_run.what_if().is_some();
-        self.go_to(snapshot)?;
+        self.go_to(point)?;
         let active = &mut self.active_run;
         if is_same_run {
             active.on_focus_changed();
         } else {
-            active.look_from(&snapshot.viewpoint);
+            active.look_from(&point.viewpoint);
         }
         // A run that comes back waits for the user.
         active.playing &= is_same_run && was_what_if == active.what_if().is_some();
@@ -44,11 +44,11 @@ impl Player {
         Ok(())
     }
 
-    /// Shows the document of a snapshot at its moment. What has not been simulated yet is replayed in
+    /// Shows the document of a restore point at its moment. What has not been simulated yet is replayed in
     /// time slices.
-    fn go_to(&mut self, snapshot: &Snapshot) -> Result<(), LocalizedMsg> {
-        self.show(snapshot.document.clone())?;
-        self.active_run.go_to(&snapshot.viewpoint.moment);
+    fn go_to(&mut self, point: &RestorePoint) -> Result<(), LocalizedMsg> {
+        self.show(point.document.clone())?;
+        self.active_run.go_to(&point.viewpoint.moment);
         self.resume_replay();
         if self.active_run.is_replaying() {
             self.active_run.rebuild_panels(None);
@@ -60,7 +60,7 @@ impl Player {
     /// Returns `true` if the latest edit has deleted a branch.
     pub fn has_just_deleted_branch(&self) -> bool {
         let current = self.active_run.document();
-        let last = self.undo_stack.last().map(|snapshot| &snapshot.document);
+        let last = self.undo_stack.last().map(|point| &point.document);
         last.is_some_and(|it| it.run == current.run && it.branches.len() > current.branches.len())
     }
 
@@ -77,7 +77,7 @@ impl Player {
 
     /// Outside a presentation, the actions of a what-if are ordinary ones. Returns what was presented,
     /// if a what-if has ended.
-    pub(super) fn end_what_if_outside_presentation(&mut self) -> Option<Rc<Snapshot>> {
+    pub(super) fn end_what_if_outside_presentation(&mut self) -> Option<Rc<RestorePoint>> {
         let presented = self.active_run.document().presented.clone();
         let presented = presented.filter(|_| self.view != View::Present)?;
         self.amend(Edit::EndWhatIf)
@@ -87,25 +87,25 @@ impl Player {
 
     pub(crate) fn bookmark(&self) -> Bookmark {
         Bookmark {
-            snapshot: self.active_run.snapshot().into(),
+            point: self.active_run.restore_point().into(),
             undo_stack: Some(self.undo_stack.clone()),
         }
     }
 
     pub(crate) fn return_to(&mut self, bookmark: &Bookmark) -> Result<(), LocalizedMsg> {
-        self.open_snapshot(&bookmark.snapshot)?;
+        self.open_restore_point(&bookmark.point)?;
         if let Some(undo_stack) = &bookmark.undo_stack {
             self.undo_stack.clone_from(undo_stack);
         }
         Ok(())
     }
 
-    /// Shows a snapshot that comes without its history.
-    pub(crate) fn open_snapshot(&mut self, snapshot: &Snapshot) -> Result<(), LocalizedMsg> {
+    /// Shows a restore point that comes without its history.
+    pub(crate) fn open_restore_point(&mut self, point: &RestorePoint) -> Result<(), LocalizedMsg> {
         self.toasts.dismiss_undo_offers();
-        self.go_to(snapshot)?;
+        self.go_to(point)?;
         self.active_run.pointer = PointerMode::Select;
-        self.active_run.look_from(&snapshot.viewpoint);
+        self.active_run.look_from(&point.viewpoint);
         self.forget_earlier_runs();
         Ok(())
     }
@@ -113,6 +113,7 @@ impl Player {
     /// Limits undo to the user's actions in the run on screen.
     pub fn forget_earlier_runs(&mut self) {
         self.undo_stack = UndoStack::default();
-        self.undo_stack.record_actions(&self.active_run.snapshot());
+        self.undo_stack
+            .record_actions(&self.active_run.restore_point());
     }
 }

@@ -8,7 +8,7 @@ use quorate_sim::scenario::permalink;
 
 use super::{LateParts, Session};
 use crate::active_run::presets::Presets;
-use crate::document::Snapshot;
+use crate::document::RestorePoint;
 use crate::download::{DownloadIntent, Part};
 use crate::share::url::UrlFragment;
 use crate::{BrowserEffect, Document, Edit, Intent, RunId, ToastKind};
@@ -178,7 +178,7 @@ impl Session {
     fn complete_link(&mut self, link: EarlyLink) -> Result<(), LocalizedMsg> {
         match link {
             EarlyLink::Open(link, run) if run == self.active_run.id() => {
-                let linked = Snapshot::from_fragment(&link, &self.presets)?;
+                let linked = RestorePoint::from_fragment(&link, &self.presets)?;
                 let document = Document {
                     origin: linked.document.origin,
                     ..self.active_run.document().clone()

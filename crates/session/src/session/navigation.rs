@@ -73,7 +73,9 @@ impl Session {
     }
 
     fn fragment(&self, parts: &LinkParts) -> UrlFragment {
-        self.active_run.snapshot().to_fragment(parts, &self.presets)
+        self.active_run
+            .restore_point()
+            .to_fragment(parts, &self.presets)
     }
 
     pub(super) fn link_parts(&self, purpose: LinkPurpose) -> LinkParts {
@@ -259,7 +261,7 @@ impl Session {
         let has_continued = visit.run() == Some(self.active_run.id())
             && visit.location.step.or(self.location().step).is_none()
             && self.active_run.document().presented.is_none()
-            && bookmark.snapshot.document.presented.is_none();
+            && bookmark.point.document.presented.is_none();
         let query = parse_query(&format!("?{}", visit.location.query()));
         self.player.return_to_view(visit.location.view);
         if has_continued {

@@ -9,7 +9,7 @@ use quorate_sim::scenario::permalink;
 
 use super::download::{Downloads, EarlyLink, before_question};
 use super::{Session, UncheckedUrl};
-use crate::document::Snapshot;
+use crate::document::RestorePoint;
 use crate::extension::{Relation, Source};
 use crate::navigation::parse_query;
 use crate::share::links::PageUrls;
@@ -160,12 +160,12 @@ impl Session {
 
     /// Opens the run of a link. An invalid comparison is reported, and left out.
     fn open_linked_run(&mut self, fragment: &UrlFragment) -> Result<(), LocalizedMsg> {
-        let mut snapshot = Snapshot::from_fragment(fragment, &self.presets)?;
+        let mut point = RestorePoint::from_fragment(fragment, &self.presets)?;
         let second = fragment.comparison.as_deref().map(permalink::decode);
-        let (document, old) = (&mut snapshot.document, self.active_run.document());
+        let (document, old) = (&mut point.document, self.active_run.document());
         document.second = second.clone().and_then(Result::ok).map(Rc::new);
         document.extension = old.extension.inherited(Relation::Unrelated);
-        self.player.open_snapshot(&snapshot)?;
+        self.player.open_restore_point(&point)?;
         if let Some(Err(error)) = second {
             self.player.reject_link(error);
         }

@@ -88,7 +88,7 @@ impl ShareState {
         let active = player.active_run();
         let fragment = UrlFragment {
             lang: Some(player.lang()),
-            ..active.snapshot().to_fragment(parts, player.presets())
+            ..active.restore_point().to_fragment(parts, player.presets())
         };
         let own_page = player.urls.page_for(parts);
         let (current_branch_only, branch_count) = if parts.substitute.is_some() {
