@@ -13,7 +13,7 @@ pub(crate) fn step_rules(active: &ActiveRun, lang: Lang) -> Html {
     }
     let note = |key| html! { <p class="muted">{ t(lang, key) }</p> };
     // Finding the rules replays part of the run, and they would change too fast to be read.
-    let content = if active.playing {
+    let content = if active.is_playing() {
         note(key!("rules_tab.playing"))
     } else if let Some(step) = active.step_rules() {
         html! {

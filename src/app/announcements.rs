@@ -26,9 +26,9 @@ impl App {
     }
 
     fn describe_selection(&self) -> String {
-        let (lang, selection) = (self.session.lang(), self.session.active_run().selection);
+        let (lang, selection) = (self.session.lang(), self.session.active_run().selection());
         let focused = self.session.active_run().focused();
-        let cluster = &focused.panels.cluster;
+        let cluster = &focused.panels().cluster;
         let description = match selection {
             Selection::Node(id) => {
                 let node = cluster.nodes.get(id.index());

@@ -25,13 +25,13 @@ impl App {
             return self.presenter_bar();
         }
         let active = session.active_run();
-        let chrome = active.constraints.chrome;
+        let chrome = active.constraints().chrome;
         let section = chrome.section.unwrap_or(view.id());
         let has_run = !chrome.replaces_run;
         let examples = self.links.examples.clone().filter(|_| self.explores_run());
         html! {
             <TopBar links={self.links.clone()} {section} {examples} {has_run}
-                badge={Badge::new(&active.focused().panels)} menu={self.menu()}>
+                badge={Badge::new(active.focused().panels())} menu={self.menu()}>
                 { self.cluster_controls() }
             </TopBar>
         }
@@ -39,13 +39,13 @@ impl App {
 
     /// Returns `true` if the top bar has the cluster's controls.
     fn explores_run(&self) -> bool {
-        let chrome = self.session.active_run().constraints.chrome;
+        let chrome = self.session.active_run().constraints().chrome;
         self.session.view() == View::Explore && !chrome.replaces_run
     }
 
     /// Returns the sizes of the selected run, if the page has controls for them.
     pub(super) fn offered_sizes(&self) -> Option<ClusterSizes> {
-        let focused = &self.session.active_run().focused().panels;
+        let focused = self.session.active_run().focused().panels();
         (self.explores_run() || self.presents_sandbox())
             .then(|| ClusterSizes::new(&focused.protocol, &focused.cluster))
     }
@@ -53,7 +53,7 @@ impl App {
     /// Renders the controls for the protocol and the sizes of the selected run, if they are offered.
     pub(super) fn cluster_controls(&self) -> Option<Html> {
         let sizes = self.offered_sizes()?;
-        let focused = &self.session.active_run().focused().panels;
+        let focused = self.session.active_run().focused().panels();
         let protocols: Vec<_> = quorate_run::registry::protocols()
             .map(|protocol| (protocol.id, protocol.name))
             .collect();
@@ -93,9 +93,9 @@ impl App {
     /// Returns a callback that copies the flowchart as the stage shows it.
     fn copy_flowchart(&self) -> Callback<Callback<bool>> {
         let (active, lang) = (self.session.active_run(), self.session.lang());
-        let cluster = active.focused().panels.cluster.clone();
+        let cluster = active.focused().panels().cluster.clone();
         let focus = ChartFocus {
-            selected: match active.selection {
+            selected: match active.selection() {
                 Selection::Node(node) => Some(node),
                 _ => None,
             },
@@ -110,26 +110,26 @@ impl App {
     pub(super) fn toolbar(&self) -> Html {
         let session = &self.session;
         let (active, lang) = (session.active_run(), session.lang());
-        let cluster = &active.focused().panels.cluster;
+        let cluster = &active.focused().panels().cluster;
         let is_exploring = session.view() == View::Explore;
         let name = session.run_name();
         let is_open = self.panel_view().is_some_and(|panel| panel.is_docked);
         // The top bar already names the protocol.
-        let has_title = is_exploring && name != t(lang, active.panels.protocol.name);
+        let has_title = is_exploring && name != t(lang, active.panels().protocol.name);
         let title = html! {
             <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
         };
         let copy = html! {
-            if is_exploring && active.layout == LayoutName::Chart && cluster.flow.is_some() {
+            if is_exploring && active.layout() == LayoutName::Chart && cluster.flow.is_some() {
                 <CopyMermaid id="flow-copy" on_copy={self.copy_flowchart()} />
             }
         };
         let layouts = layout_switcher(
-            active.layout,
+            active.layout(),
             self.is_layout_fallback,
             active
                 .on_side(ComparisonSide::First)
-                .panels
+                .panels()
                 .cluster
                 .layouts(),
             lang,
@@ -149,11 +149,11 @@ impl App {
             RowItem::new("panel", Priority::High, panel),
         ];
         let replica_choice = active
-            .pointer
+            .pointer()
             .draft()
             .and_then(|draft| active.replica_choice(draft).ok());
         html! {
-            <Toolbar pointer={active.pointer} repairs={active.repairs()} selected_nodes={active.selection.nodes()}
+            <Toolbar pointer={active.pointer()} repairs={active.repairs()} selected_nodes={active.selection().nodes()}
                 node_count={cluster.nodes.len()} can_vote_no={cluster.can_vote_no} {replica_choice} {trailing}
                 is_menu_open={session.open_menu() == Some(MenuId::Toolbar)} />
         }

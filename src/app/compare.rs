@@ -15,7 +15,7 @@ impl App {
     /// Returns the name of the example program or branch shown on `side`, if it has one.
     pub(super) fn side_name(&self, side: ComparisonSide) -> Option<String> {
         let first = self.session.active_run();
-        let second = first.comparison.second()?;
+        let second = first.second()?;
         if first.program() == second.program() {
             return self.branch_name(side);
         }
@@ -30,13 +30,13 @@ impl App {
     fn branch_name(&self, side: ComparisonSide) -> Option<String> {
         let session = &self.session;
         let active = session.active_run();
-        let compared = active.comparison.branch()?;
-        let branch = if side == active.comparison.own_side() {
-            active.panels.branch
+        let compared = active.compared_branch()?;
+        let branch = if side == active.own_side() {
+            active.panels().branch
         } else {
             compared
         };
-        let mut branches = active.panels.branches.iter();
+        let mut branches = active.panels().branches.iter();
         let found = branches.find(|candidate| candidate.id == branch);
         found.map(|branch| branch_name(branch, session.lang()))
     }
@@ -44,8 +44,8 @@ impl App {
     /// Describes where the compared branches fork and which nodes and clients differ now.
     pub(super) fn fork_summary(&self) -> Option<String> {
         let session = &self.session;
-        let compared = session.active_run().comparison.branch()?;
-        let panels = &session.active_run().panels;
+        let compared = session.active_run().compared_branch()?;
+        let panels = session.active_run().panels();
         let fork_point = last_common_position(&panels.branches, compared, panels.branch);
         let lang = session.lang();
         let mut summary = render(

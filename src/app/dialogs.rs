@@ -65,7 +65,7 @@ impl App {
         let Some(playback) = session.active_run().counterexample() else {
             return self.background_search_caption();
         };
-        let (heading, detail) = playback.caption(session.active_run().panels.position.at);
+        let (heading, detail) = playback.caption(session.active_run().panels().position.at);
         html! {
             <p class="stage-caption search-caption" data-testid="search-caption">
                 <b>{ render(&heading, session.lang()) }</b>

@@ -225,9 +225,9 @@ impl App {
         let progress = PlaybackPosition {
             position,
             end,
-            branch: active.panels.branch.0,
-            branch_count: active.panels.branches.len() as u32,
-            playing: active.playing,
+            branch: active.panels().branch.0,
+            branch_count: active.panels().branches.len() as u32,
+            playing: active.is_playing(),
             has_next: self.session.narrator().can_go_forward(),
         };
         let last = &parent.last_posted;
@@ -260,12 +260,12 @@ impl App {
 
     /// Posts the status line and the status of each property, if they changed.
     fn post_status(&self, parent: &mut ParentWindow) {
-        if parent.last_posted.revision == Some(self.session.active_run().panels.revision) {
+        if parent.last_posted.revision == Some(self.session.active_run().panels().revision) {
             return;
         }
-        parent.last_posted.revision = Some(self.session.active_run().panels.revision);
+        parent.last_posted.revision = Some(self.session.active_run().panels().revision);
         let status = self.session.active_run().status();
-        let properties = self.session.active_run().panels.properties.iter();
+        let properties = self.session.active_run().panels().properties.iter();
         let labels = properties
             .clone()
             .map(|state| format!("{} {}", state.property.id, state.status.as_str()));
@@ -293,7 +293,7 @@ impl App {
         html! {
             <div class={self.root_classes()} data-testid="run" data-hash={run.hash} data-step={run.step}
                 data-time-us={run.time_us} data-end-step={run.end_step} data-in-flight={run.in_flight}
-                data-playing={session.active_run().playing.to_string()}>
+                data-playing={session.active_run().is_playing().to_string()}>
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
                 <main class="workspace" id="stage-area" tabindex="-1">
                     { self.caption_area() }

@@ -30,7 +30,7 @@ impl App {
         let export_context = ExportContext {
             lang: session.lang(),
             theme: self.picture_theme(),
-            layout: session.active_run().layout,
+            layout: session.active_run().layout(),
             window: self.timeline.window(),
             pending_quiz_at: session.active_run().hidden().question_time(),
         };

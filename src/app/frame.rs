@@ -96,7 +96,7 @@ impl App {
         let (session, active) = (&self.session, self.session.active_run());
         self.stage
             .paint(active.on_side(ComparisonSide::First).run());
-        if active.comparison.second().is_some() {
+        if active.second().is_some() {
             self.second_stage
                 .paint(active.on_side(ComparisonSide::Second).run());
         }

@@ -29,7 +29,7 @@ impl App {
             let view = session.view();
             let is_menu_open = session.open_menu().is_some();
             let is_pointer_active = self.presentation.controls_visible || is_menu_open;
-            let has_prompt = view != View::Guided && active.pointer != PointerMode::Select;
+            let has_prompt = view != View::Guided && active.pointer() != PointerMode::Select;
             let size_count = self.offered_sizes().map(|sizes| sizes.steppers.len());
             add("manual", self.manual_view().is_some());
             add("pointer-active", is_pointer_active);
@@ -39,7 +39,7 @@ impl App {
             add("with-sizes", size_count.is_some());
             add("with-several-sizes", size_count > Some(1));
             add("with-replica-bar", has_replica_bar(session));
-            add("with-comparison", active.comparison.second().is_some());
+            add("with-comparison", active.second().is_some());
             add("with-panel", self.is_panel_docked());
             add("with-received-card", self.has_received_card());
             add("with-what-if", self.has_what_if_card());

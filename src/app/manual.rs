@@ -15,15 +15,15 @@ impl App {
 
     /// Returns what waits for the user, if manual mode is offered and on.
     pub(super) fn manual_view(&self) -> Option<&ManualView> {
-        let cluster = &self.session.active_run().focused().panels.cluster;
+        let cluster = &self.session.active_run().focused().panels().cluster;
         let manual = cluster.manual.as_ref();
         manual.filter(|_| self.offers_manual_mode())
     }
 
     pub(super) fn waiting_list(&self) -> Option<Html> {
         let active = self.session.active_run();
-        let selected = match active.selection {
-            Selection::Node(node) => active.focused().panels.cluster.nodes.get(node.index()),
+        let selected = match active.selection() {
+            Selection::Node(node) => active.focused().panels().cluster.nodes.get(node.index()),
             _ => None,
         };
         Some(waiting_list(self.manual_view()?, selected, &self.context()))

@@ -103,13 +103,12 @@ impl App {
                 </span>
             }
         };
-        let names_protocol =
-            active.comparison.second().is_none() && !active.constraints.chrome.covers_stage;
+        let names_protocol = active.second().is_none() && !active.constraints().chrome.covers_stage;
         html! {
             <div class="presentation-corner">
                 if names_protocol {
                     <span class="presented-protocol" data-testid="presented-protocol">
-                        { self.context().t(active.panels.protocol.name) }
+                        { self.context().t(active.panels().protocol.name) }
                     </span>
                 }
                 { self.slot(Slot::StepCounter, counter) }
@@ -122,7 +121,7 @@ impl App {
         let (session, active) = (&self.session, self.session.active_run());
         session.view() == View::Present
             && session.is_idle_sandbox()
-            && active.constraints.is_live_demo.is_none()
+            && active.constraints().is_live_demo.is_none()
     }
 
     pub(super) fn has_what_if_card(&self) -> bool {

@@ -29,7 +29,7 @@ impl App {
     pub(super) fn is_panel_docked(&self) -> bool {
         let session = &self.session;
         let has_column = |panel: PanelView| panel.is_docked && session.view() != View::Guided;
-        session.active_run().constraints.chrome.panel != PanelPlace::Floating
+        session.active_run().constraints().chrome.panel != PanelPlace::Floating
             && self.panel_view().is_some_and(has_column)
     }
 
@@ -69,13 +69,13 @@ impl App {
     }
 
     pub(super) fn has_received_card(&self) -> bool {
-        let received = &self.session.active_run().panels.cluster.received_values;
+        let received = &self.session.active_run().panels().cluster.received_values;
         self.session.view() == View::Guided && !received.is_empty()
     }
 
     /// Renders the values that nodes have received in a Byzantine run.
     pub(super) fn received_values_card(&self) -> Html {
-        let received = &self.session.active_run().panels.cluster.received_values;
+        let received = &self.session.active_run().panels().cluster.received_values;
         html! {
             <aside class="received-card floating right" aria-label={t(self.session.lang(), key!("received.title"))}>
                 <ReceivedMatrix rows={received.clone()} />
@@ -102,8 +102,8 @@ impl App {
         {
             return rules;
         }
-        let received = &active.focused().panels.cluster.received_values;
-        match active.selection {
+        let received = &active.focused().panels().cluster.received_values;
+        match active.selection() {
             Selection::Nothing if !received.is_empty() => {
                 html! { <><ReceivedMatrix rows={received.clone()} />{ rules }</> }
             }
@@ -118,9 +118,9 @@ impl App {
     fn inspector(&self) -> Html {
         let session = &self.session;
         let focused = session.active_run().focused();
-        let panels = &focused.panels;
+        let panels = focused.panels();
         let run = focused.run();
-        let (node_state, message) = match session.active_run().selection {
+        let (node_state, message) = match session.active_run().selection() {
             Selection::Node(id) => (node_state(run, id), None),
             Selection::Message(id) => {
                 (None, message_detail(run, id).zip(message_contents(run, id)))
@@ -128,15 +128,15 @@ impl App {
             _ => (None, None),
         };
         let props = InspectorProps {
-            selection: session.active_run().selection,
+            selection: session.active_run().selection(),
             cluster: panels.cluster.clone(),
             protocol: panels.protocol.clone(),
             node_state,
             message,
-            now: session.active_run().inspector_time,
-            pointer: session.active_run().pointer,
+            now: session.active_run().inspector_time(),
+            pointer: session.active_run().pointer(),
             next_value: session.active_run().next_value(),
-            node_actions: match session.active_run().selection {
+            node_actions: match session.active_run().selection() {
                 // The extension works with the user's own run.
                 Selection::Node(node) if session.active_run().is_focused() => {
                     self.slot(Slot::NodeActions(node), Html::default())
@@ -149,7 +149,7 @@ impl App {
 
     fn check_tab(&self) -> Html {
         let session = &self.session;
-        let panels = &session.active_run().focused().panels;
+        let panels = session.active_run().focused().panels();
         html! {
             <>
                 { properties::property_list(&panels.properties, session.lang()) }
@@ -167,14 +167,15 @@ impl App {
             <>
                 { self.about() }
                 <div class="card">
-                    <Switch id="compare" on={active.comparison.second().is_some()}
+                    <Switch id="compare" on={active.second().is_some()}
                         onchange={context.callback(Intent::OpenTool(Tool::Compare))}>
                         { context.t(key!("settings.compare")) }
                     </Switch>
                     <p class="muted small-text">{ context.t(key!("settings.compare_hint")) }</p>
                 </div>
-                <Settings scenario={focused.initial_scenario().clone()} protocol={focused.panels.protocol.clone()}
-                    error={active.param_error.clone()} cluster_note={self.slot(Slot::ClusterNote, Html::default())} />
+                <Settings scenario={focused.initial_scenario().clone()} protocol={focused.panels().protocol.clone()}
+                    error={active.param_error().cloned()}
+                    cluster_note={self.slot(Slot::ClusterNote, Html::default())} />
             </>
         }
     }

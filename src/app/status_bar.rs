@@ -19,8 +19,7 @@ impl App {
         let session = &self.session;
         let is_presenting = session.view() == View::Present;
         let caption = is_presenting.then(|| self.prepared_text()).flatten();
-        let is_side_by_side =
-            caption.is_none() && session.active_run().comparison.second().is_some();
+        let is_side_by_side = caption.is_none() && session.active_run().second().is_some();
         let is_rewound = session.active_run().can_return_to_present();
         let hold = session.active_run().hold().filter(|_| !is_side_by_side);
         let has_timeline = !is_presenting && self.parent.is_none();
@@ -53,7 +52,7 @@ impl App {
         let session = &self.session;
         let active = session.active_run();
         let audience_prompt = (session.view() == View::Present).then(|| {
-            if active.constraints.chrome.offers_choices {
+            if active.constraints().chrome.offers_choices {
                 key!("presentation.show_of_hands")
             } else {
                 key!("presentation.quiz_prompt")
@@ -61,18 +60,18 @@ impl App {
         });
         let line = |side| {
             let toast = session.toasts().latest().cloned();
-            let is_own = side == active.comparison.own_side();
+            let is_own = side == active.own_side();
             html! {
-                <StatusLineView status={active.on_side(side).status()} {audience_prompt}
+                <StatusLineView status={active.status_on(side)} {audience_prompt}
                     toast={toast.filter(|_| side == ComparisonSide::First)}
-                    chosen_request={active.on_side(side).panels.chosen_request}
+                    chosen_request={active.on_side(side).panels().chosen_request}
                     is_interactive={is_own && self.parent.is_none()} />
             }
         };
         html! {
             <>
                 { line(ComparisonSide::First) }
-                if active.comparison.second().is_some() { { line(ComparisonSide::Second) } }
+                if active.second().is_some() { { line(ComparisonSide::Second) } }
             </>
         }
     }
@@ -80,7 +79,7 @@ impl App {
     pub(super) fn playback_controls(&self) -> Html {
         let (session, active) = (&self.session, self.session.active_run());
         html! {
-            <PlaybackControls playing={active.playing} awaiting_answer={active.is_asking()} view={session.view()}
+            <PlaybackControls playing={active.is_playing()} awaiting_answer={active.is_asking()} view={session.view()}
                 speed={session.speed_control().speed} auto_speed={session.speed_control().automatic}
                 manual={self.offers_manual_mode().then(|| self.manual_view().is_some())} />
         }
@@ -88,7 +87,7 @@ impl App {
 
     /// Renders the clock, the time slider and the button that lists the branches.
     fn timeline_bar(&self) -> Html {
-        let (panels, lang) = (&self.session.active_run().panels, self.session.lang());
+        let (panels, lang) = (self.session.active_run().panels(), self.session.lang());
         let branch_count = panels.branches.len();
         html! {
             <div class="timeline-bar">

@@ -54,15 +54,15 @@ impl App {
         let session = &self.session;
         let run = self.run_attributes();
         let view = session.view();
-        let replaces_run = session.active_run().constraints.chrome.replaces_run;
+        let replaces_run = session.active_run().constraints().chrome.replaces_run;
         let is_menu_open = session.open_menu().is_some();
         html! {
             <div class={self.root_classes()} data-view={view.id()} data-open-panel={self.open_panel_id()}
                 data-testid="run"
                 data-has-all-content={session.has_all_content().to_string()} data-hash={run.hash} data-step={run.step}
                 data-time-us={run.time_us} data-end-step={run.end_step} data-in-flight={run.in_flight}
-                data-branch={session.active_run().panels.branch.0.to_string()}
-                data-playing={session.active_run().playing.to_string()}>
+                data-branch={session.active_run().panels().branch.0.to_string()}
+                data-playing={session.active_run().is_playing().to_string()}>
                 <div class="menu-backdrop" hidden={!is_menu_open}
                     onclick={self.context().callback::<MouseEvent>(Intent::Menu(None))} />
                 { self.header() }
@@ -103,20 +103,20 @@ impl App {
     pub(super) fn run_attributes(&self) -> RunAttributes {
         let session = &self.session;
         let run = session.active_run().run();
-        let panels = &session.active_run().panels;
+        let panels = session.active_run().panels();
         RunAttributes {
             hash: format!("{:016x}", run.hash()),
             step: panels.position.step.to_string(),
             time_us: run.position().at.0.to_string(),
             end_step: panels.end.step.to_string(),
-            in_flight: session.active_run().in_flight.len().to_string(),
+            in_flight: session.active_run().in_flight().len().to_string(),
         }
     }
 
     /// Renders the stage, or two stages side by side.
     pub(super) fn stages(&self) -> Html {
         let (session, active) = (&self.session, self.session.active_run());
-        if active.comparison.second().is_none() {
+        if active.second().is_none() {
             return self.render_stage(ComparisonSide::First);
         }
         let column = |side: ComparisonSide| {
@@ -124,7 +124,7 @@ impl App {
                 let [own, other] = [side, side.other()].map(|side| {
                     let shown = active.on_side(side);
                     (
-                        &*shown.panels.protocol,
+                        &*shown.panels().protocol,
                         &shown.initial_scenario().disabled_rules[..],
                     )
                 });
@@ -140,7 +140,7 @@ impl App {
                     <section class="side" data-testid={id}>
                         <Button id="side" class="side-name" intent={Intent::Select(Selection::Nothing)}
                             hint={t(session.lang(), key!("compare.side_hint"))}
-                            pressed={side == active.comparison.side}>
+                            pressed={side == active.selected_side()}>
                             { name }
                         </Button>
                         { self.render_stage(side) }
@@ -150,7 +150,7 @@ impl App {
         };
         html! {
             <div class="compared-runs">
-                <p class="fork-note" data-testid="fork-summary" hidden={active.comparison.branch().is_none()}>
+                <p class="fork-note" data-testid="fork-summary" hidden={active.compared_branch().is_none()}>
                     { self.fork_summary() }
                 </p>
                 { column(ComparisonSide::First) }
@@ -161,17 +161,17 @@ impl App {
 
     fn render_stage(&self, side: ComparisonSide) -> Html {
         let (session, active) = (&self.session, self.session.active_run());
-        let panels = &active.on_side(side).panels;
+        let panels = active.on_side(side).panels();
         let handle = match side {
             ComparisonSide::First => &self.stage,
             ComparisonSide::Second => &self.second_stage,
         };
-        let selection = if side == active.comparison.side {
-            active.selection
+        let selection = if side == active.selected_side() {
+            active.selection()
         } else {
             Selection::Nothing
         };
-        let chrome = active.constraints.chrome;
+        let chrome = active.constraints().chrome;
         let has_buttons =
             session.view() != View::Guided && self.parent.is_none() && !chrome.hides_client_buttons;
         let requests = has_buttons.then(|| ClientRequests {
@@ -179,19 +179,19 @@ impl App {
             next_value: active.next_value(),
             supports_read: panels.protocol.supports_read,
             can_choose_replicas: panels.cluster.can_choose_replicas,
-            draft: active.pointer.draft(),
+            draft: active.pointer().draft(),
             are_transient: session.view() == View::Present,
         });
         let has_unused_clients = has_buttons && session.is_user_in_control();
         // The layout switcher describes the first of two stages.
         let on_fallback = (side == ComparisonSide::First).then(|| self.on_layout_fallback.clone());
         html! {
-            <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout} {on_fallback}
-                {selection} picks_nodes={active.pointer.picks_nodes()} {requests} {has_unused_clients}
-                has_conversation={self.offers_manual_mode() && side == active.comparison.side}
-                has_action_bar={self.parent.is_some()} selected_key={active.selected_key}
-                has_tool={active.pointer.armed().is_some()} played_node={chrome.played_node}
-                incoming_message={chrome.incoming_message} slide={session.node_motion()} paused={!active.playing}
+            <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout()} {on_fallback}
+                {selection} picks_nodes={active.pointer().picks_nodes()} {requests} {has_unused_clients}
+                has_conversation={self.offers_manual_mode() && side == active.selected_side()}
+                has_action_bar={self.parent.is_some()} selected_key={active.selected_key()}
+                has_tool={active.pointer().armed().is_some()} played_node={chrome.played_node}
+                incoming_message={chrome.incoming_message} slide={session.node_motion()} paused={!active.is_playing()}
                 reduced_motion={session.reduced_motion()} is_under_load={active.is_under_load()}
                 overlay={self.slot(Slot::StageOverlay, Html::default())} />
         }

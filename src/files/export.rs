@@ -39,7 +39,7 @@ impl Export {
         let content = match picture {
             Some(picture) => ExportContent::Picture(Rc::new(picture)),
             None => {
-                let opened = session.active_run().focused().file().map(Rc::as_ref);
+                let opened = session.active_run().focused_file().map(Rc::as_ref);
                 ExportContent::Text(options.text(run, opened, export_context).into())
             }
         };
@@ -96,7 +96,7 @@ impl Exporter {
                 .map(|last| last.at);
             self.options = ExportOptions::for_kind(format, end);
         }
-        let cluster = &session.active_run().focused().panels.cluster;
+        let cluster = &session.active_run().focused().panels().cluster;
         let is_current = self.cache.as_ref().is_some_and(|(export, rendered)| {
             export.options == self.options
                 && export.export_context == export_context

@@ -2,8 +2,8 @@
 
 use quorate_core::i18n::render;
 use quorate_core::msg;
+use quorate_session::Hold;
 use quorate_session::Intent;
-use quorate_session::playback::hold::Hold;
 use yew::prelude::*;
 
 use super::clock_text;

@@ -7,7 +7,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::params::{ParamKind, ParamValue};
 use quorate_protocol_api::placement::keys_label;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_session::{ActiveRun, Intent, Session, View};
+use quorate_session::{Intent, Session, Simulation, View};
 use quorate_sim::action::Action;
 use quorate_view::shards::ShardView;
 use yew::prelude::*;
@@ -16,7 +16,7 @@ use crate::context::{AppContext, Button};
 use crate::widgets::selected_index;
 
 pub(crate) fn has_replica_bar(session: &Session) -> bool {
-    let cluster = &session.active_run().focused().panels.cluster;
+    let cluster = &session.active_run().focused().panels().cluster;
     session.view() == View::Explore
         && (!cluster.datacenters.is_empty() || cluster.shards.is_some() || cluster.load.is_some())
 }
@@ -28,7 +28,7 @@ pub(crate) fn replica_bar(session: &Session, context: &AppContext) -> Html {
     }
     let active = session.active_run();
     let focused = active.focused();
-    let (cluster, lang) = (&focused.panels.cluster, context.lang);
+    let (cluster, lang) = (&focused.panels().cluster, context.lang);
     let policy = if cluster.datacenters.is_empty() {
         "replica_selection"
     } else {
@@ -65,8 +65,8 @@ fn key_picker(shards: &ShardView, current: Key, lang: Lang) -> Html {
 }
 
 /// Returns a picker that restarts the run with another choice for the parameter `id`.
-fn policy_picker(active: &ActiveRun, id: &'static str, context: &AppContext) -> Option<Html> {
-    let mut params = active.panels.protocol.params.iter();
+fn policy_picker(focused: &Simulation, id: &'static str, context: &AppContext) -> Option<Html> {
+    let mut params = focused.panels().protocol.params.iter();
     let param = params.find(|param| param.id == id)?;
     let ParamKind::Choice(choices) = &param.kind else {
         return None;
@@ -90,10 +90,10 @@ fn policy_picker(active: &ActiveRun, id: &'static str, context: &AppContext) -> 
     })
 }
 
-fn add_spare_button(active: &ActiveRun, lang: Lang) -> Option<Html> {
-    let handovers = &active.panels.protocol.handovers;
+fn add_spare_button(focused: &Simulation, lang: Lang) -> Option<Html> {
+    let handovers = &focused.panels().protocol.handovers;
     let node = handovers.first()?.to;
-    let is_spare = active.panels.cluster.nodes[node.index()].view.kind == RoleKind::NonVoter;
+    let is_spare = focused.panels().cluster.nodes[node.index()].view.kind == RoleKind::NonVoter;
     let keys = keys_label(handovers.iter().map(|handover| handover.key));
     let hint = msg!("keys.add_spare.hint", node = node, keys = keys);
     let command = AdminCommand::AddVoter(node);

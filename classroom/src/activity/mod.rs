@@ -190,10 +190,10 @@ impl Controller<'_> {
             _ => false,
         };
         let is_asking = self.scene().is_asking();
-        if !(has_arrived || (is_asking && self.player.active_run.playing)) {
+        if !(has_arrived || (is_asking && self.player.active_run.is_playing())) {
             return false;
         }
-        self.player.active_run.playing = false;
+        self.player.active_run.pause();
         if is_asking && let Err(error) = self.show_decision() {
             self.player.toasts.error(error);
         }

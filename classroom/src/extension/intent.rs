@@ -94,7 +94,7 @@ impl Controller<'_> {
                 Some(ClassroomIntent::Learn(_) | ClassroomIntent::Slide(_))
             );
         if !is_navigation && !intent.is_incidental() {
-            self.player.active_run.requested_stop = None;
+            self.player.active_run.release_stop();
         }
         match own {
             Some(intent) => self.route(intent),

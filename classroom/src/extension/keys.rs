@@ -33,7 +33,7 @@ impl Classroom {
         let guess = || {
             let option = key.parse::<usize>().ok()?.checked_sub(1)?;
             let is_offered =
-                scene.active.pointer == PointerMode::Select && option < scene.option_count();
+                scene.active.pointer() == PointerMode::Select && option < scene.option_count();
             is_offered.then(|| LearnIntent::Guess(option).into())
         };
         // An embedded page has a question at most.

@@ -33,7 +33,7 @@ impl Controller<'_> {
         self.follow_rewind();
         has_changed |= self.arrive_at_stop();
         // A page only ever covers a paused run.
-        if self.player.active_run.playing {
+        if self.player.active_run.is_playing() {
             self.classroom.page = None;
         }
         if let Event::Updated = event {
@@ -51,7 +51,7 @@ impl Controller<'_> {
         chrome.section = Some(self.classroom.section(self.player).id());
         chrome.replaces_run = self.classroom.page.is_some();
         chrome.covers_stage |= chrome.replaces_run;
-        self.player.active_run.constraints = constraints;
+        self.player.active_run.set_constraints(constraints);
         has_changed
     }
 

@@ -197,7 +197,7 @@ impl Controller<'_> {
         self.player
             .search
             .end_verification(&mut self.player.effects);
-        self.player.active_run.playing = false;
+        self.player.active_run.pause();
         self.player.active_run.cancel_tool();
         self.player.toasts.dismiss_transient();
         self.classroom.page = Some(page);
@@ -218,7 +218,9 @@ impl Controller<'_> {
             && self.player.active_run.hold().is_none()
             && self.scene().figure().is_none()
         {
-            self.player.active_run.playing = !self.player.reduced_motion();
+            self.player
+                .active_run
+                .set_playing(!self.player.reduced_motion());
         }
         self.close_navigation();
         self.state_mut().opened_from = None;

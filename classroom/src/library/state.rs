@@ -39,7 +39,7 @@ impl Controller<'_> {
         let layout = file.layout.unwrap_or_default();
         let document = Document::new(file.scenario());
         self.load(document.with_file(OpenedScenario::unchecked(file)), state);
-        self.player.active_run.layout = layout;
+        self.player.active_run.set_layout(layout);
         if let Some(end) = end {
             self.player.start_tour(end);
         }
@@ -48,7 +48,7 @@ impl Controller<'_> {
     fn open_system(&mut self, system: &RealSystem) {
         if let Some(file) = system.presentation_file() {
             self.open_tour(file, self.new_state(Activity::Sandbox));
-            self.player.active_run.playing = true;
+            self.player.active_run.play();
             self.player.leave_guided_view();
             return;
         }

@@ -69,10 +69,10 @@ impl ScreenReader {
 
 fn stage(session: &Session, area: DrawingArea) -> Vec<Part> {
     let active = session.active_run();
-    let cluster = &active.panels.cluster;
+    let cluster = &active.panels().cluster;
     let mut viewport = area.viewport();
     viewport.has_unused_clients = session.is_user_in_control();
-    let arrangement = Arrangement::from_layout(active.layout, cluster.coordinator);
+    let arrangement = Arrangement::from_layout(active.layout(), cluster.coordinator);
     let layout = StageLayout::for_cluster(viewport, arrangement, cluster, true);
     let groups = RenderedStage::new(active.run(), cluster, &layout, session.lang()).groups;
     let [mut clients, mut collectors, mut labels, mut counts] = [const { Vec::new() }; 4];
@@ -128,12 +128,12 @@ fn stage(session: &Session, area: DrawingArea) -> Vec<Part> {
 /// Returns the timers that manual mode offers, and the rows of its list.
 fn manual_mode(session: &Session) -> Vec<Part> {
     let active = session.active_run();
-    let Some(manual) = &active.panels.cluster.manual else {
+    let Some(manual) = &active.panels().cluster.manual else {
         return Vec::new();
     };
     let text = |message: &_| quorate_core::i18n::render(message, session.lang());
     let name = |endpoint| text(&quorate_run::endpoint_label(endpoint));
-    let selected = match active.selection {
+    let selected = match active.selection() {
         Selection::Node(node) => Some(node),
         _ => None,
     };
@@ -161,8 +161,8 @@ fn voter_above(layout: &StageLayout, bounds: Rect) -> Option<NodeId> {
 /// Returns the steps that stand out in the chain beside a flowchart.
 fn lit_steps(session: &Session) -> Vec<String> {
     let active = session.active_run();
-    let cluster = &active.panels.cluster;
-    let is_drawn = active.layout == LayoutName::Chart && cluster.sides.len() == 1;
+    let cluster = &active.panels().cluster;
+    let is_drawn = active.layout() == LayoutName::Chart && cluster.sides.len() == 1;
     let chart = cluster.chart(0, ChartFocus::default()).filter(|_| is_drawn);
     let states = chart.into_iter().flat_map(|chart| chart.steps);
     let names = cluster.flow.iter().flat_map(|flow| &flow.steps);

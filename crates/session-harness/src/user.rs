@@ -310,7 +310,7 @@ impl TestUser {
     pub fn deliver(&mut self, from: u8, to: u8) {
         let active = self.session.active_run();
         let (Some(manual), Selection::Node(node)) =
-            (&active.panels.cluster.manual, active.selection)
+            (&active.panels().cluster.manual, active.selection())
         else {
             panic!("the stage shows no conversation");
         };
@@ -378,14 +378,14 @@ impl TestUser {
     }
 
     pub fn node_status(&self, node: u8) -> NodeStatus {
-        self.session.active_run().panels.cluster.nodes[usize::from(node)].status
+        self.session.active_run().panels().cluster.nodes[usize::from(node)].status
     }
 }
 
 fn has_settled(session: &Session, start: Micros) -> bool {
     let (active, run) = (session.active_run(), session.active_run().run());
     if run.is_manual() {
-        return !session.is_advancing() && active.panels.revision == run.revision();
+        return !session.is_advancing() && active.panels().revision == run.revision();
     }
     let last_answer = run
         .requests()
@@ -393,6 +393,6 @@ fn has_settled(session: &Session, start: Micros) -> bool {
     let is_at_rest = last_answer.is_some_and(|last| {
         run.next_event_at().is_none() || active.now() > last.saturating_add(SETTLING_TIME)
     });
-    let is_shown = active.panels.revision == run.revision() && !active.is_probing();
-    is_shown && (!active.playing || is_at_rest && !active.may_hold())
+    let is_shown = active.panels().revision == run.revision() && !active.is_probing();
+    is_shown && (!active.is_playing() || is_at_rest && !active.may_hold())
 }

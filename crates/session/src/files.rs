@@ -166,6 +166,6 @@ pub(crate) fn save_scenario(active: &ActiveRun) -> BrowserEffect {
     let run = active.run();
     BrowserEffect::SaveFile {
         name: format!("quorate-{}.json", run.protocol_info().id),
-        text: scenario_text(run, active.file().map(Rc::as_ref), active.layout, true),
+        text: scenario_text(run, active.file().map(Rc::as_ref), active.layout(), true),
     }
 }

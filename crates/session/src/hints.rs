@@ -51,11 +51,11 @@ impl Hint {
 
     /// Returns the hint for the state that the user has reached.
     pub(crate) fn advance(self, active: &ActiveRun) -> Hint {
-        let cluster = &active.panels.cluster;
+        let cluster = &active.panels().cluster;
         let running = usize::from(cluster.running_nodes().len());
         let has_majority = 2 * running > cluster.nodes.len();
         let has_refuser = cluster.nodes.iter().any(|node| node.is_refusing);
-        let answered = || requests_since_change(&active.run).filter(|it| it.answered.is_some());
+        let answered = || requests_since_change(active.run()).filter(|it| it.answered.is_some());
         let has_written = || answered().any(|request| request.command.is_write());
         let has_read = || answered().any(|request| !request.command.is_write());
         match self {
@@ -74,7 +74,7 @@ impl Hint {
         let majority = sides_with(active, SideAvailability::Quorum);
         let minority = sides_with(active, SideAvailability::NoQuorum);
         let has_written = |sides: &[&Side], response| {
-            requests_since_change(&active.run).any(|request| {
+            requests_since_change(active.run()).any(|request| {
                 request.command.is_write()
                     && request.answered.is_some_and(|(_, told)| told == response)
                     && sides
@@ -82,7 +82,7 @@ impl Hint {
                         .any(|side| side.contains(request.id.client.into()))
             })
         };
-        let is_minority_waiting = active.panels.cluster.clients.iter().any(|client| {
+        let is_minority_waiting = active.panels().cluster.clients.iter().any(|client| {
             client.pending.is_some() && minority.iter().any(|side| side.contains(client.id.into()))
         });
         if majority.is_empty() || minority.is_empty() {
@@ -101,7 +101,7 @@ impl Hint {
 
 /// Returns the sides with this availability on which a client can reach a running node.
 fn sides_with(active: &ActiveRun, availability: SideAvailability) -> Vec<&Side> {
-    let cluster = &active.panels.cluster;
+    let cluster = &active.panels().cluster;
     let sides = cluster.sides.iter().zip(&cluster.spotlight.scenes);
     sides
         .filter_map(|(side, scene)| {

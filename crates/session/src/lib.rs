@@ -38,7 +38,7 @@ pub mod toast;
 
 pub use active_run::edit::{Edit, NewBranch};
 pub use active_run::pointer::PointerMode;
-pub use active_run::{ActiveRun, PanelData};
+pub use active_run::{ActiveRun, Hold, PanelData, Seek, Simulation};
 pub use document::{Document, Origin, RunId};
 pub use effect::{Announcement, BrowserEffect};
 pub use extension::hidden::Hidden;

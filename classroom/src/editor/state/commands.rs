@@ -46,7 +46,7 @@ impl Controller<'_> {
         state.editor.edit(text.into());
         let scenario = state.editor.commit(scenario.clone()).unwrap_or(scenario);
         self.load(Document::new(scenario), state);
-        self.player.active_run.playing = true;
+        self.player.active_run.play();
         self.player.side_panel.reset();
         if self.player.view() != View::Explore {
             self.player.return_to_view(View::Explore);
@@ -209,17 +209,17 @@ impl Controller<'_> {
             let file = OpenedScenario::unchecked(file.without_claims());
             document.origin = Origin::File(Rc::new(file));
         }
-        if keeps_actions && old.panels.branches.len() > 1 {
+        if keeps_actions && old.panels().branches.len() > 1 {
             // Only the current branch is replayed, so the others must stay within reach.
-            let layout = old.layout;
+            let layout = old.layout();
             self.player.edit(Edit::Open(Box::new(document)))?;
-            self.player.active_run.layout = layout;
+            self.player.active_run.set_layout(layout);
             let notice = msg!("toast.previous_run_kept");
             self.player.toasts.offer_previous_run(notice);
         } else {
             self.continue_with(document)?;
         }
-        self.player.active_run.playing = true;
+        self.player.active_run.play();
         Ok(())
     }
 }

@@ -16,7 +16,7 @@ pub fn status(search: &SearchController, scene: Scene<'_>) -> Option<LocalizedMs
         return Some(msg!("editor.searching", states = states));
     }
     if let Some(replay) = program_replay(scene) {
-        let symptom = replay.symptom(scene.active.panels.position.at);
+        let symptom = replay.symptom(scene.active.panels().position.at);
         return Some(
             symptom.map_or_else(|| msg!("editor.found"), |symptom| symptom.reason.clone()),
         );
@@ -34,7 +34,7 @@ pub fn status(search: &SearchController, scene: Scene<'_>) -> Option<LocalizedMs
 /// Returns the line of the program that caused the violation being replayed.
 pub fn faulty_line(scene: Scene<'_>) -> Option<u32> {
     program_replay(scene)?
-        .symptom(scene.active.panels.position.at)?
+        .symptom(scene.active.panels().position.at)?
         .line
 }
 

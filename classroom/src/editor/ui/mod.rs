@@ -38,7 +38,7 @@ pub(crate) fn panel(app: &App) -> Option<Html> {
     let (scene, active) = (session.scene(), session.active_run());
     let text = shown_text(session)?.to_owned();
     let draft = scene.editor.draft();
-    let nodes = active.panels.cluster.nodes.iter();
+    let nodes = active.panels().cluster.nodes.iter();
     let active_lines = nodes.flat_map(|node| {
         node.source_lines
             .iter()
@@ -48,9 +48,9 @@ pub(crate) fn panel(app: &App) -> Option<Html> {
         .presets()
         .groups
         .iter()
-        .find(|group| group.protocol == active.panels.protocol.id);
+        .find(|group| group.protocol == active.panels().protocol.id);
     let preset = session.presets().of(active);
-    let description = preset.filter(|preset| preset.id != active.panels.protocol.id);
+    let description = preset.filter(|preset| preset.id != active.panels().protocol.id);
     let description =
         description.map(|preset| preset.description.in_lang(session.lang()).to_owned());
     let check = scene
@@ -58,7 +58,7 @@ pub(crate) fn panel(app: &App) -> Option<Html> {
         .task()
         .and_then(|attempt| attempt.check.as_ref());
     let replaying = active.counterexample().is_some()
-        || active.tour.is_some()
+        || active.tour().is_some()
         || check.is_some_and(|check| check.watched_failure().is_some());
     Some(html! {
         <ProgramPanel {text} other_versions={scene.other_program_versions(&classroom.programs).len()}

@@ -3,7 +3,7 @@
 use quorate_core::msg;
 use quorate_grader::progress::Answer;
 use quorate_session::active_run::sandbox;
-use quorate_session::{Document, PresentIntent, Selection, ToastKind, View};
+use quorate_session::{Document, PresentIntent, ToastKind, View};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 
@@ -50,8 +50,8 @@ impl Controller<'_> {
         if has_started(active) {
             return;
         }
-        let grid = Grid::from_state(state, active.panels.cluster.nodes.len());
-        active.layout = figure_layout(active);
+        let grid = Grid::from_state(state, active.panels().cluster.nodes.len());
+        active.set_layout(figure_layout(active));
         let Some(grid) = grid.filter(|_| sandbox::is_idle(&scenario)) else {
             return;
         };
@@ -67,7 +67,7 @@ impl Controller<'_> {
             ..figure.exercise.clone()
         });
         let exercise = exercise.filter(|exercise| exercise.key().is_some());
-        active.selection = Selection::Nothing;
+        active.clear_selection();
         let figure = exercise.map_or(figure, Figure::asking);
         let state = self.state_mut();
         (state.activity, state.origin) = (Activity::Figure(Box::new(figure)), None);
@@ -92,7 +92,9 @@ impl Controller<'_> {
     fn open_figure(&mut self, figure: Figure) {
         let document = Document::new(figure.grid().scenario());
         self.load(document, self.new_state(Activity::Figure(Box::new(figure))));
-        self.player.active_run.layout = figure_layout(&self.player.active_run);
+        self.player
+            .active_run
+            .set_layout(figure_layout(&self.player.active_run));
         self.player.side_panel.reset();
     }
 
@@ -136,7 +138,9 @@ impl Controller<'_> {
             ..self.state().clone()
         };
         self.load(document, state);
-        self.player.active_run.layout = figure_layout(&self.player.active_run);
+        self.player
+            .active_run
+            .set_layout(figure_layout(&self.player.active_run));
     }
 
     fn play_evidence(&mut self, evidence: &Evidence) {
@@ -159,7 +163,7 @@ impl Controller<'_> {
         if self.player.view() == View::Present {
             self.present(PresentIntent::Forward);
         } else {
-            self.player.active_run.playing = true;
+            self.player.active_run.play();
         }
     }
 

@@ -244,19 +244,18 @@ impl Scene<'_> {
     /// Returns the logs at the cursor, if editing them can start a figure.
     pub fn editable_logs(self) -> Option<Grid> {
         let active = self.active;
-        let is_free =
-            matches!(self.activity, Activity::Sandbox) && active.comparison.second().is_none();
-        if !is_free || active.panels.protocol.id != RAFT {
+        let is_free = matches!(self.activity, Activity::Sandbox) && active.second().is_none();
+        if !is_free || active.panels().protocol.id != RAFT {
             return None;
         }
         // In a figure, every node votes.
         let run = active.run();
         let voters = run.cursor().monitor.voters(run.protocol());
-        if usize::from(voters.len()) < active.panels.cluster.nodes.len() {
+        if usize::from(voters.len()) < active.panels().cluster.nodes.len() {
             return None;
         }
         let terms = |log: &LogViewModel| log.entries.iter().map(|entry| entry.term).collect();
-        let rows = active.panels.cluster.nodes.iter().map(|node| {
+        let rows = active.panels().cluster.nodes.iter().map(|node| {
             let whole_log = node.view.log.as_ref().filter(|log| log.first_slot == 0)?;
             Some(Some(terms(whole_log)))
         });
@@ -267,20 +266,23 @@ impl Scene<'_> {
     fn is_in_use(self) -> bool {
         let active = self.active;
         has_started(active)
-            || active.layout != figure_layout(active)
-            || active.selection != Selection::Nothing
-            || active.pointer != PointerMode::Select
-            || active.comparison.second().is_some()
+            || active.layout() != figure_layout(active)
+            || active.selection() != Selection::Nothing
+            || active.pointer() != PointerMode::Select
+            || active.second().is_some()
     }
 }
 
 /// Returns `true` unless the run is paused at its start, without any action by the user.
 fn has_started(active: &ActiveRun) -> bool {
-    active.playing || active.is_replaying() || active.now() > Micros::ZERO || active.is_modified()
+    active.is_playing()
+        || active.is_replaying()
+        || active.now() > Micros::ZERO
+        || active.is_modified()
 }
 
 fn figure_layout(active: &ActiveRun) -> LayoutName {
-    if active.panels.cluster.has_logs() {
+    if active.panels().cluster.has_logs() {
         LayoutName::Logs
     } else {
         LayoutName::Ring

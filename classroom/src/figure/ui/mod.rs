@@ -32,12 +32,12 @@ pub(crate) fn log_inputs(app: &App) -> Option<Html> {
     let (session, active) = (app.session(), app.session().active_run());
     if session.view() != View::Explore
         || session.embedded().is_some()
-        || active.pointer != PointerMode::Select
+        || active.pointer() != PointerMode::Select
     {
         return None;
     }
     let grid = session.scene().editable_logs()?;
-    Some(html! { <LogInputs {grid} cluster={active.panels.cluster.clone()} /> })
+    Some(html! { <LogInputs {grid} cluster={active.panels().cluster.clone()} /> })
 }
 
 /// Renders the questions before the guarantees, of which none is tested until a figure's run starts.

@@ -42,17 +42,17 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
             })
         });
     }
-    let (layout, active) = (active.layout, active.focused());
     let title = active.file().and_then(|file| file.title.as_ref());
     let title = title.or_else(|| Some(&presets.of(active)?.name));
+    let title = title.filter(|_| active.is_focused());
     // A slide that a lecture defines is not part of the lesson.
     let slide = position.lecture_slide().map(|slide| &slide.content);
     let is_in_lesson = scene.is_step_run && !matches!(slide, Some(SlideContent::Custom(_)));
     let title = title.or(is_in_lesson.then_some(&position.lesson.title));
     let title = title.cloned().unwrap_or_default();
-    let captions = Narrator::new(active, presets).captions();
+    let captions = Narrator::of_focused(active, presets).captions();
     Slide {
-        layout: Some(layout),
-        ..Slide::from_run(active.run(), title, &captions)
+        layout: Some(active.layout()),
+        ..Slide::from_run(active.focused().run(), title, &captions)
     }
 }

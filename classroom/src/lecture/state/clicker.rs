@@ -1,6 +1,6 @@
 //! The clicker in a lesson or a lecture, where questions, answers and slides are stops too.
 
-use quorate_session::PresentIntent;
+use quorate_session::{PresentIntent, Seek};
 
 use crate::extension::Controller;
 use crate::lesson::state::LearnIntent;
@@ -105,7 +105,7 @@ impl Controller<'_> {
                 .previous_slide_stop(self.player.presets())
                 .is_none()
         {
-            self.player.seek(|run| run.seek_to_step(event));
+            self.player.active_run.seek(Seek::Step(event));
         }
     }
 

@@ -83,7 +83,7 @@ impl Controller<'_> {
         self.classroom.lectures.sync_from_storage();
         self.classroom.lectures.dismiss_conflict();
         self.classroom.lectures.error = None;
-        self.player.active_run.playing = false;
+        self.player.active_run.pause();
         self.player.files.set_error(None);
         self.player.modal = dialogs::LECTURE_EDITOR;
     }

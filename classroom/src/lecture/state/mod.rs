@@ -69,7 +69,7 @@ impl SlideControls {
             "g" => SlideIntent::SlideList(true),
             "enter" => SlideIntent::GoToSlide(self.typed_slide?.checked_sub(1)?),
             // A digit selects a node while a tool is active. Otherwise it is part of a slide number.
-            _ if scene.active.pointer != PointerMode::Select => return None,
+            _ if scene.active.pointer() != PointerMode::Select => return None,
             _ => SlideIntent::Digit(key.parse().ok()?),
         })
     }

@@ -2,7 +2,7 @@
 
 use quorate_core::msg;
 use quorate_session::search::SearchIntent;
-use quorate_session::{Document, Selection, View};
+use quorate_session::{Document, View};
 
 use super::LearnIntent;
 use super::challenge::ChallengeAttempt;
@@ -36,13 +36,13 @@ impl Controller<'_> {
             }
             state.intersection = None;
         }
-        let was_playing = self.player.active_run.playing;
+        let was_playing = self.player.active_run.is_playing();
         self.player.switch_view(view);
         self.classroom.slides = SlideControls::default();
         self.follow_view();
         // A lesson pauses by itself at its question.
         if self.state().activity.is_lesson() {
-            self.player.active_run.playing = was_playing;
+            self.player.active_run.set_playing(was_playing);
         }
         if view == View::Guided {
             self.show_lesson();
@@ -59,7 +59,7 @@ impl Controller<'_> {
         if is_replaced || question_time.is_some_and(|time| scene.active.now() > time) {
             self.go_to_step(scene.position.restarted());
         } else if scene.stop().is_some() && !scene.is_asking() && !self.player.reduced_motion() {
-            self.player.active_run.playing = true;
+            self.player.active_run.play();
         }
     }
 
@@ -104,7 +104,7 @@ impl Controller<'_> {
         let position = &mut self.state_mut().position;
         if position.answer.is_none() && !position.answer_shown {
             position.answer = Some(answer);
-            self.player.active_run.playing = true;
+            self.player.active_run.play();
             if self.player.embedded().is_none() {
                 progress::save_step(self.position(), &*self.classroom.storage);
             }
@@ -142,7 +142,7 @@ impl Controller<'_> {
     pub(crate) fn go_to_linked_step(&mut self, start: &CoursePosition, step: usize) {
         self.go_to_step(start.at_slide(step));
         if step == start.lesson.steps.len() {
-            self.player.active_run.playing = false;
+            self.player.active_run.pause();
             self.show_lesson_end(start.at_step(step));
         }
     }
@@ -156,7 +156,7 @@ impl Controller<'_> {
         self.follow_view();
         self.player.close_comparison();
         self.player.active_run.clear_request_choice();
-        self.player.active_run.selection = Selection::Nothing;
+        self.player.active_run.clear_selection();
     }
 
     /// Starts a challenge of the current lesson.
@@ -175,7 +175,9 @@ impl Controller<'_> {
             self.load(document, state);
             self.player.replay_to(start);
             self.enter_view(View::Explore);
-            self.player.active_run.playing = !self.player.reduced_motion();
+            self.player
+                .active_run
+                .set_playing(!self.player.reduced_motion());
         }
     }
 

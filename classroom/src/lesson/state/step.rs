@@ -44,8 +44,10 @@ impl Controller<'_> {
         state.intersection = shows_intersection.then(IntersectionOverlay::majority);
         state.is_step_run = true;
         self.load(Document::new(lesson_step.scenario.clone()), state);
-        self.player.active_run.layout = layout.unwrap_or_default();
-        self.player.active_run.playing = !paused;
+        self.player
+            .active_run
+            .set_layout(layout.unwrap_or_default());
+        self.player.active_run.set_playing(!paused);
         self.player.start_replay(Replay::to_position(start));
         self.arrive_at_stop();
         true

@@ -39,7 +39,7 @@ pub(crate) fn card(app: &App) -> Html {
 /// Renders the client history so far, in the step that asks about it.
 fn history_chart(session: &Session) -> Option<Html> {
     let step = session.scene().position.built_in_step()?;
-    let history = &session.active_run().panels.history;
+    let history = &session.active_run().panels().history;
     (step == StepIndex::from_name(HISTORY_STEP)? && !history.is_empty())
         .then(|| html! { <HistoryChart history={history.to_vec()} /> })
 }

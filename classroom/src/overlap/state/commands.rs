@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use quorate_core::key;
-use quorate_session::View;
 use quorate_session::startup::Query;
+use quorate_session::{Seek, View};
 
 use super::{IntersectionIntent, IntersectionOverlay, TutorialStep, example_run};
 use crate::activity::{RunState, Scene};
@@ -78,7 +78,7 @@ impl Controller<'_> {
                 self.player.modal.close(dialogs::LIBRARY);
             }
             IntersectionIntent::OpenForRun(rule) => {
-                let protocol = &self.player.active_run.focused().panels.protocol;
+                let protocol = &self.player.active_run.focused().panels().protocol;
                 match IntersectionOverlay::for_run(protocol, rule) {
                     Ok(opened) => self.state_mut().intersection = Some(opened),
                     Err(error) => self.player.toasts.error(error),
@@ -92,8 +92,10 @@ impl Controller<'_> {
                     .and_then(IntersectionOverlay::example_scenario)
                 {
                     self.player.open_scenario(scenario);
-                    self.player.seek(example_run::go_to_request);
-                    self.player.active_run.playing = true;
+                    self.player
+                        .active_run
+                        .seek(Seek::Simulate(example_run::REQUEST_TIME));
+                    self.player.active_run.play();
                 }
             }
             IntersectionIntent::GoTo(TutorialStep::CustomRule)
@@ -115,6 +117,8 @@ impl Controller<'_> {
             }
         }
         // The overlay pauses the run.
-        self.player.active_run.playing &= self.state().intersection.is_none();
+        if self.state().intersection.is_some() {
+            self.player.active_run.pause();
+        }
     }
 }

@@ -11,7 +11,6 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::params::{ParamValue, Params};
 use quorate_protocol_api::writes::{LocateWrites, WriteVersion};
-use quorate_run::Run;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
@@ -117,12 +116,6 @@ impl ExampleRun {
             outcome,
         }
     }
-}
-
-/// Moves the cursor of an example run to the second client's request.
-pub(crate) fn go_to_request(run: &mut Run) {
-    run.advance_bounded(REQUEST_TIME);
-    run.seek_to_time(REQUEST_TIME);
 }
 
 fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {

@@ -29,7 +29,13 @@ pub(crate) use self::summary::summary;
 pub(crate) fn overlay(app: &App) -> Option<Html> {
     let (session, scene) = (app.session(), app.session().scene());
     let picker = scene.intersection?.picker().clone();
-    let run_rules = scene.active.focused().panels.protocol.intersections.clone();
+    let run_rules = scene
+        .active
+        .focused()
+        .panels()
+        .protocol
+        .intersections
+        .clone();
     Some(html! {
         <IntersectionView {picker} {run_rules} reduced_motion={session.reduced_motion()} />
     })

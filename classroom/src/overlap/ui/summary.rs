@@ -14,7 +14,7 @@ use crate::overlap::state::IntersectionIntent;
 pub(crate) fn summary(app: &App) -> Html {
     let session = app.session();
     let (protocol, lang) = (
-        &session.active_run().focused().panels.protocol,
+        &session.active_run().focused().panels().protocol,
         session.lang(),
     );
     if protocol.intersections.is_empty() {

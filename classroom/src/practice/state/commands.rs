@@ -8,9 +8,9 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::{BranchId, Run};
 use quorate_session::active_run::sandbox;
-use quorate_session::playback::pacing::Pacing;
+
 use quorate_session::{
-    Announcement, BrowserEffect, Document, Edit, NewBranch, Player, PointerMode, Selection, View,
+    Announcement, BrowserEffect, Document, Edit, NewBranch, Player, Seek, Selection, View,
 };
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
@@ -107,7 +107,7 @@ impl Controller<'_> {
         self.load(Document::new(idle), state);
         // Raft's rules are about the contents of the logs.
         if topic == Topic::Raft {
-            self.player.active_run.layout = LayoutName::Logs;
+            self.player.active_run.set_layout(LayoutName::Logs);
         }
         self.player.side_panel.reset();
         self.classroom.slides = SlideControls::default();
@@ -125,8 +125,8 @@ impl Controller<'_> {
             self.state_mut().activity = Activity::Practice(Practice::for_node(node));
             self.player.close_comparison();
             let active = &mut self.player.active_run;
-            active.selection = Selection::Nothing;
-            active.playing = true;
+            active.clear_selection();
+            active.play();
             self.player.side_panel.reset();
         }
     }
@@ -226,7 +226,9 @@ impl Controller<'_> {
         {
             self.show_consequence(consequence, &turn.question().choices[index].text)?;
         }
-        self.player.active_run.playing = practice.playing_until().is_some();
+        self.player
+            .active_run
+            .set_playing(practice.playing_until().is_some());
         Ok(())
     }
 
@@ -240,14 +242,14 @@ impl Controller<'_> {
             &msg!("play.branch", choice = choice.clone()),
             self.player.lang(),
         );
-        let run = &mut self.player.active_run.run;
+        let run = self.player.active_run.run();
         let mut expected = run.scenario();
         expected
             .schedule
             .retain(|entry| entry.at <= consequence.from);
         expected.schedule.extend(&consequence.actions);
         match find_branch(run, &expected) {
-            Some(branch) => run.switch_branch(branch),
+            Some(branch) => self.player.active_run.seek(Seek::Branch(branch)),
             None => {
                 self.player.edit(Edit::AddBranch(Box::new(NewBranch {
                     name,
@@ -263,7 +265,7 @@ impl Controller<'_> {
 
     fn skip_feedback(&mut self) {
         if let Some(until) = self.scene().practice().and_then(Practice::playing_until) {
-            self.player.seek(|run| run.seek_or_simulate(until));
+            self.player.active_run.seek(Seek::Simulate(until));
             self.arrive_at_stop();
         }
     }
@@ -271,7 +273,7 @@ impl Controller<'_> {
     fn go_to_next_decision(&mut self) -> Result<(), LocalizedMsg> {
         self.skip_feedback();
         self.update_practice(Practice::move_on);
-        self.player.active_run.playing = self.is_playing_node();
+        self.player.active_run.set_playing(self.is_playing_node());
         self.ask_prepared_question()
     }
 
@@ -290,26 +292,18 @@ impl Controller<'_> {
         };
         let decision = &turn.question().decision;
         let scenario = decision.scenario()?;
-        match find_branch(&self.player.active_run.run, &scenario) {
-            Some(branch) => self.player.active_run.run.switch_branch(branch),
+        match find_branch(self.player.active_run.run(), &scenario) {
+            Some(branch) => self.player.active_run.seek(Seek::Branch(branch)),
             // A whole round is one undo step and one entry of the browser's history.
             None => self.continue_with(Document::new(scenario))?,
         }
-        self.player.seek(|run| run.seek_or_simulate(decision.at));
-        self.player.close_comparison();
         let active = &mut self.player.active_run;
-        active.selection = Selection::Nothing;
-        active.pointer = PointerMode::Select;
-        active.pacing = Pacing::default();
+        active.seek(Seek::Simulate(decision.at));
         // The flowchart shows which node coordinates, and how far it has got.
-        if active.layout == LayoutName::Chart {
-            active.layout = LayoutName::Ring;
+        if active.layout() == LayoutName::Chart {
+            active.set_layout(LayoutName::Ring);
         }
-        // What the node cannot know must be hidden before the panels are shown.
-        self.player.active_run.constraints.hidden = self.scene().hidden();
-        self.player.active_run.rebuild_panels(None);
-        self.player.side_panel.reset();
-        self.player.toasts.dismiss_transient();
+        self.player.pause_for_question(self.scene().hidden());
         Ok(())
     }
 }

@@ -103,7 +103,7 @@ fn task_continues_after_a_change_of_the_cluster() {
     let mut user = user.reload();
     let edited = starter + "# edited\n";
     user.run_program(&edited);
-    assert_eq!(user.session.active_run().panels.cluster.nodes.len(), 6);
+    assert_eq!(user.session.active_run().panels().cluster.nodes.len(), 6);
     assert_eq!(user.open_tab(FIRST_TASK).editor_text(), edited);
 }
 
@@ -207,7 +207,7 @@ fn slide_of_a_new_branch_does_not_get_the_captions_of_a_deleted_one() {
             captions.contains(&format!("ode {} crashes", node + 1)),
             "{captions}"
         );
-        let branch = user.session.active_run().panels.branch;
+        let branch = user.session.active_run().panels().branch;
         user.dispatch(Intent::Branches(BranchIntent::Remove(branch)));
     }
 }

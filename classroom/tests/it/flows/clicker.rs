@@ -38,7 +38,7 @@ fn present_with(open: Intent) -> TestUser {
     user.dispatch(Intent::from(LibraryIntent::Open));
     user.dispatch(open);
     user.wait_for("playback to start", |session| {
-        session.active_run().panels.position.step > 3
+        session.active_run().panels().position.step > 3
     });
     user.dispatch(Intent::View(View::Present));
     user.dispatch(Intent::GoToStart);
@@ -51,7 +51,9 @@ fn click_through(user: &mut TestUser) -> Vec<String> {
     let mut captions: Vec<_> = caption(&user.session).into_iter().collect();
     while user.session.narrator().can_go_forward() {
         user.present(PresentIntent::Forward);
-        user.wait_for("the next stop", |session| !session.active_run().playing);
+        user.wait_for("the next stop", |session| {
+            !session.active_run().is_playing()
+        });
         captions.extend(caption(&user.session));
     }
     captions
@@ -69,7 +71,9 @@ fn generated_stops_are_counted_and_end_with_the_description() {
     let mut user = present("vote-partition");
     assert!(step_counter(&user).starts_with("1 / "));
     user.present(PresentIntent::Forward);
-    user.wait_for("the next stop", |session| !session.active_run().playing);
+    user.wait_for("the next stop", |session| {
+        !session.active_run().is_playing()
+    });
     assert!(step_counter(&user).starts_with("2 / "));
     let captions = click_through(&mut user);
     let preset = user.session.presets().of(user.session.active_run());
@@ -100,7 +104,7 @@ fn only_a_run_without_prepared_words_is_a_live_demo() {
 #[test]
 fn lesson_on_log_replication_shows_the_logs() {
     let user = open_with_query(&[("lesson", "log-replication")]);
-    assert_eq!(user.session.active_run().layout, LayoutName::Logs);
+    assert_eq!(user.session.active_run().layout(), LayoutName::Logs);
 }
 
 #[test]
@@ -140,7 +144,9 @@ fn action_during_presentation_starts_reversible_what_if_run() {
     let mut user = present("vote-partition");
     for _ in 0..2 {
         user.present(PresentIntent::Forward);
-        user.wait_for("the next stop", |session| !session.active_run().playing);
+        user.wait_for("the next stop", |session| {
+            !session.active_run().is_playing()
+        });
     }
     let (start_time, start_hash) = (user.now(), user.hash());
     // The audience asks what happens if node 3 also fails.
@@ -154,7 +160,9 @@ fn action_during_presentation_starts_reversible_what_if_run() {
             .en;
         assert!(caption.contains("Node 3 crashes"), "{caption}");
         user.present(PresentIntent::Forward);
-        user.wait_for("the next stop", |session| !session.active_run().playing);
+        user.wait_for("the next stop", |session| {
+            !session.active_run().is_playing()
+        });
         assert!(user.now() > start_time);
         user.press_keys(back_keys);
         assert_eq!((user.now(), user.hash()), (start_time, start_hash));
@@ -350,7 +358,7 @@ fn notice_during_playback_does_not_cancel_the_stop_at_the_caption() {
         for intent in intents {
             user.dispatch(intent.clone());
         }
-        user.wait_for("the caption", |session| !session.active_run().playing);
+        user.wait_for("the caption", |session| !session.active_run().is_playing());
         user.now()
     };
     assert_eq!(

@@ -182,7 +182,7 @@ fn run_has_the_quorums_of_the_design_and_leads_back_to_it() {
         assert!(user.session.is_idle_sandbox());
 
         let mut user = user.reload();
-        let panels = &user.session.active_run().panels;
+        let panels = user.session.active_run().panels();
         assert_eq!(panels.protocol.intersections[0], rule);
         assert!(panels.protocol.unsafe_settings[0].is_by_design);
         send(&mut user, IntersectionIntent::OpenForRun(0));
@@ -273,7 +273,7 @@ fn threshold_runs_as_r_and_w_so_that_added_nodes_count() {
         type_in(&mut user, Field::Read, read);
         send(&mut user, IntersectionIntent::RunDesign);
         let rule =
-            |user: &TestUser| user.session.active_run().panels.protocol.intersections[0].clone();
+            |user: &TestUser| user.session.active_run().panels().protocol.intersections[0].clone();
         assert_eq!(rule(&user).nodes, nodes - 1, "{write}");
         user.dispatch(Intent::SetParam("nodes", nodes.into()));
         let rule = rule(&user);

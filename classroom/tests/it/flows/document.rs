@@ -59,7 +59,7 @@ fn undo_brings_back_the_branches_that_typing_leaves_behind() {
     user.dispatch(KILL);
     user.dispatch(Intent::GoToStart);
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(2))));
-    let branches = |user: &TestUser| user.session.active_run().panels.branches.len();
+    let branches = |user: &TestUser| user.session.active_run().panels().branches.len();
     assert_eq!(branches(&user), 2);
 
     let typed = format!("{}# edited\n", user.editor_text());
@@ -156,7 +156,7 @@ fn typing_keeps_the_layout_the_selection_and_the_side() {
     user.run_program(&program);
     let active = user.session.active_run();
     assert_eq!(
-        (active.layout, active.selection, active.comparison.side),
+        (active.layout(), active.selection(), active.selected_side()),
         (
             LayoutName::Chart,
             Selection::Node(NodeId(1)),
@@ -170,5 +170,5 @@ fn question_of_a_raft_round_shows_the_logs() {
     let mut user = open_with_query(&[("practice", "raft"), ("round", "7")]);
     user.run_jobs();
     assert!(user.session.active_run().is_asking());
-    assert_eq!(user.session.active_run().layout, LayoutName::Logs);
+    assert_eq!(user.session.active_run().layout(), LayoutName::Logs);
 }

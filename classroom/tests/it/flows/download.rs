@@ -198,7 +198,7 @@ fn play_on_a_held_link_does_not_pause_its_question() {
     let mut student = first_visit_to(&link);
     student.dispatch(Intent::TogglePlay);
     finish_download(&mut student);
-    assert!(student.session.active_run().playing);
+    assert!(student.session.active_run().is_playing());
 }
 
 #[test]

@@ -132,7 +132,7 @@ fn evidence_pauses_at_its_end_and_leads_back() {
     send(&mut user, FigureIntent::Play(Evidence::History));
     // Pausing must not lose the stop.
     user.press_keys(&[" ", " "]);
-    user.wait_for("the end", |session| !session.active_run().playing);
+    user.wait_for("the end", |session| !session.active_run().is_playing());
     assert_eq!(user.session.scene().editable_logs(), Some(logs(FIGURE_8)));
     send(&mut user, FigureIntent::Back);
     assert_eq!(figure(&user).grid(), &logs(FIGURE_8));
@@ -145,7 +145,7 @@ fn impossible_logs_run_with_a_warning_but_contradictory_acceptors_do_not_run() {
     assert_eq!(figure(&user).exercise.question, Question::Possible);
     user.dispatch(Intent::Play(true));
     let active = user.session.active_run();
-    assert!(active.playing && user.session.scene().origin.unwrap().run_warning().is_some());
+    assert!(active.is_playing() && user.session.scene().origin.unwrap().run_warning().is_some());
     assert_eq!(user.session.scene().editable_logs(), Some(logs("1,2,3")));
 
     let mut user = open_figure("paxos-acceptors");

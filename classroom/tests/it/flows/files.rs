@@ -111,7 +111,7 @@ fn scenario_file_narration_is_played_and_shared() {
     user.dispatch(Intent::View(View::Present));
     for caption_ms in [200, 400] {
         user.dispatch(Intent::Present(PresentIntent::Forward));
-        user.wait_for("the caption", |session| !session.active_run().playing);
+        user.wait_for("the caption", |session| !session.active_run().is_playing());
         assert!(user.now() >= Micros::from_millis(caption_ms));
     }
     let link = user.link();

@@ -29,7 +29,7 @@ fn tutorial_explains_picked_quorums() {
     };
     let mut user = open_with_query(&[("lesson", "majority")]);
     user.dispatch(Intent::from(IntersectionIntent::OpenTutorial));
-    assert!(!user.session.active_run().playing);
+    assert!(!user.session.active_run().is_playing());
     toggle_nodes(&mut user, &[0, 1, 2]);
     assert_eq!(
         card_text(&user.session).caption.key,

@@ -85,7 +85,7 @@ fn escape_clears_the_selection_and_leaves_the_panel_open() {
     user.dispatch(Intent::Panel(Some(Panel::Check)));
     user.select_node(3);
     user.press_keys(&["Escape", "Escape"]);
-    assert_eq!(user.session.active_run().selection, Selection::Nothing);
+    assert_eq!(user.session.active_run().selection(), Selection::Nothing);
     assert_eq!(user.session.panel(), Some(Panel::Check));
 }
 

@@ -46,7 +46,7 @@ fn back_returns_from_a_run_to_its_page_and_from_there_to_the_answered_lesson() {
 
     user.go_back();
     assert_eq!(page(&user), Some(Page::Article(1)));
-    assert!(!user.session.active_run().playing);
+    assert!(!user.session.active_run().is_playing());
     user.go_back();
     assert_eq!((page(&user), user.session.view()), (None, View::Guided));
     assert!(user.session.scene().position.answer.is_some());
@@ -58,7 +58,7 @@ fn keys_do_not_act_on_the_run_behind_a_page() {
     let hash = user.hash();
     user.press_keys(&["1", "k", "r", " ", "w"]);
     assert_eq!((user.hash(), page(&user)), (hash, Some(Page::Teach)));
-    assert!(!user.session.active_run().playing);
+    assert!(!user.session.active_run().is_playing());
 }
 
 #[test]
@@ -103,11 +103,11 @@ fn each_button_of_an_article_leaves_the_page_for_the_promised_stage() {
             let way_back = user.session.scene().way_back(&user.session);
             assert_eq!(way_back.and_then(|open| open.target), Some(row.id.as_str()));
             let active = user.session.active_run();
-            let nodes = active.panels.cluster.nodes.len() as u8;
+            let nodes = active.panels().cluster.nodes.len() as u8;
             assert_eq!(page(&user), None, "{}", row.id);
             assert_eq!(
-                link.layout.unwrap_or(active.layout),
-                active.layout,
+                link.layout.unwrap_or(active.layout()),
+                active.layout(),
                 "{}",
                 row.id
             );
@@ -124,5 +124,5 @@ fn experiment_opens_beside_a_cluster_of_the_plotted_size() {
         ..ExperimentStart::default_of(0)
     };
     user.dispatch(ExperimentIntent::OpenAt(start).into());
-    assert_eq!(user.session.active_run().panels.cluster.nodes.len(), 3);
+    assert_eq!(user.session.active_run().panels().cluster.nodes.len(), 3);
 }

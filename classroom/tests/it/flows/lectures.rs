@@ -33,7 +33,7 @@ fn screen(user: &mut TestUser) -> Screen {
             .scene()
             .intersection
             .is_some_and(|it| it.is_moving());
-        !session.active_run().playing && !is_moving
+        !session.active_run().is_playing() && !is_moving
     });
     let scene = user.session.scene();
     let overlay = scene.intersection;
@@ -155,5 +155,5 @@ fn slide_from_a_lesson_file_keeps_its_layout() {
     user.open_file("lesson.json", file);
     user.dispatch(LectureIntent::AddSlide.into());
     user.dispatch(LectureIntent::Present(0).into());
-    assert_eq!(user.session.active_run().layout, LayoutName::Logs);
+    assert_eq!(user.session.active_run().layout(), LayoutName::Logs);
 }

@@ -45,10 +45,10 @@ fn all_lessons_play_to_completion() {
                 assert_eq!(user.toast_key(), Some(key!("learn.guess_first")), "{label}");
                 assert!(
                     user.session.active_run().hidden() == Hidden::Answer(step.question.ask_at)
-                        && !user.session.active_run().playing
+                        && !user.session.active_run().is_playing()
                 );
                 user.dispatch_learn(LearnIntent::Guess(index % step.question.options.len()));
-                assert!(user.session.active_run().playing, "{label}");
+                assert!(user.session.active_run().is_playing(), "{label}");
             }
             user.dispatch_learn(LearnIntent::Skip);
             assert!(
@@ -87,7 +87,7 @@ fn answering_plays_to_the_result_and_pauses() {
     user.wait_for("the answer", |session| {
         session.scene().position.answer_shown
     });
-    assert!(!user.session.active_run().playing);
+    assert!(!user.session.active_run().is_playing());
     let kind = user.session.active_run().status().kind();
     assert_ne!(kind, StatusKind::Idle);
 }
@@ -125,7 +125,7 @@ fn solved_challenge_can_be_undone_and_reentered() {
         while !is_solved(&user.session) {
             user.dispatch(Intent::Play(true));
             let is_stopped =
-                |session: &Session| is_solved(session) || !session.active_run().playing;
+                |session: &Session| is_solved(session) || !session.active_run().is_playing();
             user.wait_for(&lesson.id, is_stopped);
         }
         // Undoing the actions resets the challenge to unsolved. One more undo returns to the
@@ -164,7 +164,7 @@ fn playback_started_during_replay_stops_at_the_question() {
         !session.active_run().is_replaying()
     });
     assert!(user.session.active_run().is_asking());
-    assert!(!user.session.active_run().playing);
+    assert!(!user.session.active_run().is_playing());
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn link_restores_position_branches_and_question() {
         (recipient.hash(), recipient.node_status(0)),
         (user.hash(), NodeStatus::Down)
     );
-    assert_eq!(recipient.session.active_run().panels.branches.len(), 2);
+    assert_eq!(recipient.session.active_run().panels().branches.len(), 2);
 
     // An invalid link returns an error and changes nothing.
     let before = user.hash();
@@ -76,7 +76,12 @@ fn reload_restores_session() {
     let state_of = |user: &TestUser| {
         let (session, hash) = (&user.session, user.hash());
         let position = session.scene().position.clone();
-        (session.view(), session.active_run().layout, position, hash)
+        (
+            session.view(),
+            session.active_run().layout(),
+            position,
+            hash,
+        )
     };
     let before = state_of(&user);
     let reopened = user.reload();
@@ -100,7 +105,7 @@ fn embedding_page_controls_run_and_receives_clicker_keys() {
     let link = {
         let mut author = open_example_run();
         author.wait_for("the run to pass step 30", |session| {
-            session.active_run().panels.position.step > 30
+            session.active_run().panels().position.step > 30
         });
         author.dispatch(Intent::GoToStart);
         author.link()
@@ -113,7 +118,7 @@ fn embedding_page_controls_run_and_receives_clicker_keys() {
         ..launch()
     };
     let mut embedded = embedded.open();
-    assert!(!embedded.session.active_run().playing);
+    assert!(!embedded.session.active_run().is_playing());
     // Clicker keys go to the embedding page. Playback keys still control the run.
     assert_eq!(embedded.session.intent_for_key("PageDown", false), None);
     assert_eq!(embedded.session.intent_for_key("/", false), None);
@@ -141,7 +146,9 @@ fn embedding_page_controls_run_and_receives_clicker_keys() {
         &mut embedded,
         EmbedCommand::Apply(Intent::Present(PresentIntent::Forward)),
     );
-    embedded.wait_for("the next stop", |session| !session.active_run().playing);
+    embedded.wait_for("the next stop", |session| {
+        !session.active_run().is_playing()
+    });
     assert!(embedded.now() > Micros::from_millis(800));
     send(
         &mut embedded,

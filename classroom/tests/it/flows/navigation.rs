@@ -331,7 +331,7 @@ fn embedded_page_leaves_the_history_alone() {
 fn present_keeps_the_current_moment() {
     let mut user = open_with_query(&[("task", &task::all()[0].id)]);
     user.wait_for("a few events", |session| {
-        session.active_run().panels.position.step > 3
+        session.active_run().panels().position.step > 3
     });
     let moment = (user.now(), user.hash());
     user.dispatch(Intent::View(View::Present));
@@ -344,7 +344,7 @@ fn actions_on_a_presented_sandbox_stay_after_going_back() {
     user.dispatch(Intent::View(View::Present));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
     user.dispatch(Intent::Write(ClientId(0)));
-    assert!(user.session.active_run().playing);
+    assert!(user.session.active_run().is_playing());
     let hash = user.hash();
     user.go_back();
     assert_shows_killed_node(&user, hash);
@@ -366,10 +366,10 @@ fn tools_on_a_slide_take_digits_until_the_clicker_is_pressed() {
     assert!(
         user.session
             .active_run()
-            .selection
+            .selection()
             .nodes()
             .contains(NodeId(0))
     );
     user.press_keys(&["PageDown"]);
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
 }

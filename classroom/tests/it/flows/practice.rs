@@ -46,7 +46,7 @@ fn is_asking(session: &Session) -> bool {
 }
 
 fn is_violated(session: &Session) -> bool {
-    let mut properties = session.active_run().panels.properties.iter();
+    let mut properties = session.active_run().panels().properties.iter();
     properties.any(|state| state.status == PropertyStatus::Violated)
 }
 
@@ -174,7 +174,7 @@ fn question_shows_only_what_node_knows_and_blocks_playback() {
     assert_eq!(user.session.panel_view(true), None);
 
     let hidden_nodes = |user: &TestUser| -> Vec<NodeId> {
-        let nodes = user.session.active_run().panels.cluster.nodes.iter();
+        let nodes = user.session.active_run().panels().cluster.nodes.iter();
         let hidden = nodes.filter(|node| node.view.role.key == key!("play.unknown_state"));
         hidden.map(|node| node.id).collect()
     };
@@ -193,7 +193,7 @@ fn harmful_choice_plays_on_branch_and_one_click_returns_to_decision() {
         user.dispatch_practice(PracticeIntent::Choose(choice));
         user.wait_for_feedback();
         assert!(is_violated(&user.session));
-        assert_eq!(user.session.active_run().panels.branches.len(), 2);
+        assert_eq!(user.session.active_run().panels().branches.len(), 2);
         assert!(is_violated(&open_url(&user.link()).session));
 
         user.dispatch_practice(PracticeIntent::DecideAgain);
@@ -270,7 +270,7 @@ fn round_resumes_after_reload_and_back() {
     let mut user = user.reload();
     assert!(is_asking(&user.session) && user.turn() == second);
     assert!(matches!(
-        user.session.active_run().panels.hidden,
+        user.session.active_run().panels().hidden,
         Hidden::UnknownTo(_)
     ));
     assert_eq!(
@@ -343,7 +343,7 @@ fn played_node_is_asked_about_write_in_every_sandbox_with_rules() {
         user.dispatch(Intent::Write(ClientId(0)));
         user.wait_for("the next decision", is_asking);
         user.dispatch_practice(PracticeIntent::Leave);
-        assert_eq!(user.session.active_run().panels.hidden, Hidden::Nothing);
+        assert_eq!(user.session.active_run().panels().hidden, Hidden::Nothing);
     }
 }
 

@@ -67,7 +67,7 @@ fn edited_program_runs_and_verification_finds_counterexample() {
     let status = verification_status(&user);
     assert_eq!(status.key, key!("editor.found"));
     user.wait_for("the linearizability violation", |session| {
-        let mut properties = session.active_run().panels.properties.iter();
+        let mut properties = session.active_run().panels().properties.iter();
         properties.any(|state| {
             state.property.id == PropertyId::Linearizable
                 && state.status == PropertyStatus::Violated
@@ -225,7 +225,7 @@ fn draft_of_an_example_stays_until_the_example_is_opened_again() {
     let example = user.editor_text().to_owned();
     let draft = user.type_line("def (");
     user.dispatch(Intent::SetParam("nodes", 7));
-    assert_eq!(user.session.active_run().panels.cluster.nodes.len(), 7);
+    assert_eq!(user.session.active_run().panels().cluster.nodes.len(), 7);
     assert_eq!(user.editor_text(), draft);
     user.dispatch(Intent::OpenScenario(scenario));
     assert_eq!(user.editor_text(), example);
@@ -254,7 +254,7 @@ fn two_phase_preset_opens_with_comparison() {
     let open = Intent::OpenPreset;
     let assert_comparing = |user: &TestUser| {
         let active = &user.session.active_run();
-        let second = active.comparison.second().expect("a comparison is open");
+        let second = active.second().expect("a comparison is open");
         assert_ne!(second.program(), active.program());
         assert!(user.session.caption().is_some());
     };
@@ -270,7 +270,7 @@ fn two_phase_preset_opens_with_comparison() {
 
     // The side-by-side comparison closes when another built-in scenario is opened.
     user.dispatch(open("python-abd"));
-    assert!(user.session.active_run().comparison.second().is_none());
+    assert!(user.session.active_run().second().is_none());
     assert_eq!(user.session.active_run().file_captions(), []);
 }
 

@@ -20,14 +20,14 @@ use super::user::{Launch, launch, open_example_run, open_with_query};
 fn per_run_state_does_not_leak_into_next_run() {
     let mut user = open_example_run();
     user.wait_for("the run to pass step 40", |session| {
-        session.active_run().panels.position.step > 40
+        session.active_run().panels().position.step > 40
     });
     // Create state that belongs to this run: two branches side by side, nodes selected for a
     // partition, and a layout.
     user.dispatch(Intent::GoToStep(20));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
     user.dispatch(Intent::Branches(BranchIntent::Compare(BranchId(0))));
-    assert!(user.session.active_run().comparison.second().is_some());
+    assert!(user.session.active_run().second().is_some());
     user.dispatch(Intent::PartitionMode(true));
     user.dispatch(Intent::Select(Selection::Nodes(NodeSet::all(2))));
     user.dispatch(Intent::Layout(LayoutName::Chart));
@@ -40,12 +40,12 @@ fn per_run_state_does_not_leak_into_next_run() {
     user.dispatch(Intent::OpenPreset(id));
     let active = &user.session.active_run();
     assert!(
-        active.comparison.second().is_none()
-            && !active.pointer.is_partitioning()
-            && active.pointer.armed().is_none()
+        active.second().is_none()
+            && !active.pointer().is_partitioning()
+            && active.pointer().armed().is_none()
     );
     assert_eq!(
-        (active.selection, active.layout),
+        (active.selection(), active.layout()),
         (Selection::Nothing, LayoutName::Ring)
     );
     assert_eq!(user.session.panel(), Some(Panel::Settings));
@@ -54,13 +54,13 @@ fn per_run_state_does_not_leak_into_next_run() {
     user.dispatch(Intent::Undo);
     assert_eq!(user.hash(), previous_hash);
     let active = &user.session.active_run();
-    assert!(active.comparison.second().is_some() && !active.pointer.is_partitioning());
+    assert!(active.second().is_some() && !active.pointer().is_partitioning());
 
     // An active tool is deactivated when a lesson opens.
     user.dispatch(Intent::Select(Selection::Nothing));
     user.dispatch(Intent::ArmTool(PendingTool::Kill));
     assert_eq!(
-        user.session.active_run().pointer.armed(),
+        user.session.active_run().pointer().armed(),
         Some(PendingTool::Kill)
     );
     user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 2, step: 0 }));
@@ -73,13 +73,13 @@ fn escape_leaves_innermost_mode() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.select_node(0);
     user.dispatch(Intent::PartitionMode(true));
-    assert!(user.session.active_run().pointer.is_partitioning());
+    assert!(user.session.active_run().pointer().is_partitioning());
     user.press_keys(&["Escape"]);
-    assert!(!user.session.active_run().pointer.is_partitioning());
+    assert!(!user.session.active_run().pointer().is_partitioning());
 
     user.select_node(0);
     user.press_keys(&["Escape"]);
-    assert_eq!(user.session.active_run().selection, Selection::Nothing);
+    assert_eq!(user.session.active_run().selection(), Selection::Nothing);
     assert_eq!(user.session.intent_for_key("Escape", false), None);
 }
 
@@ -88,36 +88,35 @@ fn compared_runs_share_faults() {
     let mut user = open_example_run();
     user.dispatch(Intent::OpenTool(Tool::Compare));
     assert_eq!(
-        user.session.active_run().comparison.side,
+        user.session.active_run().selected_side(),
         ComparisonSide::Second
     );
-    let rule = user.session.active_run().panels.protocol.rules[0].id;
+    let rule = user.session.active_run().panels().protocol.rules[0].id;
     user.dispatch(Intent::DisableRule(rule, true));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(3))));
     user.wait_for("the run to pass step 60", |session| {
-        session.active_run().panels.position.step > 60
+        session.active_run().panels().position.step > 60
     });
     let second = user
         .session
         .active_run()
-        .comparison
         .second()
         .expect("a comparison is open");
-    let status = second.panels.cluster.nodes[3].status;
+    let status = second.panels().cluster.nodes[3].status;
     assert_eq!(status, NodeStatus::Down);
     assert_eq!(second.run().position().at, user.now());
     // The link includes the second run, which also stays open when the first run's settings change.
     let link = user.link();
     let change = Box::new(Intent::DisableRule(rule, true));
     user.dispatch(Intent::OnSide(ComparisonSide::First, change));
-    assert!(user.session.active_run().comparison.second().is_some());
+    assert!(user.session.active_run().second().is_some());
     let reopened = Launch {
         link: Some(&link),
         ..launch()
     };
     let reopened = reopened.open();
     assert_eq!(reopened.link(), link);
-    assert!(reopened.session.active_run().comparison.second().is_some());
+    assert!(reopened.session.active_run().second().is_some());
 }
 
 #[test]

@@ -82,7 +82,7 @@ fn failure_is_the_graders_and_its_counterexample_plays_on_request() {
         **user.session.active_run().initial_scenario(),
         replay.scenario
     );
-    user.wait_for("the failure", |session| !session.active_run().playing);
+    user.wait_for("the failure", |session| !session.active_run().is_playing());
     assert_eq!(user.now(), replay.at);
 
     user.dispatch(Intent::from(TaskIntent::CloseCounterexample));

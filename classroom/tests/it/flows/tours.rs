@@ -46,7 +46,7 @@ fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
     for expected in texts {
         assert_eq!(text(&user.session).as_ref(), Some(expected), "{name}");
         let shown_ms = user.wait_for(expected, |session| {
-            !session.active_run().playing || text(session).as_ref() != Some(expected)
+            !session.active_run().is_playing() || text(session).as_ref() != Some(expected)
         });
         let stays = text(&user.session).as_ref() == Some(expected);
         assert!(stays || shown_ms >= MIN_CAPTION_MS, "{name}: {expected}");
@@ -56,7 +56,7 @@ fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
     let end = file.expect.as_ref().expect("the run has an end").until;
     assert_eq!(user.now(), end, "{name}");
     assert!(user.session.is_at_conclusion(), "{name}");
-    assert!(!user.session.active_run().playing, "{name}");
+    assert!(!user.session.active_run().is_playing(), "{name}");
     assert!(total_ms <= MAX_TOUR_MS, "{name} takes {total_ms} ms");
     let way_back = user.session.scene().way_back(&user.session);
     assert_eq!(way_back.map(|open| open.page), Some(Page::Examples));

@@ -15,7 +15,7 @@ use quorate_view::message_detail;
 pub fn after_step(session: &Session) {
     run_queries(session);
 
-    let panels = &session.active_run().panels;
+    let panels = session.active_run().panels();
     assert!(
         panels.position.step <= panels.end.step,
         "the cursor is past the end of the run"
@@ -72,7 +72,7 @@ fn activity_matches_view(session: &Session) {
             View::Explore,
             "a page covers a lesson or a presentation"
         );
-        assert!(!active.playing, "a run plays behind a page");
+        assert!(!active.is_playing(), "a run plays behind a page");
     }
     // The end of a lesson has no run, so a presentation may be about something else.
     let is_after_lesson = view == View::Present && position.step().is_none();
@@ -88,9 +88,9 @@ fn activity_matches_view(session: &Session) {
         Activity::Practice(practice) => {
             assert_ne!(view, View::Guided, "a lesson covers the question");
             if practice.is_at_decision() && !active.is_replaying() {
-                assert!(!active.playing, "the run plays past a decision");
+                assert!(!active.is_playing(), "the run plays past a decision");
                 assert_eq!(
-                    Some(active.panels.hidden),
+                    Some(active.panels().hidden),
                     practice.node().map(Hidden::UnknownTo),
                     "other nodes are visible"
                 );
@@ -107,7 +107,7 @@ fn activity_matches_view(session: &Session) {
         Activity::Figure(_) => {
             assert_ne!(view, View::Guided, "a lesson covers the questions");
             assert!(
-                !active.playing && !active.is_modified(),
+                !active.is_playing() && !active.is_modified(),
                 "a figure hides its run"
             );
         }
@@ -141,7 +141,7 @@ pub fn address_matches_view(session: &Session, url: &str, has_classroom: bool) {
 
 pub fn after_frame(session: &Session) {
     assert!(
-        !(session.active_run().is_asking() && session.active_run().playing),
+        !(session.active_run().is_asking() && session.active_run().is_playing()),
         "the run plays while a question waits for its answer"
     );
 }
@@ -166,9 +166,9 @@ fn run_queries(session: &Session) {
         active.next_value(),
     ));
     if let Some(replay) = active.counterexample() {
-        check_message(session, &replay.caption(active.panels.position.at).0);
+        check_message(session, &replay.caption(active.panels().position.at).0);
     }
-    if let Selection::Message(id) = active.selection {
+    if let Selection::Message(id) = active.selection() {
         black_box(message_detail(focused.run(), id));
     }
     if session.panel() == Some(Panel::Inspect) {

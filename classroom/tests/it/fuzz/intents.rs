@@ -66,7 +66,7 @@ impl Generator<'_> {
         if session.scene().activity.task().is_some() && self.one_in(4) {
             return Intent::from(self.task_intent());
         }
-        if session.active_run().comparison.second().is_some() && self.one_in(3) {
+        if session.active_run().second().is_some() && self.one_in(3) {
             return Intent::OnSide(self.side(), Box::new(self.setup_intent(session)));
         }
         if let Some(intent) = self.manual_intent(session) {
@@ -309,7 +309,7 @@ impl Generator<'_> {
     fn practice_intent(&mut self, session: &Session) -> PracticeIntent {
         let turn = session.scene().practice().and_then(Practice::turn);
         let choices = turn.map_or(0, |turn| turn.question().choices.len());
-        let nodes = session.active_run().panels.cluster.nodes.len();
+        let nodes = session.active_run().panels().cluster.nodes.len();
         any_variant!(self, PracticeIntent {
             1 => StartRound(*self.pick(&Topic::ALL)),
             1 => ReviewLesson(*self.pick(&[0, 2, 6, 9])),

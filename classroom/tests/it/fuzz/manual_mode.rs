@@ -8,7 +8,7 @@ use super::generator::Generator;
 impl Generator<'_> {
     /// Sometimes turns manual mode on. While it is on, often presses a button of its list.
     pub fn manual_intent(&mut self, session: &Session) -> Option<Intent> {
-        let Some(manual) = &session.active_run().focused().panels.cluster.manual else {
+        let Some(manual) = &session.active_run().focused().panels().cluster.manual else {
             let turn_on = Intent::ApplyAction(Action::Manual(true));
             return self.one_in(80).then_some(turn_on);
         };

@@ -172,11 +172,11 @@ fn settle(driver: &mut Driver) -> Screen {
             Step::GoInHistory(-1)
         } else if let Some(toast) = session.toasts().latest() {
             Step::Intent(Intent::CloseToast(toast.id))
-        } else if active.panels.chosen_request.is_some() || active.can_return_to_present() {
+        } else if active.panels().chosen_request.is_some() || active.can_return_to_present() {
             Step::Intent(Intent::ReturnToPresent)
-        } else if active.pointer.picks_nodes() {
+        } else if active.pointer().picks_nodes() {
             Step::Intent(Intent::PartitionMode(false))
-        } else if active.playing {
+        } else if active.is_playing() {
             Step::Intent(Intent::Play(false))
         } else if session.is_busy() {
             Step::Frames(1)
@@ -209,7 +209,7 @@ fn is_plain_link(session: &Session) -> bool {
     let active = session.active_run();
     let has_question = active.file().is_some_and(|file| file.question.is_some());
     // The fuzzer also chooses a layout that the UI does not offer, and that a link refuses.
-    let has_layout = active.layout != LayoutName::Logs || active.panels.cluster.has_logs();
+    let has_layout = active.layout() != LayoutName::Logs || active.panels().cluster.has_logs();
     is_free && session.view() == View::Explore && !has_question && has_layout
 }
 

@@ -63,7 +63,7 @@ fn read_visualizer(session: &Session) -> Screen {
     let unwrapped = stage.replace("\n          |", " |");
     let lines = unwrapped.lines().filter(is_stage);
     let (timers, stage): (Vec<_>, Vec<_>) = lines.partition(|line| line.starts_with("  timers"));
-    let branches = active.panels.branches.iter();
+    let branches = active.panels().branches.iter();
     let branches: Vec<_> = branches.map(|it| (it.parent, &it.name)).collect();
     let second_setup = active.document().second.as_ref().map(|_| {
         let second = active.on_side(ComparisonSide::Second);
@@ -77,16 +77,16 @@ fn read_visualizer(session: &Session) -> Screen {
     );
     let replay = active.counterexample();
     // The fuzzer also selects what does not exist, and layouts that the protocol lacks.
-    let selection = Some(active.selection).filter(|it| active.contains(*it));
+    let selection = Some(active.selection()).filter(|it| active.contains(*it));
     let selection = selection.unwrap_or_default();
-    let has_layout = active.layout != LayoutName::Logs || active.panels.cluster.has_logs();
+    let has_layout = active.layout() != LayoutName::Logs || active.panels().cluster.has_logs();
     let layout = if has_layout {
-        active.layout
+        active.layout()
     } else {
         LayoutName::Ring
     };
     let speed = session.speed_control();
-    let side = (active.comparison.side, active.comparison.branch());
+    let side = (active.selected_side(), active.compared_branch());
     Screen::from([
         (Part::Stage, stage.join("\n")),
         (Part::Hint, text(session.hint())),
@@ -95,7 +95,7 @@ fn read_visualizer(session: &Session) -> Screen {
             Part::Run,
             text((run.position(), run.hash(), run.scenario())),
         ),
-        (Part::Branches, text((active.panels.branch, branches))),
+        (Part::Branches, text((active.panels().branch, branches))),
         (Part::SecondSetup, text(second_setup)),
         (Part::Side, text(side)),
         (Part::Narration, text(narration)),
@@ -108,7 +108,7 @@ fn read_visualizer(session: &Session) -> Screen {
         (Part::Layout, text(layout)),
         (
             Part::Selection,
-            text((selection, active.selected_key, timers)),
+            text((selection, active.selected_key(), timers)),
         ),
         (Part::Speed, text((speed.speed, speed.automatic))),
     ])

@@ -39,7 +39,7 @@ impl Generator<'_> {
 
     /// Returns the id of a parameter and, unless that is a number or a program, one of its options.
     pub fn choice(&mut self, session: &Session) -> (&'static str, &'static str) {
-        let param = self.pick(&session.active_run().focused().panels.protocol.params);
+        let param = self.pick(&session.active_run().focused().panels().protocol.params);
         match &param.kind {
             ParamKind::Choice(choices) => (param.id, self.pick(choices).0),
             _ => (param.id, if self.bool() { YES } else { NO }),
@@ -147,7 +147,7 @@ fn setup_change<'a>(session: &Session, step: &'a Step) -> Option<&'a Intent> {
     let intent = match step {
         // Selecting the other of two branches is a change of its own.
         Step::Intent(Intent::OnSide(_, intent))
-            if session.active_run().comparison.branch().is_none() =>
+            if session.active_run().compared_branch().is_none() =>
         {
             intent
         }

@@ -56,7 +56,7 @@ impl<'a> Generator<'a> {
     }
 
     pub fn node(&mut self, session: &Session) -> NodeId {
-        NodeId(self.index(session.active_run().panels.cluster.nodes.len()) as u8)
+        NodeId(self.index(session.active_run().panels().cluster.nodes.len()) as u8)
     }
 
     /// Returns a subset of the first `count` nodes.
@@ -68,11 +68,11 @@ impl<'a> Generator<'a> {
     }
 
     fn nodes(&mut self, session: &Session) -> NodeSet {
-        self.subset(session.active_run().panels.cluster.nodes.len())
+        self.subset(session.active_run().panels().cluster.nodes.len())
     }
 
     pub fn client(&mut self, session: &Session) -> ClientId {
-        ClientId(self.index(session.active_run().panels.cluster.clients.len()) as u8)
+        ClientId(self.index(session.active_run().panels().cluster.clients.len()) as u8)
     }
 
     fn endpoint(&mut self, session: &Session) -> Endpoint {
@@ -88,19 +88,19 @@ impl<'a> Generator<'a> {
     }
 
     pub fn branch(&mut self, session: &Session) -> BranchId {
-        BranchId(self.index(session.active_run().panels.branches.len()) as u32)
+        BranchId(self.index(session.active_run().panels().branches.len()) as u32)
     }
 
     pub fn time(&mut self, session: &Session) -> Micros {
-        Micros(self.below(session.active_run().panels.end.at.0 as usize + 200_000) as u64)
+        Micros(self.below(session.active_run().panels().end.at.0 as usize + 200_000) as u64)
     }
 
     pub fn step_number(&mut self, session: &Session) -> u64 {
-        self.index(session.active_run().panels.end.step as usize + 1) as u64
+        self.index(session.active_run().panels().end.step as usize + 1) as u64
     }
 
     fn message(&mut self, session: &Session) -> MessageId {
-        let in_flight = &session.active_run().in_flight;
+        let in_flight = &session.active_run().in_flight();
         if in_flight.is_empty() || self.one_in(8) {
             return MessageId(self.below(50) as u32);
         }
@@ -214,7 +214,7 @@ impl<'a> Generator<'a> {
 
     /// Returns a scenario of the library, or the current one with one setting changed.
     pub fn scenario(&mut self, session: &Session) -> Rc<Scenario> {
-        let params = &session.active_run().focused().panels.protocol.params;
+        let params = &session.active_run().focused().panels().protocol.params;
         if self.bool() || params.is_empty() {
             return Rc::new(self.pick(&self.corpus.scenarios).clone());
         }
@@ -238,7 +238,7 @@ impl<'a> Generator<'a> {
 
     /// Returns the id of a rule of the current protocol, if it has any.
     pub fn rule(&mut self, session: &Session) -> &'static str {
-        let rules = &session.active_run().focused().panels.protocol.rules;
+        let rules = &session.active_run().focused().panels().protocol.rules;
         let rule = rules.get(self.below(rules.len()));
         rule.map_or("unknown", |rule| rule.id)
     }

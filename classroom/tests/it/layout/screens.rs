@@ -122,7 +122,7 @@ fn visit_step(session: &mut Session, name: &str, on_screen: ScreenCallback) {
     settle(session);
     visit(session, "asked");
     session.update(Intent::from(LearnIntent::Reveal));
-    while !session.scene().position.answer_shown && session.active_run().playing {
+    while !session.scene().position.answer_shown && session.active_run().is_playing() {
         for _ in 0..FRAMES_PER_SCREEN {
             advance_frame(session);
         }

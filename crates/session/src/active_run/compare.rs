@@ -4,27 +4,26 @@
 //! actions of another branch, or the same environment and actions but a different
 //! [setup](super::setup).
 
+use std::rc::Rc;
+
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::{BranchId, Deadline, Replay, Run};
+use quorate_run::{BranchId, Deadline, Replay};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
-use super::presets::Presets;
-use crate::{ActiveRun, Clock, ComparisonSide, Document, playback};
+use super::simulation::PanelOptions;
+use crate::{ActiveRun, Clock, ComparisonSide, Simulation};
 
 /// The real time that the second run may spend simulating in each call, to catch up with the first
 /// run.
 const SYNC_SLICE_MS: f64 = 25.0;
 
+/// The second run, and how well it keeps up with the first. The document and the viewpoint say what it shows.
 #[derive(Default)]
-pub struct Comparison {
-    second: Option<Box<ActiveRun>>,
-    /// The branch that the second run shows, if two branches are compared.
-    branch: Option<BranchId>,
-    /// The selected side, which the panels describe and commands apply to.
-    pub side: ComparisonSide,
+pub(super) struct Comparison {
+    second: Option<Simulation>,
     /// The first run's change counter when the second run was last derived from it.
     synced_revision: Option<u64>,
     /// Whether the second run has yet to reach the simulated time of the first run.
@@ -52,38 +51,76 @@ pub(crate) fn with_setup(setup: &Scenario, environment: &Scenario) -> Scenario {
     scenario
 }
 
+impl Comparison {
+    pub(super) fn second_mut(&mut self) -> Option<&mut Simulation> {
+        self.second.as_mut()
+    }
+
+    /// Makes the next synchronization derive the second run again.
+    pub(super) fn invalidate(&mut self) {
+        self.synced_revision = None;
+    }
+}
+
 impl ActiveRun {
+    /// Returns the run that this one is compared with.
+    pub fn second(&self) -> Option<&Simulation> {
+        self.comparison.second.as_ref()
+    }
+
+    /// Returns the branch that the second run shows, if two branches are compared.
+    pub fn compared_branch(&self) -> Option<BranchId> {
+        self.viewpoint.compared_branch
+    }
+
+    /// Chooses the branch to show beside the current one. The caller must synchronize the comparison.
+    pub(crate) fn compare_with_branch(&mut self, branch: BranchId) {
+        self.viewpoint.compared_branch = Some(branch);
+        self.viewpoint.side = ComparisonSide::First;
+        self.comparison.invalidate();
+    }
+
+    /// Ends a comparison of two branches.
+    pub(crate) fn close_compared_branch(&mut self) {
+        if self.compared_branch().is_some() {
+            self.drop_second();
+        }
+    }
+
+    fn drop_second(&mut self) {
+        self.comparison.second = None;
+        self.viewpoint.compared_branch = None;
+        self.viewpoint.side = ComparisonSide::First;
+    }
+
     /// Derives the second run from the document and the first run. The comparison closes if two
     /// branches have become one. Fails if the second setup cannot have the first run's actions.
     pub(crate) fn sync_comparison(&mut self) -> Result<(), LocalizedMsg> {
         if self.document.second.is_some() {
             self.check_comparable()?;
         }
-        let (comparison, first) = (&mut self.comparison, &self.run);
-        let revision = Some(first.revision());
-        if std::mem::replace(&mut comparison.synced_revision, revision) == revision {
+        let first = self.simulation.run();
+        if self.comparison.synced_revision.replace(first.revision()) == Some(first.revision()) {
             return Ok(());
         }
-        let (setup, current) = (self.document.second.as_deref(), first.current_branch_id());
-        comparison
-            .branch
-            .take_if(|branch| setup.is_some() || *branch == current);
+        let setup = self.document.second.as_deref();
+        let compared_branch = &mut self.viewpoint.compared_branch;
+        compared_branch.take_if(|branch| setup.is_some() || *branch == first.current_branch_id());
         let scenario = match setup {
             Some(setup) => Some(with_setup(setup, &first.scenario())),
-            None => comparison.branch.and_then(|it| first.branch_scenario(it)),
+            None => compared_branch.and_then(|branch| first.branch_scenario(branch)),
         };
-        let Some(scenario) = scenario else {
-            (comparison.second, comparison.branch) = (None, None);
-            comparison.side = ComparisonSide::First;
-            return Ok(());
-        };
-        let shown = comparison.second().map(ActiveRun::initial_scenario);
-        if shown.is_none_or(|shown| **shown != scenario) {
-            let run = quorate_run::open(&scenario)
-                .map_err(|reason| msg!("compare.closed", reason = reason))?;
-            let second = ActiveRun::new(Document::new(scenario), run, &Presets::default());
-            comparison.second = Some(Box::new(second));
-            (comparison.is_behind, comparison.is_new) = (true, true);
+        let shown = self.second().map(Simulation::initial_scenario);
+        match scenario {
+            None => self.drop_second(),
+            Some(scenario) if shown.is_some_and(|shown| **shown == scenario) => {}
+            Some(scenario) => {
+                let run = quorate_run::open(&scenario)
+                    .map_err(|reason| msg!("compare.closed", reason = reason))?;
+                self.comparison.second = Some(Simulation::new(Rc::new(scenario), run));
+                self.comparison.is_behind = true;
+                self.comparison.is_new = true;
+            }
         }
         Ok(())
     }
@@ -92,35 +129,64 @@ impl ActiveRun {
     ///
     /// With `pauses_at_violation`, both runs pause at a new violation in the second.
     pub(crate) fn refresh_comparison(&mut self, pauses_at_violation: bool, clock: Clock) -> bool {
-        self.comparison.sync_time(&self.run, self.playing, clock);
-        let hidden = self.hidden();
+        self.sync_second_time(self.is_playing(), clock);
+        let options = PanelOptions {
+            hidden: self.hidden(),
+            chosen_request: None,
+        };
         let Some(second) = &mut self.comparison.second else {
             return false;
         };
         let may_pause = pauses_at_violation && !self.comparison.is_new;
         self.comparison.is_new &= self.comparison.is_behind;
-        second.constraints.hidden = hidden;
-        let Some(before) = second.refresh(clock) else {
+        let Some(before) = second.refresh(options, clock) else {
             return false;
         };
-        if may_pause && playback::pause_at_violation(second, &before) {
-            self.playing = false;
-            self.run.seek_to_time(second.now());
+        if may_pause && second.rewind_to_violation(&before) {
+            self.transport.pause();
+            self.simulation.run_mut().seek_to_time(second.now());
         }
         true
     }
 
+    /// Moves the second run to the time of the first.
+    pub(crate) fn sync_second_time(&mut self, is_playing: bool, clock: Clock) {
+        let now = self.now();
+        let Comparison {
+            second: Some(second),
+            is_behind,
+            ..
+        } = &mut self.comparison
+        else {
+            return;
+        };
+        // The user may have stepped to one of several events at this time.
+        if !is_playing && !*is_behind && second.now() == now {
+            return;
+        }
+        let deadline = Deadline::after(SYNC_SLICE_MS, clock);
+        *is_behind = Replay::to_time(now)
+            .resume(second.run_mut(), deadline)
+            .is_none();
+    }
+
+    /// Returns `true` while the second run needs more frames to catch up with the first.
+    pub(crate) fn is_second_behind(&self) -> bool {
+        self.second().is_some() && self.comparison.is_behind
+    }
+
     /// Returns the nodes and clients whose state differs between two compared branches.
     pub fn differences(&self) -> (NodeSet, Vec<ClientId>) {
-        let (Some(second), Some(_)) = (self.comparison.second(), self.comparison.branch()) else {
+        let (Some(second), Some(_)) = (self.second(), self.compared_branch()) else {
             return (NodeSet::EMPTY, Vec::new());
         };
         // The view of a node can omit what it stores, such as its term and its vote.
         let stores_same = |node: NodeId| {
-            let [a, b] = [self, second].map(|it| &it.run.cursor().world.nodes[node.index()]);
+            let [a, b] =
+                [self.run(), second.run()].map(|run| &run.cursor().world.nodes[node.index()]);
             a.durable == b.durable
         };
-        let (first, second) = (&self.panels.cluster, &second.panels.cluster);
+        let (first, second) = (&self.panels().cluster, &second.panels().cluster);
         let pairs = first.nodes.iter().zip(&second.nodes);
         let nodes =
             pairs.filter(|(a, b)| a.status != b.status || a.view != b.view || !stores_same(a.id));
@@ -128,75 +194,5 @@ impl ActiveRun {
         let pairs = first.clients.iter().zip(&second.clients);
         let clients = pairs.filter(|(a, b)| a.pending != b.pending || a.last_seen != b.last_seen);
         (nodes, clients.map(|(client, _)| client.id).collect())
-    }
-}
-
-impl Comparison {
-    pub fn second(&self) -> Option<&ActiveRun> {
-        self.second.as_deref()
-    }
-
-    /// Returns the branch that the second run shows, if two branches are compared.
-    pub fn branch(&self) -> Option<BranchId> {
-        self.branch
-    }
-
-    /// Returns the side on which the first run is shown. Of two branches, the selected one is the
-    /// first run's current branch.
-    pub fn own_side(&self) -> ComparisonSide {
-        self.branch().map_or(ComparisonSide::First, |_| self.side)
-    }
-
-    /// Returns the second run if its side is selected.
-    pub(crate) fn focused_second(&mut self) -> Option<&mut ActiveRun> {
-        let is_focused = self.side != self.own_side();
-        self.second.as_deref_mut().filter(|_| is_focused)
-    }
-
-    /// Selects the other side. Two compared branches trade places between `first` and the second run.
-    pub(super) fn switch_side(&mut self, first: &mut Run) {
-        self.side = self.side.other();
-        if let Some(branch) = &mut self.branch {
-            let now = first.position().at;
-            first.switch_branch(std::mem::replace(branch, first.current_branch_id()));
-            first.advance_bounded(now);
-        }
-    }
-
-    /// Chooses the branch to show beside the current one, if any, and the selected side.
-    pub(crate) fn show(&mut self, branch: Option<BranchId>, side: ComparisonSide) {
-        (self.branch, self.side) = (branch, side);
-        self.invalidate();
-    }
-
-    /// Ends a comparison of two branches.
-    pub(crate) fn close_branch(&mut self) {
-        if self.branch.is_some() {
-            *self = Comparison::default();
-        }
-    }
-
-    /// Makes the next synchronization derive the second run again.
-    pub(super) fn invalidate(&mut self) {
-        self.synced_revision = None;
-    }
-
-    /// Moves the second run to the time of `first`.
-    pub(crate) fn sync_time(&mut self, first: &Run, is_playing: bool, clock: Clock) {
-        let Some(second) = &mut self.second else {
-            return;
-        };
-        // The user may have stepped to one of several events at this time.
-        if !is_playing && !self.is_behind && second.now() == first.position().at {
-            return;
-        }
-        let mut replay = Replay::to_time(first.position().at);
-        let deadline = Deadline::after(SYNC_SLICE_MS, clock);
-        self.is_behind = replay.resume(&mut second.run, deadline).is_none();
-    }
-
-    /// Returns `true` while the second run needs more frames to catch up with the first.
-    pub(crate) fn is_behind(&self) -> bool {
-        self.second.is_some() && self.is_behind
     }
 }

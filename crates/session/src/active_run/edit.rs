@@ -64,7 +64,8 @@ impl ActiveRun {
         edit: Edit,
         before: &Rc<RestorePoint>,
     ) -> Result<Edited, LocalizedMsg> {
-        let (mut document, mut notice) = (self.document.clone(), None);
+        let mut document = self.document.clone();
+        let mut notice = None;
         document.displaced_params.1.clear();
         match edit {
             Edit::Open(mut opened) => {
@@ -78,28 +79,39 @@ impl ActiveRun {
             Edit::Compare(second) => {
                 if let Some(setup) = &second {
                     self.check_comparable()?;
-                    quorate_run::build_protocol(&with_setup(setup, &self.run.scenario()))?;
+                    quorate_run::build_protocol(&with_setup(setup, &self.run().scenario()))?;
                 }
                 document.second = second;
             }
-            Edit::Act(actions) => notice = self.act(&actions)?,
+            Edit::Act(actions) => {
+                notice = self.act(&actions)?;
+                self.continue_after(&actions);
+            }
             Edit::StartWhatIf(actions) => {
                 notice = self.act(&actions)?;
+                // The inspector would cover the presentation.
+                self.clear_selection();
+                self.pause();
+                self.continue_after(&actions);
                 document.presented = Some(before.clone());
             }
             Edit::EndWhatIf => document.presented = None,
             Edit::AddBranch(branch) => {
                 let interval = (branch.from, branch.until);
-                self.run.graft(interval, &branch.actions, branch.name)?;
+                self.simulation
+                    .run_mut()
+                    .graft(interval, &branch.actions, branch.name)?;
                 if let Some(found) = &branch.counterexample {
-                    document.counterexample = CounterexampleReplay::new(&self.run, found);
+                    document.counterexample = CounterexampleReplay::new(self.run(), found);
                 }
             }
-            Edit::RenameBranch(branch, name) => self.run.rename_branch(branch, &name)?,
+            Edit::RenameBranch(branch, name) => {
+                self.simulation.run_mut().rename_branch(branch, &name)?
+            }
             Edit::RemoveBranch(removed) => {
-                self.run.delete_branch(removed)?;
+                self.simulation.run_mut().delete_branch(removed)?;
                 // The later branches have moved up.
-                self.comparison.close_branch();
+                self.close_compared_branch();
                 document
                     .counterexample
                     .take_if(|replay| replay.branch == removed);
@@ -108,7 +120,15 @@ impl ActiveRun {
                 }
             }
         }
-        document.branches = self.run.to_tree().branches.into();
+        document.branches = self.run().to_tree().branches.into();
         Ok(Edited { document, notice })
+    }
+
+    /// Makes the moment at which `actions` were performed the present one.
+    fn continue_after(&mut self, actions: &[Action]) {
+        self.clear_request_choice();
+        self.transport
+            .release_hold_after(actions, self.simulation.panels());
+        self.follow_actions(actions);
     }
 }

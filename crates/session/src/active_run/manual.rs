@@ -7,7 +7,6 @@ use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::tree::BranchAction;
 use quorate_view::{ClientDetail, ClusterView};
 
-use crate::playback::pacing::Pacing;
 use crate::{ActiveRun, PointerMode, Selection};
 
 /// The user's action with which a restarted run stays in manual mode.
@@ -35,8 +34,9 @@ impl ActiveRun {
     /// Performs the first action of a new run if it turns manual mode on, so that the switch stays on.
     pub(crate) fn resume_manual_mode(&mut self) {
         if self.actions().first() == Some(&MANUAL_START) {
-            while !self.run.is_manual() && self.run.next_event_at() == Some(Micros::ZERO) {
-                self.run.step_forward();
+            let run = self.simulation.run_mut();
+            while !run.is_manual() && run.next_event_at() == Some(Micros::ZERO) {
+                run.step_forward();
             }
         }
     }
@@ -44,14 +44,20 @@ impl ActiveRun {
     /// Plays the consequences of an action in manual mode. Playback then rests by itself, or pauses if
     /// the plan has further actions.
     pub(crate) fn play_click(&mut self) {
-        self.playing |= !self.is_asking();
-        self.pacing = Pacing::default();
-        self.pauses_at_rest = self.run.cursor().next_action_index < self.run.schedule().len();
+        self.transport.forget_plans();
+        if self.is_asking() {
+            return;
+        }
+        if self.simulation.has_actions_ahead() {
+            self.transport.play_to_rest();
+        } else {
+            self.transport.play();
+        }
     }
 
     /// Checks that a second cluster can replay this branch. A delivery names a message of this one.
     pub(super) fn check_comparable(&self) -> Result<(), LocalizedMsg> {
-        let mut schedule = self.run.schedule().iter();
+        let mut schedule = self.run().schedule().iter();
         if schedule.any(|entry| entry.action == Action::Manual(true)) {
             return Err(msg!("manual.not_comparable"));
         }
@@ -61,19 +67,19 @@ impl ActiveRun {
     /// Returns the selection that the inspector opens for. In manual mode, selecting a node only
     /// shows its conversation.
     pub(crate) fn inspected(&self) -> Selection {
-        match self.selection {
-            Selection::Node(_) if self.run.is_manual() => Selection::Nothing,
+        match self.selection() {
+            Selection::Node(_) if self.run().is_manual() => Selection::Nothing,
             selection => selection,
         }
     }
 
     /// Selects the node whose timer `actions` have fired, or the coordinator if they have turned
     /// manual mode on.
-    pub(crate) fn follow_actions(&mut self, actions: &[Action]) {
+    pub(super) fn follow_actions(&mut self, actions: &[Action]) {
         let node = actions.iter().find_map(|action| match *action {
             Action::FireTimer { node, .. } => Some(node),
-            Action::Manual(true) if self.selection == Selection::Nothing => {
-                self.panels.cluster.coordinator
+            Action::Manual(true) if self.selection() == Selection::Nothing => {
+                self.panels().cluster.coordinator
             }
             _ => None,
         });
@@ -86,7 +92,7 @@ impl ActiveRun {
             let earlier = before.clients.get(client.id.index());
             earlier.is_none_or(|earlier| earlier.pending != client.pending)
         };
-        let mut clients = self.panels.cluster.clients.iter().filter(is_new);
+        let mut clients = self.panels().cluster.clients.iter().filter(is_new);
         let node = clients.find_map(|client| client.pending.map(|(_, node, _)| node));
         self.show_conversation(node);
     }
@@ -94,10 +100,10 @@ impl ActiveRun {
     /// Does nothing outside manual mode, or while a tool uses the selection.
     fn show_conversation(&mut self, node: Option<NodeId>) {
         if let Some(node) = node
-            && self.run.is_manual()
-            && self.pointer == PointerMode::Select
+            && self.run().is_manual()
+            && self.pointer() == PointerMode::Select
         {
-            self.selection = Selection::Node(node);
+            self.viewpoint.selection = Selection::Node(node);
         }
     }
 }

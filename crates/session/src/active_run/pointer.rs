@@ -39,16 +39,4 @@ impl PointerMode {
             _ => None,
         }
     }
-
-    pub(crate) fn disarm(&mut self) {
-        if self.armed().is_some() {
-            *self = PointerMode::Select;
-        }
-    }
-
-    pub(crate) fn stop_picking_nodes(&mut self) {
-        if self.picks_nodes() {
-            *self = PointerMode::Select;
-        }
-    }
 }

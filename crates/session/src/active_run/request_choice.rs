@@ -8,11 +8,11 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::RequestId;
 use quorate_run::RunPosition;
-use quorate_run::probe::CombinedRepair;
+
 use quorate_view::request_row::{is_settled, rewind_to_outcome};
 
 use super::ActiveRun;
-use crate::playback::hold::HoldState;
+use super::transport::Interruption;
 
 /// A request that the user has clicked.
 pub(super) struct RequestChoice {
@@ -28,34 +28,34 @@ pub(super) struct RequestChoice {
 /// The state of playback before the first click.
 struct ReturnPoint {
     position: RunPosition,
-    playing: bool,
-    hold_state: HoldState,
-    unfinished_repair: Option<CombinedRepair>,
+    interruption: Interruption,
 }
 
 impl ActiveRun {
     /// Makes a request the topic of its side. If it has settled, also pauses and rewinds to its outcome.
     pub(crate) fn show_request(&mut self, id: RequestId) -> Result<(), LocalizedMsg> {
         let request = self
-            .run
+            .run()
             .request(id)
             .ok_or_else(|| msg!("rejected.history_evicted"))?;
-        let (position, playing) = (self.run.position(), self.playing);
-        if is_settled(&self.run, &request) {
-            rewind_to_outcome(&mut self.run, &request)?;
-            self.playing = false;
+        let position = self.run().position();
+        let mut left = None;
+        if is_settled(self.run(), &request) {
+            rewind_to_outcome(self.simulation.run_mut(), &request)?;
+            if self.run().position() != position {
+                let interruption = self.transport.interrupt();
+                left = Some(ReturnPoint {
+                    position,
+                    interruption,
+                });
+            }
+            self.pause();
         }
-        let left = (self.run.position() != position).then(|| ReturnPoint {
-            position,
-            playing,
-            hold_state: std::mem::take(&mut self.hold_state),
-            unfinished_repair: self.unfinished_repair.take(),
-        });
-        self.request_choice = Some(RequestChoice {
+        self.transient.request_choice = Some(RequestChoice {
             id,
-            branch: Rc::clone(self.run.branch_identity()),
-            step: self.run.position().step,
-            next_action_index: self.run.cursor().next_action_index,
+            branch: Rc::clone(self.run().branch_identity()),
+            step: self.run().position().step,
+            next_action_index: self.run().cursor().next_action_index,
             return_point: self.take_return_point().or(left),
         });
         Ok(())
@@ -63,7 +63,7 @@ impl ActiveRun {
 
     /// Returns `true` if a click on a request has rewound the run, and the user can still return.
     pub fn can_return_to_present(&self) -> bool {
-        let choice = self.request_choice.as_ref();
+        let choice = self.transient.request_choice.as_ref();
         choice.is_some_and(|choice| choice.return_point.is_some())
     }
 
@@ -71,28 +71,27 @@ impl ActiveRun {
         let Some(point) = self.take_return_point() else {
             return;
         };
-        self.run.seek_to_position(point.position);
-        self.playing = point.playing;
-        self.hold_state = point.hold_state;
-        self.unfinished_repair = point.unfinished_repair;
+        self.simulation.run_mut().seek_to_position(point.position);
+        self.transport.resume(point.interruption);
         // Otherwise the next refresh would pause at a violation that the user has already seen.
-        self.rebuild_panels(None);
+        self.rebuild_panels();
     }
 
     fn take_return_point(&mut self) -> Option<ReturnPoint> {
-        self.request_choice.take()?.return_point
+        self.transient.request_choice.take()?.return_point
     }
 
     /// Forgets the chosen request and the way back from it.
     pub fn clear_request_choice(&mut self) {
-        self.request_choice = None;
+        self.transient.request_choice = None;
     }
 
     /// Forgets the choice on another branch, back in the present, and before a question, which the
     /// way back could skip.
     pub(super) fn expire_request_choice(&mut self) {
-        let (run, has_question) = (&self.run, self.hidden().question_time().is_some());
-        self.request_choice.take_if(|choice| {
+        let has_question = self.hidden().question_time().is_some();
+        let run = self.simulation.run();
+        self.transient.request_choice.take_if(|choice| {
             let point = choice.return_point.as_ref();
             has_question
                 || !Rc::ptr_eq(&choice.branch, run.branch_identity())
@@ -102,7 +101,8 @@ impl ActiveRun {
 
     /// Returns the chosen request, as long as it belongs to the moment at the cursor.
     pub(super) fn chosen_request(&self) -> Option<RequestId> {
-        let (run, choice) = (&self.run, self.request_choice.as_ref()?);
+        let choice = self.transient.request_choice.as_ref()?;
+        let run = self.run();
         let is_current = if is_settled(run, &run.request(choice.id)?) {
             choice.step == run.position().step
         } else {

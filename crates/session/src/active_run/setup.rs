@@ -42,7 +42,7 @@ use quorate_view::cluster_sizes::NODES_PARAM;
 use super::compare::with_setup;
 use super::edit::Edited;
 use super::manual::MANUAL_START;
-use super::{ActiveRun, sandbox};
+use super::{ActiveRun, Simulation, sandbox};
 use crate::Document;
 
 /// The settings that do not depend on the protocol.
@@ -108,11 +108,11 @@ impl SetupChange {
     /// Returns the setup of `current` after this change. `displaced` are its displaced parameters.
     fn apply(
         &self,
-        current: &ActiveRun,
+        current: &Simulation,
         displaced: Params,
         is_compared: bool,
     ) -> Result<NewSetup, ParamError> {
-        let protocol = &current.panels.protocol;
+        let protocol = &current.panels().protocol;
         let mut wanted = Scenario::clone(current.initial_scenario());
         let mut displaced_params = Params::new();
         let mut scenario = match *self {
@@ -217,16 +217,22 @@ impl ActiveRun {
         &mut self,
         change: &SetupChange,
     ) -> Result<Edited, LocalizedMsg> {
-        let (old, side) = (&self.document, self.comparison.side);
-        let (is_own, is_compared) = (self.is_restarted_by(change), old.second.is_some());
-        let current = if is_own { &*self } else { self.focused() };
+        let old = &self.document;
+        let side = self.selected_side();
+        let is_own = self.is_restarted_by(change);
+        let is_compared = old.second.is_some();
+        let current = if is_own {
+            &self.simulation
+        } else {
+            self.focused()
+        };
         let (displaced_side, displaced) = old.displaced_params.clone();
         let displaced = Some(displaced).filter(|_| displaced_side == side);
         let setup = match change.apply(current, displaced.unwrap_or_default(), is_compared) {
             Ok(setup) => setup,
             Err(error) => {
-                let reason = change.explain(&error, &current.panels.protocol);
-                self.param_error = Some(error);
+                let reason = change.explain(&error, &current.panels().protocol);
+                self.transient.param_error = Some(error);
                 return Err(reason);
             }
         };
@@ -245,7 +251,7 @@ impl ActiveRun {
         };
         let mut played = setup.scenario.clone();
         if change.replays_actions(is_compared) {
-            played.schedule = with_setup(&played, &self.run.scenario()).schedule;
+            played.schedule = with_setup(&played, &self.run().scenario()).schedule;
             if is_own {
                 document = document.with_actions(self.actions(), &old.scenario.protocol);
             }
@@ -260,13 +266,13 @@ impl ActiveRun {
         if let Some(second) = &document.second {
             quorate_run::build_protocol(&with_setup(second, &played))?;
         }
-        let old_nodes = current.panels.cluster.nodes.len() as u8;
-        let skipped_before = count_actions_without_target(&current.run.scenario(), old_nodes);
+        let old_nodes = current.panels().cluster.nodes.len() as u8;
+        let skipped_before = count_actions_without_target(&current.run().scenario(), old_nodes);
         let skipped = count_actions_without_target(&played, nodes);
         let protocol = protocol_info(&setup.scenario).map_err(|error| error.reason)?;
         let notice = setup.notice(&protocol, (skipped > skipped_before).then_some(skipped));
         document.displaced_params = (side, setup.displaced_params);
-        self.param_error = None;
+        self.transient.param_error = None;
         Ok(Edited { document, notice })
     }
 }

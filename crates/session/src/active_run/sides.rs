@@ -4,13 +4,19 @@
 //! steps, changes of the setup, searches, files and slides apply to it. Time is shared. So are actions
 //! if two setups are compared, while each of two branches has its own.
 
+use std::rc::Rc;
+
 use quorate_core::i18n::TextKey;
+use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_run::Run;
 use quorate_sim::action::Action;
+use quorate_sim::scenario::file::ScenarioFile;
+use quorate_view::status::Status;
 
 use crate::input::commands::heal_all;
-use crate::{ActiveRun, ComparisonSide, Selection};
+use crate::{ActiveRun, ComparisonSide, Seek, Selection, Simulation};
 
 impl ComparisonSide {
     pub fn other(self) -> ComparisonSide {
@@ -29,66 +35,106 @@ impl ComparisonSide {
 }
 
 impl ActiveRun {
-    /// Returns the run that is shown on `side`. Without a comparison, that is this run.
-    pub fn on_side(&self, side: ComparisonSide) -> &ActiveRun {
-        match self.comparison.second() {
-            Some(second) if side != self.comparison.own_side() => second,
-            _ => self,
+    /// Returns the selected side, which the panels describe and commands apply to.
+    pub fn selected_side(&self) -> ComparisonSide {
+        self.viewpoint.side
+    }
+
+    /// Returns the side on which the first run is shown. Of two branches, the selected one is the
+    /// first run's current branch.
+    pub fn own_side(&self) -> ComparisonSide {
+        match self.compared_branch() {
+            Some(_) => self.selected_side(),
+            None => ComparisonSide::First,
         }
     }
 
-    /// Returns this run and the one that it is compared with.
-    pub(crate) fn shown_runs(&self) -> impl Iterator<Item = &ActiveRun> {
-        std::iter::once(self).chain(self.comparison.second())
+    /// Returns the run that is shown on `side`. Without a comparison, that is the first run.
+    pub fn on_side(&self, side: ComparisonSide) -> &Simulation {
+        let second = self.second().filter(|_| side != self.own_side());
+        second.unwrap_or(&self.simulation)
+    }
+
+    /// Returns the status of `side`, without what is hidden.
+    pub fn status_on(&self, side: ComparisonSide) -> Status {
+        match self.second().filter(|_| side != self.own_side()) {
+            Some(second) => self.hidden().conceal(&second.panels().status, second.now()),
+            None => self.status(),
+        }
+    }
+
+    /// Returns the first run and the one that it is compared with.
+    pub(crate) fn simulations(&self) -> impl Iterator<Item = &Simulation> {
+        std::iter::once(&self.simulation).chain(self.second())
     }
 
     /// Returns the run on the selected side.
-    pub fn focused(&self) -> &ActiveRun {
-        self.on_side(self.comparison.side)
+    pub fn focused(&self) -> &Simulation {
+        self.on_side(self.selected_side())
     }
 
     /// Returns `true` unless the focused run is the second run of a comparison.
     pub fn is_focused(&self) -> bool {
-        std::ptr::eq(self, self.focused())
+        std::ptr::eq(&self.simulation, self.focused())
     }
 
-    /// Selects a side, if there are two.
+    /// Returns the file with the author's texts, unless the second run is focused, which has none.
+    pub fn focused_file(&self) -> Option<&Rc<ScenarioFile>> {
+        self.file().filter(|_| self.is_focused())
+    }
+
+    /// Moves the cursor of the second run if that is focused, and returns its new time.
+    pub(crate) fn seek_focused_second(&mut self, seek: Seek) -> Option<Micros> {
+        if self.is_focused() {
+            return None;
+        }
+        let second = self.comparison.second_mut()?;
+        seek.apply(second.run_mut());
+        Some(second.now())
+    }
+
+    /// Selects a side, if there are two. Two compared branches trade places between the first and the
+    /// second run.
     pub(crate) fn select_side(&mut self, side: ComparisonSide) {
-        if self.comparison.second().is_none() || side == self.comparison.side {
+        if self.second().is_none() || side == self.selected_side() {
             return;
         }
-        self.comparison.switch_side(&mut self.run);
-        if self.comparison.branch().is_some() {
-            self.rebuild_panels(None);
+        self.viewpoint.side = side;
+        if let Some(branch) = &mut self.viewpoint.compared_branch {
+            let first = self.simulation.run_mut();
+            let now = first.position().at;
+            first.switch_branch(std::mem::replace(branch, first.current_branch_id()));
+            first.advance_bounded(now);
+            self.rebuild_panels();
         }
         self.on_focus_changed();
     }
 
     /// Forgets what referred to the run that was focused before.
     pub(crate) fn on_focus_changed(&mut self) {
-        self.param_error = None;
-        let is_valid = match self.selection {
+        self.transient.param_error = None;
+        let is_valid = match self.selection() {
             // Each run numbers its own messages.
             Selection::Message(_) => false,
             Selection::Nodes(_) => true,
             selection => self.contains(selection),
         };
         if !is_valid {
-            self.selection = Selection::Nothing;
+            self.clear_selection();
         }
     }
 
     /// Returns the notice for a file or slide, which has only the focused run of a comparison.
     pub fn one_side_notice(&self) -> Option<LocalizedMsg> {
-        self.comparison.second()?;
-        Some(msg!("compare.one_side", side = self.comparison.side.name()))
+        self.second()?;
+        Some(msg!("compare.one_side", side = self.selected_side().name()))
     }
 
     /// Returns the actions that repair every cluster which they reach.
     pub fn repairs(&self) -> Vec<Action> {
-        let mut repairs = heal_all(&self.panels.cluster);
+        let mut repairs = heal_all(&self.panels().cluster);
         if self.document.second.is_some() {
-            let mut others = heal_all(&self.on_side(ComparisonSide::Second).panels.cluster);
+            let mut others = heal_all(&self.on_side(ComparisonSide::Second).panels().cluster);
             others.retain(|action| !repairs.contains(action));
             repairs.extend(others);
         }
@@ -99,11 +145,12 @@ impl ActiveRun {
     /// compared, why one side has skipped it. Each action must apply to at least one side.
     pub(super) fn act(&mut self, actions: &[Action]) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
         if self.document.second.is_none() {
-            let (branch, count) = (self.run.current_branch_id(), self.run.schedule().len());
-            let result = self.run.act_as_group(actions);
+            let run = self.simulation.run_mut();
+            let extent = |run: &Run| (run.current_branch_id(), run.schedule().len());
+            let extent_before = extent(run);
+            let result = run.act_as_group(actions);
             // The group ends at the first action that is rejected.
-            let has_acted =
-                (branch, count) != (self.run.current_branch_id(), self.run.schedule().len());
+            let has_acted = extent(run) != extent_before;
             return if has_acted {
                 Ok(result.err())
             } else {
@@ -114,7 +161,7 @@ impl ActiveRun {
             return Err(msg!("manual.not_while_compared"));
         }
         let mut trials = [ComparisonSide::First, ComparisonSide::Second]
-            .map(|side| self.on_side(side).run.copy_to_cursor());
+            .map(|side| self.on_side(side).run().copy_to_cursor());
         let mut notice = None;
         for &action in actions {
             let (side, reason) = match trials.each_mut().map(|run| run.act(action)) {
@@ -137,7 +184,7 @@ impl ActiveRun {
                 }
             }
         }
-        self.run.act_or_skip(actions)?;
+        self.simulation.run_mut().act_or_skip(actions)?;
         Ok(notice)
     }
 }

@@ -8,6 +8,7 @@ use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{Scenario, permalink};
 
 use super::{Document, Moment, Origin, RestorePoint, Viewpoint};
+use crate::active_run::SavedTransport;
 use crate::active_run::presets::Presets;
 use crate::extension::LinkParts;
 use crate::files::OpenedScenario;
@@ -17,6 +18,13 @@ impl RestorePoint {
     /// Returns the fragment of a link to this restore point. The patterns name every field, so that a new
     /// one does not compile until it is put in links or left out for a reason.
     pub(crate) fn to_fragment(&self, parts: &LinkParts, presets: &Presets) -> UrlFragment {
+        let RestorePoint {
+            document,
+            moment,
+            viewpoint,
+            // The recipient starts paused.
+            transport: _,
+        } = self;
         let Document {
             origin,
             second,
@@ -30,24 +38,21 @@ impl RestorePoint {
             displaced_params: _,
             counterexample: _,
             presented: _,
-        } = &self.document;
-        let Viewpoint {
-            moment,
-            layout,
-            // The recipient starts paused, with nothing selected.
-            playing: _,
-            tour: _,
-            selection: _,
-            key: _,
-        } = &self.viewpoint;
+        } = document;
         let Moment {
             cursor,
             // This is in the tree.
             branch: _,
+        } = moment;
+        let Viewpoint {
+            layout,
+            // The recipient starts with nothing selected.
+            selection: _,
+            key: _,
             // The share dialog says that a link shows only one of two branches.
             compared_branch: _,
             side: _,
-        } = moment;
+        } = viewpoint;
 
         let fragment = UrlFragment {
             extras: parts.extras.clone(),
@@ -98,14 +103,14 @@ impl RestorePoint {
                 branches: tree.branches.into(),
                 ..Document::new(scenario)
             },
-            viewpoint: Viewpoint {
-                moment: Moment {
-                    branch: BranchId(tree.active as u32),
-                    cursor: fragment.position,
-                    ..Moment::default()
-                },
-                playing: fragment.play,
-                ..Viewpoint::default()
+            moment: Moment {
+                branch: BranchId(tree.active as u32),
+                cursor: fragment.position,
+            },
+            viewpoint: Viewpoint::default(),
+            transport: SavedTransport {
+                is_playing: fragment.play,
+                tour: None,
             },
         })
     }

@@ -21,7 +21,6 @@ pub(crate) struct UndoStack {
 /// What was open when the user left a place.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Bookmark {
-    #[serde(rename = "snapshot")]
     pub point: Rc<RestorePoint>,
     /// `None` after a reload, since the restore points of a whole stack may not fit in storage.
     #[serde(skip)]

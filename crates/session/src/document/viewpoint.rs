@@ -1,4 +1,4 @@
-//! Where the user is looking, and the pair of a document and such a viewpoint.
+//! Where the user is looking, and the restore points that keep it together with a document.
 
 use std::rc::Rc;
 
@@ -9,32 +9,33 @@ use quorate_sim::scenario::tree::{BranchAction, BranchTree};
 use serde::{Deserialize, Serialize};
 
 use super::Document;
-use crate::playback::tour::Tour;
+use crate::active_run::SavedTransport;
 use crate::{ComparisonSide, Selection};
 
+/// Everything that is needed to show the same screen again.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct RestorePoint {
     pub document: Document,
-    pub viewpoint: Viewpoint,
-}
-
-/// Where the user is looking. Undoing an action restores only the moment.
-#[derive(Clone, Default, Serialize, Deserialize)]
-pub(crate) struct Viewpoint {
     pub moment: Moment,
-    pub playing: bool,
-    pub tour: Option<Tour>,
-    pub layout: LayoutName,
-    pub selection: Selection,
-    pub key: Option<Key>,
+    pub viewpoint: Viewpoint,
+    pub transport: SavedTransport,
 }
 
-/// A position among the branches of a document.
-#[derive(Clone, Default, Serialize, Deserialize)]
+/// A position among the branches of a document. While that is on screen, its run has the position.
+#[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Moment {
     pub branch: BranchId,
     /// `None` stands for the end of the branch.
     pub cursor: Option<RunPosition>,
+}
+
+/// How the user looks at a run. Undoing an action restores only what is compared.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(crate) struct Viewpoint {
+    pub layout: LayoutName,
+    pub selection: Selection,
+    /// The key that the user has chosen, if keys are sharded.
+    pub key: Option<Key>,
     /// The branch that is shown beside the current one.
     pub compared_branch: Option<BranchId>,
     /// The selected side of a comparison.
@@ -44,25 +45,28 @@ pub(crate) struct Moment {
 impl RestorePoint {
     /// Returns the tree of a run that shows this restore point.
     pub(crate) fn tree(&self) -> BranchTree {
-        self.document.tree(self.viewpoint.moment.branch)
+        self.document.tree(self.moment.branch)
     }
 
     /// Returns the schedule of the current branch.
     pub(crate) fn actions(&self) -> &[BranchAction] {
-        &self.document.branches[self.viewpoint.moment.branch.0 as usize].schedule
+        &self.document.branches[self.moment.branch.0 as usize].schedule
     }
 
     /// Returns the restore point from before the user's last action on the current branch.
     pub(super) fn before_last_action(&self) -> Option<Rc<RestorePoint>> {
         let (tree, cursor) = self.tree().before_last_action()?;
         let mut earlier = self.clone();
-        let (document, moment) = (&mut earlier.document, &mut earlier.viewpoint.moment);
         // The branches that these refer to may be gone, or have other ids.
-        if tree.branches.len() < document.branches.len() {
-            (document.counterexample, moment.compared_branch) = (None, None);
+        if tree.branches.len() < self.document.branches.len() {
+            earlier.document.counterexample = None;
+            earlier.viewpoint.compared_branch = None;
         }
-        document.branches = tree.branches.into();
-        (moment.branch, moment.cursor) = (BranchId(tree.active as u32), Some(cursor));
+        earlier.document.branches = tree.branches.into();
+        earlier.moment = Moment {
+            branch: BranchId(tree.active as u32),
+            cursor: Some(cursor),
+        };
         let presented = self.document.presented.clone();
         let presented = presented.filter(|presented| presented.actions() == earlier.actions());
         Some(presented.unwrap_or_else(|| Rc::new(earlier)))

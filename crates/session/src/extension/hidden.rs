@@ -65,17 +65,8 @@ impl Hidden {
 }
 
 impl ActiveRun {
-    /// Returns the status, without what is hidden.
-    pub fn status(&self) -> Status {
-        let mut status = self.hidden().conceal(&self.panels.status, self.now());
-        status
-            .advice
-            .take_if(|advice| matches!(advice, Advice::Rescue { .. }) && self.is_past_last_hold());
-        status
-    }
-
     pub fn hidden(&self) -> Hidden {
-        self.constraints.hidden
+        self.constraints().hidden
     }
 
     /// Returns `true` while the run waits at a question.

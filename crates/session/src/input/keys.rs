@@ -66,14 +66,14 @@ pub(crate) fn default_binding(
     view: View,
     speed_control: SpeedControl,
 ) -> Option<Intent> {
-    let cluster = &active.focused().panels.cluster;
-    let is_partitioning = active.pointer.is_partitioning();
-    let node = match active.selection {
+    let cluster = &active.focused().panels().cluster;
+    let is_partitioning = active.pointer().is_partitioning();
+    let node = match active.selection() {
         Selection::Node(node) => Some(node),
         _ => None,
     };
     let apply_or_arm = |tool| {
-        let action = commands::tool_action(cluster, tool, active.selection);
+        let action = commands::tool_action(cluster, tool, active.selection());
         action.map_or(Intent::ArmTool(tool), Intent::ApplyAction)
     };
     Some(match key {
@@ -96,13 +96,13 @@ pub(crate) fn default_binding(
         "i" => act_on_node(node.map(Action::Isolate)),
         "s" => Intent::PartitionMode(!is_partitioning),
         "enter" if is_partitioning => Intent::PartitionSelection,
-        "enter" if active.pointer.draft().is_some() => Intent::SendToSelection,
+        "enter" if active.pointer().draft().is_some() => Intent::SendToSelection,
         "x" => apply_or_arm(PendingTool::Cut),
         "j" => Intent::NextLink { backwards: shift },
         "m" => Intent::NextMessage { backwards: shift },
         "h" => Intent::ApplyActions(active.repairs()),
         "r" => Intent::WriteNextValue,
-        "y" => Intent::Layout(active.panels.cluster.next_layout(active.layout)),
+        "y" => Intent::Layout(active.panels().cluster.next_layout(active.layout())),
         "c" => Intent::OpenTool(Tool::Compare),
         "v" => Intent::OpenTool(Tool::Branches),
         "e" => Intent::OpenTool(Tool::Share(ShareTab::Files)),
@@ -115,11 +115,11 @@ pub(crate) fn default_binding(
 
 /// Returns the intent for Escape, which leaves the innermost active mode.
 pub(crate) fn escape_binding(active: &ActiveRun) -> Option<Intent> {
-    Some(match active.pointer {
+    Some(match active.pointer() {
         PointerMode::Partition => Intent::PartitionMode(false),
         PointerMode::Replicas(_) => Intent::ChooseReplicas(None),
         PointerMode::Armed(_) => Intent::DisarmTool,
-        PointerMode::Select if active.selection == Selection::Nothing => return None,
+        PointerMode::Select if active.selection() == Selection::Nothing => return None,
         PointerMode::Select => Intent::Select(Selection::Nothing),
     })
 }
@@ -128,7 +128,7 @@ pub(crate) fn escape_binding(active: &ActiveRun) -> Option<Intent> {
 fn digit_binding(key: &str, active: &ActiveRun) -> Option<Intent> {
     let digit: u8 = key.parse().ok().filter(|digit| (1..=9).contains(digit))?;
     let node = NodeId(digit - 1);
-    if node.index() >= active.focused().panels.cluster.nodes.len() {
+    if node.index() >= active.focused().panels().cluster.nodes.len() {
         return None;
     }
     Some(Intent::Select(Selection::Node(node)))

@@ -1,9 +1,8 @@
 //! Advances the run in real time.
 
-pub mod hold;
 pub mod mode;
 pub mod narration;
-pub mod pacing;
+pub(crate) mod pacing;
 pub mod presentation;
 pub(crate) mod probe_driver;
 pub mod speed;
@@ -11,11 +10,10 @@ mod stop;
 pub mod tour;
 
 use quorate_core::ids::Micros;
-use quorate_run::{Deadline, RunPosition, first_new_violation};
-use quorate_view::in_flight_messages;
+use quorate_run::Deadline;
 use quorate_view::spotlight::Severity;
 
-use crate::{ActiveRun, Clock, PanelData};
+use crate::{ActiveRun, Clock, PanelData, Simulation};
 use speed::{NetworkActivity, Speed, SpeedControl};
 pub use stop::Stop;
 
@@ -26,7 +24,7 @@ const PANEL_INTERVAL_MS: f64 = 33.0;
 const MAX_SPEED_PANEL_INTERVAL_MS: f64 = 100.0;
 /// Time the simulation may take per frame. If it needs more, playback slows down so that the frame
 /// rate does not.
-const FRAME_BUDGET_MS: f64 = 6.0;
+pub(crate) const FRAME_BUDGET_MS: f64 = 6.0;
 /// Number of steps per frame at maximum speed.
 const MAX_SPEED_STEPS: usize = 8;
 /// Real time within which playback reaches the next caption or the answer to a question.
@@ -49,7 +47,9 @@ impl Playback {
     /// Starts a slide if the sides of a partition have changed since `before`. There is none when
     /// rewinding, at maximum speed or in a block tree, which has its own transitions.
     pub(crate) fn start_slide(&mut self, active: &ActiveRun, before: &PanelData) {
-        let (cluster, position) = (&active.panels.cluster, active.panels.position);
+        let PanelData {
+            cluster, position, ..
+        } = active.panels();
         if cluster.sides != before.cluster.sides {
             let slides = position.step > before.position.step
                 && cluster.blocktree.is_none()
@@ -84,18 +84,21 @@ impl Playback {
             .counterexample()
             .map_or(1.0, |replay| replay.speed_factor(active.now()));
         let deadline = Deadline::after(FRAME_BUDGET_MS, clock);
-        let has_foreground_traffic = has_foreground_traffic(active);
-        let has_traffic = active.shown_runs().any(|run| !run.in_flight.is_empty());
-        let second = active.comparison.second();
-        let second_event = second.and_then(|second| second.run.next_event_at());
+        let has_foreground_traffic = active.has_foreground_traffic();
+        let has_traffic = active.simulations().any(|run| !run.in_flight().is_empty());
+        let second = active.second();
+        let second_event = second.and_then(|second| second.run().next_event_at());
         let paced_ms = self.speed_control.paced_frame_ms(frame_ms);
-        let paced_time = active.pacing.min_time(active.now(), paced_ms);
+        let paced_time = active.pacing().min_time(active.now(), paced_ms);
         let next_caption = active.next_caption_at();
         let is_manual = is_manual(active);
-        let run = &mut active.run;
+
         for _ in 0..MAX_SPEED_STEPS {
-            let now = run.position().at;
-            let events = [run.next_event_at(), second_event.filter(|at| *at > now)];
+            let now = active.now();
+            let events = [
+                active.run().next_event_at(),
+                second_event.filter(|at| *at > now),
+            ];
             let next_event = events.into_iter().flatten().min();
             let activity = NetworkActivity {
                 now,
@@ -106,28 +109,28 @@ impl Playback {
                 is_manual,
             };
             let target = self.speed_control.next_time(frame_ms * factor, activity);
-            let target = target.max(run.position().at.saturating_add(min_step));
+            let target = target.max(now.saturating_add(min_step));
             let target = target.max(paced_time);
             let target = stop.map_or(target, |stop| target.min(stop));
-            let is_reached = run.advance_until(target, deadline);
+            let is_reached = active.advance_until(target, deadline);
             if !is_reached || self.speed_control.speed != Speed::Max || deadline.has_passed() {
                 break;
             }
         }
-        in_flight_messages(run, &mut active.in_flight);
+        active.update_in_flight();
     }
 
     /// Returns `true` if [`Self::advance`] would not move time, and the panels have caught up.
     pub(crate) fn is_at_rest(&self, active: &ActiveRun) -> bool {
-        let has_event = |shown: &ActiveRun| shown.run.next_event_at().is_some();
-        let has_more_to_play = active.shown_runs().any(has_event)
+        let has_event = |shown: &Simulation| shown.run().next_event_at().is_some();
+        let has_more_to_play = active.simulations().any(has_event)
             || active.next_stop().is_some()
             || active.next_caption_at().is_some()
-            || active.pacing.covers(active.now())
+            || active.pacing().covers(active.now())
             || active.may_hold()
-            || has_foreground_traffic(active);
-        let is_shown = active.panels.revision == active.run.revision()
-            && active.inspector_time == active.now();
+            || active.has_foreground_traffic();
+        let is_shown = active.panels().revision == active.run().revision()
+            && active.inspector_time() == active.now();
         !has_more_to_play && is_shown && self.speed_control.rests_without_events(is_manual(active))
     }
 
@@ -146,10 +149,10 @@ impl Playback {
 
     /// Advances the inspector's clock if that is due. Returns `true` if it moved.
     pub(crate) fn tick_inspector_clock(&mut self, active: &mut ActiveRun, now_ms: f64) -> bool {
-        let is_due = active.now() > active.inspector_time
+        let is_due = active.now() > active.inspector_time()
             && now_ms - self.refreshed_at_ms > INSPECTOR_INTERVAL_MS;
         if is_due {
-            active.inspector_time = active.now();
+            active.update_inspector_time();
             self.refreshed_at_ms = now_ms;
         }
         is_due
@@ -157,7 +160,7 @@ impl Playback {
 
     /// Starts a short period of slow motion if something was decided since `before`.
     pub(crate) fn highlight_decision(&mut self, active: &ActiveRun, before: &PanelData) {
-        let panels = &active.panels;
+        let panels = active.panels();
         let status_changed = panels.status.lines.iter().any(|line| {
             let severity = line.severity();
             !matches!(severity, Severity::Neutral | Severity::Pending)
@@ -179,35 +182,6 @@ impl Playback {
     }
 }
 
-pub(crate) fn has_foreground_traffic(active: &ActiveRun) -> bool {
-    active.shown_runs().any(|shown| {
-        let mut in_flight = shown.in_flight.iter();
-        let has_messages = if shown.run.is_manual() {
-            // The user has chosen every message, and the cross of a lost one must fade before time rests.
-            shown.run.is_moving() || in_flight.any(|message| message.lost.is_some())
-        } else {
-            in_flight.any(|message| !message.background && message.lost.is_none())
-        };
-        has_messages || shown.panels.cluster.is_animating()
-    })
-}
-
 fn is_manual(active: &ActiveRun) -> bool {
-    active.shown_runs().all(|shown| shown.run.is_manual())
-}
-
-/// Pauses at the first property violation since `before`, rewinding if playback has passed it.
-/// Returns `false` if there is none.
-pub(crate) fn pause_at_violation(active: &mut ActiveRun, before: &PanelData) -> bool {
-    let Some(first) = first_new_violation(&before.properties, &active.panels.properties) else {
-        return false;
-    };
-    let (violated_at, now) = (first.violated_at, active.panels.position);
-    active.playing = false;
-    let is_past = |position: &RunPosition| (position.at, position.step) < (now.at, now.step);
-    if let Some(position) = violated_at.filter(is_past) {
-        active.run.seek_to_violation(position);
-        active.rebuild_panels(None);
-    }
-    true
+    active.simulations().all(|shown| shown.run().is_manual())
 }

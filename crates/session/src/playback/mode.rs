@@ -24,9 +24,9 @@ impl ActiveRun {
         let replay = self.counterexample();
         if self.document().presented.is_some() {
             PlaybackMode::WhatIf
-        } else if self.is_prepared {
+        } else if self.is_prepared() {
             PlaybackMode::Prepared
-        } else if replay.is_some_and(|replay| replay.action_count == self.run.schedule().len()) {
+        } else if replay.is_some_and(|replay| replay.action_count == self.run().schedule().len()) {
             PlaybackMode::Counterexample
         } else {
             PlaybackMode::Sandbox

@@ -10,12 +10,12 @@ use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
 use quorate_sim::action::TimedAction;
-use quorate_sim::scenario::file::Caption;
+use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use quorate_view::blocktree::ANIMATION_DURATION;
 
-use crate::active_run::presets::Presets;
+use crate::active_run::presets::{Preset, Presets};
 use crate::memo::Memo;
-use crate::{ActiveRun, View};
+use crate::{ActiveRun, Simulation, View};
 
 /// How long narration continues after the last action.
 const NARRATION_TAIL: Micros = Micros::from_millis(2_000);
@@ -66,24 +66,57 @@ impl ActiveRun {
 #[derive(Clone, Copy)]
 pub struct Narrator<'a> {
     active: &'a ActiveRun,
+    /// The run that is narrated. The second run of a comparison has only generated captions.
+    simulation: &'a Simulation,
     presets: &'a Presets,
 }
 
 impl<'a> Narrator<'a> {
     pub fn new(active: &'a ActiveRun, presets: &'a Presets) -> Narrator<'a> {
-        Narrator { active, presets }
+        Narrator {
+            active,
+            simulation: active.simulation(),
+            presets,
+        }
+    }
+
+    /// Returns the narrator of the run that files and slides are made from.
+    pub fn of_focused(active: &'a ActiveRun, presets: &'a Presets) -> Narrator<'a> {
+        Narrator {
+            active,
+            simulation: active.focused(),
+            presets,
+        }
+    }
+
+    /// Returns the open document with its texts, if they are about the narrated run.
+    fn described(self) -> Option<&'a ActiveRun> {
+        std::ptr::eq(self.simulation, self.active.simulation()).then_some(self.active)
+    }
+
+    fn file(self) -> Option<&'a ScenarioFile> {
+        self.described()?.file().map(Rc::as_ref)
+    }
+
+    fn preset(self) -> Option<&'a Preset> {
+        self.presets.of(self.described()?)
+    }
+
+    fn is_modified(self) -> bool {
+        self.simulation.run().has_user_actions()
     }
 
     /// Returns all captions in order. Each applies from its time until the next.
     pub fn captions(self) -> Rc<[Caption]> {
-        let replacement = self.active.constraints.captions.clone();
+        let replacement = self
+            .described()
+            .and_then(|active| active.constraints().captions.clone());
         replacement.unwrap_or_else(|| self.own_captions())
     }
 
     /// Returns the captions of the run's file or else generated ones, whatever its constraints say.
     pub fn own_captions(self) -> Rc<[Caption]> {
-        let active = self.active;
-        if let Some(file) = active.file().filter(|_| !active.is_modified())
+        if let Some(file) = self.file().filter(|_| !self.is_modified())
             && let Some(last) = file.captions.last()
         {
             // Repeat the last caption at the end of the run, so that a clicker can get there.
@@ -117,7 +150,7 @@ impl<'a> Narrator<'a> {
     pub(crate) fn caption(self, view: View) -> Option<Caption> {
         let active = self.active;
         let mut now = active.now();
-        if view != View::Present && active.tour.is_some_and(|tour| tour.is_left) {
+        if view != View::Present && active.tour().is_some_and(|tour| tour.is_left) {
             return None;
         }
         if active.file_captions().is_empty() {
@@ -148,14 +181,14 @@ impl<'a> Narrator<'a> {
     /// Returns `true` if a clicker can go forward within the run.
     pub fn can_go_forward(self) -> bool {
         let now = self.active.now();
-        self.active.constraints.has_stop_ahead
+        self.active.constraints().has_stop_ahead
             || self.captions().last().is_some_and(|last| last.at > now)
     }
 
     /// Returns `true` if a clicker can go back within the run.
     pub fn can_go_back(self) -> bool {
         let now = self.active.now();
-        self.active.constraints.has_stop_behind
+        self.active.constraints().has_stop_behind
             || self.captions().first().is_some_and(|first| first.at < now)
     }
 
@@ -188,30 +221,29 @@ impl<'a> Narrator<'a> {
     }
 
     pub(super) fn generated(self) -> Rc<[Caption]> {
-        let active = self.active;
-        active
-            .caption_cache
-            .get_or_insert_with(active.run().schedule(), || self.generate())
+        let schedule = self.simulation.run().schedule();
+        self.simulation
+            .caption_cache()
+            .get_or_insert_with(schedule, || self.generate())
     }
 
     fn generate(self) -> Rc<[Caption]> {
-        let active = self.active;
-        let scenario = active.run().scenario();
-        let expect = active.file().and_then(|file| file.expect.as_ref());
+        let scenario = self.simulation.run().scenario();
+        let expect = self.file().and_then(|file| file.expect.as_ref());
         let until = expect.map(|expect| expect.until);
-        let until = until.or_else(|| self.presets.of(active)?.narration_end);
+        let until = until.or_else(|| self.preset()?.narration_end);
         let last_action = scenario
             .schedule
             .last()
             .map_or(Micros::ZERO, |last| last.at);
-        let until = if active.is_modified() {
+        let until = if self.is_modified() {
             until
                 .unwrap_or_default()
                 .max(last_action.saturating_add(NARRATION_TAIL))
         } else {
             until.unwrap_or(last_action.saturating_add(NARRATION_TAIL))
         };
-        let stops = quorate_view::narrate(&scenario, until, active.is_modified());
+        let stops = quorate_view::narrate(&scenario, until, self.is_modified());
         let mut captions: Vec<Caption> = stops.iter().map(caption_for).collect();
         if let (Some(last), Some(summary)) = (captions.last_mut(), self.summary()) {
             (last.en, last.zh) = (summary.en.clone(), summary.zh.clone());
@@ -222,19 +254,16 @@ impl<'a> Narrator<'a> {
     /// Returns the scenario's description, which serves as the last caption unless the user has
     /// changed the run.
     pub(crate) fn summary(self) -> Option<&'a LocalizedString> {
-        let active = self.active;
-        let description = match active.file() {
-            Some(file) => file.description.as_ref(),
+        let description = match self.file() {
+            Some(file) => file.description.as_ref()?,
             None => {
-                let preset = self.presets.of(active);
-                Some(
-                    &preset
-                        .filter(|preset| preset.narration_end.is_some())?
-                        .description,
-                )
+                &self
+                    .preset()
+                    .filter(|preset| preset.narration_end.is_some())?
+                    .description
             }
         };
-        description.filter(|description| !active.is_modified() && !description.en.is_empty())
+        (!self.is_modified() && !description.en.is_empty()).then_some(description)
     }
 }
 

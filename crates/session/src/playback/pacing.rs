@@ -18,7 +18,7 @@ const WAIT_MS: f64 = 1_600.0;
 
 /// Lower bounds on the playback speed, for consecutive intervals of simulated time.
 #[derive(Default)]
-pub struct Pacing {
+pub(crate) struct Pacing {
     intervals: Vec<PacedInterval>,
 }
 
@@ -30,7 +30,7 @@ struct PacedInterval {
 }
 
 impl Pacing {
-    pub fn new(now: Micros, forecast: &Forecast) -> Pacing {
+    pub(crate) fn new(now: Micros, forecast: &Forecast) -> Pacing {
         let Some(end) = forecast.end else {
             return Pacing::default();
         };

@@ -21,8 +21,10 @@ impl Presentation {
             "backspace" => Intent::Present(PresentIntent::DiscardChanges),
             "b" | "." => Intent::Blackout(!self.blacked_out),
             "escape" if shift => Intent::View(View::Guided),
-            "escape" if active.pointer != PointerMode::Select => return None,
-            "escape" if active.selection != Selection::Nothing && !self.blacked_out => return None,
+            "escape" if active.pointer() != PointerMode::Select => return None,
+            "escape" if active.selection() != Selection::Nothing && !self.blacked_out => {
+                return None;
+            }
             "escape" if active.what_if().is_some() => {
                 Intent::Present(PresentIntent::DiscardChanges)
             }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Stop;
 use super::speed::Speed;
-use crate::{Player, Selection, View};
+use crate::{Player, Seek, View};
 
 /// Real time to read one byte of UTF-8. A Chinese character has three, and says about as much as
 /// three letters.
@@ -44,8 +44,8 @@ impl Tour {
 impl Player {
     /// Starts a tour of the run that was just loaded.
     pub fn start_tour(&mut self, end: Micros) {
-        self.active_run.tour = Some(Tour::new(end));
-        self.active_run.selection = Selection::Nothing;
+        self.active_run.set_tour(Some(Tour::new(end)));
+        self.active_run.clear_selection();
         self.side_panel.reset();
     }
 
@@ -57,10 +57,10 @@ impl Player {
     /// Returns the tour, while it is in control of playback.
     pub fn tour(&self) -> Option<Tour> {
         let active = &self.active_run;
-        active.tour.filter(|tour| {
+        active.tour().filter(|tour| {
             !tour.is_left
                 && self.view == View::Explore
-                && active.constraints.captions.is_none()
+                && active.constraints().captions.is_none()
                 && active.counterexample().is_none()
                 && !active.is_modified()
         })
@@ -73,18 +73,17 @@ impl Player {
 
     pub(crate) fn replay_tour(&mut self) {
         if let Some(tour) = self.tour() {
-            self.seek(|run| run.seek_to_time(Micros::ZERO));
-            self.active_run.tour = Some(Tour::new(tour.end));
-            self.active_run.playing = true;
+            self.active_run.seek(Seek::Time(Micros::ZERO));
+            self.active_run.set_tour(Some(Tour::new(tour.end)));
+            self.active_run.play();
         }
     }
 
     pub(crate) fn leave_tour(&mut self) {
-        if self.tour().is_some()
-            && let Some(tour) = &mut self.active_run.tour
-        {
+        if let Some(mut tour) = self.tour() {
             tour.is_left = true;
-            self.active_run.playing = true;
+            self.active_run.set_tour(Some(tour));
+            self.active_run.play();
         }
     }
 
@@ -98,7 +97,7 @@ impl Player {
         let to = times.filter(|at| *at > now).fold(end, Micros::min);
 
         let mut stop = Stop::between(from.unwrap_or_default(), to);
-        let mut in_flight = self.active_run.in_flight.iter();
+        let mut in_flight = self.active_run.in_flight().iter();
         let is_quiet = in_flight.all(|message| message.background || message.lost.is_some());
         let factor = if is_quiet { QUIET_FACTOR } else { 1.0 };
         let factor = self.speed_control().paced_frame_ms(factor);
@@ -121,12 +120,14 @@ impl Player {
             let (stop, before) = (self.tour_stop(), self.active_run.now());
             let active = &mut self.active_run;
             self.playback.advance(active, stop, frame_ms, self.clock);
-            active.playing = active.now() < tour.end;
+            if active.now() >= tour.end {
+                active.pause();
+            }
             if active.now() > before {
                 tour.waited_ms = 0.0;
             }
         }
-        self.active_run.tour = Some(tour);
+        self.active_run.set_tour(Some(tour));
         false
     }
 

@@ -10,7 +10,7 @@ use super::Player;
 use crate::hints::Hint;
 use crate::input::{clients, commands};
 use crate::playback::mode::PlaybackMode;
-use crate::playback::pacing::Pacing;
+
 use crate::{
     Announcement, BrowserEffect, Edit, Intent, PendingTool, PointerMode, RequestKind, Selection,
     ToastKind, View,
@@ -25,16 +25,14 @@ impl Player {
     /// side of a partition, a node joins or leaves them.
     pub fn select(&mut self, selection: Selection) {
         let active = &mut self.active_run;
-        let (tool, cluster) = (
-            active.pointer.armed(),
-            active.focused().panels.cluster.clone(),
-        );
+        let tool = active.pointer().armed();
+        let cluster = active.focused().panels().cluster.clone();
         // A link that is not drawn can be chosen by its ends.
-        let selection = match (tool, active.selection.endpoint(), selection.endpoint()) {
+        let selection = match (tool, active.selection().endpoint(), selection.endpoint()) {
             (Some(PendingTool::Cut), Some(a), Some(b))
                 if a != b && a.node().or(b.node()).is_some() =>
             {
-                active.selection = Selection::Nothing;
+                active.clear_selection();
                 Selection::Link(a.min(b), a.max(b))
             }
             _ => selection,
@@ -43,20 +41,10 @@ impl Player {
         {
             return self.apply_actions(&[action]);
         }
-        active.selection = match selection {
-            _ if !active.pointer.picks_nodes() => selection,
-            Selection::Nodes(_) => selection,
-            Selection::Node(node) => {
-                let nodes = active.selection.nodes();
-                Selection::Nodes(if nodes.contains(node) {
-                    nodes.without(node)
-                } else {
-                    nodes.with(node)
-                })
-            }
-            _ => return,
-        };
-        let is_inspecting = self.active_run.pointer == PointerMode::Select;
+        if !active.select(selection) {
+            return;
+        }
+        let is_inspecting = self.active_run.pointer() == PointerMode::Select;
         self.side_panel.follow_selection(is_inspecting);
         self.effects
             .push(BrowserEffect::Announce(Announcement::Selection));
@@ -65,17 +53,16 @@ impl Player {
     /// Activates a tool, or deactivates it if it is active.
     pub(crate) fn toggle_tool(&mut self, tool: PendingTool) {
         let active = &mut self.active_run;
-        if active.pointer.armed() == Some(tool) {
-            active.pointer.disarm();
-        } else if tool == PendingTool::VoteNo && !active.focused().panels.cluster.can_vote_no {
+        if active.pointer().armed() == Some(tool) {
+            active.disarm();
+        } else if tool == PendingTool::VoteNo && !active.focused().panels().cluster.can_vote_no {
             self.toasts.error(msg!("rejected.vote_no"));
         } else if self.view == View::Guided {
             // The guided view has no toolbar to show that a tool is active.
-            active.pointer.disarm();
+            active.disarm();
             self.toasts.error(msg!("toast.choose_node"));
         } else {
-            active.pointer = PointerMode::Armed(tool);
-            active.selection = Selection::Nothing;
+            active.arm(tool);
         }
     }
 
@@ -89,13 +76,17 @@ impl Player {
     /// Makes a client read, or write a value that has not been written yet.
     pub(crate) fn request(&mut self, client: ClientId, kind: RequestKind) {
         let active = &self.active_run;
-        let node = clients::recipient(&active.focused().panels.cluster, active.selection, client);
+        let node = clients::recipient(
+            &active.focused().panels().cluster,
+            active.selection(),
+            client,
+        );
         // Two compared setups have different leaders, which the client finds by itself.
         let is_shared = active.document().second.is_some();
-        let node = node.filter(|node| !is_shared || active.selection == Selection::Node(*node));
+        let node = node.filter(|node| !is_shared || active.selection() == Selection::Node(*node));
         let command = active.next_command(kind);
-        let stand_in = clients::stand_in(&active.focused().panels.cluster, client, node)
-            .filter(|_| active.run.is_manual() && self.is_experimenting());
+        let stand_in = clients::stand_in(&active.focused().panels().cluster, client, node)
+            .filter(|_| active.run().is_manual() && self.is_experimenting());
         let (sender, placement) = stand_in.unwrap_or((client, None));
         let request = Action::Request {
             client: sender,
@@ -119,7 +110,7 @@ impl Player {
     /// Adapts the actions of an experimenting user: requests are not retried, and each side of a
     /// partition gets a client.
     fn adapt_actions(&self, actions: &[Action]) -> Vec<Action> {
-        let cluster = &self.active_run.focused().panels.cluster;
+        let cluster = &self.active_run.focused().panels().cluster;
         let adapted = actions.iter().map(|&action| match action {
             Action::Request {
                 client,
@@ -161,13 +152,15 @@ impl Player {
         let starts_playback = actions.iter().any(is_request)
             || (self.is_idle_sandbox() && actions.iter().any(is_on_cluster));
         let active = &mut self.active_run;
-        active.playing |= starts_playback && !active.is_asking();
+        if starts_playback && !active.is_asking() {
+            active.play();
+        }
         // Under continuous load, there is no single result to wait for.
         if !active.is_under_load() {
             let forecast = active
-                .run
+                .run()
                 .forecast(Deadline::after(FORECAST_BUDGET_MS, self.clock));
-            active.pacing = Pacing::new(active.now(), &forecast);
+            active.pace_for(&forecast);
         }
     }
 
@@ -178,13 +171,10 @@ impl Player {
         let (mode, branch_count) = (active.mode(), active.document().branches.len());
         let starts_what_if = self.view == View::Present
             && matches!(mode, PlaybackMode::Sandbox | PlaybackMode::Prepared)
-            && !active.constraints.acts_in_place
+            && !active.constraints().acts_in_place
             && !self.is_idle_sandbox();
         if starts_what_if {
             let notice = self.edit(Edit::StartWhatIf(actions.to_vec()))?;
-            // The inspector would cover the presentation.
-            self.active_run.selection = Selection::Nothing;
-            self.active_run.playing = false;
             self.toasts.clear();
             return Ok(notice);
         }
@@ -212,7 +202,7 @@ impl Player {
                 Action::Partition(_) | Action::Cut { .. } | Action::HealAll
             )
         };
-        let ends_mode = |action: &Action| match self.active_run.pointer {
+        let ends_mode = |action: &Action| match self.active_run.pointer() {
             PointerMode::Partition => changes_links(action),
             PointerMode::Replicas(_) => action.as_request().is_some(),
             PointerMode::Select | PointerMode::Armed(_) => false,
@@ -235,10 +225,7 @@ impl Player {
                 if let Some(notice) = notice {
                     self.toasts.add(ToastKind::Info, notice, None);
                 }
-                self.active_run.clear_request_choice();
-                self.active_run.reset_hold_after(&actions);
-                self.active_run.follow_actions(&actions);
-                if self.active_run.run.is_manual() {
+                if self.active_run.run().is_manual() {
                     self.active_run.play_click();
                 } else if is_experimenting {
                     self.play_to_result(&actions);

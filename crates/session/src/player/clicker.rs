@@ -6,12 +6,11 @@
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_run::Run;
 
 use super::Player;
 use crate::playback::Stop;
 use crate::playback::narration::ClickerStop;
-use crate::{BrowserEffect, Intent, PresentIntent, ToastKind, View};
+use crate::{BrowserEffect, Intent, PresentIntent, Seek, ToastKind, View};
 
 impl Player {
     pub fn on_present(&mut self, intent: PresentIntent) {
@@ -20,17 +19,17 @@ impl Player {
                 self.start_click();
                 match self.narrator().next_stop() {
                     ClickerStop::Caption(time) => self.play_to(time),
-                    stop => self.jump_to_stop(stop, Run::step_forward),
+                    stop => self.jump_to_stop(stop, Seek::NextEvent),
                 }
             }
             PresentIntent::Back => {
                 self.start_click();
-                self.jump_to_stop(self.narrator().previous_stop(), Run::step_back);
+                self.jump_to_stop(self.narrator().previous_stop(), Seek::PreviousEvent);
             }
             PresentIntent::DiscardChanges if self.active_run.what_if().is_some() => {
                 self.discard_what_if();
             }
-            PresentIntent::DiscardChanges => self.go_to_start(),
+            PresentIntent::DiscardChanges => self.active_run.seek(Seek::Start),
             PresentIntent::ShowExitHint => {
                 self.presentation.blacked_out = false;
                 self.active_run.cancel_tool();
@@ -47,7 +46,7 @@ impl Player {
             // A focused button would keep the presenter's controls on screen.
             self.effects.push(BrowserEffect::BlurButton);
         }
-        if let Some(stop) = self.active_run.requested_stop {
+        if let Some(stop) = self.active_run.requested_stop() {
             self.jump_to(stop.at);
         }
     }
@@ -56,26 +55,25 @@ impl Player {
         if self.reduced_motion() {
             return self.jump_to(time);
         }
-        self.active_run.requested_stop = Some(Stop::between(self.active_run.now(), time));
-        self.active_run.playing = true;
+        self.active_run
+            .play_to(Stop::between(self.active_run.now(), time));
     }
 
     pub fn jump_to(&mut self, time: Micros) {
-        self.active_run.requested_stop = None;
-        self.seek(|run| run.seek_to_time(time));
+        self.active_run.seek(Seek::Time(time));
         self.replay_to(time);
     }
 
-    fn jump_to_stop(&mut self, stop: ClickerStop, step_one_event: fn(&mut Run)) {
+    fn jump_to_stop(&mut self, stop: ClickerStop, one_event: Seek) {
         match stop {
             ClickerStop::Caption(time) => self.jump_to(time),
             ClickerStop::LeaveWhatIfRun => self.discard_what_if(),
             // A live demo has no end.
             ClickerStop::End if self.view == View::Present && self.is_live_demo() => {
-                self.active_run.playing = true;
+                self.active_run.play();
             }
             ClickerStop::End => self.offer_to_end(msg!("presentation.last_slide")),
-            ClickerStop::Event => self.seek(step_one_event),
+            ClickerStop::Event => self.active_run.seek(one_event),
         }
     }
 

@@ -3,40 +3,23 @@
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::Run;
+
 use quorate_view::message_detail;
 
 use super::Player;
-use crate::{Announcement, BrowserEffect, Selection};
+use crate::{Announcement, BrowserEffect, Seek, Selection};
 
 impl Player {
-    /// Pauses and moves the cursor.
-    pub fn seek(&mut self, seek: impl FnOnce(&mut Run)) {
-        let active = &mut self.active_run;
-        active.reset_hold();
-        active.playing = false;
-        seek(&mut active.run);
-        active.inspector_time = active.now();
-    }
-
     /// Pauses and moves the cursor to an event of the focused run. A compared run follows to the same
     /// time.
-    pub(crate) fn seek_event(&mut self, seek: impl FnOnce(&mut Run)) {
-        match self.active_run.comparison.focused_second() {
-            Some(second) => {
-                seek(&mut second.run);
-                let time = second.now();
-                self.jump_to(time);
-            }
-            None => self.seek(seek),
+    pub(crate) fn seek_event(&mut self, seek: Seek) {
+        match self.active_run.seek_focused_second(seek) {
+            Some(time) => self.jump_to(time),
+            None => self.active_run.seek(seek),
         }
     }
 
-    pub(crate) fn go_to_start(&mut self) {
-        self.seek(|run| run.seek_to_step(run.earliest_position().step));
-    }
-
-    pub(crate) fn step(&mut self, step: fn(&mut Run)) {
+    pub(crate) fn step(&mut self, step: Seek) {
         self.seek_event(step);
         self.effects
             .push(BrowserEffect::Announce(Announcement::LastEvent));
@@ -53,7 +36,7 @@ impl Player {
         let message = run.response_message(client, request);
         let found = message.and_then(|message| Some((message, message_detail(run, message)?.due?)));
         let (message, due) = found.ok_or_else(|| msg!("toast.response_evicted"))?;
-        self.seek(|run| run.seek_to_time(due));
+        self.active_run.seek(Seek::Time(due));
         self.select(Selection::Message(message));
         Ok(())
     }

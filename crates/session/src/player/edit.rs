@@ -27,7 +27,7 @@ impl Player {
     /// Undo continues with the user's actions in the new run, and then with what preceded the old one.
     pub fn amend(&mut self, edit: Edit) -> Result<(), LocalizedMsg> {
         let before = Rc::new(self.active_run.restore_point());
-        let needed_ring = self.active_run.panels.cluster.needs_ring();
+        let needed_ring = self.active_run.panels().cluster.needs_ring();
         self.apply_edit(edit, &before)?;
         if self.active_run.id() != before.document.run {
             self.active_run.keep_looking(&before.viewpoint, needed_ring);
@@ -65,7 +65,7 @@ impl Player {
         if self.recent_runs.len() == MAX_RECENT_RUNS {
             self.recent_runs.remove(0);
         }
-        self.recent_runs.push((old.id(), old.run));
+        self.recent_runs.push((old.id(), old.into_run()));
         self.search.end(&mut self.effects);
         self.modal.close(Modal::Search);
         self.toasts.clear();
@@ -83,7 +83,7 @@ impl Player {
 
     /// Closes any comparison, without an undo step.
     pub fn close_comparison(&mut self) {
-        self.active_run.comparison.close_branch();
+        self.active_run.close_compared_branch();
         self.amend(Edit::Compare(None))
             .expect("closing a comparison is never refused");
     }

@@ -1,8 +1,7 @@
 //! The per-frame update: advances playback and refreshes the panel data.
 
 use super::Player;
-use crate::playback::hold::HoldState;
-use crate::{ActiveRun, playback};
+use crate::Simulation;
 
 impl Player {
     /// Starts a frame by advancing time. Returns `true` if more than the messages in flight must be
@@ -15,20 +14,9 @@ impl Player {
         if self.playback.advance_slide(frame_ms) {
             return true;
         }
-        let active = &mut self.active_run;
-        active.pauses_at_rest &=
-            active.playing && active.run.is_manual() && active.requested_stop.is_none();
-        if active.pauses_at_rest && !playback::has_foreground_traffic(active) {
-            (active.playing, active.pauses_at_rest) = (false, false);
-        }
-        if self.active_run.playing {
-            if self.waits_for_user() {
-                self.active_run.update_hold(self.clock);
-            } else {
-                self.active_run.hold_state = HoldState::Disabled;
-            }
-        }
-        if self.active_run.playing {
+        self.active_run
+            .start_frame(self.waits_for_user(), self.clock);
+        if self.active_run.is_playing() {
             has_changed |= self.play_frame(frame_ms);
         }
         has_changed
@@ -41,18 +29,19 @@ impl Player {
         if let Some(tour) = self.tour() {
             has_changed = self.advance_tour(tour, frame_ms);
         } else {
-            let (stop, active) = (self.active_run.next_stop(), &mut self.active_run);
-            self.playback.advance(active, stop, frame_ms, self.clock);
+            let stop = self.active_run.next_stop();
+            self.playback
+                .advance(&mut self.active_run, stop, frame_ms, self.clock);
         }
         let active = &mut self.active_run;
         active.pause_at_requested_stop();
-        if let Err(storm) = active.run.check_message_storm() {
-            active.playing = false;
-            active.rebuild_panels(None);
+        if let Err(storm) = active.run().check_message_storm() {
+            active.pause();
+            active.rebuild_panels();
             self.toasts.add_persistent(storm);
             has_changed = true;
         }
-        active.comparison.sync_time(&active.run, true, self.clock);
+        active.sync_second_time(true, self.clock);
         has_changed || active.next_caption_at() != next_caption
     }
 
@@ -61,8 +50,8 @@ impl Player {
         if self.active_run.is_replaying() || self.node_motion().is_some() {
             return false;
         }
-        if !self.active_run.playing {
-            let has_work = self.is_probing() || self.active_run.comparison.is_behind();
+        if !self.active_run.is_playing() {
+            let has_work = self.is_probing() || self.active_run.is_second_behind();
             return has_work && self.refresh();
         }
         let now_ms = (self.clock)();
@@ -88,9 +77,9 @@ impl Player {
         self.is_advancing()
             || self.node_motion().is_some()
             || active.is_replaying()
-            || active.comparison.is_behind()
+            || active.is_second_behind()
             || self.is_probing()
-            || active.constraints.is_busy
+            || active.constraints().is_busy
             || self.toasts.has_transient()
     }
 
@@ -98,12 +87,12 @@ impl Player {
     /// stands still until the user acts.
     pub fn is_advancing(&self) -> bool {
         let active = &self.active_run;
-        active.playing && (self.tour().is_some() || !self.playback.is_at_rest(active))
+        active.is_playing() && (self.tour().is_some() || !self.playback.is_at_rest(active))
     }
 
     /// Returns `true` while a run's availability is being diagnosed by simulating ahead.
     fn is_probing(&self) -> bool {
-        self.active_run.shown_runs().any(ActiveRun::is_probing)
+        self.active_run.simulations().any(Simulation::is_probing)
     }
 
     /// Updates the panel data and reacts to what is new in it, for example by pausing at a violation.
@@ -113,7 +102,7 @@ impl Player {
             return false;
         }
         let has_paused = self.active_run.pause_at_requested_stop();
-        let pauses_at_violation = self.active_run.playing && {
+        let pauses_at_violation = self.active_run.is_playing() && {
             let stop = self.tour_stop().or(self.active_run.next_stop());
             stop.is_none_or(|stop| stop.pauses_at_violation)
         };
@@ -122,7 +111,7 @@ impl Player {
             .active_run
             .refresh_comparison(pauses_at_violation, self.clock);
         let before = self.active_run.refresh(self.clock);
-        let run = &self.active_run.run;
+        let run = self.active_run.run();
         let is_present = run.position().step == run.end().step;
         if let Some(hint) = self.hint().filter(|_| is_present) {
             self.hint = Some(hint.advance(&self.active_run));
@@ -133,10 +122,10 @@ impl Player {
         if !self.reduced_motion() {
             self.playback.start_slide(&self.active_run, &before);
         }
-        if self.active_run.panels.position.step > before.position.step {
+        if self.active_run.panels().position.step > before.position.step {
             self.active_run.follow_requests(&before.cluster);
             self.playback.highlight_decision(&self.active_run, &before);
-            if pauses_at_violation && playback::pause_at_violation(&mut self.active_run, &before) {
+            if pauses_at_violation && self.active_run.pause_at_violation(&before) {
                 self.active_run.refresh_comparison(false, self.clock);
             }
         }

@@ -20,7 +20,7 @@ impl Player {
 
     /// Maps a lower-case key to an intent that concerns the run.
     pub fn run_binding(&self, key: &str, shift: bool) -> Option<Intent> {
-        if self.active_run.constraints.chrome.covers_stage {
+        if self.active_run.constraints().chrome.covers_stage {
             None
         } else if key == "d" {
             // Only the Explore view has tabs. Elsewhere, the key also closes the diagram.

@@ -125,7 +125,7 @@ impl Player {
 
     /// Returns the narrator of the run that files and slides are made from.
     pub fn focused_narrator(&self) -> Narrator<'_> {
-        Narrator::new(self.active_run.focused(), &self.presets)
+        Narrator::of_focused(&self.active_run, &self.presets)
     }
 
     /// Returns the caption to show at the cursor. Where a tour has none, that is its description.
@@ -146,7 +146,7 @@ impl Player {
         let is_described =
             active.file().is_some() || preset.is_some_and(|preset| preset.narration_end.is_some());
         let is_live = active.is_modified() || !is_described;
-        active.what_if().is_some() || active.constraints.is_live_demo.unwrap_or(is_live)
+        active.what_if().is_some() || active.constraints().is_live_demo.unwrap_or(is_live)
     }
 
     pub fn run_name(&self) -> String {
@@ -160,8 +160,8 @@ impl Player {
         self.hint.filter(|_| {
             self.view == View::Explore
                 && self.waits_for_user()
-                && active.is_default_sandbox
-                && !active.has_actions_ahead()
+                && active.is_default_sandbox()
+                && !active.simulation().has_actions_ahead()
                 && !active.can_return_to_present()
         })
     }
@@ -189,12 +189,12 @@ impl Player {
     /// stage or the extension needs the room.
     pub fn panel_view(&self, is_wide_screen: bool) -> Option<PanelView> {
         let active = &self.active_run;
-        let place = active.constraints.chrome.panel;
+        let place = active.constraints().chrome.panel;
         if let PanelPlace::Pinned(default) = place {
             let (tab, is_docked) = (self.panel().unwrap_or(default), true);
             return Some(PanelView { tab, is_docked });
         }
-        let has_room = place == PanelPlace::Column && active.comparison.second().is_none();
+        let has_room = place == PanelPlace::Column && active.second().is_none();
         let is_open_by_default = match self.view {
             View::Guided => false,
             View::Explore => has_room && is_wide_screen,

@@ -7,13 +7,13 @@ use quorate_protocol_api::replica_choice::{ReplicaChoice, validate_replicas};
 use quorate_sim::action::Action;
 
 use super::Player;
-use crate::{ActiveRun, PointerMode, RequestDraft};
+use crate::{ActiveRun, PointerMode, RequestDraft, Simulation};
 
 impl ActiveRun {
     /// Returns the replicas that the user may choose for `draft`, or why there is no choice.
     pub fn replica_choice(&self, draft: RequestDraft) -> Result<ReplicaChoice, LocalizedMsg> {
         let command = self.next_command(draft.kind);
-        self.focused().run.protocol().replica_choice(command)
+        self.focused().run().protocol().replica_choice(command)
     }
 }
 
@@ -25,8 +25,8 @@ impl Player {
         if let Some(draft) = draft {
             self.active_run.replica_choice(draft)?;
             let command = self.active_run.next_command(draft.kind);
-            for side in self.active_run.shown_runs() {
-                let choice = side.run.protocol().replica_choice(command);
+            for side in self.active_run.simulations() {
+                let choice = side.run().protocol().replica_choice(command);
                 choice.map_err(|reason| msg!("replicas.compared", reason = reason))?;
             }
         }
@@ -38,14 +38,15 @@ impl Player {
     pub(crate) fn send_to_selection(&mut self) -> Result<(), LocalizedMsg> {
         let active = &self.active_run;
         // A second click can arrive before the button is gone.
-        let Some(RequestDraft { client, kind }) = active.pointer.draft() else {
+        let Some(RequestDraft { client, kind }) = active.pointer().draft() else {
             return Ok(());
         };
-        let (command, chosen) = (active.next_command(kind), active.selection.nodes());
-        let validate = |side: &ActiveRun| validate_replicas(side.run.protocol(), command, chosen);
+        let (command, chosen) = (active.next_command(kind), active.selection().nodes());
+        let validate =
+            |side: &Simulation| validate_replicas(side.run().protocol(), command, chosen);
         validate(active.focused())?;
         // Two compared setups get the same requests.
-        let result = active.shown_runs().try_for_each(validate);
+        let result = active.simulations().try_for_each(validate);
         result.map_err(|reason| msg!("replicas.compared", reason = reason))?;
         self.apply_actions(&[Action::Request {
             client,

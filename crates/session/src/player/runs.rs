@@ -14,7 +14,7 @@ use crate::active_run::sandbox;
 use crate::active_run::setup::SetupChange;
 use crate::files::OpenedScenario;
 use crate::playback::tour::Tour;
-use crate::{BrowserEffect, ComparisonSide, Document, Edit, Panel, Selection, View};
+use crate::{BrowserEffect, ComparisonSide, Document, Edit, Panel, View};
 
 impl Player {
     /// Opens a document that is built in or has been validated, as one undo step. Panics if it is invalid.
@@ -44,7 +44,7 @@ impl Player {
         skips_election: bool,
     ) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
         let old = &self.active_run;
-        let (viewpoint, needed_ring) = (old.viewpoint(), old.panels.cluster.needs_ring());
+        let (viewpoint, needed_ring) = (old.viewpoint(), old.panels().cluster.needs_ring());
         let (had_actions, was_untouched) = (old.is_modified(), self.is_untouched_sandbox());
         if self.view == View::Present {
             // A focused list would take the clicker's keys.
@@ -54,11 +54,11 @@ impl Player {
         self.active_run.keep_looking(&viewpoint, needed_ring);
         self.active_run.resume_manual_mode();
         self.start_new_run();
-        if skips_election && !self.active_run.run.is_manual() {
+        if skips_election && !self.active_run.run().is_manual() {
             self.skip_first_election();
         }
         // There is no need to offer a way back from one empty sandbox to another.
-        if self.active_run.playing && !(was_untouched && self.is_untouched_sandbox()) {
+        if self.active_run.is_playing() && !(was_untouched && self.is_untouched_sandbox()) {
             self.toasts.offer_previous_run(msg!("toast.restarted"));
         } else if had_actions {
             self.toasts
@@ -74,9 +74,10 @@ impl Player {
         let notice;
         if old.is_restarted_by(&change) {
             let replays_actions = change.replays_actions(old.document().second.is_some());
-            let tour = old.tour.filter(|_| matches!(change, SetupChange::Reset));
+            let tour = old.tour().filter(|_| matches!(change, SetupChange::Reset));
             notice = self.start_over(Edit::Setup(change), !replays_actions)?;
-            self.active_run.tour = tour.map(|tour| Tour::new(tour.end));
+            self.active_run
+                .set_tour(tour.map(|tour| Tour::new(tour.end)));
         } else {
             notice = self.edit(Edit::Setup(change))?;
             self.active_run.on_focus_changed();
@@ -95,7 +96,8 @@ impl Player {
         };
         let had_actions = self.active_run.is_modified();
         self.load(Document::from_preset(&preset));
-        self.active_run.layout = preset.layout.unwrap_or_default();
+        self.active_run
+            .set_layout(preset.layout.unwrap_or_default());
         self.start_new_run();
         self.wait_for_presenter();
         match preset.narration_end {
@@ -112,16 +114,18 @@ impl Player {
     /// Plays the run that was just opened.
     fn start_new_run(&mut self) {
         let active = &mut self.active_run;
-        if active.initial_scenario().initial_state.is_some() && active.panels.cluster.has_logs() {
-            active.layout = LayoutName::Logs;
+        if active.initial_scenario().initial_state.is_some() && active.panels().cluster.has_logs() {
+            active.set_layout(LayoutName::Logs);
         }
-        active.playing = !sandbox::is_given_state(active.initial_scenario());
+        active.set_playing(!sandbox::is_given_state(active.initial_scenario()));
         self.leave_guided_view();
     }
 
     /// Pauses a prepared run that has been opened in a presentation.
     fn wait_for_presenter(&mut self) {
-        self.active_run.playing &= self.view != View::Present || self.is_idle_sandbox();
+        if self.view == View::Present && !self.is_idle_sandbox() {
+            self.active_run.pause();
+        }
     }
 
     /// Shows the run's description in the side panel, unless captions, a program's source or a given
@@ -136,7 +140,7 @@ impl Player {
         } else {
             self.side_panel.open(Panel::Settings);
         }
-        self.active_run.selection = Selection::Nothing;
+        self.active_run.clear_selection();
     }
 
     pub(crate) fn open_file(&mut self, opened: OpenedScenario) -> Result<(), LocalizedMsg> {
@@ -159,10 +163,9 @@ impl Player {
     /// Applies the layout of the file that was just opened, and shows its warnings and the way back.
     pub fn announce_file(&mut self) {
         let active = &mut self.active_run;
-        active.layout = active
-            .file()
-            .and_then(|file| file.layout)
-            .unwrap_or(active.layout);
+        if let Some(layout) = active.file().and_then(|file| file.layout) {
+            active.set_layout(layout);
+        }
         if active
             .opened_file()
             .is_some_and(OpenedScenario::has_warnings)
@@ -175,14 +178,14 @@ impl Player {
 
     pub(crate) fn toggle_comparison(&mut self) -> Result<(), LocalizedMsg> {
         let active = &mut self.active_run;
-        if active.comparison.branch().is_some() {
-            active.comparison.close_branch();
+        if active.compared_branch().is_some() {
+            active.close_compared_branch();
         } else if active.document().second.is_some() {
             self.edit(Edit::Compare(None))?;
         } else {
             // With one more node, the two runs differ from the start.
-            let nodes = ParamValue::Number(active.panels.cluster.nodes.len() as u32 + 1);
-            let setup = sandbox::with_nodes_if_valid(active.run.scenario(), nodes);
+            let nodes = ParamValue::Number(active.panels().cluster.nodes.len() as u32 + 1);
+            let setup = sandbox::with_nodes_if_valid(active.run().scenario(), nodes);
             self.edit(Edit::Compare(Some(Rc::new(setup))))?;
             self.active_run.select_side(ComparisonSide::Second);
         }
@@ -192,16 +195,15 @@ impl Player {
 
     /// Compares the current branch with another. Returns `false` if there is no such branch.
     pub(crate) fn compare_with_branch(&mut self, branch: BranchId) -> Result<bool, LocalizedMsg> {
-        let (run, document) = (&self.active_run.run, self.active_run.document());
+        let run = self.active_run.run();
+        let document = self.active_run.document();
         if branch == run.current_branch_id() || branch.0 as usize >= document.branches.len() {
             return Ok(false);
         }
         if document.second.is_some() {
             self.edit(Edit::Compare(None))?;
         }
-        self.active_run
-            .comparison
-            .show(Some(branch), ComparisonSide::First);
+        self.active_run.compare_with_branch(branch);
         self.sync_comparison();
         self.active_run.on_focus_changed();
         Ok(true)

@@ -13,7 +13,7 @@ use crate::active_run::sandbox;
 use crate::extension::ScenarioKind;
 use crate::hints::Hint;
 use crate::playback::mode::PlaybackMode;
-use crate::{ActiveRun, Document, RequestKind, StartupParams, View, storage};
+use crate::{ActiveRun, Document, RequestKind, Seek, StartupParams, View, storage};
 
 /// The time in which a write reaches every node of the default sandbox.
 const FIRST_WRITE_DURATION: Micros = Micros::from_millis(320);
@@ -33,7 +33,7 @@ pub(super) fn first_run(params: &StartupParams, presets: &Presets) -> ActiveRun 
     };
     let run = quorate_run::open(&document.scenario).expect("the default scenarios are valid");
     let mut active = ActiveRun::new(document, run, presets);
-    active.layout = layout;
+    active.set_layout(layout);
     active
 }
 
@@ -41,7 +41,8 @@ impl Player {
     /// Returns `true` if the run started as an idle cluster, without prepared actions or captions.
     pub fn is_idle_sandbox(&self) -> bool {
         let active = &self.active_run;
-        active.mode() == PlaybackMode::Sandbox && active.constraints.scenario == ScenarioKind::Free
+        active.mode() == PlaybackMode::Sandbox
+            && active.constraints().scenario == ScenarioKind::Free
     }
 
     /// Returns `true` if playback holds at a blocked request. An embedded page has no tools for a
@@ -49,15 +50,15 @@ impl Player {
     pub(super) fn waits_for_user(&self) -> bool {
         let active = &self.active_run;
         let may_hold = match active.mode() {
-            PlaybackMode::Sandbox => active.constraints.leaves_user_free(),
+            PlaybackMode::Sandbox => active.constraints().leaves_user_free(),
             PlaybackMode::WhatIf => !active.is_under_load(),
             PlaybackMode::Counterexample | PlaybackMode::Prepared => false,
         };
         may_hold
-            && !active.run.is_manual()
+            && !active.run().is_manual()
             && self.view != View::Guided
             && self.embedded().is_none()
-            && active.comparison.second().is_none()
+            && active.second().is_none()
     }
 
     pub(super) fn is_untouched_sandbox(&self) -> bool {
@@ -67,16 +68,17 @@ impl Player {
     /// Makes a new run ready for the first write, if it is a sandbox.
     pub(super) fn skip_first_election(&mut self) {
         if self.is_idle_sandbox() && !sandbox::is_given_state(self.active_run.initial_scenario()) {
-            sandbox::advance_until_ready(&mut self.active_run.run);
+            self.active_run.advance_until_ready();
         }
     }
 
     /// Opens the sandbox that the Explore view starts with.
     pub fn open_default_sandbox(&mut self) {
         self.load(sandbox::document(sandbox::DEFAULT_PROTOCOL, None));
-        self.active_run.layout = sandbox::remembered_layout(&*self.storage);
+        self.active_run
+            .set_layout(sandbox::remembered_layout(&*self.storage));
         self.switch_view(View::Explore);
-        self.active_run.playing = !self.reduced_motion();
+        self.active_run.set_playing(!self.reduced_motion());
     }
 
     pub(crate) fn go_home(&mut self) {
@@ -97,7 +99,7 @@ impl Player {
         self.view = View::Explore;
         self.request(ClientId(0), RequestKind::Write);
         if self.reduced_motion() {
-            self.seek(|run| run.advance_to(FIRST_WRITE_DURATION));
+            self.active_run.seek(Seek::Simulate(FIRST_WRITE_DURATION));
         }
         let is_dismissed = self.storage.get(storage::HINTS_DISMISSED_KEY).is_some();
         self.hint = (!is_dismissed).then_some(Hint::Write);
@@ -110,13 +112,13 @@ impl Player {
 
     /// Leaves a prepared run for the sandbox of a protocol, with the same number of nodes if possible.
     pub fn open_sandbox(&mut self, protocol: &str) {
-        let current = &self.active_run.panels.protocol;
+        let current = &self.active_run.panels().protocol;
         let scenario = sandbox::with_nodes_of(sandbox::scenario(protocol), current);
         self.open_scenario(Rc::new(scenario));
     }
 
     pub fn choose_layout(&mut self, layout: LayoutName) {
-        self.active_run.layout = layout;
+        self.active_run.set_layout(layout);
         sandbox::remember_layout(layout, &*self.storage);
     }
 }

@@ -9,7 +9,7 @@ use super::Player;
 use crate::jobs::JobResult;
 use crate::search::state::SearchTarget;
 use crate::search::{SearchEvent, SearchIntent, labels};
-use crate::{Document, Edit, Intent, Modal, NewBranch, Selection};
+use crate::{Document, Edit, Intent, Modal, NewBranch, Seek};
 
 impl Player {
     pub fn on_search(&mut self, intent: SearchIntent) -> Result<(), LocalizedMsg> {
@@ -17,7 +17,7 @@ impl Player {
         match intent {
             SearchIntent::Open => {
                 let opened = self.search.open(active, effects);
-                self.active_run.playing = false;
+                self.active_run.pause();
                 let has_target = self.search.state().target.is_some();
                 self.modal.set_open(Modal::Search, has_target);
                 opened?;
@@ -61,7 +61,7 @@ impl Player {
     }
 
     fn verify(&mut self) -> Result<(), LocalizedMsg> {
-        self.active_run.playing = false;
+        self.active_run.pause();
         self.modal.close(Modal::Search);
         let scenario = self.active_run.initial_scenario();
         self.search
@@ -90,8 +90,8 @@ impl Player {
             counterexample: Some(counterexample.clone()),
         })))?;
         let active = &mut self.active_run;
-        active.selection = Selection::Nothing;
-        active.playing = true;
+        active.clear_selection();
+        active.play();
         self.toasts.clear();
         self.modal.close(Modal::Search);
         Ok(())
@@ -100,13 +100,10 @@ impl Player {
     /// Moves to the position at which the search started. Loads the searched run first, unless it
     /// is a branch of the current run. The second side of a comparison thus becomes a run of its own.
     fn go_to_searched_run(&mut self, target: &SearchTarget) -> Result<(), LocalizedMsg> {
-        if let Some(branch) = target.find_branch(&self.active_run.run) {
-            self.active_run
-                .select_side(self.active_run.comparison.own_side());
-            self.seek(|run| {
-                run.switch_branch(branch);
-                run.seek_or_simulate(target.job.start_time);
-            });
+        if let Some(branch) = target.find_branch(self.active_run.run()) {
+            self.active_run.select_side(self.active_run.own_side());
+            self.active_run.seek(Seek::Branch(branch));
+            self.active_run.seek(Seek::Simulate(target.job.start_time));
             return Ok(());
         }
         let planned = target.actions.iter().filter(|entry| !entry.manual);
@@ -123,7 +120,7 @@ impl Player {
         let opened = self.edit(Edit::Open(Box::new(document)));
         self.search = search;
         opened?;
-        self.active_run.run.advance_bounded(target.job.start_time);
+        self.active_run.seek(Seek::Approach(target.job.start_time));
         self.toasts.offer_previous_run(msg!("search.at_origin"));
         Ok(())
     }

@@ -9,7 +9,7 @@ use quorate_core::{key, msg};
 use super::Player;
 use crate::document::RestorePoint;
 use crate::document::undo::{Bookmark, UndoStack};
-use crate::{Announcement, BrowserEffect, Edit, PointerMode, View};
+use crate::{Announcement, BrowserEffect, Edit, View};
 
 impl Player {
     pub fn undo(&mut self) -> Result<(), LocalizedMsg> {
@@ -33,10 +33,12 @@ impl Player {
         if is_same_run {
             active.on_focus_changed();
         } else {
-            active.look_from(&point.viewpoint);
+            active.look_from(point);
         }
         // A run that comes back waits for the user.
-        active.playing &= is_same_run && was_what_if == active.what_if().is_some();
+        if !is_same_run || was_what_if != active.what_if().is_some() {
+            active.pause();
+        }
         self.toasts.dismiss_undo_offers();
         self.end_what_if_outside_presentation();
         let announcement = Announcement::Text(command);
@@ -48,10 +50,10 @@ impl Player {
     /// time slices.
     fn go_to(&mut self, point: &RestorePoint) -> Result<(), LocalizedMsg> {
         self.show(point.document.clone())?;
-        self.active_run.go_to(&point.viewpoint.moment);
+        self.active_run.go_to(point);
         self.resume_replay();
         if self.active_run.is_replaying() {
-            self.active_run.rebuild_panels(None);
+            self.active_run.rebuild_panels();
         }
         self.sync_comparison();
         Ok(())
@@ -68,7 +70,7 @@ impl Player {
     pub(crate) fn discard_what_if(&mut self) {
         if let Some(presented) = self.active_run.document().presented.clone() {
             self.undo_stack.join_what_if(presented);
-            self.active_run.pointer = PointerMode::Select;
+            self.active_run.cancel_tool();
             if let Err(error) = self.undo() {
                 self.toasts.error(error);
             }
@@ -104,8 +106,7 @@ impl Player {
     pub(crate) fn open_restore_point(&mut self, point: &RestorePoint) -> Result<(), LocalizedMsg> {
         self.toasts.dismiss_undo_offers();
         self.go_to(point)?;
-        self.active_run.pointer = PointerMode::Select;
-        self.active_run.look_from(&point.viewpoint);
+        self.active_run.look_from(point);
         self.forget_earlier_runs();
         Ok(())
     }

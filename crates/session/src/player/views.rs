@@ -5,17 +5,19 @@ use quorate_core::msg;
 
 use super::Player;
 use crate::playback::presentation::Presentation;
-use crate::{BrowserEffect, Modal, View};
+use crate::{BrowserEffect, Hidden, Modal, View};
 
 impl Player {
     /// Switches the view at the user's request.
     pub fn switch_view(&mut self, view: View) {
         self.enter_view(view);
         self.side_panel.reset();
-        self.active_run.pointer.stop_picking_nodes();
+        self.active_run.cancel_tool();
         if view == View::Present {
             // Pause an unmodified run, so that it does not advance before the presenter is ready.
-            self.active_run.playing &= self.active_run.is_modified();
+            if !self.active_run.is_modified() {
+                self.active_run.pause();
+            }
             self.toasts.clear();
         }
         self.effects
@@ -40,7 +42,7 @@ impl Player {
             self.toasts
                 .offer_previous_run(msg!("toast.previous_run_kept"));
         }
-        self.active_run.pointer.disarm();
+        self.active_run.disarm();
         self.presentation = Presentation::default();
         self.effects.push(BrowserEffect::ViewChanged);
     }
@@ -57,10 +59,22 @@ impl Player {
         self.effects.push(BrowserEffect::ApplyPreferences);
     }
 
+    /// Pauses for a question about the moment at the cursor, and closes everything that could show more
+    /// than `hidden` allows.
+    pub fn pause_for_question(&mut self, hidden: Hidden) {
+        self.close_comparison();
+        self.active_run.halt();
+        self.active_run.cancel_tool();
+        self.active_run.clear_selection();
+        self.active_run.hide(hidden);
+        self.side_panel.reset();
+        self.toasts.dismiss_transient();
+    }
+
     /// Pauses, and opens a dialog that can open files and shows their errors.
     pub fn open_file_dialog(&mut self, dialog: Modal) {
         self.modal = dialog;
         self.files.set_error(None);
-        self.active_run.playing = false;
+        self.active_run.pause();
     }
 }

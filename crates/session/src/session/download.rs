@@ -160,7 +160,7 @@ impl Session {
         self.downloads.statuses[part as usize] = Status::Complete;
         // These are made from the scenarios, and in both languages.
         self.player.presets = Rc::new(Presets::all());
-        self.player.active_run.caption_cache = Default::default();
+        self.player.active_run.forget_captions();
         if let Some(link) = self.downloads.early_link.take_if(|_| part == Part::Late) {
             if let Err(error) = self.complete_link(link) {
                 self.player.reject_link(error);

@@ -66,8 +66,12 @@ impl Session {
     /// Advances time by one frame. Returns `true` if more than the messages in flight must be
     /// redrawn.
     pub fn tick(&mut self, frame_ms: f64) -> bool {
-        let motion =
-            |player: &Player| (player.active_run.playing, player.active_run.is_replaying());
+        let motion = |player: &Player| {
+            (
+                player.active_run.is_playing(),
+                player.active_run.is_replaying(),
+            )
+        };
         let motion_before = motion(&self.player);
         let has_changed = self.player.advance(frame_ms);
         // The last state before a pause must be shown, even if the panels were updated just before.

@@ -66,7 +66,9 @@ impl Session {
     fn restore(&mut self, saved: SavedSession, params: &StartupParams) -> Result<(), LocalizedMsg> {
         self.player.enter_view(saved.view);
         self.player.return_to(&saved.bookmark)?;
-        self.player.active_run.playing &= params.allows_playback();
+        if !params.allows_playback() {
+            self.player.active_run.pause();
+        }
         self.player.playback.speed_control = saved.speed_control;
         self.player.side_panel.follow_selection(true);
         self.offer_or_report(Source::Reload {
@@ -88,7 +90,7 @@ impl Session {
         self.downloads.early_link = if run == sandbox {
             None
         } else if is_held {
-            self.player.active_run.constraints.hidden = Hidden::Outcome;
+            self.player.active_run.hide(Hidden::Outcome);
             self.player.held_actions = Some(Vec::new());
             Some(EarlyLink::Held(link, self.opening_url.clone()))
         } else {
@@ -103,7 +105,9 @@ impl Session {
         let view = params.view(link.is_some());
         self.player.view = view;
         let plays = link.map_or(view != View::Present, |link| link.play);
-        self.player.active_run.playing = plays && params.allows_playback();
+        self.player
+            .active_run
+            .set_playing(plays && params.allows_playback());
         let (query, is_home) = (&params.query, params.is_home());
         let is_opened = self.offer_or_report(Source::Start {
             query,
@@ -177,10 +181,10 @@ impl Session {
         let active = &mut self.player.active_run;
         match fragment.layout {
             // The flowchart is the default layout, and a protocol without one shows the ring in its place.
-            Some(LayoutName::Logs) if !active.panels.cluster.has_logs() => {
+            Some(LayoutName::Logs) if !active.panels().cluster.has_logs() => {
                 self.report_ignored("layout=logs", key!("url.layout"));
             }
-            Some(layout) => active.layout = layout,
+            Some(layout) => active.set_layout(layout),
             None => {}
         }
     }

@@ -62,11 +62,7 @@ impl Session {
                     && let Some(last) = player.focused_narrator().animation_captions().last()
                     && player.active_run.hidden().question_time().is_none()
                 {
-                    let active = &mut player.active_run;
-                    match active.comparison.focused_second() {
-                        Some(second) => second.simulate_ahead(last.at),
-                        None => active.simulate_ahead(last.at),
-                    }
+                    player.active_run.simulate_ahead(last.at);
                 }
                 self.open_share(ShareTab::Files);
             }
@@ -80,8 +76,8 @@ impl Session {
             FilesIntent::Dragging(is_dragging) => player.files.is_dragging = is_dragging,
             // The dialog says which side and branch the file keeps.
             FilesIntent::Save
-                if player.active_run.comparison.second().is_some()
-                    || player.active_run.panels.branches.len() > 1 =>
+                if player.active_run.second().is_some()
+                    || player.active_run.panels().branches.len() > 1 =>
             {
                 self.on_files(FilesIntent::Export(ExportKind::Scenario));
             }
@@ -197,11 +193,10 @@ impl Session {
                 }
             }
             BranchIntent::Remove(branch) => {
-                let leaves_branch = branch == player.active_run.run.current_branch_id();
+                let leaves_branch = branch == player.active_run.run().current_branch_id();
                 player.edit(Edit::RemoveBranch(branch))?;
                 if leaves_branch {
-                    player.active_run.reset_hold();
-                    player.active_run.playing = false;
+                    player.active_run.halt();
                 }
             }
         }

@@ -3,7 +3,6 @@
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::Run;
 
 use super::Session;
 use crate::active_run::sandbox;
@@ -13,8 +12,8 @@ use crate::input::{clients, commands, keyboard_selection};
 use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
 use crate::{
-    BrowserEffect, ComparisonSide, Intent, Modal, PointerMode, RequestKind, Selection, ToastKind,
-    Tool, View,
+    BrowserEffect, ComparisonSide, Intent, Modal, PointerMode, RequestKind, Seek, Selection,
+    ToastKind, Tool, View,
 };
 
 impl Session {
@@ -45,7 +44,7 @@ impl Session {
             }
             EmbedCommand::SwitchBranch(branch) => Intent::SwitchBranch(embed::check_branch(
                 branch,
-                &self.active_run.panels.branches,
+                &self.active_run.panels().branches,
             )?),
             EmbedCommand::Open(fragment) => return self.follow_link(&fragment),
         };
@@ -61,7 +60,7 @@ impl Session {
         }
         // A click on the background must not count as a use of the run.
         if intent == Intent::Select(Selection::Nothing)
-            && self.active_run.selection == Selection::Nothing
+            && self.active_run.selection() == Selection::Nothing
         {
             return;
         }
@@ -92,7 +91,7 @@ impl Session {
         };
         // A clicker completes the playback that it has started. Any other input takes over from it.
         if !intent.is_incidental() && !matches!(intent, Intent::Present(_)) {
-            self.player.active_run.requested_stop = None;
+            self.player.active_run.release_stop();
         }
         self.route(intent)
     }
@@ -107,34 +106,34 @@ impl Session {
                 self.apply(*intent);
             }
             Intent::NextLink { .. } | Intent::NextMessage { .. }
-                if active.pointer.picks_nodes() => {}
+                if active.pointer().picks_nodes() => {}
             Intent::NextLink { backwards } => {
                 let link = keyboard_selection::next_link(
-                    &active.focused().panels.cluster,
-                    active.selection,
+                    &active.focused().panels().cluster,
+                    active.selection(),
                     backwards,
                 )?;
                 // An armed tool would cut every link on the way.
-                active.pointer.disarm();
+                active.disarm();
                 player.select(link);
             }
             Intent::NextMessage { backwards } => {
                 let run = active.focused().run();
-                let message = keyboard_selection::next_message(run, active.selection, backwards)?;
-                active.playing = false;
+                let message = keyboard_selection::next_message(run, active.selection(), backwards)?;
+                active.pause();
                 player.select(message);
             }
 
             Intent::ApplyAction(action) => player.apply_actions(&[action]),
             Intent::ApplyActions(actions) => player.apply_actions(&actions),
             Intent::ArmTool(tool) => player.toggle_tool(tool),
-            Intent::DisarmTool => active.pointer.disarm(),
+            Intent::DisarmTool => active.disarm(),
             Intent::PartitionMode(enabled) => {
                 player.pick_nodes_for(enabled.then_some(PointerMode::Partition));
             }
             Intent::PartitionSelection => {
-                let cluster = &active.focused().panels.cluster;
-                let actions = commands::partition(cluster, active.selection)?;
+                let cluster = &active.focused().panels().cluster;
+                let actions = commands::partition(cluster, active.selection())?;
                 player.apply_actions(&actions);
             }
             Intent::Write(client) => player.request(client, RequestKind::Write),
@@ -144,24 +143,24 @@ impl Session {
             Intent::SelectKey(key) => active.select_key(key),
             Intent::WriteNextValue => {
                 let client =
-                    clients::client_for(&active.focused().panels.cluster, active.selection);
+                    clients::client_for(&active.focused().panels().cluster, active.selection());
                 player.request(client, RequestKind::Write);
             }
             Intent::Undo => player.undo()?,
             Intent::Redo => player.redo()?,
 
-            Intent::TogglePlay => active.playing = !active.playing,
-            Intent::Play(playing) => active.playing = playing,
+            Intent::TogglePlay => active.set_playing(!active.is_playing()),
+            Intent::Play(playing) => active.set_playing(playing),
             Intent::Speed(speed) => player.playback.speed_control.speed = speed,
             Intent::AutoSpeed(automatic) => player.playback.speed_control.automatic = automatic,
             Intent::CancelReplay => player.cancel_replay(),
-            Intent::StepForward => player.step(Run::step_forward),
-            Intent::StepBack => player.step(Run::step_back),
-            Intent::GoToStart => player.go_to_start(),
-            Intent::GoToEnd => player.seek(|run| run.seek_to_time(run.end().at)),
-            Intent::GoToTime(at) => player.seek(|run| run.seek_to_time(at)),
-            Intent::GoToStep(step) => player.seek_event(|run| run.seek_to_step(step)),
-            Intent::SwitchBranch(branch) => player.seek(|run| run.switch_branch(branch)),
+            Intent::StepForward => player.step(Seek::NextEvent),
+            Intent::StepBack => player.step(Seek::PreviousEvent),
+            Intent::GoToStart => active.seek(Seek::Start),
+            Intent::GoToEnd => active.seek(Seek::End),
+            Intent::GoToTime(at) => active.seek(Seek::Time(at)),
+            Intent::GoToStep(step) => player.seek_event(Seek::Step(step)),
+            Intent::SwitchBranch(branch) => active.seek(Seek::Branch(branch)),
             Intent::ShowResponse(client, request) => player.show_response(client, request)?,
 
             Intent::Language(lang) => {
@@ -180,7 +179,7 @@ impl Session {
             Intent::Panel(Some(tab)) => player.side_panel.open(tab),
             Intent::Panel(None) => {
                 if player.side_panel.shows(active.inspected()) {
-                    active.selection = Selection::Nothing;
+                    active.clear_selection();
                 }
                 // A presentation has no tabs with which to get the sequence diagram back.
                 match player.view {

@@ -1,13 +1,12 @@
 //! Starts programming tasks, checks their programs and plays the counterexamples.
 
-use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_grader::task::CheckVerdict;
 use quorate_run::Forecast;
 use quorate_session::BrowserEffect;
 use quorate_session::jobs::JobId;
 use quorate_session::playback::Stop;
-use quorate_session::playback::pacing::Pacing;
+
 use quorate_sim::scenario::Scenario;
 
 use crate::activity::RunState;
@@ -89,7 +88,7 @@ impl Controller<'_> {
             (attempt.check, attempt.solved) = (Some(check), false);
         }
         // Leave the processor to the checks.
-        player.active_run.playing = false;
+        player.active_run.pause();
         Ok(())
     }
 
@@ -117,15 +116,15 @@ impl Controller<'_> {
         };
         self.show_task_run(replay.scenario, Some(index))?;
         if self.player.reduced_motion() {
-            self.player.active_run.playing = false;
+            self.player.active_run.pause();
             self.player.replay_to(replay.at);
         } else {
             let forecast = Forecast {
                 results: vec![replay.at],
                 end: Some(replay.at),
             };
-            self.player.active_run.pacing = Pacing::new(Micros::ZERO, &forecast);
-            self.player.active_run.requested_stop = Some(Stop::at(replay.at));
+            self.player.active_run.pace_for(&forecast);
+            self.player.active_run.play_to(Stop::at(replay.at));
         }
         Ok(())
     }
@@ -139,7 +138,7 @@ impl Controller<'_> {
             && let (Some(attempt), Some(program)) = (self.state().activity.task(), active.program())
         {
             self.show_task_run(attempt.task.scenario(program), None)?;
-            self.player.active_run.playing = false;
+            self.player.active_run.pause();
         }
         Ok(())
     }

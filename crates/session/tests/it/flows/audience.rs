@@ -28,7 +28,7 @@ pub struct Audience {
 impl Audience {
     pub fn check(&mut self, active: &ActiveRun) -> Result<(), String> {
         let (run, row) = (active.run(), active.status().requests);
-        self.observe(run, active.panels.cluster.nodes.len() as u8);
+        self.observe(run, active.panels().cluster.nodes.len() as u8);
         self.check_green_results(active)?;
         self.check_row(run, &row)?;
         self.check_impossible_writes(&row)?;
@@ -62,7 +62,7 @@ impl Audience {
 
     fn check_green_results(&self, active: &ActiveRun) -> Result<(), String> {
         let run = active.run();
-        for (index, side) in active.panels.cluster.sides.iter().enumerate() {
+        for (index, side) in active.panels().cluster.sides.iter().enumerate() {
             let running = side.nodes.intersection(run.running_nodes());
             let held = Vec::from_iter(running.iter().filter_map(|node| value_of(run, node)));
             let is_replaced = |write: &Command, values: &[Command]| {
@@ -165,7 +165,7 @@ fn is_pending(run: &Run, write: Command) -> bool {
 
 /// Returns the writes that a side's chart, card, sentence and condition show in green.
 fn green_results(active: &ActiveRun, side: usize) -> Vec<Command> {
-    let (cluster, mut writes) = (&active.panels.cluster, Vec::new());
+    let (cluster, mut writes) = (&active.panels().cluster, Vec::new());
     let (spotlight, scene) = (&cluster.spotlight, cluster.spotlight.scenes[side]);
     let chart = cluster
         .chart(side, ChartFocus::default())
@@ -192,7 +192,7 @@ fn green_results(active: &ActiveRun, side: usize) -> Vec<Command> {
 
 /// Returns the writes that the row shows in green, and that one of `nodes` holds.
 fn green_entries(active: &ActiveRun, nodes: NodeSet) -> impl Iterator<Item = Command> {
-    let entries = active.panels.status.requests.entries.iter();
+    let entries = active.panels().status.requests.entries.iter();
     let current = entries.filter(move |entry| {
         entry.tone == EntryTone::Current && !entry.holders.intersection(nodes).is_empty()
     });

@@ -39,8 +39,8 @@ fn keys_choose_the_replicas_and_send_in_any_view() {
         user.press_keys(&["2", "4", "5", "4", "Enter"]);
         assert_eq!(choices(&user), [[2, 5]]);
         let active = user.session.active_run();
-        assert_eq!(active.pointer, PointerMode::Select);
-        assert_eq!(active.selection, Selection::Nothing);
+        assert_eq!(active.pointer(), PointerMode::Select);
+        assert_eq!(active.selection(), Selection::Nothing);
     }
 }
 
@@ -49,10 +49,10 @@ fn escape_and_a_plain_request_end_the_choice() {
     let mut user = open_register();
     user.dispatch(WRITE_TO);
     user.press_keys(&["1", "Escape"]);
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
     user.dispatch(WRITE_TO);
     user.press_keys(&["1", "r"]);
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
     assert!(user.session.active_run().is_modified() && choices(&user).is_empty());
 }
 
@@ -80,7 +80,7 @@ fn other_protocol_refuses_the_choice() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(WRITE_TO);
     assert_eq!(user.toast_key(), Some(key!("replicas.unsupported")));
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn comparison_ends_on_a_branch_whose_choice_the_second_side_cannot_replay() {
     user.dispatch(Intent::OpenSandbox("raft"));
     user.dispatch(Intent::SwitchBranch(BranchId(0)));
     assert_eq!(choices(&user), [[1, 2, 3]]);
-    assert!(user.session.active_run().comparison.second().is_none());
+    assert!(user.session.active_run().second().is_none());
     assert_eq!(user.toast_key(), Some(key!("compare.closed")));
 }
 
@@ -120,7 +120,7 @@ fn comparison_with_another_protocol_refuses_the_choice_at_once() {
     user.dispatch(Intent::OpenSandbox("raft"));
     user.dispatch(Intent::OnSide(ComparisonSide::First, Box::new(WRITE_TO)));
     assert_eq!(user.toast_key(), Some(key!("replicas.compared")));
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
 }
 
 #[test]

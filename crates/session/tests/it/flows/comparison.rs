@@ -7,7 +7,7 @@ use quorate_run::{BranchId, PropertyStatus};
 use quorate_session::files::FilesIntent;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::{ShareIntent, ShareTab};
-use quorate_session::{ActiveRun, BranchIntent, ComparisonSide, Intent, Selection, Tool, View};
+use quorate_session::{BranchIntent, ComparisonSide, Intent, Selection, Simulation, Tool, View};
 
 use super::setup::{kill, notice, open_example, open_explore, schedule, tree};
 use crate::flows::search_worker::SearchWorker;
@@ -19,14 +19,14 @@ fn on(side: ComparisonSide, intent: Intent) -> Intent {
     Intent::OnSide(side, Box::new(intent))
 }
 
-fn shown(user: &TestUser, side: ComparisonSide) -> &ActiveRun {
+fn shown(user: &TestUser, side: ComparisonSide) -> &Simulation {
     user.session.active_run().on_side(side)
 }
 
 /// Returns the numbers of the nodes that are down on each side.
 fn down(user: &TestUser) -> [Vec<u8>; 2] {
     [ComparisonSide::First, ComparisonSide::Second].map(|side| {
-        let nodes = shown(user, side).panels.cluster.nodes.iter();
+        let nodes = shown(user, side).panels().cluster.nodes.iter();
         let down = nodes.filter(|node| node.status == NodeStatus::Down);
         down.map(|node| node.id.0 + 1).collect()
     })
@@ -97,7 +97,7 @@ fn mode_of_the_second_side_leaves_the_first_run_alone() {
     user.dispatch(Intent::OpenMode("vote", "coordinator"));
     assert_eq!(tree(&user), first);
     assert_eq!(
-        shown(&user, ComparisonSide::Second).panels.protocol.id,
+        shown(&user, ComparisonSide::Second).panels().protocol.id,
         "vote"
     );
 }
@@ -115,7 +115,7 @@ fn node_that_only_one_side_has_can_be_killed_and_healed() {
     let mut user = user.reload();
     assert_eq!(down(&user), [vec![2], vec![2, 6]]);
     assert_eq!(
-        user.session.active_run().comparison.side,
+        user.session.active_run().selected_side(),
         ComparisonSide::Second
     );
     user.dispatch(on(
@@ -158,10 +158,10 @@ fn playback_pauses_at_a_violation_of_the_second_side_and_can_return_there() {
     ));
     let end = Micros::from_millis(1_400);
     user.wait_for("a pause", |session| {
-        !session.active_run().playing || session.active_run().now() > end
+        !session.active_run().is_playing() || session.active_run().now() > end
     });
     let second = shown(&user, ComparisonSide::Second);
-    let mut properties = second.panels.properties.iter();
+    let mut properties = second.panels().properties.iter();
     let violated = properties.find(|state| state.status == PropertyStatus::Violated);
     let violation = violated.and_then(|state| state.violated_at).unwrap();
     let is_there = |user: &TestUser| {
@@ -175,7 +175,7 @@ fn playback_pauses_at_a_violation_of_the_second_side_and_can_return_there() {
     user.wait_ms(500.0);
     user.dispatch(kill(1));
     user.wait_ms(500.0);
-    assert!(user.session.active_run().playing);
+    assert!(user.session.active_run().is_playing());
     user.dispatch(Intent::GoToStep(violation.step));
     assert!(is_there(&user));
 }
@@ -203,7 +203,7 @@ fn time_passes_while_only_the_second_side_has_work() {
     user.dispatch(Intent::OpenSandbox("raft"));
     user.wait_for("an election", |session| {
         let second = session.active_run().on_side(ComparisonSide::Second);
-        second.panels.cluster.coordinator.is_some()
+        second.panels().cluster.coordinator.is_some()
     });
 }
 
@@ -213,7 +213,7 @@ fn presenters_question_keeps_both_sides() {
     user.dispatch(Intent::View(View::Present));
     user.dispatch(kill(1));
     let active = user.session.active_run();
-    assert!(active.what_if().is_some() && active.comparison.second().is_some());
+    assert!(active.what_if().is_some() && active.second().is_some());
     assert_eq!(down(&user), [vec![2], vec![2]]);
 }
 

@@ -38,7 +38,7 @@ struct Presenter {
 }
 
 fn cluster(session: &Session) -> &ClusterView {
-    &session.active_run().panels.cluster
+    &session.active_run().panels().cluster
 }
 
 /// Returns each node's value of `x`.
@@ -130,7 +130,7 @@ impl Presenter {
 
     /// Returns what a client without a majority sees, and within how many milliseconds.
     fn blocked_outcome(&self) -> (Response, f64) {
-        match self.user.session.active_run().panels.protocol.id {
+        match self.user.session.active_run().panels().protocol.id {
             "vote" => (Response::Failed, MAX_TIMEOUT_MS),
             _ => (Response::Indeterminate, MAX_TIMEOUT_MS),
         }
@@ -152,7 +152,7 @@ impl Presenter {
             values(session).iter().all(|stored| *stored == Some(value))
                 && (status_text(session).contains(text) || row_contains(session, text))
         });
-        let properties = self.user.session.active_run().panels.properties.iter();
+        let properties = self.user.session.active_run().panels().properties.iter();
         let mut statuses = properties.map(|state| state.status);
         assert!(
             statuses.all(|status| status != PropertyStatus::Violated),

@@ -75,7 +75,7 @@ fn file_that_opens_in_a_presentation_waits_for_the_presenter() {
     let mut user = open_with_query(&[("open", "a.json"), ("view", "present")]);
     open_file(&mut user, &example_file("register-three-nodes"));
     assert_eq!(user.session.view(), View::Present);
-    assert!(!user.session.active_run().playing);
+    assert!(!user.session.active_run().is_playing());
 }
 
 #[test]
@@ -90,9 +90,9 @@ fn reload_keeps_a_comparison_of_branches() {
         Box::new(Intent::Play(false)),
     ));
     let user = user.reload();
-    let comparison = &user.session.active_run().comparison;
+    let active = user.session.active_run();
     assert_eq!(
-        (comparison.branch(), comparison.side),
+        (active.compared_branch(), active.selected_side()),
         (Some(BranchId(1)), ComparisonSide::Second)
     );
 }

@@ -26,9 +26,9 @@ fn reload_keeps_the_assertions_of_a_file() {
 #[test]
 fn file_does_not_inherit_a_comparison() {
     let mut user = open_example("vote-in-doubt");
-    assert!(user.session.active_run().comparison.second().is_some());
+    assert!(user.session.active_run().second().is_some());
     user.dispatch(open_file());
-    assert!(user.session.active_run().comparison.second().is_none());
+    assert!(user.session.active_run().second().is_none());
 }
 
 #[test]

@@ -28,5 +28,5 @@ fn reduced_motion_shows_the_first_write_without_playing_it() {
     let mut user = open_with_query(&[]);
     user.session.set_reduced_motion(true);
     user.dispatch(Intent::GoHome);
-    assert!(has_first_write(&user.session) && !user.session.active_run().playing);
+    assert!(has_first_write(&user.session) && !user.session.active_run().is_playing());
 }

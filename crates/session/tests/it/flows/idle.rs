@@ -13,10 +13,10 @@ use super::user::{TestUser, open_with_query};
 fn assert_frames_change_nothing(user: &mut TestUser, context: &str) {
     let snapshot = |user: &TestUser| {
         let active = user.session.active_run();
-        let shown = (active.panels.position, active.inspector_time);
+        let shown = (active.panels().position, active.inspector_time());
         (
             user.now(),
-            active.playing,
+            active.is_playing(),
             shown,
             user.session.speed_control(),
         )
@@ -35,7 +35,7 @@ fn home_screen_rests_without_pausing_until_the_user_acts() {
     ] {
         let mut user = open_with_query(&[]);
         user.wait_for("the last frame", |session| !session.is_busy());
-        assert!(user.session.active_run().playing);
+        assert!(user.session.active_run().is_playing());
         assert_frames_change_nothing(&mut user, "the home screen");
         user.dispatch(intent);
         assert!(user.session.is_advancing());
@@ -45,7 +45,7 @@ fn home_screen_rests_without_pausing_until_the_user_acts() {
 #[test]
 fn home_screen_rests_once_a_restarted_proposer_has_aborted() {
     let count_open_votes = |session: &Session| {
-        let run = &session.active_run().run;
+        let run = session.active_run().run();
         let nodes = run.cursor().world.nodes.iter();
         nodes
             .filter_map(|node| run.protocol().undecided_vote(&node.durable))
@@ -64,7 +64,7 @@ fn home_screen_rests_once_a_restarted_proposer_has_aborted() {
     user.wait_for("the timeout", |session| !session.is_busy());
     assert_eq!(count_open_votes(&user.session), 0);
     assert!(user.session.active_run().hold().is_none());
-    assert_eq!(user.session.active_run().run.next_event_at(), None);
+    assert_eq!(user.session.active_run().run().next_event_at(), None);
     assert_frames_change_nothing(&mut user, "after the abort");
 }
 
@@ -88,7 +88,7 @@ fn sandbox_rests_only_while_time_stands_still() {
                 !user.session.is_busy()
             });
             if rests {
-                rest_count += usize::from(user.session.active_run().playing);
+                rest_count += usize::from(user.session.active_run().is_playing());
                 assert_frames_change_nothing(&mut user, &context);
             }
         }

@@ -20,12 +20,12 @@ fn act(user: &mut TestUser, action: Action) {
 }
 
 fn is_manual(user: &TestUser) -> bool {
-    user.session.active_run().panels.cluster.manual.is_some()
+    user.session.active_run().panels().cluster.manual.is_some()
 }
 
 /// Returns the messages in the list, newest first.
 fn waiting(user: &TestUser) -> Vec<MessageKey> {
-    let manual = user.session.active_run().panels.cluster.manual.iter();
+    let manual = user.session.active_run().panels().cluster.manual.iter();
     let rows = manual.flat_map(|manual| &manual.waiting);
     let messages = rows.flat_map(|row| &row.messages);
     messages.map(|message| message.key).collect()
@@ -111,8 +111,11 @@ fn playback_rests_without_a_hold_at_every_speed() {
         act(&mut user, Action::Drop(first));
         user.wait_for("the last frame", |session| !session.is_busy());
         let (now, active) = (user.now(), user.session.active_run());
-        assert!(active.playing && active.hold().is_none(), "{setting:?}");
-        assert_eq!(active.in_flight, [], "{setting:?}");
+        assert!(
+            active.is_playing() && active.hold().is_none(),
+            "{setting:?}"
+        );
+        assert_eq!(active.in_flight(), [], "{setting:?}");
         user.wait_ms(5_000.0);
         assert_eq!(user.now(), now, "{setting:?}");
     }
@@ -153,7 +156,7 @@ fn manual_mode_and_a_second_cluster_exclude_each_other() {
     let mut user = open_manual("raft");
     user.dispatch(Intent::OpenTool(Tool::Compare));
     assert_eq!(user.toast_key(), Some(key!("manual.not_comparable")));
-    assert!(user.session.active_run().comparison.second().is_none());
+    assert!(user.session.active_run().second().is_none());
 
     let mut user = open_explore();
     user.dispatch(Intent::OpenTool(Tool::Compare));
@@ -193,7 +196,7 @@ fn selection_follows_timers_and_requests_and_keeps_the_sequence_diagram() {
         user.select_node(0);
         let node = NodeId(2);
         act(&mut user, Action::FireTimer { node, timer: 0 });
-        assert_eq!(user.session.active_run().selection, Selection::Node(node));
+        assert_eq!(user.session.active_run().selection(), Selection::Node(node));
         let panel = user.session.panel_view(WIDE_SCREEN);
         assert_eq!(panel.map(|panel| panel.tab), Some(Panel::Sequence));
     }
@@ -202,7 +205,7 @@ fn selection_follows_timers_and_requests_and_keeps_the_sequence_diagram() {
     user.dispatch(WRITE);
     user.wait_until_settled("the request");
     let proposer = waiting(&user)[0].from.node();
-    let selection = user.session.active_run().selection;
+    let selection = user.session.active_run().selection();
     assert_eq!(Some(selection), proposer.map(Selection::Node));
     assert_eq!(user.session.panel_view(!WIDE_SCREEN), None);
 }
@@ -217,7 +220,7 @@ fn another_client_writes_while_the_first_is_waiting() {
     }
     assert_eq!(user.toast_key(), Some(key!("manual.other_client")));
     let contacted = |user: &TestUser| {
-        let clients = user.session.active_run().panels.cluster.clients.iter();
+        let clients = user.session.active_run().panels().cluster.clients.iter();
         let nodes = clients.map(|client| client.pending.map(|(_, node, _)| node.0));
         nodes.collect::<Vec<_>>()
     };
@@ -246,7 +249,7 @@ fn click_in_the_middle_of_an_example_does_not_play_its_remaining_actions() {
     user.dispatch(Intent::ApplyAction(Action::Deliver(newest)));
     user.select_node(1);
     user.wait_ms(10_000.0);
-    assert!(!user.session.active_run().playing);
+    assert!(!user.session.active_run().is_playing());
     assert_eq!(waiting(&user)[0].from, newest.to);
     assert!(user.now() < Micros::from_millis(4_000), "{:?}", user.now());
 
@@ -258,7 +261,7 @@ fn click_in_the_middle_of_an_example_does_not_play_its_remaining_actions() {
 #[test]
 fn time_in_manual_mode_does_not_violate_totality() {
     let totality = |user: &TestUser| {
-        let mut properties = user.session.active_run().panels.properties.iter();
+        let mut properties = user.session.active_run().panels().properties.iter();
         let property = properties.find(|it| it.property.id == PropertyId::ReplicasConverge);
         property.expect("a broadcast has totality").status
     };

@@ -15,10 +15,10 @@ fn arming_a_tool_ends_partition_mode() {
     user.dispatch(Intent::Select(Selection::Nodes(NodeSet::all(1))));
     user.dispatch(Intent::ArmTool(PendingTool::Kill));
     assert_eq!(
-        user.session.active_run().pointer,
+        user.session.active_run().pointer(),
         PointerMode::Armed(PendingTool::Kill)
     );
-    assert_eq!(user.session.active_run().selection, Selection::Nothing);
+    assert_eq!(user.session.active_run().selection(), Selection::Nothing);
     user.dispatch(Intent::Select(Selection::Node(NodeId(1))));
     assert_eq!(user.node_status(1), NodeStatus::Down);
 }
@@ -31,7 +31,7 @@ fn clicks_in_partition_mode_toggle_nodes_and_ignore_the_rest() {
         user.dispatch(Intent::Select(Selection::Node(NodeId(node))));
         user.dispatch(Intent::Select(Selection::Nothing));
     }
-    let selection = user.session.active_run().selection;
+    let selection = user.session.active_run().selection();
     assert_eq!(selection, Selection::Nodes(NodeSet::all(2)));
 }
 
@@ -40,7 +40,7 @@ fn drawn_partition_ends_partition_mode() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(Intent::PartitionMode(true));
     user.dispatch(Intent::ApplyAction(Action::Partition(NodeSet::all(2))));
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
 }
 
 #[test]
@@ -48,9 +48,9 @@ fn partition_mode_cancels_armed_tool() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(Intent::ArmTool(PendingTool::Kill));
     user.dispatch(Intent::PartitionMode(true));
-    assert_eq!(user.session.active_run().pointer, PointerMode::Partition);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Partition);
     user.press_keys(&["Escape"]);
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
 }
 
 #[test]

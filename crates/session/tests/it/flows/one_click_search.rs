@@ -78,7 +78,7 @@ fn breakable_rules() -> Vec<(&'static str, SafetyRule, Option<Scenario>)> {
     let mut rules = Vec::new();
     for protocol in all_protocols() {
         let user = open_sandbox(protocol.id);
-        let offered = user.session.active_run().panels.protocol.rules.iter();
+        let offered = user.session.active_run().panels().protocol.rules.iter();
         rules.extend(offered.map(|rule| (protocol.id, *rule, None)));
     }
     for entry in all_scenarios() {
@@ -134,7 +134,7 @@ fn register_whose_quorums_need_not_intersect_has_a_stale_read() {
         let found = find_and_play(&mut user, &name);
         assert_eq!(found.property, PropertyId::Linearizable, "{name}");
         let active = user.session.active_run();
-        assert_eq!(active.panels.cluster.nodes.len(), n as usize, "{name}");
+        assert_eq!(active.panels().cluster.nodes.len(), n as usize, "{name}");
         assert_eq!(active.run().branch_summaries().len(), 2, "{name}");
     });
 }
@@ -214,7 +214,7 @@ fn library_has_a_starting_point_for_each_rule() {
 #[test]
 fn sandbox_does_not_hold_a_counterexample_until_the_user_acts() {
     let mut user = open_sandbox("vote");
-    let rule = user.session.active_run().panels.protocol.rules[0].id;
+    let rule = user.session.active_run().panels().protocol.rules[0].id;
     user.dispatch(Intent::DisableRule(rule, true));
     search(&mut user, MAX_STATES).expect("the rule is needed");
     user.dispatch(Intent::Search(SearchIntent::Replay(0)));

@@ -87,7 +87,7 @@ fn link_replays_in_slices_to_the_same_run() {
     );
     assert_eq!((user.hash(), user.link()), (author.hash(), author.link()));
     assert_eq!(
-        user.session.active_run().panels.position.step,
+        user.session.active_run().panels().position.step,
         step(&author.session)
     );
     assert_eq!(user.toast_key(), None);
@@ -117,7 +117,7 @@ fn action_during_replay_stops_it() {
         !user
             .session
             .active_run()
-            .panels
+            .panels()
             .cluster
             .running_nodes()
             .contains(NodeId(1))
@@ -151,7 +151,7 @@ fn compared_run_catches_up_over_several_frames() {
     slow_down_clock();
     user.dispatch(Intent::OpenTool(Tool::Compare));
     let second_time = |session: &Session| {
-        let second = session.active_run().comparison.second();
+        let second = session.active_run().second();
         second.expect("a comparison is open").now()
     };
     let now = user.now();
@@ -175,6 +175,8 @@ fn message_storm_stops_replay_and_playback_and_keeps_the_run() {
     go_to_time(&mut user, end.saturating_sub(Micros::from_millis(1)));
     assert_ne!(user.hash(), hash);
     user.dispatch(Intent::Play(true));
-    user.wait_for("playback to stop", |session| !session.active_run().playing);
+    user.wait_for("playback to stop", |session| {
+        !session.active_run().is_playing()
+    });
     assert_eq!((user.now(), user.hash()), (end, hash));
 }

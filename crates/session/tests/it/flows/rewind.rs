@@ -9,14 +9,14 @@ fn click_first_request(user: &mut TestUser) {
     let id = user.session.active_run().status().requests.entries[0].id;
     user.dispatch(Intent::ShowRequest(id));
     let active = user.session.active_run();
-    assert!(active.can_return_to_present() && !active.playing);
+    assert!(active.can_return_to_present() && !active.is_playing());
 }
 
 #[test]
 fn return_restores_the_position_and_playback() {
     let playback = |user: &TestUser| {
         let active = user.session.active_run();
-        (user.now(), user.hash(), active.playing, active.hold())
+        (user.now(), user.hash(), active.is_playing(), active.hold())
     };
     let mut user = open_with_query(&[]);
     user.wait_until_settled("the first write");
@@ -35,7 +35,7 @@ fn return_restores_the_position_and_playback() {
 #[test]
 fn way_back_lapses_on_another_branch() {
     let mut user = open_with_query(&[]);
-    let original = user.session.active_run().panels.branch;
+    let original = user.session.active_run().panels().branch;
     for _ in 0..2 {
         user.dispatch(Intent::Write(ClientId(0)));
         user.wait_until_settled("the write");

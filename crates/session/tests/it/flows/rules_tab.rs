@@ -11,7 +11,7 @@ use super::user::{TestUser, open_example_run};
 fn open_before_proposal() -> (TestUser, Selection) {
     let mut user = open_example_run();
     let proposal = |user: &TestUser| {
-        let mut in_flight = user.session.active_run().in_flight.iter();
+        let mut in_flight = user.session.active_run().in_flight().iter();
         let is_proposal = |from, to| matches!(from, Endpoint::Node(_)) && to == NodeId(2).into();
         let found = in_flight.find(|message| is_proposal(message.from, message.to));
         found.map(|message| Selection::Message(message.message))

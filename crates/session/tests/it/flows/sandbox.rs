@@ -23,14 +23,14 @@ fn open_explore() -> TestUser {
 }
 
 fn cluster(user: &TestUser) -> &ClusterView {
-    &user.session.active_run().panels.cluster
+    &user.session.active_run().panels().cluster
 }
 
 /// Dispatches a request of client A and returns its response.
 fn await_response(user: &mut TestUser, request: Intent) -> Option<Response> {
     user.dispatch(request);
     user.wait_for("the response", |session| {
-        session.active_run().panels.cluster.clients[0]
+        session.active_run().panels().cluster.clients[0]
             .pending
             .is_none()
     });
@@ -52,7 +52,7 @@ fn assert_ready(user: &TestUser, name: &str) {
 fn explore_opens_idle_majority_vote() {
     let user = open_explore();
     assert_eq!(user.session.view(), View::Explore);
-    assert_eq!(user.session.active_run().panels.protocol.id, "vote");
+    assert_eq!(user.session.active_run().panels().protocol.id, "vote");
     assert_eq!(cluster(&user).nodes.len(), 5);
     assert!(!cluster(&user).has_leader);
     assert_ready(&user, "vote");
@@ -80,7 +80,7 @@ fn every_sandbox_is_ready_and_accepts_a_write_at_two_sizes() {
     for protocol in all_protocols().iter().map(|protocol| protocol.id) {
         let mut user = open_explore();
         user.dispatch(Intent::OpenSandbox(protocol));
-        assert_eq!(user.session.active_run().panels.protocol.id, protocol);
+        assert_eq!(user.session.active_run().panels().protocol.id, protocol);
         let has_fault_bound = ["pbft", "broadcast"].contains(&protocol);
         let resize = if has_fault_bound {
             Intent::SetParam("f", 2)
@@ -134,7 +134,7 @@ fn kill_stays_armed_and_toggles_each_clicked_node() {
         .collect();
     assert_eq!(down, [0, 3]);
     user.dispatch(Intent::ArmTool(PendingTool::Kill));
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn cut_stays_armed_and_its_button_changes_no_link() {
         user.dispatch(link(node));
     }
     user.dispatch(Intent::ArmTool(PendingTool::Cut));
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
     let faults = cluster(&user)
         .faults
         .iter()
@@ -236,17 +236,17 @@ fn top_bar_resizes_the_selected_side_of_a_comparison() {
     let mut user = open_explore();
     user.dispatch(Intent::OpenTool(Tool::Compare));
     user.dispatch(Intent::SetParam("nodes", 9));
-    let focused = &user.session.active_run().focused().panels.cluster;
+    let focused = &user.session.active_run().focused().panels().cluster;
     assert_eq!((cluster(&user).nodes.len(), focused.nodes.len()), (5, 9));
 }
 
 #[test]
 fn sandbox_opens_in_flow_until_the_user_chooses_the_ring() {
     let mut user = open_explore();
-    assert_eq!(user.session.active_run().layout, LayoutName::Chart);
+    assert_eq!(user.session.active_run().layout(), LayoutName::Chart);
     user.dispatch(Intent::Layout(LayoutName::Ring));
     let later_visit = user.open_tab(&[("view", "explore")]);
-    assert_eq!(later_visit.session.active_run().layout, LayoutName::Ring);
+    assert_eq!(later_visit.session.active_run().layout(), LayoutName::Ring);
 }
 
 #[test]

@@ -181,7 +181,7 @@ fn settings_that_do_not_fit_a_size_are_named_and_return_at_the_next_size() {
     let mut expected = setup(&user).params.clone();
     user.dispatch(Intent::SetParam("nodes", 7));
     assert_eq!(setup(&user).params.len(), 1);
-    let specs = &user.session.active_run().panels.protocol.params;
+    let specs = &user.session.active_run().panels().protocol.params;
     for id in ["datacenters", "wan_ms", "quorum_scope"] {
         let spec = specs.iter().find(|spec| spec.id == id).unwrap();
         let name = render(&spec.name.into(), Lang::En);
@@ -204,7 +204,7 @@ fn planned_actions_on_missing_nodes_are_counted() {
 fn another_protocol_names_the_settings_that_it_resets() {
     let mut user = open_example("register-first-reply");
     user.dispatch(Intent::OpenSandbox("raft"));
-    assert_eq!(user.session.active_run().panels.cluster.nodes.len(), 3);
+    assert_eq!(user.session.active_run().panels().cluster.nodes.len(), 3);
     let text = notice(&user);
     assert!(text.contains("Network") && !text.contains("Seed"), "{text}");
 }

@@ -61,7 +61,7 @@ impl Lecturer {
     /// Checks the screen once playback has settled. Every stop of every demo passes through here.
     fn check_stop(&self) {
         let is_held = self.active().hold().is_some();
-        assert!(is_held || self.active().playing, "{}", self.context());
+        assert!(is_held || self.active().is_playing(), "{}", self.context());
         if let Some(Advice::Rescue { .. }) = self.active().status().advice {
             assert!(is_held, "the advice can expire: {}", self.context());
         }
@@ -84,7 +84,7 @@ impl Lecturer {
 
     /// After a fault or repair, the color of each side's result must describe the present.
     fn check_main_boxes(&self) {
-        let (run, cluster) = (self.run(), &self.active().panels.cluster);
+        let (run, cluster) = (self.run(), &self.active().panels().cluster);
         let (running, monitor) = (run.running_nodes(), &run.cursor().monitor);
         let is_recovered = !self.has_faults()
             && run.last_lost_write().is_none()
@@ -142,7 +142,7 @@ impl Lecturer {
         }
         let mut audience = Audience::default();
         for remaining in (0..2 * ACTIONS_PER_DEMO).rev() {
-            let cluster = self.active().panels.cluster.clone();
+            let cluster = self.active().panels().cluster.clone();
             let client = ClientId(self.rng.between(0, 2) as u8);
             match (remaining, self.rng.between(0, 11)) {
                 (1, _) | (2.., 0 | 1) => {
@@ -170,7 +170,7 @@ impl Lecturer {
     }
 
     fn take_suggestion(&mut self) {
-        let cluster = self.active().panels.cluster.clone();
+        let cluster = self.active().panels().cluster.clone();
         let mut nodes: Vec<NodeId> = cluster.nodes.iter().map(|node| node.id).collect();
         let (node, other) = (self.draw(&mut nodes), self.draw(&mut nodes));
         let client = self.draw(&mut cluster.clients.iter().map(|client| client.id).collect());
@@ -179,7 +179,7 @@ impl Lecturer {
             3 => self.use_tool(PendingTool::Cut, Selection::Link(node.into(), other.into())),
             4 | 5 => self.act(Action::Partition(NodeSet::EMPTY.with(node).with(other))),
             6 => self.user.dispatch(Intent::ApplyActions(heal_all(&cluster))),
-            7 if self.active().panels.protocol.supports_read => {
+            7 if self.active().panels().protocol.supports_read => {
                 self.user.dispatch(Intent::Read(client));
             }
             9 if cluster.can_vote_no => {
@@ -224,7 +224,7 @@ impl Lecturer {
         let fate_in = |session: &Session| Some(session.active_run().run().fate(id)?.fate);
         // With cut links, it can take many elections.
         self.user.wait_for(&self.context(), |session| {
-            fate_in(session) != Some(WriteFate::Pending) || !session.active_run().playing
+            fate_in(session) != Some(WriteFate::Pending) || !session.active_run().is_playing()
         });
         let fate = fate_in(&self.user.session);
         assert_eq!(
@@ -238,7 +238,7 @@ impl Lecturer {
 
     fn restore(&mut self, remedy: &Remedy) {
         self.follow(remedy);
-        let diagnosis = self.active().panels.diagnosis.as_ref();
+        let diagnosis = self.active().panels().diagnosis.as_ref();
         let is_available = diagnosis.is_some_and(|diagnosis| !diagnosis.blocked);
         assert!(is_available, "{remedy:?}: {}", self.context());
     }
@@ -373,7 +373,7 @@ fn check_both_endings(sandbox: Sandbox) {
             PendingTool::Cut,
             Selection::Link(victims[0].into(), victims[1].into()),
         );
-        assert!(lecturer.active().playing);
+        assert!(lecturer.active().is_playing());
         lecturer.settle();
     }
     assert_eq!(lecturer.time_left(), Some(time_left));

@@ -8,7 +8,7 @@ use quorate_test_support::{millis, open_link};
 use super::user::{TestUser, open_with_query};
 
 fn refusers(user: &TestUser) -> Vec<NodeId> {
-    let nodes = user.session.active_run().panels.cluster.nodes.iter();
+    let nodes = user.session.active_run().panels().cluster.nodes.iter();
     nodes
         .filter(|node| node.is_refusing)
         .map(|node| node.id)
@@ -52,5 +52,5 @@ fn tool_cannot_be_armed_in_another_protocol() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(Intent::OpenSandbox("raft"));
     press_shift_k(&mut user);
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+    assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
 }

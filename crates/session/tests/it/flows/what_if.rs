@@ -53,7 +53,7 @@ fn escape_closes_the_menu_and_the_selection_before_it_discards_anything() {
     user.dispatch(Intent::Menu(Some(MenuId::Main)));
     user.press_keys(&["Escape", "Escape"]);
     assert_eq!(user.session.open_menu(), None);
-    assert_eq!(user.session.active_run().selection, Selection::Nothing);
+    assert_eq!(user.session.active_run().selection(), Selection::Nothing);
     assert!(what_if(&user).is_some());
 }
 
@@ -104,8 +104,8 @@ fn prepared_run_survives_reloads_of_its_what_if_run() {
 fn reload_pauses_the_playback_that_a_clicker_has_started() {
     let mut user = open_example("vote-three-nodes");
     user.press_keys(&["f", "PageDown"]);
-    assert!(user.session.active_run().playing);
-    assert!(!user.reload().session.active_run().playing);
+    assert!(user.session.active_run().is_playing());
+    assert!(!user.reload().session.active_run().is_playing());
 }
 
 #[test]

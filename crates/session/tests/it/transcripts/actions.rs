@@ -54,7 +54,7 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
         ["protocol", id] => vec![choose_protocol(id)?],
         ["quorums", expressions @ ..] => set_quorums(&expressions.join(" ")),
         ["set", name, value] => {
-            let mut params = active.panels.protocol.params.iter();
+            let mut params = active.panels().protocol.params.iter();
             let param = params.find(|param| param.id == *name);
             let param = param.ok_or_else(|| format!("there is no parameter {name}"))?;
             vec![match *value {
@@ -64,7 +64,7 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
             }]
         }
         ["break", name] => {
-            let mut rules = active.panels.protocol.rules.iter();
+            let mut rules = active.panels().protocol.rules.iter();
             let rule = rules.find(|rule| rule.id == *name);
             let rule = rule.ok_or_else(|| format!("there is no rule {name}"))?;
             vec![Intent::DisableRule(rule.id, true)]
@@ -96,12 +96,12 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
         ["pause", name] => vec![Intent::ApplyAction(Action::Pause(node(session, name)?))],
         ["resume", name] => vec![Intent::ApplyAction(Action::Resume(node(session, name)?))],
         ["byzantine", name] => {
-            let (node, cluster) = (node(session, name)?, &active.panels.cluster);
+            let (node, cluster) = (node(session, name)?, &active.panels().cluster);
             let (nodes, clients) = (cluster.nodes.len() as u8, cluster.clients.len() as u8);
             let to = default_twin_peers(node, nodes, clients);
             vec![Intent::ApplyAction(Action::Equivocate { node, to })]
         }
-        ["heal"] => vec![Intent::ApplyActions(heal_all(&active.panels.cluster))],
+        ["heal"] => vec![Intent::ApplyActions(heal_all(&active.panels().cluster))],
         ["step", count] => vec![Intent::StepForward; number(count)? as usize],
         ["pause"] => vec![Intent::Play(false)],
         ["play"] => vec![Intent::Play(true)],
@@ -133,8 +133,8 @@ fn choose_protocol(id: &str) -> Result<Intent, String> {
 
 fn fire_timer(session: &Session, label: &str) -> Result<Intent, String> {
     let active = session.active_run();
-    let selected = active.selection.nodes().iter().next();
-    let manual = active.panels.cluster.manual.iter();
+    let selected = active.selection().nodes().iter().next();
+    let manual = active.panels().cluster.manual.iter();
     manual
         .flat_map(|manual| manual.offered_timers(selected))
         .find(|timer| render(&timer.label, Lang::En) == label)
@@ -178,7 +178,7 @@ fn number(word: &str) -> Result<u32, String> {
 }
 
 fn node(session: &Session, name: &str) -> Result<NodeId, String> {
-    let nodes = session.active_run().panels.cluster.nodes.iter();
+    let nodes = session.active_run().panels().cluster.nodes.iter();
     nodes
         .map(|node| node.id)
         .find(|id| id.display_number().to_string() == name)
@@ -195,7 +195,7 @@ fn endpoint(session: &Session, name: &str) -> Result<Selection, String> {
 }
 
 fn client(session: &Session, name: &str) -> Result<ClientId, String> {
-    let clients = session.active_run().panels.cluster.clients.iter();
+    let clients = session.active_run().panels().cluster.clients.iter();
     clients
         .map(|client| client.id)
         .find(|id| id.letter().to_string() == name)

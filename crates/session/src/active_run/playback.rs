@@ -1,0 +1,156 @@
+//! The commands that start and stop playback, and the steps of a frame.
+
+use quorate_core::ids::Micros;
+use quorate_run::{Deadline, Forecast};
+
+use super::{ActiveRun, Hold, PanelData};
+use crate::Clock;
+use crate::playback::Stop;
+use crate::playback::pacing::Pacing;
+use crate::playback::tour::Tour;
+
+impl ActiveRun {
+    pub fn is_playing(&self) -> bool {
+        self.transport.is_playing()
+    }
+
+    pub fn play(&mut self) {
+        self.transport.play();
+    }
+
+    pub fn pause(&mut self) {
+        self.transport.pause();
+    }
+
+    pub fn set_playing(&mut self, is_playing: bool) {
+        if is_playing {
+            self.play();
+        } else {
+            self.pause();
+        }
+    }
+
+    /// Plays up to `stop`, unless the user takes over on the way.
+    pub fn play_to(&mut self, stop: Stop) {
+        self.transport.play_to(stop);
+    }
+
+    /// Returns where [`ActiveRun::play_to`] is heading.
+    pub fn requested_stop(&self) -> Option<Stop> {
+        self.transport.requested_stop()
+    }
+
+    /// Lets playback continue past the requested stop, because the user has taken over.
+    pub fn release_stop(&mut self) {
+        self.transport.release_stop();
+    }
+
+    /// Paces playback so that the results in `forecast` appear within a few seconds.
+    pub fn pace_for(&mut self, forecast: &Forecast) {
+        self.transport.set_pacing(Pacing::new(self.now(), forecast));
+    }
+
+    /// Pauses, and forgets where and how fast playback was going.
+    pub(crate) fn halt(&mut self) {
+        self.transport.pause();
+        self.transport.forget_plans();
+    }
+
+    pub fn hold(&self) -> Option<Hold> {
+        self.transport.hold()
+    }
+
+    /// Returns `true` until it is known that playback will not hold before the user's next action.
+    pub fn may_hold(&self) -> bool {
+        self.transport.may_hold()
+    }
+
+    /// Returns the run's tour, even if it is not [in control](crate::Player::tour).
+    pub fn tour(&self) -> Option<Tour> {
+        self.transport.tour()
+    }
+
+    pub(crate) fn set_tour(&mut self, tour: Option<Tour>) {
+        self.transport.set_tour(tour);
+    }
+
+    pub(crate) fn pacing(&self) -> &Pacing {
+        self.transport.pacing()
+    }
+
+    /// Returns where playback must pause next.
+    pub(crate) fn next_stop(&self) -> Option<Stop> {
+        match (self.requested_stop(), self.constraints.stop) {
+            (Some(requested), Some(stop)) => Some(Stop {
+                at: requested.at.min(stop.at),
+                ..requested
+            }),
+            (requested, stop) => requested.or(stop),
+        }
+    }
+
+    /// Returns the time that playback must not pass on account of a hold.
+    pub(crate) fn hold_limit(&self) -> Option<Micros> {
+        self.transport.hold_limit(self.now())
+    }
+
+    /// Starts a frame by pausing at rest or at a hold. There are holds only if the run `waits_for_user`.
+    pub(crate) fn start_frame(&mut self, waits_for_user: bool, clock: Clock) {
+        if !self.run().is_manual() {
+            self.transport.release_rest();
+        }
+        if self.transport.pauses_at_rest() && !self.has_foreground_traffic() {
+            self.pause();
+        }
+        if !self.is_playing() {
+            return;
+        }
+        if waits_for_user {
+            self.transport.update_hold(&mut self.simulation, clock);
+        } else {
+            self.transport.disable_holds();
+        }
+    }
+
+    /// Plays up to `time`. Returns `false` if the deadline has passed first.
+    pub(crate) fn advance_until(&mut self, time: Micros, deadline: Deadline) -> bool {
+        self.simulation.run_mut().advance_until(time, deadline)
+    }
+
+    pub(crate) fn update_in_flight(&mut self) {
+        self.simulation.update_in_flight();
+    }
+
+    pub(crate) fn update_inspector_time(&mut self) {
+        self.simulation.update_inspector_time();
+    }
+
+    /// Pauses if the cursor has reached the stop that the user asked for. Returns `true` if it has.
+    pub(crate) fn pause_at_requested_stop(&mut self) -> bool {
+        self.transport.pause_at_stop(self.now())
+    }
+
+    /// Pauses at the first property violation since `before`, rewinding if playback has passed it.
+    /// Returns `false` if there is none.
+    pub(crate) fn pause_at_violation(&mut self, before: &PanelData) -> bool {
+        let has_violation = self.simulation.rewind_to_violation(before);
+        if has_violation {
+            self.pause();
+        }
+        has_violation
+    }
+
+    /// Returns `true` if something is moving that the user should see.
+    pub(crate) fn has_foreground_traffic(&self) -> bool {
+        self.simulations().any(|shown| {
+            let mut in_flight = shown.in_flight().iter();
+            let has_messages = if shown.run().is_manual() {
+                // The user has chosen every message, and the cross of a lost one must fade before time rests.
+                shown.run().is_moving() || in_flight.any(|message| message.lost.is_some())
+            } else {
+                in_flight.any(|message| !message.background && message.lost.is_none())
+            };
+            has_messages || shown.panels().cluster.is_animating()
+        })
+    }
+}

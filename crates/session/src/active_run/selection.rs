@@ -1,0 +1,111 @@
+//! What the user has selected, and the tool with which they select.
+
+use std::rc::Rc;
+
+use quorate_core::ids::{Endpoint, NodeSet};
+use quorate_core::op::Key;
+use quorate_view::message_detail;
+use quorate_view::rules::StepRules;
+
+use super::ActiveRun;
+use crate::{PendingTool, PointerMode, Selection};
+
+impl ActiveRun {
+    pub fn selection(&self) -> Selection {
+        self.viewpoint.selection
+    }
+
+    pub fn pointer(&self) -> PointerMode {
+        self.transient.pointer
+    }
+
+    /// Returns the key that the user has chosen, if keys are sharded.
+    pub fn selected_key(&self) -> Option<Key> {
+        self.viewpoint.key
+    }
+
+    /// Returns `true` if `selection` names a node, client, link or message of the focused run.
+    pub fn contains(&self, selection: Selection) -> bool {
+        let run = self.focused().run();
+        let world = &run.cursor().world;
+        let has_endpoint = |endpoint| match endpoint {
+            Endpoint::Node(node) => node.index() < world.nodes.len(),
+            Endpoint::Client(client) => client.index() < world.clients.len(),
+        };
+        match selection {
+            Selection::Node(node) => has_endpoint(Endpoint::Node(node)),
+            Selection::Client(client) => has_endpoint(Endpoint::Client(client)),
+            Selection::Link(from, to) => has_endpoint(from) && has_endpoint(to),
+            Selection::Message(id) => message_detail(run, id).is_some(),
+            Selection::Nothing => true,
+            Selection::Nodes(_) => false,
+        }
+    }
+
+    /// Returns the rules of the step that handles the selected message, of the selected node's
+    /// latest step, or else of the latest step of any node.
+    pub fn step_rules(&self) -> Option<Rc<StepRules>> {
+        self.focused().step_rules(self.selection())
+    }
+
+    /// Selects an object. While the user picks nodes, a node joins or leaves them instead, and any other
+    /// object is refused, which returns `false`.
+    pub(crate) fn select(&mut self, selection: Selection) -> bool {
+        let picked = self.selection().nodes();
+        self.viewpoint.selection = match selection {
+            _ if !self.pointer().picks_nodes() => selection,
+            Selection::Nodes(_) => selection,
+            Selection::Node(node) if picked.contains(node) => {
+                Selection::Nodes(picked.without(node))
+            }
+            Selection::Node(node) => Selection::Nodes(picked.with(node)),
+            _ => return false,
+        };
+        true
+    }
+
+    pub fn clear_selection(&mut self) {
+        self.viewpoint.selection = Selection::Nothing;
+    }
+
+    /// Does nothing unless keys are sharded, since nothing else shows which one is selected.
+    pub(crate) fn select_key(&mut self, key: Key) {
+        let is_offered = self.focused().panels().cluster.shards.is_some() && key.0 < Key::COUNT;
+        self.viewpoint.key = is_offered.then_some(key);
+    }
+
+    pub(crate) fn arm(&mut self, tool: PendingTool) {
+        self.transient.pointer = PointerMode::Armed(tool);
+        self.clear_selection();
+    }
+
+    pub(crate) fn disarm(&mut self) {
+        if self.pointer().armed().is_some() {
+            self.transient.pointer = PointerMode::Select;
+        }
+    }
+
+    /// Deactivates the kill or cut tool, and stops picking nodes.
+    pub fn cancel_tool(&mut self) {
+        if self.pointer().picks_nodes() {
+            self.pick_nodes_for(None);
+        }
+        self.disarm();
+    }
+
+    /// Enters a mode that picks nodes, or leaves it. Nodes that are already selected stay selected
+    /// on entering.
+    pub(crate) fn pick_nodes_for(&mut self, mode: Option<PointerMode>) {
+        if let Some(mode) = mode {
+            self.transient.pointer = mode;
+            if !matches!(self.selection(), Selection::Nodes(_)) {
+                self.viewpoint.selection = Selection::Nodes(NodeSet::EMPTY);
+            }
+        } else {
+            if self.pointer().picks_nodes() {
+                self.transient.pointer = PointerMode::Select;
+            }
+            self.clear_selection();
+        }
+    }
+}

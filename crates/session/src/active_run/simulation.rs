@@ -1,0 +1,189 @@
+//! A run together with everything that is cached about it.
+
+use std::rc::Rc;
+
+use quorate_core::ids::Micros;
+use quorate_core::op::RequestId;
+use quorate_protocol_api::params::{ParamKind, ParamValue};
+use quorate_run::probe::Diagnosis;
+use quorate_run::{Run, RunPosition, first_new_violation};
+use quorate_sim::scenario::Scenario;
+use quorate_view::rules::{StepRules, latest_step_rules, message_rules};
+use quorate_view::{InFlightMessage, in_flight_messages};
+
+use super::PanelData;
+use crate::memo::Memo;
+use crate::playback::narration::CaptionCache;
+use crate::playback::probe_driver::ProbeDriver;
+use crate::{Clock, Hidden, Selection};
+
+/// The sole owner of a [`Run`]. A comparison shows two of these.
+///
+/// The run is held by value, so mutating it takes `&mut self` and the borrow checker rejects any
+/// overlapping read. Do not put it behind a `RefCell`: UI code that outlives a render, such as Yew
+/// props and callbacks, must be given data derived from the run instead.
+pub struct Simulation {
+    initial_scenario: Rc<Scenario>,
+    run: Run,
+    panels: PanelData,
+    /// The time shown in the inspector, updated a few times per second.
+    inspector_time: Micros,
+    in_flight: Vec<InFlightMessage>,
+    probe_driver: ProbeDriver,
+    captions: CaptionCache,
+    /// Finding these replays part of the run. The key is the run's change counter and the selection.
+    step_rules: Memo<(u64, Selection), Option<Rc<StepRules>>>,
+}
+
+/// The choices that the panel data depends on, besides the run.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct PanelOptions {
+    pub hidden: Hidden,
+    pub chosen_request: Option<RequestId>,
+}
+
+impl Simulation {
+    pub(super) fn new(initial_scenario: Rc<Scenario>, run: Run) -> Simulation {
+        let mut in_flight = Vec::new();
+        in_flight_messages(&run, &mut in_flight);
+        Simulation {
+            initial_scenario,
+            panels: PanelData::capture(&run, None),
+            inspector_time: run.position().at,
+            run,
+            in_flight,
+            probe_driver: ProbeDriver::default(),
+            captions: CaptionCache::default(),
+            step_rules: Memo::default(),
+        }
+    }
+
+    pub fn run(&self) -> &Run {
+        &self.run
+    }
+
+    pub fn now(&self) -> Micros {
+        self.run.position().at
+    }
+
+    pub fn panels(&self) -> &PanelData {
+        &self.panels
+    }
+
+    pub fn in_flight(&self) -> &[InFlightMessage] {
+        &self.in_flight
+    }
+
+    /// Returns the scenario that the run was opened from.
+    pub fn initial_scenario(&self) -> &Rc<Scenario> {
+        &self.initial_scenario
+    }
+
+    /// Returns the source of the running program, if the protocol is user-defined.
+    pub fn program(&self) -> Option<&str> {
+        let params = &self.panels.protocol.params;
+        let program = params.iter().find(|param| param.kind == ParamKind::Program);
+        match &program?.value {
+            ParamValue::Text(text) => Some(text),
+            ParamValue::Number(_) => None,
+        }
+    }
+
+    /// Returns `true` while the availability probe, which simulates ahead to find out whether
+    /// requests can succeed, has work left.
+    pub fn is_probing(&self) -> bool {
+        self.probe_driver.is_busy(&self.run)
+    }
+
+    pub(crate) fn has_actions_ahead(&self) -> bool {
+        self.run.cursor().next_action_index < self.run.schedule().len()
+    }
+
+    pub(crate) fn caption_cache(&self) -> &CaptionCache {
+        &self.captions
+    }
+
+    pub(super) fn inspector_time(&self) -> Micros {
+        self.inspector_time
+    }
+
+    pub(super) fn step_rules(&self, selection: Selection) -> Option<Rc<StepRules>> {
+        let run = &self.run;
+        self.step_rules
+            .get_or_insert_with(&(run.revision(), selection), || match selection {
+                Selection::Message(id) => message_rules(run, id).map(Rc::new),
+                Selection::Node(node) => latest_step_rules(run, Some(node)).map(Rc::new),
+                _ => latest_step_rules(run, None).map(Rc::new),
+            })
+    }
+
+    pub(super) fn run_mut(&mut self) -> &mut Run {
+        &mut self.run
+    }
+
+    pub(super) fn into_run(self) -> Run {
+        self.run
+    }
+
+    pub(super) fn restart_probe(&mut self) {
+        self.probe_driver.restart(&self.run);
+    }
+
+    pub(super) fn forget_captions(&mut self) {
+        self.captions = CaptionCache::default();
+    }
+
+    pub(super) fn update_inspector_time(&mut self) {
+        self.inspector_time = self.now();
+    }
+
+    pub(super) fn update_in_flight(&mut self) {
+        in_flight_messages(&self.run, &mut self.in_flight);
+    }
+
+    /// Updates the panel data if it is stale, and returns the data it replaced.
+    pub(super) fn refresh(&mut self, options: PanelOptions, clock: Clock) -> Option<PanelData> {
+        let diagnosis = self.probe_driver.poll(&self.run, clock);
+        let panels = &self.panels;
+        let now = self.now();
+        let is_stale = self.run.revision() != panels.revision
+            || diagnosis != panels.diagnosis
+            || options.hidden != panels.hidden
+            || options.chosen_request != panels.chosen_request
+            || now < panels.position.at
+            || (now > panels.position.at && panels.cluster.is_animating());
+        is_stale.then(|| self.rebuild_panels(options, diagnosis))
+    }
+
+    /// Rebuilds the panel data, and returns the data it replaced.
+    pub(super) fn rebuild_panels(
+        &mut self,
+        options: PanelOptions,
+        diagnosis: Option<Rc<Diagnosis>>,
+    ) -> PanelData {
+        let mut panels = PanelData::capture_showing(&self.run, diagnosis, options.chosen_request);
+        panels.hide(options.hidden);
+        self.update_inspector_time();
+        self.update_in_flight();
+        std::mem::replace(&mut self.panels, panels)
+    }
+
+    /// Moves to the first property violation since `before`, if playback has passed it. Returns `false`
+    /// if there is none.
+    pub(super) fn rewind_to_violation(&mut self, before: &PanelData) -> bool {
+        let Some(first) = first_new_violation(&before.properties, &self.panels.properties) else {
+            return false;
+        };
+        let now = self.panels.position;
+        let is_past = |position: &RunPosition| (position.at, position.step) < (now.at, now.step);
+        if let Some(position) = first.violated_at.filter(is_past) {
+            self.run.seek_to_violation(position);
+            let options = PanelOptions {
+                hidden: self.panels.hidden,
+                chosen_request: None,
+            };
+            self.rebuild_panels(options, None);
+        }
+        true
+    }
+}
