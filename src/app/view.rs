@@ -175,11 +175,14 @@ impl App {
         let has_buttons =
             session.view() != View::Guided && self.parent.is_none() && !chrome.hides_client_buttons;
         let requests = has_buttons.then(|| ClientRequests {
-            key: active.request_key(),
+            key: active.request_key(side),
             next_value: active.next_value(),
             supports_read: panels.protocol.supports_read,
             can_choose_replicas: panels.cluster.can_choose_replicas,
-            draft: active.pointer().draft(),
+            draft: active
+                .pointer()
+                .draft()
+                .filter(|_| side == active.selected_side()),
             are_transient: session.view() == View::Present,
         });
         let has_unused_clients = has_buttons && session.is_user_in_control();

@@ -5,6 +5,7 @@ use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 
 use crate::Intent;
+use crate::active_run::SubjectId;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ToastKind {
@@ -23,6 +24,15 @@ pub struct Toast {
     pub action: Option<(TextKey, Intent)>,
     /// Remaining display time. Infinite for a toast that must be closed explicitly.
     pub remaining_ms: f64,
+    scope: Scope,
+}
+
+/// What a toast is about. It does not outlive that.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Scope {
+    Run,
+    /// One branch of the run, or one side of a comparison.
+    Subject(SubjectId),
 }
 
 /// Adding a toast beyond this limit evicts the oldest.
@@ -56,6 +66,7 @@ impl Toasts {
                 DURATION_MS
             },
             action,
+            scope: Scope::Run,
         });
     }
 
@@ -75,6 +86,21 @@ impl Toasts {
         if let Some(toast) = self.active.last_mut() {
             toast.remaining_ms = f64::INFINITY;
         }
+    }
+
+    /// Makes the toast that was just added end when the user leaves this branch or side.
+    pub(crate) fn tie_latest_to(&mut self, subject: SubjectId) {
+        if let Some(toast) = self.active.last_mut() {
+            toast.scope = Scope::Subject(subject);
+        }
+    }
+
+    /// Dismisses the toasts about other branches and sides.
+    pub(crate) fn follow_subject(&mut self, current: SubjectId) {
+        self.active.retain(|toast| match toast.scope {
+            Scope::Subject(subject) => subject == current,
+            Scope::Run => true,
+        });
     }
 
     pub fn clear(&mut self) {

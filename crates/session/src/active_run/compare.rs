@@ -84,6 +84,7 @@ impl ActiveRun {
     pub(crate) fn close_compared_branch(&mut self) {
         if self.compared_branch().is_some() {
             self.drop_second();
+            self.follow_subject();
         }
     }
 
@@ -96,6 +97,12 @@ impl ActiveRun {
     /// Derives the second run from the document and the first run. The comparison closes if two
     /// branches have become one. Fails if the second setup cannot have the first run's actions.
     pub(crate) fn sync_comparison(&mut self) -> Result<(), LocalizedMsg> {
+        self.derive_second()?;
+        self.follow_subject();
+        Ok(())
+    }
+
+    fn derive_second(&mut self) -> Result<(), LocalizedMsg> {
         if self.document.second.is_some() {
             self.check_comparable()?;
         }

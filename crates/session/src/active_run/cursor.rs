@@ -47,6 +47,7 @@ impl ActiveRun {
         self.transport.pause();
         seek.apply(self.simulation.run_mut());
         self.simulation.update_inspector_time();
+        self.follow_subject();
     }
 
     /// Moves a new sandbox to where it is ready for the first write.

@@ -126,6 +126,7 @@ impl ActiveRun {
 
     /// Makes the moment at which `actions` were performed the present one.
     fn continue_after(&mut self, actions: &[Action]) {
+        self.follow_fork();
         self.clear_request_choice();
         self.transport
             .release_hold_after(actions, self.simulation.panels());

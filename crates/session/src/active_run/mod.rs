@@ -18,6 +18,7 @@ mod selection;
 pub mod setup;
 mod sides;
 mod simulation;
+mod subject;
 mod transport;
 mod viewpoint;
 
@@ -39,17 +40,19 @@ use crate::document::Viewpoint;
 use crate::extension::{Constraints, ExtensionState, ScenarioKind};
 use crate::files::OpenedScenario;
 use crate::search::CounterexampleReplay;
-use crate::{Clock, Document, Hidden, Origin, RequestKind, RunId};
+use crate::{Clock, ComparisonSide, Document, Hidden, Origin, RequestKind, RunId};
 use compare::Comparison;
 use pointer::PointerMode;
 use presets::Presets;
 use request_choice::RequestChoice;
 use simulation::PanelOptions;
+use subject::Subject;
 use transport::Transport;
 
 pub use cursor::Seek;
 pub use panel_data::PanelData;
 pub use simulation::Simulation;
+pub(crate) use subject::SubjectId;
 pub use transport::Hold;
 pub(crate) use transport::SavedTransport;
 
@@ -64,6 +67,8 @@ pub struct ActiveRun {
     replay: Option<Replay>,
     comparison: Comparison,
     transient: Transient,
+    /// The branch and the side that the transport, the viewpoint and the transient state were last checked against.
+    subject: Subject,
     constraints: Constraints,
 
     /// Caches [`Origin::file`].
@@ -86,6 +91,7 @@ impl ActiveRun {
     /// Shows `run`, which has the scenario of `document`.
     pub(crate) fn new(document: Document, run: Run, presets: &Presets) -> ActiveRun {
         let mut active = ActiveRun {
+            subject: Subject::of_new_run(&run),
             viewpoint: Viewpoint::default(),
             transport: Transport::default(),
             simulation: Simulation::new(document.scenario.clone(), run),
@@ -261,14 +267,16 @@ impl ActiveRun {
         self.run().has_user_actions()
     }
 
-    /// Returns the key that the Write and Read buttons use.
-    pub fn request_key(&self) -> Key {
-        self.selected_key().unwrap_or(Key(0))
+    /// Returns the key that the Write and Read buttons of `side` use. One that is not sharded cannot show
+    /// a choice.
+    pub fn request_key(&self, side: ComparisonSide) -> Key {
+        let is_sharded = self.on_side(side).panels().cluster.shards.is_some();
+        self.selected_key().filter(|_| is_sharded).unwrap_or(Key(0))
     }
 
     /// Returns the command that a client's Write or Read button would send.
     pub fn next_command(&self, kind: RequestKind) -> Command {
-        let key = self.request_key();
+        let key = self.request_key(self.selected_side());
         match kind {
             RequestKind::Write => Command::Write {
                 key,

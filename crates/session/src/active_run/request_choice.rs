@@ -2,8 +2,6 @@
 //!
 //! The screen shows one moment, so showing a settled request rewinds the whole run.
 
-use std::rc::Rc;
-
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::RequestId;
@@ -17,7 +15,7 @@ use super::transport::Interruption;
 /// A request that the user has clicked.
 pub(super) struct RequestChoice {
     id: RequestId,
-    branch: Rc<()>,
+
     /// The position of the cursor after the click.
     step: u64,
     next_action_index: usize,
@@ -53,7 +51,7 @@ impl ActiveRun {
         }
         self.transient.request_choice = Some(RequestChoice {
             id,
-            branch: Rc::clone(self.run().branch_identity()),
+
             step: self.run().position().step,
             next_action_index: self.run().cursor().next_action_index,
             return_point: self.take_return_point().or(left),
@@ -86,16 +84,14 @@ impl ActiveRun {
         self.transient.request_choice = None;
     }
 
-    /// Forgets the choice on another branch, back in the present, and before a question, which the
+    /// Forgets the choice back in the present, and before a question, which the
     /// way back could skip.
     pub(super) fn expire_request_choice(&mut self) {
         let has_question = self.hidden().question_time().is_some();
         let run = self.simulation.run();
         self.transient.request_choice.take_if(|choice| {
             let point = choice.return_point.as_ref();
-            has_question
-                || !Rc::ptr_eq(&choice.branch, run.branch_identity())
-                || point.is_some_and(|point| run.position().step >= point.position.step)
+            has_question || point.is_some_and(|point| run.position().step >= point.position.step)
         });
     }
 

@@ -16,7 +16,7 @@ use quorate_sim::scenario::file::ScenarioFile;
 use quorate_view::status::Status;
 
 use crate::input::commands::heal_all;
-use crate::{ActiveRun, ComparisonSide, Seek, Selection, Simulation};
+use crate::{ActiveRun, ComparisonSide, Seek, Simulation};
 
 impl ComparisonSide {
     pub fn other(self) -> ComparisonSide {
@@ -107,21 +107,7 @@ impl ActiveRun {
             first.advance_bounded(now);
             self.rebuild_panels();
         }
-        self.on_focus_changed();
-    }
-
-    /// Forgets what referred to the run that was focused before.
-    pub(crate) fn on_focus_changed(&mut self) {
-        self.transient.param_error = None;
-        let is_valid = match self.selection() {
-            // Each run numbers its own messages.
-            Selection::Message(_) => false,
-            Selection::Nodes(_) => true,
-            selection => self.contains(selection),
-        };
-        if !is_valid {
-            self.clear_selection();
-        }
+        self.follow_subject();
     }
 
     /// Returns the notice for a file or slide, which has only the focused run of a comparison.

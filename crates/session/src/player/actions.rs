@@ -98,6 +98,7 @@ impl Player {
         if self.try_actions(&actions) && sender != client {
             let notice = msg!("manual.other_client", busy = client, client = sender);
             self.toasts.add(ToastKind::Info, notice, None);
+            self.toasts.tie_latest_to(self.active_run.subject_id());
         }
     }
 
@@ -224,6 +225,7 @@ impl Player {
             Ok(notice) => {
                 if let Some(notice) = notice {
                     self.toasts.add(ToastKind::Info, notice, None);
+                    self.toasts.tie_latest_to(self.active_run.subject_id());
                 }
                 if self.active_run.run().is_manual() {
                     self.active_run.play_click();
@@ -240,6 +242,7 @@ impl Player {
             }
             Err(error) => {
                 self.toasts.error(error);
+                self.toasts.tie_latest_to(self.active_run.subject_id());
                 false
             }
         }

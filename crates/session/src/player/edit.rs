@@ -79,6 +79,7 @@ impl Player {
             self.close_comparison();
             self.toasts.error(error);
         }
+        self.toasts.follow_subject(self.active_run.subject_id());
     }
 
     /// Closes any comparison, without an undo step.

@@ -39,6 +39,7 @@ impl Player {
             active.pause();
             active.rebuild_panels();
             self.toasts.add_persistent(storm);
+            self.toasts.tie_latest_to(active.subject_id());
             has_changed = true;
         }
         active.sync_second_time(true, self.clock);
@@ -98,6 +99,7 @@ impl Player {
     /// Updates the panel data and reacts to what is new in it, for example by pausing at a violation.
     /// Returns `true` if anything changed.
     pub(crate) fn refresh(&mut self) -> bool {
+        self.toasts.follow_subject(self.active_run.subject_id());
         if self.active_run.is_replaying() {
             return false;
         }

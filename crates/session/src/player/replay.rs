@@ -33,6 +33,7 @@ impl Player {
             let not_reached = msg!("replay.not_reached", time = active.now());
             let storm = active.run().check_message_storm().err();
             self.toasts.add_persistent(storm.unwrap_or(not_reached));
+            self.toasts.tie_latest_to(active.subject_id());
         }
         active.replay_percent() != percent_before
     }
@@ -44,6 +45,7 @@ impl Player {
             self.active_run.pause();
             let text = msg!("replay.canceled", time = self.active_run.now());
             self.toasts.add(ToastKind::Info, text, None);
+            self.toasts.tie_latest_to(self.active_run.subject_id());
         }
     }
 }

@@ -80,7 +80,7 @@ impl Player {
                 .set_tour(tour.map(|tour| Tour::new(tour.end)));
         } else {
             notice = self.edit(Edit::Setup(change))?;
-            self.active_run.on_focus_changed();
+
             self.toasts.clear();
         }
         if let Some(notice) = notice {
@@ -189,7 +189,7 @@ impl Player {
             self.edit(Edit::Compare(Some(Rc::new(setup))))?;
             self.active_run.select_side(ComparisonSide::Second);
         }
-        self.active_run.on_focus_changed();
+
         Ok(())
     }
 
@@ -205,7 +205,7 @@ impl Player {
         }
         self.active_run.compare_with_branch(branch);
         self.sync_comparison();
-        self.active_run.on_focus_changed();
+
         Ok(true)
     }
 }

@@ -30,9 +30,7 @@ impl Player {
         let was_what_if = self.active_run.what_if().is_some();
         self.go_to(point)?;
         let active = &mut self.active_run;
-        if is_same_run {
-            active.on_focus_changed();
-        } else {
+        if !is_same_run {
             active.look_from(point);
         }
         // A run that comes back waits for the user.
@@ -51,11 +49,11 @@ impl Player {
     fn go_to(&mut self, point: &RestorePoint) -> Result<(), LocalizedMsg> {
         self.show(point.document.clone())?;
         self.active_run.go_to(point);
+        self.sync_comparison();
         self.resume_replay();
         if self.active_run.is_replaying() {
             self.active_run.rebuild_panels();
         }
-        self.sync_comparison();
         Ok(())
     }
 

@@ -196,7 +196,7 @@ impl Session {
                 let leaves_branch = branch == player.active_run.run().current_branch_id();
                 player.edit(Edit::RemoveBranch(branch))?;
                 if leaves_branch {
-                    player.active_run.halt();
+                    player.active_run.pause();
                 }
             }
         }

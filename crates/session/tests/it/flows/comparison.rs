@@ -13,9 +13,9 @@ use super::setup::{kill, notice, open_example, open_explore, schedule, tree};
 use crate::flows::search_worker::SearchWorker;
 use crate::flows::user::TestUser;
 
-const COMPARE: Intent = Intent::OpenTool(Tool::Compare);
+pub(super) const COMPARE: Intent = Intent::OpenTool(Tool::Compare);
 
-fn on(side: ComparisonSide, intent: Intent) -> Intent {
+pub(super) fn on(side: ComparisonSide, intent: Intent) -> Intent {
     Intent::OnSide(side, Box::new(intent))
 }
 

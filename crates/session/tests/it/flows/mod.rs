@@ -19,6 +19,7 @@ mod sandbox;
 mod search;
 mod setup;
 mod tolerance;
+mod transient_state;
 mod unscripted;
 mod vote_no;
 mod what_if;

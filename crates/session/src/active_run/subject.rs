@@ -1,0 +1,99 @@
+//! Ends the modes and notices that belong to one branch or one side, once the user has left it.
+//!
+//! Every command that can change the branch or the side ends with [`ActiveRun::follow_subject`]. Another
+//! run needs nothing of the kind, because it has an [`ActiveRun`] of its own.
+
+use std::rc::Rc;
+
+use quorate_core::ids::NodeSet;
+use quorate_run::Run;
+use quorate_sim::scenario::Scenario;
+
+use super::ActiveRun;
+use crate::{ComparisonSide, Selection};
+
+/// What commands and notices refer to: the current branch and the selected side.
+pub(super) struct Subject {
+    id: SubjectId,
+    /// See [`Run::branch_identity`].
+    branch: Rc<()>,
+    side: ComparisonSide,
+    /// The setup of the second side, if that is selected.
+    second_setup: Option<Rc<Scenario>>,
+}
+
+/// Tells the successive subjects of one run apart.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct SubjectId(u64);
+
+impl Subject {
+    pub(super) fn of_new_run(run: &Run) -> Subject {
+        Subject {
+            id: SubjectId(0),
+            branch: Rc::clone(run.branch_identity()),
+            side: ComparisonSide::First,
+            second_setup: None,
+        }
+    }
+
+    fn has_same_branch(&self, other: &Subject) -> bool {
+        Rc::ptr_eq(&self.branch, &other.branch)
+    }
+
+    fn has_same_side(&self, other: &Subject) -> bool {
+        let setup = |subject: &Subject| subject.second_setup.as_ref().map(Rc::as_ptr);
+        self.side == other.side && setup(self) == setup(other)
+    }
+}
+
+impl ActiveRun {
+    pub(crate) fn subject_id(&self) -> SubjectId {
+        self.subject.id
+    }
+
+    /// Resets what belonged to the previous branch or side, if either has changed.
+    pub(super) fn follow_subject(&mut self) {
+        let Some(old) = self.replace_subject() else {
+            return;
+        };
+        // Two compared setups share their time and their actions, and so their playback.
+        if !self.subject.has_same_branch(&old) {
+            self.transport.forget_plans();
+            self.clear_request_choice();
+        }
+        self.transient.param_error = None;
+        if self.pointer().draft().is_some() {
+            self.cancel_tool();
+        }
+        if let Some(key) = self.selected_key() {
+            self.select_key(key);
+        }
+        let nodes = NodeSet::all(self.focused().panels().cluster.nodes.len() as u8);
+        self.viewpoint.selection = match self.selection() {
+            // Each branch and each side numbers its own messages.
+            Selection::Message(_) => Selection::Nothing,
+            Selection::Nodes(picked) => Selection::Nodes(picked.intersection(nodes)),
+            selection if self.contains(selection) => selection,
+            _ => Selection::Nothing,
+        };
+    }
+
+    /// Takes note of the branch that an action has started. It continues the moment on screen, so all
+    /// modes stay.
+    pub(super) fn follow_fork(&mut self) {
+        self.replace_subject();
+    }
+
+    /// Records the present subject. Returns the previous one, unless it is the same.
+    fn replace_subject(&mut self) -> Option<Subject> {
+        let subject = Subject {
+            id: SubjectId(self.subject.id.0 + 1),
+            branch: Rc::clone(self.run().branch_identity()),
+            side: self.selected_side(),
+            second_setup: self.document.second.clone().filter(|_| !self.is_focused()),
+        };
+        let is_same =
+            subject.has_same_branch(&self.subject) && subject.has_same_side(&self.subject);
+        (!is_same).then(|| std::mem::replace(&mut self.subject, subject))
+    }
+}
