@@ -58,7 +58,8 @@ impl Player {
             self.skip_first_election();
         }
         // There is no need to offer a way back from one empty sandbox to another.
-        if self.active_run.is_playing() && !(was_untouched && self.is_untouched_sandbox()) {
+        let has_restarted = !sandbox::is_given_state(self.active_run.initial_scenario());
+        if has_restarted && !(was_untouched && self.is_untouched_sandbox()) {
             self.toasts.offer_previous_run(msg!("toast.restarted"));
         } else if had_actions {
             self.toasts
@@ -99,7 +100,7 @@ impl Player {
         self.active_run
             .set_layout(preset.layout.unwrap_or_default());
         self.start_new_run();
-        self.wait_for_presenter();
+
         match preset.narration_end {
             Some(end) if !sandbox::is_given_state(&preset.scenario) => self.start_tour(end),
             _ => self.show_description(!self.active_run.file_captions().is_empty()),
@@ -111,21 +112,17 @@ impl Player {
         }
     }
 
-    /// Plays the run that was just opened.
+    /// Plays the run that was just opened. In a presentation, a prepared run waits for the clicker.
     fn start_new_run(&mut self) {
+        let waits_for_presenter = self.view == View::Present && !self.is_idle_sandbox();
         let active = &mut self.active_run;
         if active.initial_scenario().initial_state.is_some() && active.panels().cluster.has_logs() {
             active.set_layout(LayoutName::Logs);
         }
-        active.set_playing(!sandbox::is_given_state(active.initial_scenario()));
+        active.set_playing(
+            !waits_for_presenter && !sandbox::is_given_state(active.initial_scenario()),
+        );
         self.leave_guided_view();
-    }
-
-    /// Pauses a prepared run that has been opened in a presentation.
-    fn wait_for_presenter(&mut self) {
-        if self.view == View::Present && !self.is_idle_sandbox() {
-            self.active_run.pause();
-        }
     }
 
     /// Shows the run's description in the side panel, unless captions, a program's source or a given
@@ -146,7 +143,7 @@ impl Player {
     pub(crate) fn open_file(&mut self, opened: OpenedScenario) -> Result<(), LocalizedMsg> {
         let document = Document::new(opened.file.scenario()).with_file(opened);
         self.start_over(Edit::Open(Box::new(document)), false)?;
-        self.wait_for_presenter();
+
         // The description comes with the results of the file's checks.
         self.show_description(false);
         self.announce_file();

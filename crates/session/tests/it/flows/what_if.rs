@@ -141,3 +141,19 @@ fn undo_that_returns_to_a_what_if_can_be_redone() {
     }
     assert_eq!(tree(&user), latest);
 }
+
+#[test]
+fn presented_example_waits_for_the_clicker_after_any_restart() {
+    for change in [
+        Intent::ResetRun,
+        Intent::SetParam("nodes", 5),
+        Intent::DisableRule("count_replies_only", true),
+    ] {
+        let mut user = present_prepared_run();
+        let run = user.session.active_run().id();
+        user.dispatch(change.clone());
+        let active = user.session.active_run();
+        assert_ne!(active.id(), run, "{change:?}");
+        assert!(!active.is_playing(), "{change:?}");
+    }
+}
