@@ -33,6 +33,7 @@ impl App {
             layout: session.active_run().layout(),
             window: self.timeline.window(),
             pending_quiz_at: session.active_run().hidden().question_time(),
+            animation_end: session.focused_narrator().animation_end(),
         };
         self.exporter.refresh(session, export_context);
     }

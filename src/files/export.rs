@@ -46,7 +46,7 @@ impl Export {
         Export {
             options,
             export_context,
-            span: options.span(run, export_context.window),
+            span: options.span(run, export_context.window, export_context.animation_end),
             content,
             scenario: run.scenario(),
             captions: session.focused_narrator().animation_captions(),

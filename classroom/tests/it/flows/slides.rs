@@ -139,4 +139,5 @@ fn picture_export_opens_while_a_question_is_unanswered() {
     let asked_at = user.now();
     user.dispatch(Intent::Files(FilesIntent::Export(ExportKind::Gif)));
     assert_eq!(user.now(), asked_at);
+    assert_eq!(user.session.focused_narrator().animation_end(), None);
 }

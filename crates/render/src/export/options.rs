@@ -202,6 +202,8 @@ pub struct ExportContext {
     pub window: TimeWindow,
     /// The time at which an unanswered quiz question is asked.
     pub pending_quiz_at: Option<Micros>,
+    /// How far a GIF, which simulates a run of its own, may go beyond what has been simulated.
+    pub animation_end: Option<Micros>,
 }
 
 impl ExportOptions {
@@ -221,12 +223,15 @@ impl ExportOptions {
         }
     }
 
-    /// Returns the selected time range, limited to what has been simulated.
-    pub fn span(&self, run: &Run, window: TimeWindow) -> TimeSpan {
+    /// Returns the selected time range, limited to what has been simulated or, for a GIF, to
+    /// [`animation_end`](ExportContext::animation_end) if that is later.
+    pub fn span(&self, run: &Run, window: TimeWindow, animation_end: Option<Micros>) -> TimeSpan {
+        let animation_end = animation_end.filter(|_| self.kind == ExportKind::Gif);
+        let end = run.end().at.max(animation_end.unwrap_or_default());
         let now = run.position();
         let (from, to) = match self.range_mode {
             RangeMode::UpToCursor => (Micros::ZERO, now.at),
-            RangeMode::Visible => (window.from, window.to.min(run.end().at)),
+            RangeMode::Visible => (window.from, window.to.min(end)),
             RangeMode::LastEvents => {
                 let first = now.step.saturating_sub(self.event_count.into());
                 let first = first.max(run.first_step());
@@ -234,7 +239,7 @@ impl ExportOptions {
                 (from, now.at)
             }
             RangeMode::Between => {
-                let time = |ms: u32| Micros::from_millis(ms.into()).min(run.end().at);
+                let time = |ms: u32| Micros::from_millis(ms.into()).min(end);
                 (time(self.from_ms), time(self.to_ms))
             }
         };
@@ -247,7 +252,7 @@ impl ExportOptions {
 
     fn render_options(&self, run: &Run, context: ExportContext) -> RenderOptions {
         RenderOptions {
-            span: self.span(run, context.window),
+            span: self.span(run, context.window, context.animation_end),
             lang: context.lang,
             theme: context.theme,
             layout: context.layout,
@@ -429,9 +434,24 @@ mod tests {
                 to_ms,
                 ..ExportOptions::default()
             };
-            let span = options.span(&run, window);
+            let span = options.span(&run, window, None);
             let expected = (Micros::from_millis(from), Micros::from_millis(to));
             assert_eq!((span.from, span.to), expected, "{from_ms} to {to_ms}");
         }
+    }
+
+    #[test]
+    fn only_a_gif_reaches_beyond_what_has_been_simulated() {
+        let run = quorate_run::open(&catalog::default_scenario()).unwrap();
+        let window = TimeWindow::new(Micros::ZERO, 1_000_000);
+        let end = Micros::from_millis(400);
+        let gif = ExportOptions::for_kind(ExportKind::Gif, Some(end));
+        let diagram = ExportOptions {
+            kind: ExportKind::Diagram,
+            ..gif
+        };
+        assert_eq!(gif.span(&run, window, Some(end)).to, end);
+        assert_eq!(gif.span(&run, window, None).to, Micros::ZERO);
+        assert_eq!(diagram.span(&run, window, Some(end)).to, Micros::ZERO);
     }
 }

@@ -318,20 +318,6 @@ impl ActiveRun {
         self.document.scenario.clients.request_interval.is_some()
     }
 
-    /// Simulates up to `until` and returns to the current position.
-    pub(crate) fn simulate_ahead(&mut self, until: Micros) {
-        let is_focused = self.is_focused();
-        let run = self
-            .comparison
-            .second_mut()
-            .filter(|_| !is_focused)
-            .unwrap_or(&mut self.simulation)
-            .run_mut();
-        let now = run.position();
-        run.advance_bounded(until);
-        run.seek_to_position(now);
-    }
-
     /// Discards the generated captions, after a download has added a language.
     pub(crate) fn forget_captions(&mut self) {
         self.simulation.forget_captions();

@@ -146,6 +146,17 @@ impl<'a> Narrator<'a> {
         generated.iter().map(blank).collect()
     }
 
+    /// Returns how far an animation may go beyond what has been played: to the last caption, unless that
+    /// would answer a question.
+    pub fn animation_end(self) -> Option<Micros> {
+        let end = self.animation_captions().last()?.at;
+        self.active
+            .hidden()
+            .question_time()
+            .is_none()
+            .then_some(end)
+    }
+
     /// Returns the current caption. Only those of a scenario file appear outside the projector view.
     pub(crate) fn caption(self, view: View) -> Option<Caption> {
         let active = self.active;

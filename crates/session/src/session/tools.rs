@@ -56,14 +56,6 @@ impl Session {
         match intent {
             FilesIntent::Export(format) => {
                 player.files.request_export(format);
-                // An animated export needs the run simulated up to its last caption. Skip this
-                // while a question is unanswered.
-                if format == ExportKind::Gif
-                    && let Some(last) = player.focused_narrator().animation_captions().last()
-                    && player.active_run.hidden().question_time().is_none()
-                {
-                    player.active_run.simulate_ahead(last.at);
-                }
                 self.open_share(ShareTab::Files);
             }
             FilesIntent::Browse => player.effects.push(BrowserEffect::OpenFilePicker),

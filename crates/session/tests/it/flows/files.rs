@@ -5,7 +5,7 @@ use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareTab;
 
-use super::setup::{kill, open_example, open_explore};
+use super::setup::{kill, open_example, open_explore, tree};
 
 const SAVE: Intent = Intent::Files(FilesIntent::Save);
 
@@ -41,9 +41,15 @@ fn saving_one_of_several_branches_opens_the_dialog() {
 }
 
 #[test]
-fn still_picture_does_not_extend_the_run() {
-    let mut user = open_example("vote-three-nodes");
-    let end = user.session.active_run().run().end();
-    user.dispatch(Intent::Files(FilesIntent::Export(ExportKind::Stage)));
-    assert_eq!(user.session.active_run().run().end(), end);
+fn no_export_extends_the_run() {
+    for kind in ExportKind::ALL {
+        let mut user = open_example("vote-three-nodes");
+        let end = user.session.active_run().run().end();
+        user.dispatch(Intent::Files(FilesIntent::Export(kind)));
+        assert_eq!(user.session.active_run().run().end(), end, "{kind:?}");
+        assert!(user.session.focused_narrator().animation_end() > Some(end.at));
+
+        user.dispatch(kill(0));
+        assert_eq!(tree(&user).branches.len(), 1, "{kind:?}");
+    }
 }
