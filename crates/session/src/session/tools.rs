@@ -145,6 +145,7 @@ impl Session {
 
     fn on_share(&mut self, intent: ShareIntent) {
         let title = self.run_name();
+        let parts = self.link_parts(LinkPurpose::Sharing);
         let player = &mut self.player;
         let Modal::Share(share_state) = &mut player.modal else {
             return;
@@ -152,9 +153,8 @@ impl Session {
         match intent {
             ShareIntent::Close => player.modal = Modal::None,
             ShareIntent::SetPublicUrl(url) => {
-                let tab = share_state.tab;
                 player.urls.set_public(&url, &*player.storage);
-                self.player.modal = self.share_dialog(tab);
+                share_state.set_public_page(player.urls.public_page_for(&parts));
             }
             _ => share_state.update(intent, &title, &mut player.effects),
         }

@@ -160,6 +160,11 @@ impl ShareState {
         self.copy_status = CopyStatus::NotCopied;
     }
 
+    pub(crate) fn set_public_page(&mut self, page: String) {
+        self.public_page = page;
+        self.copy_status = CopyStatus::NotCopied;
+    }
+
     /// Returns the encoded run, with or without its other branches.
     fn encoded_run(&self) -> &str {
         if self.with_branches {

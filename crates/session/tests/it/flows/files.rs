@@ -1,11 +1,13 @@
 //! Opening and saving scenario files.
 
 use quorate_render::export::options::ExportKind;
-use quorate_session::Intent;
+
 use quorate_session::files::FilesIntent;
-use quorate_session::share::ShareTab;
+use quorate_session::share::{ShareIntent, ShareTab};
+use quorate_session::{Intent, Tool};
 
 use super::setup::{kill, open_example, open_explore, tree};
+use super::user::PAGE;
 
 const SAVE: Intent = Intent::Files(FilesIntent::Save);
 
@@ -52,4 +54,24 @@ fn no_export_extends_the_run() {
         user.dispatch(kill(0));
         assert_eq!(tree(&user).branches.len(), 1, "{kind:?}");
     }
+}
+
+#[test]
+fn public_url_changes_only_the_page_of_the_shared_link() {
+    let mut user = open_example("vote-in-doubt");
+    user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
+    for intent in [
+        ShareIntent::IncludeNarration(false),
+        ShareIntent::IncludeLang(false),
+        ShareIntent::IncludeLayout(false),
+        ShareIntent::EnlargeQrCode(true),
+    ] {
+        user.dispatch(Intent::Share(intent));
+    }
+    let before = user.session.modal().share_state().unwrap().link();
+    let public = "https://course.example/quorate/";
+    user.dispatch(Intent::Share(ShareIntent::SetPublicUrl(public.to_owned())));
+    let state = user.session.modal().share_state().unwrap();
+    assert_eq!(state.link(), before.replace(PAGE, public));
+    assert!(state.qr_enlarged);
 }
