@@ -5,7 +5,7 @@
 //! identity, each talking to different endpoints.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId, NodeSet};
 use quorate_core::{key, msg};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
@@ -27,16 +27,15 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
     let lang = use_app_context().lang;
     let (node, cluster) = (props.detail.id, &props.cluster);
     let (nodes, clients) = (cluster.nodes.len() as u8, cluster.clients.len() as u8);
-    let recipients = use_state(|| byzantine::default_twin_peers(node, nodes, clients));
-    let others = (0..nodes).map(NodeId).filter(|other| *other != node);
-    let others = others.map(Endpoint::Node);
-    let endpoints = others.chain((0..clients).map(|client| Endpoint::Client(ClientId(client))));
+    let choice = use_state(|| byzantine::default_twin_peers(node, nodes, clients));
+    let endpoints = offered_endpoints(node, nodes, clients);
+    let recipients = offered_part(*choice, endpoints);
     let endpoint = |endpoint: Endpoint| {
         let is_recipient = recipients.contains(endpoint);
         let onclick = {
-            let recipients = recipients.clone();
+            let choice = choice.clone();
             Callback::from(move |_: MouseEvent| {
-                recipients.set(if is_recipient {
+                choice.set(if is_recipient {
                     recipients.without(endpoint)
                 } else {
                     recipients.with(endpoint)
@@ -76,16 +75,32 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                     { t(lang, if is_byzantine { key!("node.equivocate_more") } else { key!("node.equivocate") }) }
                 </summary>
                 <p class="muted small-text">{ t(lang, key!("node.equivocate_hint")) }</p>
-                <div class="actions">{ for endpoints.map(endpoint) }</div>
+                <div class="actions">{ for endpoints.iter().map(endpoint) }</div>
                 <div class="actions">
                     <Button id="equivocate" class="danger"
-                        intent={Intent::ApplyAction(Action::Equivocate { node, to: *recipients })}>
+                        intent={Intent::ApplyAction(Action::Equivocate { node, to: recipients })}>
                         { t(lang, key!("node.equivocate")) }
                     </Button>
                 </div>
             </details>
         </section>
     }
+}
+
+/// Returns the endpoints that a twin of `node` can talk to.
+fn offered_endpoints(node: NodeId, nodes: u8, clients: u8) -> EndpointSet {
+    let others = NodeSet::all(nodes).without(node).iter().map(Endpoint::Node);
+    others
+        .chain((0..clients).map(ClientId).map(Endpoint::Client))
+        .collect()
+}
+
+/// Returns the chosen endpoints that still exist. The panel stays mounted when the cluster shrinks.
+fn offered_part(choice: EndpointSet, offered: EndpointSet) -> EndpointSet {
+    choice
+        .iter()
+        .filter(|endpoint| offered.contains(*endpoint))
+        .collect()
 }
 
 /// Returns the CSS class that colors a twin, here and on its links.
@@ -99,4 +114,16 @@ fn endpoint_list(endpoints: EndpointSet, lang: Lang) -> String {
         Lang::En => ", ",
         Lang::Zh => "、",
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn recipients_that_a_smaller_cluster_lacks_are_left_out() {
+        let choice = byzantine::default_twin_peers(NodeId(0), 7, 2);
+        let recipients = offered_part(choice, offered_endpoints(NodeId(0), 4, 1));
+        assert_eq!(recipients, Endpoint::Node(NodeId(2)).into());
+    }
 }
