@@ -21,7 +21,8 @@
 //!   nodes or the other parameter is hidden. That parameter then returns to its default.
 //! - A change is also rejected if a request that it keeps could no longer have its chosen replicas.
 //! - A notice names the settings that were reset, and counts the actions that have lost their target.
-//!   It also names the nodes that count toward no quorum.
+//!   It also names the nodes that count toward no quorum, and counts the other branches, which a new run
+//!   never has.
 
 use std::rc::Rc;
 
@@ -193,7 +194,12 @@ impl SetupChange {
 impl NewSetup {
     /// Returns what the user must be told. `skipped` counts the actions without a target, if there are
     /// more of them than before.
-    fn notice(&self, protocol: &ProtocolInfo, skipped: Option<usize>) -> Option<LocalizedMsg> {
+    fn notice(
+        &self,
+        protocol: &ProtocolInfo,
+        skipped: Option<usize>,
+        dropped_branches: usize,
+    ) -> Option<LocalizedMsg> {
         let names = self.reset.iter();
         let settings = names
             .map(|name| msg!("toast.setting_name", name = *name))
@@ -202,7 +208,9 @@ impl NewSetup {
         let actions = skipped.map(|count| msg!("toast.actions_skipped", count = count as u32));
         let unused = nodes_in_no_quorum(protocol);
         let unused = (!unused.is_empty()).then(|| msg!("toast.nodes_in_no_quorum", nodes = unused));
-        let sentences = settings.into_iter().chain(actions).chain(unused);
+        let branches = (dropped_branches > 0)
+            .then(|| msg!("toast.branches_dropped", count = dropped_branches as u32));
+        let sentences = [settings, actions, unused, branches].into_iter().flatten();
         sentences.reduce(|first, second| msg!("status.sentences", first = first, second = second))
     }
 }
@@ -270,7 +278,9 @@ impl ActiveRun {
         let skipped_before = count_actions_without_target(&current.run().scenario(), old_nodes);
         let skipped = count_actions_without_target(&played, nodes);
         let protocol = protocol_info(&setup.scenario).map_err(|error| error.reason)?;
-        let notice = setup.notice(&protocol, (skipped > skipped_before).then_some(skipped));
+        let skipped = (skipped > skipped_before).then_some(skipped);
+        let dropped_branches = self.document.branches.len() - document.branches.len();
+        let notice = setup.notice(&protocol, skipped, dropped_branches);
         document.displaced_params = (side, setup.displaced_params);
         self.transient.param_error = None;
         Ok(Edited { document, notice })

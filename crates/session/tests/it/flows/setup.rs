@@ -261,3 +261,27 @@ fn healing_a_healthy_cluster_keeps_redo() {
     user.press_keys(&["z", "h", "⇧Z"]);
     assert_eq!(tree(&user), before);
 }
+
+#[test]
+fn every_restart_says_that_it_drops_the_other_branches() {
+    for change in [
+        Intent::DisableRule(RULE, true),
+        Intent::SetParam("nodes", 7),
+        Intent::OpenSandbox("raft"),
+        Intent::ResetRun,
+    ] {
+        let mut user = open_branched_run();
+        user.dispatch(change.clone());
+        assert_eq!(notice(&user), "1 other branch was not kept.", "{change:?}");
+        let (_, undo) = user
+            .session
+            .toasts()
+            .latest()
+            .unwrap()
+            .action
+            .clone()
+            .unwrap();
+        user.dispatch(undo);
+        assert_eq!(tree(&user).branches.len(), 2, "{change:?}");
+    }
+}
