@@ -80,7 +80,7 @@ impl Player {
             return Ok(());
         };
         let target = &target.for_replay(counterexample)?;
-        self.go_to_searched_run(target)?;
+        let has_ended_comparison = self.go_to_searched_run(target)?;
         let property = labels::violation_name(&target.protocol, counterexample);
         self.edit(Edit::AddBranch(Box::new(NewBranch {
             name: render(&msg!("search.branch", property = property), self.lang()),
@@ -93,19 +93,27 @@ impl Player {
         active.clear_selection();
         active.play();
         self.toasts.clear();
+        if has_ended_comparison {
+            // One undo takes back both the run of its own and its new branch.
+            self.undo_stack.forget_edits_of(self.active_run.id());
+            self.toasts
+                .offer_previous_run(msg!("compare.ended_for_search"));
+        }
         self.modal.close(Modal::Search);
         Ok(())
     }
 
     /// Moves to the position at which the search started. Loads the searched run first, unless it
     /// is a branch of the current run. The second side of a comparison thus becomes a run of its own.
-    fn go_to_searched_run(&mut self, target: &SearchTarget) -> Result<(), LocalizedMsg> {
+    /// Returns `true` if that has ended a comparison.
+    fn go_to_searched_run(&mut self, target: &SearchTarget) -> Result<bool, LocalizedMsg> {
         if let Some(branch) = target.find_branch(self.active_run.run()) {
             self.active_run.select_side(self.active_run.own_side());
             self.active_run.seek(Seek::Branch(branch));
             self.active_run.seek(Seek::Simulate(target.job.start_time));
-            return Ok(());
+            return Ok(false);
         }
+        let ends_comparison = self.active_run.second().is_some();
         let planned = target.actions.iter().filter(|entry| !entry.manual);
         let document = self.active_run.document().variant(Scenario {
             schedule: planned.map(|entry| entry.timed_action).collect(),
@@ -121,7 +129,11 @@ impl Player {
         self.search = search;
         opened?;
         self.active_run.seek(Seek::Approach(target.job.start_time));
-        self.toasts.offer_previous_run(msg!("search.at_origin"));
-        Ok(())
+        self.toasts.offer_previous_run(if ends_comparison {
+            msg!("compare.ended_for_search")
+        } else {
+            msg!("search.at_origin")
+        });
+        Ok(ends_comparison)
     }
 }

@@ -57,6 +57,14 @@ fn search_is_about_the_selected_side() {
     let active = user.session.active_run();
     assert!(active.counterexample().is_some());
     assert_eq!(active.initial_scenario().params, second.params);
+    assert!(notice(&user).starts_with("The comparison has ended"));
+    user.dispatch(Intent::Undo);
+    assert_eq!(
+        shown(&user, ComparisonSide::Second).run().scenario(),
+        second
+    );
+    assert!(user.session.active_run().second().is_some());
+    user.dispatch(Intent::Redo);
     user.dispatch(Intent::ResetRun);
     assert_eq!(schedule(&user), []);
 }
