@@ -71,11 +71,12 @@ impl App {
         }
     }
 
-    /// Renders the title and description of the run, if it comes from a file or a preset.
+    /// Renders the title and description of the selected run, if it comes from a file or a preset.
     pub(super) fn about(&self) -> Html {
         let session = &self.session;
         let active = session.active_run();
-        let (opened, preset) = (active.opened_file(), session.presets().of(active));
+        let opened = active.opened_file().filter(|_| active.is_focused());
+        let preset = session.presets().of_focused(active);
         let (title, description) = match (opened, preset) {
             (Some(OpenedScenario { file, .. }), _) => {
                 (file.title.as_ref(), file.description.as_ref())
@@ -88,7 +89,7 @@ impl App {
             with_fallback(session.lang(), &title.en, &title.zh)
         });
         let description = description.map(|text| with_fallback(session.lang(), &text.en, &text.zh));
-        let failures = active.failed_assertions();
+        let failures = opened.and(active.failed_assertions());
         html! {
             <section class="card about" data-testid="about">
                 <h2 data-testid="about-title" dir="auto" lang={lang.tag()}>{ title }</h2>

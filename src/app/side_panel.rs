@@ -98,7 +98,7 @@ impl App {
         // A presenter who asks for the rules has no room for anything else.
         if session.view() == View::Present
             && session.panel() == Some(Panel::Inspect)
-            && active.run().has_rules()
+            && active.focused().run().has_rules()
         {
             return rules;
         }

@@ -13,6 +13,7 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
 use quorate_sim::scenario::quiz::Narration;
 
+use super::compare::with_setup;
 use super::{ActiveRun, sandbox};
 use crate::Origin;
 
@@ -129,6 +130,17 @@ impl Presets {
             Origin::Preset(id) => self.by_id(id),
             Origin::Custom | Origin::File(_) => None,
         }
+    }
+
+    /// Returns the preset that describes the selected side. The second side has one only while its setup
+    /// is the one that the run's file asks for.
+    pub fn of_focused(&self, active: &ActiveRun) -> Option<&Preset> {
+        if active.is_focused() {
+            return self.of(active);
+        }
+        let preset = self.by_id(active.file()?.compare_with.as_deref()?)?;
+        let setup = active.document().second.as_deref()?;
+        (with_setup(setup, &preset.scenario) == *preset.scenario).then_some(preset)
     }
 
     /// Returns the preset that a link names. The format of links has no field for an id, so they name

@@ -253,3 +253,21 @@ fn saving_a_comparison_says_which_side_the_file_keeps() {
     user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
     assert!(omission(&user).unwrap().contains("first side"));
 }
+
+#[test]
+fn description_is_that_of_the_selected_side() {
+    let described = |user: &TestUser| {
+        let preset = user.session.presets().of_focused(user.session.active_run());
+        preset.map(|preset| preset.id)
+    };
+    let mut user = open_example("vote-in-doubt");
+    assert_eq!(described(&user), Some("vote-in-doubt"));
+    let file = user.session.active_run().file().unwrap().clone();
+    user.dispatch(on(
+        ComparisonSide::Second,
+        Intent::Select(Selection::Nothing),
+    ));
+    assert_eq!(described(&user), file.compare_with.as_deref());
+    user.dispatch(Intent::OpenSandbox("raft"));
+    assert_eq!(described(&user), None);
+}
