@@ -83,7 +83,7 @@ fn presets(protocol: &str) -> impl Iterator<Item = (&'static str, Scenario)> {
 }
 
 /// Returns `scenario` with this number of nodes, if its protocol and parameters allow that.
-pub(crate) fn with_nodes_if_valid(scenario: Scenario, nodes: ParamValue) -> Scenario {
+fn with_nodes_if_valid(scenario: Scenario, nodes: ParamValue) -> Scenario {
     let mut resized = scenario.clone();
     resized.set_param(NODES_PARAM, nodes);
     if quorate_run::protocol_info(&resized).is_ok() {

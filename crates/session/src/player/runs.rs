@@ -8,13 +8,14 @@ use quorate_protocol_api::params::ParamValue;
 use quorate_run::BranchId;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::cluster_sizes::ClusterSizes;
 
 use super::Player;
 use crate::active_run::sandbox;
 use crate::active_run::setup::SetupChange;
 use crate::files::OpenedScenario;
 use crate::playback::tour::Tour;
-use crate::{BrowserEffect, ComparisonSide, Document, Edit, Panel, View};
+use crate::{BrowserEffect, ComparisonSide, Document, Edit, Panel, Simulation, View};
 
 impl Player {
     /// Opens a document that is built in or has been validated, as one undo step. Panics if it is invalid.
@@ -180,9 +181,7 @@ impl Player {
         } else if active.document().second.is_some() {
             self.edit(Edit::Compare(None))?;
         } else {
-            // With one more node, the two runs differ from the start.
-            let nodes = ParamValue::Number(active.panels().cluster.nodes.len() as u32 + 1);
-            let setup = sandbox::with_nodes_if_valid(active.run().scenario(), nodes);
+            let setup = neighboring_setup(active.simulation());
             self.edit(Edit::Compare(Some(Rc::new(setup))))?;
             self.active_run.select_side(ComparisonSide::Second);
         }
@@ -205,4 +204,22 @@ impl Player {
 
         Ok(true)
     }
+}
+
+/// Returns the setup that a comparison starts with. It is one step away in the first size that can change,
+/// which is usually one more node, so that the two runs differ from the start.
+fn neighboring_setup(first: &Simulation) -> Scenario {
+    let scenario = first.run().scenario();
+    let panels = first.panels();
+    let steppers = ClusterSizes::new(&panels.protocol, &panels.cluster).steppers;
+    let mut neighbors = steppers.iter().flat_map(|stepper| {
+        let values = [Some(stepper.value + 1), stepper.value.checked_sub(1)];
+        values.into_iter().flatten().map(|value| {
+            let mut neighbor = scenario.clone();
+            neighbor.set_param(stepper.param, ParamValue::Number(value));
+            neighbor
+        })
+    });
+    let valid = neighbors.find(|neighbor| quorate_run::build_protocol(neighbor).is_ok());
+    valid.unwrap_or(scenario)
 }

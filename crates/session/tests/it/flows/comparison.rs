@@ -8,6 +8,7 @@ use quorate_session::files::FilesIntent;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{BranchIntent, ComparisonSide, Intent, Selection, Simulation, Tool, View};
+use quorate_view::cluster_sizes::ClusterSizes;
 
 use super::setup::{kill, notice, open_example, open_explore, schedule, tree};
 use crate::flows::search_worker::SearchWorker;
@@ -270,4 +271,22 @@ fn description_is_that_of_the_selected_side() {
     assert_eq!(described(&user), file.compare_with.as_deref());
     user.dispatch(Intent::OpenSandbox("raft"));
     assert_eq!(described(&user), None);
+}
+
+#[test]
+fn comparison_of_every_sandbox_starts_one_step_apart() {
+    let presets = open_explore().session.presets().clone();
+    for preset in presets.groups.iter().flat_map(|group| &group.defaults) {
+        let mut user = open_explore();
+        user.dispatch(Intent::OpenPreset(preset.id));
+        user.dispatch(COMPARE);
+        let [first, second] = [ComparisonSide::First, ComparisonSide::Second].map(|side| {
+            let panels = shown(&user, side).panels();
+            ClusterSizes::new(&panels.protocol, &panels.cluster).steppers
+        });
+        let mut pairs = first.iter().zip(&second);
+        let changed = pairs.find(|(first, second)| first.value != second.value);
+        let distance = changed.map(|(first, second)| first.value.abs_diff(second.value));
+        assert_eq!(distance, Some(1), "{}", preset.id);
+    }
 }
