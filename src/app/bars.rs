@@ -40,7 +40,9 @@ impl App {
     /// Returns `true` if the top bar has the cluster's controls.
     fn explores_run(&self) -> bool {
         let chrome = self.session.active_run().constraints().chrome;
-        self.session.view() == View::Explore && !chrome.replaces_run
+        self.session.view() == View::Explore
+            && !chrome.replaces_run
+            && !self.session.is_holding_link()
     }
 
     /// Returns the sizes of the selected run, if the page has controls for them.

@@ -22,7 +22,8 @@ impl App {
         let is_side_by_side = caption.is_none() && session.active_run().second().is_some();
         let is_rewound = session.active_run().can_return_to_present();
         let hold = session.active_run().hold().filter(|_| !is_side_by_side);
-        let has_timeline = !is_presenting && self.parent.is_none();
+        let has_controls = !is_presenting && !session.is_holding_link();
+        let has_timeline = has_controls && self.parent.is_none();
         let class = classes!(
             "status-bar",
             is_side_by_side.then_some("side-by-side"),
@@ -39,7 +40,7 @@ impl App {
                 }
                 if is_presenting {
                     { self.presentation_corner() }
-                } else {
+                } else if has_controls {
                     { self.playback_controls() }
                     if has_timeline { { self.timeline_bar() } }
                 }

@@ -2,6 +2,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
+use quorate_session::download::{DownloadIntent, Part};
 use quorate_session::{ComparisonSide, Intent, Selection, View};
 use yew::prelude::*;
 
@@ -69,7 +70,7 @@ impl App {
                 // The workspace stays mounted behind a page, so that its forms keep their inputs.
                 <main class="workspace" id={(!replaces_run).then_some("stage-area")} tabindex="-1"
                     hidden={replaces_run}>
-                    if view == View::Explore { { self.toolbar() } }
+                    if view == View::Explore && !session.is_holding_link() { { self.toolbar() } }
                     { replica_bar(session, &self.context()) }
                     { self.caption_area() }
                     { self.slot(Slot::Stage, self.stages()) }
@@ -217,6 +218,20 @@ impl App {
         })
     }
 
+    /// Says what a link is waiting for, while it has no controls.
+    fn held_link_notice(&self) -> Option<Html> {
+        let context = self.context();
+        let retry = Intent::Download(DownloadIntent::Start(Part::Late));
+        self.session.is_holding_link().then(|| html! {
+            <p class="stage-caption" role="status" data-testid="held-link">
+                { context.t(key!("download.question_coming")) }
+                if self.session.has_download_failed() {
+                    { " " }{ context.button("held-link-retry", "small", key!("download.retry"), retry) }
+                }
+            </p>
+        })
+    }
+
     /// Renders the captions above the stage. They can scroll, so they must be focusable.
     pub(super) fn caption_area(&self) -> Html {
         let label = t(self.session.lang(), key!("panel.captions"));
@@ -228,6 +243,9 @@ impl App {
             .session
             .hint()
             .map(|hint| hint_bar(hint, self.links.first_lesson.as_ref(), &self.context()));
-        html! { <div class="captions" role="group" tabindex="0" aria-label={label}>{ captions }{ hint }</div> }
+        let notice = self.held_link_notice();
+        html! {
+            <div class="captions" role="group" tabindex="0" aria-label={label}>{ captions }{ hint }{ notice }</div>
+        }
     }
 }

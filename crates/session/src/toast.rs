@@ -30,6 +30,8 @@ pub struct Toast {
 /// What a toast is about. It does not outlive that.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Scope {
+    /// The whole page, whichever run is open.
+    Page,
     Run,
     /// One branch of the run, or one side of a comparison.
     Subject(SubjectId),
@@ -53,7 +55,11 @@ impl Toasts {
         // Replace a toast with the same text, so that key repeat does not create duplicates.
         self.active.retain(|toast| toast.text != text);
         if self.active.len() == MAX_TOASTS {
-            self.active.remove(0);
+            let oldest = self
+                .active
+                .iter()
+                .position(|toast| toast.scope != Scope::Page);
+            self.active.remove(oldest.unwrap_or_default());
         }
         self.next_id += 1;
         self.active.push(Toast {
@@ -99,12 +105,27 @@ impl Toasts {
     pub(crate) fn follow_subject(&mut self, current: SubjectId) {
         self.active.retain(|toast| match toast.scope {
             Scope::Subject(subject) => subject == current,
-            Scope::Run => true,
+            Scope::Page | Scope::Run => true,
         });
     }
 
+    /// Adds a toast about the page, which stays until it is dismissed or the user closes it.
+    pub(crate) fn add_for_page(
+        &mut self,
+        kind: ToastKind,
+        text: LocalizedMsg,
+        action: Option<(TextKey, Intent)>,
+    ) {
+        self.add(kind, text, action);
+        if let Some(toast) = self.active.last_mut() {
+            toast.remaining_ms = f64::INFINITY;
+            toast.scope = Scope::Page;
+        }
+    }
+
+    /// Dismisses all toasts about the run.
     pub fn clear(&mut self) {
-        self.active.clear();
+        self.active.retain(|toast| toast.scope == Scope::Page);
     }
 
     /// Dismisses all toasts that would expire on their own.

@@ -146,7 +146,7 @@ test.describe("while only the main module has arrived", () => {
   test.beforeEach(({ page }) => page.addInitScript(() => delete Navigator.prototype.serviceWorker));
   const LATE_FILES = ["deferred-", "scenarios-", "plugin-"];
 
-  test("a slide with a question waits at its start, also after a reload, and keeps an action", async ({
+  test("a slide with a question waits at its start, also after a reload, and refuses an action", async ({
     page,
     pageErrors,
   }) => {
@@ -160,10 +160,12 @@ test.describe("while only the main module has arrived", () => {
     pageErrors.splice(0);
     await press(page, "1", "k");
     await expectNodeState(page, 1, "up");
+    await expect(page.getByTestId("held-link")).toBeVisible();
+    await expect(page.getByTestId("play")).toHaveCount(0);
 
     finishDownload();
-    await expect(page.getByTestId("card")).toBeVisible();
-    await expectNodeState(page, 1, "down");
+    await expect(page.getByTestId("lesson-question")).toBeVisible();
+    await expect(page.getByTestId("held-link")).toHaveCount(0);
   });
 
   test("a slide without a question has its caption, and can be used", async ({ page }) => {

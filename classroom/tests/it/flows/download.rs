@@ -6,7 +6,7 @@ use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::library::state::LibraryIntent;
 use quorate_classroom::overlap::state::IntersectionIntent;
 use quorate_core::i18n::Lang;
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::key;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::catalog;
@@ -173,32 +173,77 @@ fn slide_link_stays_at_the_start_until_its_question_has_arrived() {
 }
 
 #[test]
-fn actions_on_a_held_link_are_all_applied_after_its_question() {
+fn held_link_refuses_input_and_then_asks_its_question() {
     let link = shared_link(&mut open_with_query(&[("lesson", "majority")]));
     let mut student = first_visit_to(&link);
-    student.dispatch(KILL);
-    student.press_keys(&["3", "k"]);
-    student.dispatch(Intent::ArmTool(PendingTool::Kill));
-    student.select_node(3);
-    student.dispatch(Intent::Download(DownloadIntent::Failed(Part::Late)));
-    student.dispatch(Intent::Theme(Theme::Dark));
-    assert_eq!(student.node_status(1), NodeStatus::Up);
-
-    student.dispatch(Intent::Download(DownloadIntent::Start(Part::Late)));
-    finish_download(&mut student);
-    assert!(student.session.scene().activity.is_lesson());
-    for node in 1..=3 {
-        assert_eq!(student.node_status(node), NodeStatus::Down, "{node}");
+    let waiting = screen(&student);
+    assert!(
+        student
+            .session
+            .active_run()
+            .constraints()
+            .chrome
+            .hides_client_buttons
+    );
+    for intent in [
+        KILL,
+        Intent::Write(ClientId(0)),
+        Intent::TogglePlay,
+        Intent::ArmTool(PendingTool::Kill),
+        Intent::SetParam("nodes", 7),
+        LibraryIntent::Open.into(),
+    ] {
+        student.dispatch(intent.clone());
+        let toast = student.session.toasts().latest().unwrap();
+        assert_eq!(
+            toast.text.key,
+            key!("download.wait_for_question"),
+            "{intent:?}"
+        );
+        student.dispatch(Intent::CloseToast(toast.id));
+        assert_eq!(screen(&student), waiting, "{intent:?}");
     }
+    student.press_keys(&["3", "k", "r"]);
+    student.dispatch(Intent::Theme(Theme::Dark));
+    assert_eq!(student.session.theme(), Theme::Dark);
+
+    finish_download(&mut student);
+    let expected = open_url(&link);
+    assert_eq!(screen(&student), screen(&expected));
+    assert_eq!(student.url(), expected.url());
+    assert_eq!(student.history.back_count(), 0);
+    student.wait_for("the question", |session| session.active_run().is_asking());
 }
 
 #[test]
-fn play_on_a_held_link_does_not_pause_its_question() {
+fn held_link_can_be_given_up_for_the_home_screen() {
     let link = shared_link(&mut open_with_query(&[("lesson", "majority")]));
     let mut student = first_visit_to(&link);
-    student.dispatch(Intent::TogglePlay);
+    student.dispatch(Intent::GoHome);
+    student.dispatch(KILL);
     finish_download(&mut student);
-    assert!(student.session.active_run().is_playing());
+    assert!(student.session.is_idle_sandbox());
+    assert_eq!(student.node_status(1), NodeStatus::Down);
+}
+
+#[test]
+fn download_notices_last_as_long_as_they_are_true() {
+    let assert_lasts = |user: &mut TestUser, notice| {
+        user.wait_ms(20_000.0);
+        user.dispatch(Intent::ResetRun);
+        user.wait_ms(20_000.0);
+        assert_eq!(user.toast_key(), Some(notice));
+    };
+    let mut user = first_visit();
+    user.dispatch(LibraryIntent::Open.into());
+    assert_lasts(&mut user, key!("download.waiting"));
+    user.dispatch(Intent::Download(DownloadIntent::Failed(Part::Late)));
+    user.dispatch(Intent::Download(DownloadIntent::Finished(Part::Chinese)));
+    assert_lasts(&mut user, key!("download.failed"));
+    user.dispatch(Intent::Download(DownloadIntent::Start(Part::Late)));
+    assert_lasts(&mut user, key!("download.waiting"));
+    finish_download(&mut user);
+    assert_eq!(user.toast_key(), None);
 }
 
 #[test]

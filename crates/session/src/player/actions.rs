@@ -211,10 +211,6 @@ impl Player {
         if actions.iter().any(ends_mode) {
             self.active_run.pick_nodes_for(None);
         }
-        if let Some(held) = &mut self.held_actions {
-            held.extend(actions);
-            return false;
-        }
         let is_experimenting = self.is_experimenting();
         let actions = if is_experimenting {
             self.adapt_actions(actions)

@@ -23,7 +23,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
 use quorate_run::Run;
-use quorate_sim::action::Action;
+
 use quorate_sim::scenario::file::Caption;
 
 use crate::active_run::presets::Presets;
@@ -55,8 +55,6 @@ pub struct Player {
     recent_runs: Vec<(RunId, Run)>,
     /// The user has applied actions to the cluster, and the extension has not been told yet.
     pub(crate) has_acted: bool,
-    /// While a link waits for its question, the user's actions collect here instead of being applied.
-    pub(crate) held_actions: Option<Vec<Action>>,
 
     pub(crate) view: View,
     pub side_panel: SidePanel,
@@ -92,7 +90,7 @@ impl Player {
             undo_stack: UndoStack::default(),
             recent_runs: Vec::new(),
             has_acted: false,
-            held_actions: None,
+
             view: View::Explore,
             side_panel: SidePanel::default(),
             open_menu: None,

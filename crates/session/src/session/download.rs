@@ -10,8 +10,9 @@ use super::{LateParts, Session};
 use crate::active_run::presets::Presets;
 use crate::document::RestorePoint;
 use crate::download::{DownloadIntent, Part};
+use crate::extension::{Chrome, Constraints};
 use crate::share::url::UrlFragment;
-use crate::{BrowserEffect, Document, Edit, Intent, RunId, ToastKind};
+use crate::{BrowserEffect, Document, Edit, Hidden, Intent, RunId, ToastKind};
 
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 enum Status {
@@ -36,8 +37,13 @@ pub(super) enum EarlyLink {
     /// The user has the whole run. It only lacks its name, if it is a built-in example.
     Open(UrlFragment, RunId),
     /// The link may ask a question, which only the extension can tell. Until it has, the run stays at
-    /// its start, and the user's actions wait. The string is the link's URL.
-    Held(UrlFragment, Option<String>),
+    /// its start and accepts no input.
+    Held {
+        link: UrlFragment,
+        /// The run that shows the start.
+        run: RunId,
+        url: Option<String>,
+    },
 }
 
 /// Returns a link to the start of the run, if `link` may have a question about it.
@@ -56,20 +62,27 @@ pub(super) fn before_question(link: &UrlFragment) -> Option<UrlFragment> {
     })
 }
 
-/// Returns `true` if an intent need not wait while a link is held. The selection and the tools work,
-/// because the next click depends on them, and only the resulting actions wait.
-fn applies_to_held_link(intent: &Intent) -> bool {
+pub(super) fn held_link_constraints() -> Constraints {
+    Constraints {
+        hidden: Hidden::Outcome,
+        chrome: Chrome {
+            hides_client_buttons: true,
+            ..Chrome::default()
+        },
+        ..Constraints::default()
+    }
+}
+
+/// Returns `true` if an intent has nothing to do with a held link, or gives it up for the home screen.
+pub(super) fn applies_to_held_link(intent: &Intent) -> bool {
     intent.is_incidental()
         || matches!(
             intent,
             Intent::Language(_)
+                | Intent::OverrideLanguage(_)
                 | Intent::Theme(_)
                 | Intent::Menu(_)
-                | Intent::Select(_)
-                | Intent::ArmTool(_)
-                | Intent::DisarmTool
-                | Intent::PartitionMode(_)
-                | Intent::PartitionSelection
+                | Intent::GoHome
         )
 }
 
@@ -82,7 +95,7 @@ impl Session {
     /// Returns `true` while the screen shows only the start of a link, so that the URL has more than
     /// the session's state.
     pub fn is_holding_link(&self) -> bool {
-        matches!(self.downloads.early_link, Some(EarlyLink::Held(..)))
+        matches!(self.downloads.early_link, Some(EarlyLink::Held { run, .. }) if run == self.active_run.id())
     }
 
     /// Adds the code that was missing when the session started. Does nothing if it was not.
@@ -95,68 +108,59 @@ impl Session {
 
     /// Returns the part that an intent has to wait for.
     pub(super) fn missing_part(&self, intent: &Intent) -> Option<Part> {
-        let is_held = self.is_holding_link() && !applies_to_held_link(intent);
-        let part = is_held.then_some(Part::Late).or(Part::needed_by(intent))?;
+        let part = Part::needed_by(intent)?;
         (self.downloads.statuses[part as usize] != Status::Complete).then_some(part)
     }
 
     /// Postpones an intent until `part` has arrived.
     pub(super) fn wait_for(&mut self, part: Part, intent: Intent) {
-        self.downloads.waiting.push(match intent {
-            // A held run is paused, but may be playing by the time that this is applied.
-            Intent::TogglePlay => Intent::Play(true),
-            intent => intent,
-        });
+        self.downloads.waiting.push(intent);
         self.on_download(DownloadIntent::Start(part));
     }
 
-    /// Postpones the actions that a tool has made on a held link.
-    pub(super) fn postpone_held_actions(&mut self) {
-        let held = self.player.held_actions.as_mut().map(std::mem::take);
-        if let Some(actions) = held.filter(|actions| !actions.is_empty()) {
-            self.wait_for(Part::Late, Intent::ApplyActions(actions));
-        }
-    }
-
     pub(super) fn on_download(&mut self, intent: DownloadIntent) {
-        let (downloads, player) = (&mut self.downloads, &mut self.player);
         match intent {
             DownloadIntent::Start(part) => {
-                let status = &mut downloads.statuses[part as usize];
+                let status = &mut self.downloads.statuses[part as usize];
                 if std::mem::replace(status, Status::InProgress) != Status::InProgress {
-                    player.effects.push(BrowserEffect::Download(part));
-                }
-                player.toasts.dismiss(key!("download.failed"));
-                if self.is_awaited(part) {
-                    let text = msg!("download.waiting");
-                    self.player.toasts.add(ToastKind::Info, text, None);
+                    self.player.effects.push(BrowserEffect::Download(part));
                 }
             }
-            DownloadIntent::Failed(part) => {
-                downloads.statuses[part as usize] = Status::Failed;
-                // Someone who reads English does not miss the Chinese messages.
-                if part == Part::Late || self.is_awaited(part) {
-                    let retry = Intent::Download(DownloadIntent::Start(part));
-                    let action = Some((key!("download.retry"), retry));
-                    let toasts = &mut self.player.toasts;
-                    toasts.dismiss(key!("download.waiting"));
-                    toasts.add(ToastKind::Error, msg!("download.failed"), action);
-                }
-            }
+            DownloadIntent::Failed(part) => self.downloads.statuses[part as usize] = Status::Failed,
             DownloadIntent::Finished(part) => self.on_download_finished(part),
+        }
+        self.show_download_notice();
+    }
+
+    /// Says which download has failed, or else that the user's request waits for one.
+    fn show_download_notice(&mut self) {
+        let has_failed = |part: &Part| self.downloads.statuses[*part as usize] == Status::Failed;
+        // Someone who reads English does not miss the Chinese messages.
+        let is_missed = |part: &Part| *part == Part::Late || self.is_awaited(*part);
+        let failed = Part::ALL.into_iter().filter(has_failed).find(is_missed);
+        let toasts = &mut self.player.toasts;
+        toasts.dismiss(key!("download.failed"));
+        toasts.dismiss(key!("download.waiting"));
+        if let Some(part) = failed {
+            let retry = Intent::Download(DownloadIntent::Start(part));
+            let action = Some((key!("download.retry"), retry));
+            toasts.add_for_page(ToastKind::Error, msg!("download.failed"), action);
+        } else if !self.downloads.waiting.is_empty() {
+            toasts.add_for_page(ToastKind::Info, msg!("download.waiting"), None);
         }
     }
 
     fn is_awaited(&self, part: Part) -> bool {
         let mut waiting = self.downloads.waiting.iter();
         waiting.any(|intent| self.missing_part(intent) == Some(part))
-            || (part == Part::Late && self.is_holding_link())
+    }
+
+    /// Returns `true` if the late parts have failed to download, and no other attempt is under way.
+    pub fn has_download_failed(&self) -> bool {
+        self.downloads.statuses[Part::Late as usize] == Status::Failed
     }
 
     fn on_download_finished(&mut self, part: Part) {
-        if self.is_awaited(part) {
-            self.player.toasts.dismiss(key!("download.waiting"));
-        }
         self.downloads.statuses[part as usize] = Status::Complete;
         // These are made from the scenarios, and in both languages.
         self.player.presets = Rc::new(Presets::all());
@@ -186,12 +190,13 @@ impl Session {
                 self.player.amend(Edit::Open(Box::new(document)))?;
                 self.player.forget_earlier_runs();
             }
-            EarlyLink::Open(..) => {}
-            EarlyLink::Held(link, url) => {
-                (self.opening_url, self.player.held_actions) = (url, None);
+            EarlyLink::Held { link, run, url } if run == self.active_run.id() => {
+                self.opening_url = url;
                 // The language has been set, and the user may have changed it since.
                 self.open_link(&UrlFragment { lang: None, ..link })?;
             }
+            // The user has moved on to another run.
+            EarlyLink::Open(..) | EarlyLink::Held { .. } => {}
         }
         Ok(())
     }

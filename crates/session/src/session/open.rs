@@ -7,7 +7,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::permalink;
 
-use super::download::{Downloads, EarlyLink, before_question};
+use super::download::{Downloads, EarlyLink, before_question, held_link_constraints};
 use super::{Session, UncheckedUrl};
 use crate::document::RestorePoint;
 use crate::extension::{Relation, Source};
@@ -16,7 +16,7 @@ use crate::share::links::PageUrls;
 use crate::share::url::UrlFragment;
 use crate::startup::Query;
 use crate::startup::saved_state::SavedSession;
-use crate::{BrowserEffect, Hidden, Player, StartupParams, View};
+use crate::{BrowserEffect, Player, StartupParams, View};
 
 impl Session {
     /// Starts a session with whatever the URL asks for, or was open before a reload.
@@ -90,9 +90,14 @@ impl Session {
         self.downloads.early_link = if run == sandbox {
             None
         } else if is_held {
-            self.player.active_run.hide(Hidden::Outcome);
-            self.player.held_actions = Some(Vec::new());
-            Some(EarlyLink::Held(link, self.opening_url.clone()))
+            self.player
+                .active_run
+                .set_constraints(held_link_constraints());
+            Some(EarlyLink::Held {
+                link,
+                run,
+                url: self.opening_url.clone(),
+            })
         } else {
             Some(EarlyLink::Open(link, run))
         };

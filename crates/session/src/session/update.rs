@@ -5,6 +5,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::params::ParamValue;
 
 use super::Session;
+use super::download::applies_to_held_link;
 use crate::active_run::sandbox;
 use crate::active_run::setup::SetupChange;
 use crate::extension::{Event, LinkPurpose};
@@ -64,6 +65,10 @@ impl Session {
         {
             return;
         }
+        if self.is_holding_link() && !applies_to_held_link(&intent) {
+            let reason = msg!("download.wait_for_question");
+            return self.player.toasts.add(ToastKind::Info, reason, None);
+        }
         if let Some(part) = self.missing_part(&intent) {
             return self.wait_for(part, intent);
         }
@@ -73,7 +78,7 @@ impl Session {
         if let Err(error) = self.offer_and_route(intent) {
             self.player.toasts.error(error);
         }
-        self.postpone_held_actions();
+
         if std::mem::take(&mut self.player.has_acted) {
             self.sync(Event::Acted);
         }
