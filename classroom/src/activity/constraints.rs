@@ -44,7 +44,7 @@ impl Scene<'_> {
         match self.activity {
             Activity::Lesson => {
                 let step = self.unresolved_step()?;
-                match self.position.answer {
+                match self.answer() {
                     Some(_) => Some(Stop::between(step.question.ask_at, step.question.until)),
                     None => step.has_question().then(|| Stop::at(step.question.ask_at)),
                 }
@@ -57,7 +57,7 @@ impl Scene<'_> {
     pub(crate) fn hidden(self) -> Hidden {
         match self.activity {
             Activity::Lesson => match self.unresolved_step().filter(|step| step.has_question()) {
-                Some(_) if self.position.answer.is_some() => Hidden::Outcome,
+                Some(_) if self.answer().is_some() => Hidden::Outcome,
                 Some(step) => Hidden::Answer(step.question.ask_at),
                 None => Hidden::Nothing,
             },

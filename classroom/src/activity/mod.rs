@@ -25,7 +25,7 @@ pub(crate) use state::RunState;
 #[derive(Clone, Copy)]
 pub struct Scene<'a> {
     pub active: &'a ActiveRun,
-    pub position: &'a CoursePosition,
+    pub position: Option<&'a CoursePosition>,
     pub activity: &'a Activity,
     pub is_step_run: bool,
     pub origin: Option<&'a Figure>,
@@ -40,7 +40,7 @@ impl<'a> Scene<'a> {
         let state = RunState::of(active);
         Scene {
             active,
-            position: &state.position,
+            position: state.position.as_ref(),
             activity: &state.activity,
             is_step_run: state.is_step_run,
             origin: state.origin.as_ref(),
@@ -71,7 +71,7 @@ pub enum Activity {
     #[default]
     Sandbox,
     /// Following a lesson or a lecture, whose slides are also lesson steps. The step and its answer
-    /// are in [`Scene::position`], so that the user can explore and then return to them.
+    /// are in [`Scene::position`], so that the user can try the run and then return to them.
     Lesson,
     /// Reaching a lesson's goal by injecting faults.
     Challenge(ChallengeAttempt),
@@ -144,16 +144,17 @@ impl Controller<'_> {
     /// presentation, even if the presenter opens another run. The end of a lesson has no run of its own, so it continues in a
     /// presentation only if that starts there.
     pub(crate) fn follow_view(&mut self) {
-        let (view, state) = (self.player.view(), self.state_mut());
+        let view = self.player.view();
+        let state = self.state_mut();
         if view != View::Present {
             state.end_lecture();
         }
         if let Activity::Sandbox | Activity::Lesson = state.activity {
-            let is_in_course = match (view, state.position.step()) {
-                (View::Explore, _) => false,
-                _ if state.position.lecture().is_some() => true,
-                (_, Some(_)) => state.is_step_run,
-                (view, None) => view == View::Guided || state.activity.is_lesson(),
+            let is_in_course = match (view, &state.position) {
+                (View::Explore, _) | (_, None) => false,
+                (_, Some(position)) if position.lecture().is_some() => true,
+                (_, Some(position)) if position.step().is_some() => state.is_step_run,
+                (view, Some(_)) => view == View::Guided || state.activity.is_lesson(),
             };
             state.activity = if is_in_course {
                 Activity::Lesson
@@ -181,12 +182,12 @@ impl Controller<'_> {
             .is_some_and(|stop| scene.active.now() >= stop.at);
 
         let (state, run) = RunState::of_mut(&mut self.player.active_run);
-        let has_arrived = match &mut state.activity {
-            Activity::Lesson if is_at_stop && state.position.answer.is_some() => {
-                state.position.answer_shown = true;
+        let has_arrived = match (&mut state.activity, &mut state.position) {
+            (Activity::Lesson, Some(position)) if is_at_stop && position.answer.is_some() => {
+                position.answer_shown = true;
                 true
             }
-            Activity::Practice(practice) => practice.follow_cursor(run),
+            (Activity::Practice(practice), _) => practice.follow_cursor(run),
             _ => false,
         };
         let is_asking = self.scene().is_asking();

@@ -21,8 +21,8 @@ const HAS_STATE: &str = "the classroom gives each document its state before anyt
 /// What the user is doing with a run, and where it comes from. Undo, Back and a reload keep all of it.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct RunState {
-    /// The user's position in the course.
-    pub position: CoursePosition,
+    /// The step, slide or end of a lesson that the run is shown for.
+    pub position: Option<CoursePosition>,
     pub activity: Activity,
     /// The run was opened from the step or slide at `position`.
     pub is_step_run: bool,
@@ -45,7 +45,7 @@ pub(crate) struct RunState {
 }
 
 impl RunState {
-    pub(crate) fn new(position: CoursePosition, activity: Activity) -> RunState {
+    pub(crate) fn new(position: Option<CoursePosition>, activity: Activity) -> RunState {
         RunState {
             position,
             activity,
@@ -69,11 +69,27 @@ impl RunState {
         (state.get_mut().expect(HAS_STATE), run)
     }
 
-    /// See [`CoursePosition::end_lecture`].
+    /// Returns the state for another run. A lecture goes on whatever the presenter opens.
+    pub(crate) fn for_other_run(&self, activity: Activity) -> RunState {
+        let position = self
+            .position
+            .as_ref()
+            .filter(|position| position.lecture().is_some());
+        RunState::new(position.cloned(), activity)
+    }
+
+    /// Ends the lecture, if there is one. Returns `true` if that leaves no lesson to return to, because the
+    /// run is not that of a lesson's step.
     pub(crate) fn end_lecture(&mut self) -> bool {
-        let was_custom_slide = self.position.end_lecture();
-        self.is_step_run &= !was_custom_slide;
-        was_custom_slide
+        let Some(position) = self
+            .position
+            .take_if(|position| position.lecture().is_some())
+        else {
+            return false;
+        };
+        self.position = position.without_lecture().filter(|_| self.is_step_run);
+        self.is_step_run = self.position.is_some();
+        self.position.is_none()
     }
 }
 
@@ -84,7 +100,7 @@ impl DocumentPart for RunState {
     }
 
     fn inherited(&self, relation: Relation) -> Rc<dyn DocumentPart> {
-        let mut next = RunState::new(self.position.clone(), Activity::Sandbox);
+        let mut next = self.for_other_run(Activity::Sandbox);
         next.is_new = true;
         // Work on a program continues, such as in a cluster of another size.
         if relation != Relation::Unrelated {
@@ -98,7 +114,9 @@ impl DocumentPart for RunState {
             }
         }
         if relation == Relation::Restart {
-            (next.is_step_run, next.opened_from) = (self.is_step_run, self.opened_from);
+            next.position.clone_from(&self.position);
+            next.is_step_run = self.is_step_run;
+            next.opened_from = self.opened_from;
             next.origin.clone_from(&self.origin);
         }
         Rc::new(next)

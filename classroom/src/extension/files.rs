@@ -46,7 +46,7 @@ impl Controller<'_> {
                     return Ok(false);
                 };
                 let opened = OpenedScenario::read(bytes, self.player.clock)?;
-                self.go_to_step(check_lesson(question, deadline));
+                self.go_to_step(check_lesson(question, deadline).standalone());
                 self.player.attach_file(opened);
                 self.player.announce_file();
             }

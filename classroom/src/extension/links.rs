@@ -53,21 +53,21 @@ pub(super) fn parts(active: &ActiveRun, purpose: LinkPurpose) -> LinkParts {
         is_new: _,
         cursor_time: _,
     } = RunState::of(active);
-    let (scene, slide) = (Scene::of(active), position.lecture_slide());
+    let scene = Scene::of(active);
+    let slide = scene.lecture_slide();
     let is_at_step = scene.shown_step().is_some();
     let is_custom_slide =
         slide.is_some_and(|slide| matches!(slide.content, SlideContent::Custom(_)));
-    let has_question = is_at_step && active.file().is_none() && !is_custom_slide;
+    let asked = position
+        .as_ref()
+        .filter(|_| is_at_step && active.file().is_none() && !is_custom_slide);
 
     // Link a built-in question by name. Any other question is included in full.
-    let question = position
-        .built_in_step()
-        .and_then(StepIndex::name)
-        .filter(|_| has_question);
+    let question = asked.and_then(|position| position.built_in_step()?.name());
     // The texts of a built-in slide would not fit in a QR code, so it is linked by number.
     let shared_slide = slide.filter(|_| is_at_step && purpose == LinkPurpose::Sharing);
     let slide_number = shared_slide.and_then(built_in_slide_number);
-    let narration = if has_question && question.is_none() {
+    let narration = if let Some(position) = asked.filter(|_| question.is_none()) {
         lesson::narration_for(&position.lesson, position.step_index)
     } else {
         let own_slide = shared_slide.filter(|_| slide_number.is_none());
@@ -78,7 +78,7 @@ pub(super) fn parts(active: &ActiveRun, purpose: LinkPurpose) -> LinkParts {
         if encoded_narration.is_none() && narration != Narration::default() {
             return Some(msg!("share.without_narration"));
         }
-        let is_left_out = position.step()?.has_question() && narration.question.is_none();
+        let is_left_out = scene.step()?.has_question() && narration.question.is_none();
         is_left_out.then(|| msg!("share.without_question"))
     });
     let attempt = activity.task();
@@ -143,7 +143,7 @@ fn built_in_slide_file(number: &str, scenario: &Scenario) -> Option<OpenedScenar
 /// Returns the query of the step on screen if its lesson was fetched from a URL. A link needs it,
 /// because its fragment holds only the current question.
 fn hosted_lesson_query(scene: Scene<'_>) -> Option<String> {
-    let position = scene.shown_step().and(Some(scene.position))?;
+    let position = scene.shown_step().and(scene.position)?;
     let location = Location {
         view: View::Guided,
         content: Some(position.lesson_query.clone()?),
@@ -194,7 +194,7 @@ impl Controller<'_> {
         // Actions and branches may have changed the answer.
         if let Some(question) = question.filter(|_| self.has_plain_run()) {
             let opened = self.player.active_run.opened_file().cloned();
-            self.go_to_step(question);
+            self.go_to_step(question.standalone());
             if let Some(opened) = opened {
                 self.player.attach_file(opened);
             }

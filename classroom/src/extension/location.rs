@@ -13,7 +13,7 @@ use crate::overlap::design::Design;
 use crate::practice::state::Round;
 
 impl Classroom {
-    pub(super) fn place(&self, player: &Player) -> Place {
+    pub(super) fn location(&self, player: &Player) -> Place {
         let scene = Scene::of(player.active_run());
         let overlay = scene.has_intersection_dialog().then(|| Overlay {
             name: scene
@@ -30,39 +30,31 @@ impl Classroom {
             };
         }
         let position = scene.position;
+        let presented = position.and_then(|position| position.lecture_position.as_ref());
+        let lesson_query = position.and_then(lesson_query);
+        let step = position.map(|position| position.step_index);
         let present = |query: Option<String>| query.map(|query| query + "&view=present");
-        let (content, step, title) =
-            match (scene.activity, player.view(), &position.lecture_position) {
-                (_, View::Guided, _) => {
-                    let lesson = &position.lesson;
-                    (
-                        lesson_query(position),
-                        Some(position.step_index),
-                        Some(&lesson.title),
-                    )
-                }
-                (activity, View::Explore, _) => {
-                    let title = activity.task().map(|attempt| &attempt.task.title);
-                    (activity_query(activity, position), None, title)
-                }
-                (_, View::Present, Some(presented)) => {
-                    let lecture = &presented.lecture;
-                    (
-                        presented.query.clone(),
-                        Some(presented.slide),
-                        Some(&lecture.title),
-                    )
-                }
-                (Activity::Lesson, View::Present, None) => (
-                    present(lesson_query(position)),
-                    Some(position.step_index),
-                    None,
-                ),
-                (Activity::Practice(practice), View::Present, None) => {
-                    (present(practice.round().map(Round::query)), None, None)
-                }
-                (_, View::Present, None) => (None, None, None),
-            };
+        let (content, step, title) = match (scene.activity, player.view(), presented) {
+            (_, View::Guided, _) => (
+                lesson_query,
+                step,
+                position.map(|position| &position.lesson.title),
+            ),
+            (activity, View::Explore, _) => {
+                let title = activity.task().map(|attempt| &attempt.task.title);
+                (activity_query(activity, position), None, title)
+            }
+            (_, View::Present, Some(presented)) => (
+                presented.query.clone(),
+                Some(presented.slide),
+                Some(&presented.lecture.title),
+            ),
+            (Activity::Lesson, View::Present, None) => (present(lesson_query), step, None),
+            (Activity::Practice(practice), View::Present, None) => {
+                (present(practice.round().map(Round::query)), None, None)
+            }
+            (_, View::Present, None) => (None, None, None),
+        };
         Place {
             content,
             step,
@@ -80,15 +72,19 @@ impl RunState {
             Some(parts.collect::<Vec<_>>().join("&")).filter(|params| !params.is_empty())
         };
         let query = parse_query(url);
-        if let Some(presented) = &mut self.position.lecture_position {
+        if let Some(position) = &mut self.position
+            && let Some(presented) = &mut position.lecture_position
+        {
             let named = match query::minutes(&query) {
                 Some(_) => params(&["lecture", "minutes"]),
                 None => params(&["lecture"]),
             };
             presented.query = named.or(presented.query.take());
         }
-        if query::names_lesson_file(&query) {
-            self.position.lesson_query = params(&["lesson"]);
+        if let Some(position) = &mut self.position
+            && query::names_lesson_file(&query)
+        {
+            position.lesson_query = params(&["lesson"]);
         }
         if let Some(attempt) = self.activity.task_mut() {
             attempt.query = params(&["task"]).or(attempt.query.take());
@@ -103,7 +99,7 @@ fn lesson_query(position: &CoursePosition) -> Option<String> {
     }
 }
 
-fn activity_query(activity: &Activity, position: &CoursePosition) -> Option<String> {
+fn activity_query(activity: &Activity, position: Option<&CoursePosition>) -> Option<String> {
     match activity {
         Activity::Practice(practice) => practice.round().map(Round::query),
         Activity::Task(attempt) => match &attempt.task {
@@ -111,7 +107,8 @@ fn activity_query(activity: &Activity, position: &CoursePosition) -> Option<Stri
             Content::Loaded(_) => attempt.query.clone(),
         },
         Activity::Challenge(attempt) => {
-            let (lesson, number) = (&position.lesson, attempt.index() + 1);
+            let lesson = &position?.lesson;
+            let number = attempt.index() + 1;
             lesson.built_in_index()?;
             Some(format!("lesson={}&challenge={number}", lesson.id))
         }

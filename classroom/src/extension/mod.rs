@@ -33,7 +33,8 @@ use crate::homework::state::progress::{self, CompletedSet};
 use crate::landing::state::OpenPage;
 use crate::lecture::state::SlideControls;
 use crate::lecture::state::store::LectureStore;
-use crate::lesson::state::position::CoursePosition;
+use crate::lesson::state::place::CoursePlace;
+use crate::lesson::state::position::{CoursePosition, LecturePosition};
 use crate::overlap::design::Design;
 use crate::practice::state::jobs::RunningJobs;
 
@@ -56,6 +57,7 @@ pub struct Classroom {
     pub(crate) storage: Rc<BufferedStorage>,
     pub programs: ProgramStore,
     pub grading: ClassGrading,
+    pub(crate) place: CoursePlace,
     pub completed_lessons: CompletedSet,
     pub solved_tasks: CompletedSet,
     pub(crate) practice_jobs: RunningJobs,
@@ -79,6 +81,7 @@ impl Classroom {
             storage: storage.clone(),
             programs: ProgramStore::new(storage.clone()),
             grading: ClassGrading::default(),
+            place: CoursePlace::load(&*storage),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),
             solved_tasks: CompletedSet::load(progress::TASKS_KEY, &*storage),
             practice_jobs: RunningJobs::default(),
@@ -138,13 +141,22 @@ impl Controller<'_> {
         RunState::of_mut(&mut self.player.active_run).0
     }
 
-    /// Returns the state for another run at the same position in the course.
+    /// See [`RunState::for_other_run`].
     pub(crate) fn new_state(&self, activity: Activity) -> RunState {
-        RunState::new(self.position().clone(), activity)
+        self.state().for_other_run(activity)
     }
 
-    pub(crate) fn position(&self) -> &CoursePosition {
-        &self.state().position
+    /// Returns the step, slide or end of a lesson that the run on screen is shown for.
+    pub(crate) fn position(&self) -> Option<&CoursePosition> {
+        self.state().position.as_ref()
+    }
+
+    pub(crate) fn position_mut(&mut self) -> Option<&mut CoursePosition> {
+        self.state_mut().position.as_mut()
+    }
+
+    pub(crate) fn lecture_position_mut(&mut self) -> Option<&mut LecturePosition> {
+        self.position_mut()?.lecture_position.as_mut()
     }
 }
 
@@ -195,7 +207,7 @@ impl Extension for Classroom {
     }
 
     fn locate(&self, player: &Player) -> Place {
-        self.place(player)
+        self.location(player)
     }
 
     fn link(&self, player: &Player, purpose: LinkPurpose) -> LinkParts {
@@ -203,8 +215,7 @@ impl Extension for Classroom {
     }
 
     fn save(&self) -> String {
-        let pending = self.buffers().map(BufferedStorage::pending_writes);
-        serde_json::to_string(&pending).expect("strings are serializable")
+        self.to_saved()
     }
 
     fn query_params(&self) -> &'static [&'static str] {

@@ -75,7 +75,7 @@ impl Controller<'_> {
     fn open_lesson(&mut self, start: &CoursePosition, query: &Query) {
         let lesson = &start.lesson;
         match index(query, "challenge").filter(|index| *index < lesson.challenges().count()) {
-            Some(index) => self.start_challenge_of(&start.at_step(lesson.steps.len()), index),
+            Some(index) => self.start_challenge_of(start.at_step(lesson.steps.len()), index),
             None => self.go_to_linked_step(start, step(query)),
         }
     }

@@ -7,7 +7,6 @@ use quorate_session::{Document, Edit, View, parse_saved};
 
 use super::{Controller, dialogs};
 use crate::activity::{Activity, RunState};
-use crate::homework::state::progress;
 
 impl Controller<'_> {
     /// Opens a valid document with `state`, as one undo step.
@@ -43,14 +42,10 @@ impl Controller<'_> {
         if part.get::<RunState>().is_none() {
             *part = ExtensionState::new(saved.flatten().unwrap_or_else(|| RunState {
                 is_new: true,
-                ..RunState::new(
-                    progress::resume(&*self.classroom.storage),
-                    Activity::Sandbox,
-                )
+                ..RunState::new(None, Activity::Sandbox)
             }));
         }
         if is_lost {
-            self.player.leave_guided_view();
             self.player
                 .toasts
                 .add_persistent(msg!("toast.not_restored"));

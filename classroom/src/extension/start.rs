@@ -1,12 +1,32 @@
 //! Decides what the classroom shows first, after a reload, and after Back or Forward.
 
-use quorate_session::View;
 use quorate_session::share::url::UrlFragment;
 use quorate_session::startup::Query;
+use quorate_session::{View, parse_saved};
+use serde::{Deserialize, Serialize};
 
 use super::buffered_storage::PendingWrite;
-use super::{Controller, query};
+use super::{BufferedStorage, Classroom, Controller, query};
 use crate::homework::state::progress;
+use crate::lesson::state::place::CoursePlace;
+
+/// What a reload keeps of the classroom besides the documents.
+#[derive(Serialize, Deserialize)]
+struct SavedClassroom {
+    /// The writes that were pending in each buffer.
+    pending: [Vec<PendingWrite>; 2],
+    place: CoursePlace,
+}
+
+impl Classroom {
+    pub(super) fn to_saved(&self) -> String {
+        let saved = SavedClassroom {
+            pending: self.buffers().map(BufferedStorage::pending_writes),
+            place: self.place.clone(),
+        };
+        serde_json::to_string(&saved).expect("strings and lessons are serializable")
+    }
+}
 
 impl Controller<'_> {
     /// Returns `true` if the query has been dealt with.
@@ -42,16 +62,18 @@ impl Controller<'_> {
             || (view == View::Present && query.get("sandbox").is_some_and(|flag| flag == "1"));
         if !wants_sandbox {
             let paused = view == View::Present || self.player.reduced_motion();
-            self.open_step(&self.position().clone(), paused);
+            self.open_step(&self.classroom.course_place(), paused);
         }
     }
 
-    /// Continues after a reload. `saved` has the writes that were pending in each buffer.
+    /// Continues after a reload. `saved` is what [`Classroom::to_saved`] returned.
     pub(super) fn restart(&mut self, query: &Query, saved: &str) {
         // Nothing is saved if the page was reloaded before the classroom had been downloaded.
-        let pending: [Vec<PendingWrite>; 2] = serde_json::from_str(saved).unwrap_or_default();
-        for (buffer, writes) in self.classroom.buffers().into_iter().zip(pending) {
-            buffer.flush(writes);
+        if let Some(SavedClassroom { pending, place }) = parse_saved(saved) {
+            for (buffer, writes) in self.classroom.buffers().into_iter().zip(pending) {
+                buffer.flush(writes);
+            }
+            self.classroom.place = place;
         }
         self.on_storage_change();
         self.revisit(query);

@@ -15,7 +15,10 @@ impl Controller<'_> {
             Event::Updated => {}
             Event::Frame(frame_ms) => has_changed = self.tick(frame_ms),
             Event::Acted => self.resume_playing_node(),
-            Event::UrlOpened(url) => self.state_mut().record_url(url),
+            Event::UrlOpened(url) => {
+                self.state_mut().record_url(url);
+                self.record_place_url();
+            }
             Event::OverlayDismissed => self.dismiss_overlay(),
             Event::VisitLeft => {
                 self.classroom.page = None;
@@ -25,6 +28,10 @@ impl Controller<'_> {
         }
         if self.player.view() != View::Present {
             self.classroom.slides = SlideControls::default();
+        }
+        // The Learn view has nothing to show beside a run without a lesson, such as one that undo has brought back.
+        if matches!(event, Event::Updated) && self.position().is_none() {
+            self.player.leave_guided_view();
         }
         // First settle which activity is on screen, then let it react to the cursor.
         self.follow_view();

@@ -139,11 +139,6 @@ pub(crate) fn saved_step(storage: &dyn Storage) -> Option<StepIndex> {
     StepIndex::from_name(&storage.get(storage_keys::COURSE_POSITION_KEY)?)
 }
 
-/// Returns the saved lesson step, or the start of the course.
-pub(crate) fn resume(storage: &dyn Storage) -> CoursePosition {
-    CoursePosition::at(saved_step(storage).unwrap_or_default())
-}
-
 /// Saves a step of a built-in lesson for the next visit. Lectures and end screens are not saved.
 pub(crate) fn save_step(position: &CoursePosition, storage: &dyn Storage) {
     if position.lecture_position.is_none()

@@ -4,7 +4,7 @@ use quorate_app::context::{AppContext, Button};
 use quorate_app::widgets::icons::{Icon, outline_icon};
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, msg};
-use quorate_session::{Intent, Session, View};
+use quorate_session::{Intent, Session};
 use yew::prelude::*;
 
 use super::{ListRow, heading, progress_heading};
@@ -13,7 +13,7 @@ use crate::experiments::state::ExperimentIntent;
 use crate::extension::ClassroomSession as _;
 use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::LearnIntent;
-use crate::lesson::state::position::CoursePosition;
+
 use crate::lesson::{self, StepIndex};
 use crate::overlap::state::IntersectionIntent;
 
@@ -55,16 +55,8 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     }
 }
 
-/// Returns the position at which the course continues, and the intent that goes there.
-fn resume_point(session: &Session) -> (CoursePosition, Intent) {
-    match session.classroom().later_saved_step(session.scene()) {
-        Some(step) => (CoursePosition::at(step), LearnIntent::GoTo(step).into()),
-        None => (session.scene().position.clone(), Intent::View(View::Guided)),
-    }
-}
-
 fn continue_button(session: &Session, context: &AppContext) -> Html {
-    let (position, intent) = resume_point(session);
+    let position = session.classroom().course_place();
     let (n, title) = (
         u32::from(position.lesson.number),
         position.lesson.title.in_lang(context.lang),
@@ -75,7 +67,7 @@ fn continue_button(session: &Session, context: &AppContext) -> Html {
         msg!("landing.learn.continue", n = n, title = title)
     };
     html! {
-        <Button id="learn-continue" class="primary" {intent}>
+        <Button id="learn-continue" class="primary" intent={Intent::from(LearnIntent::Resume)}>
             { render(&label, context.lang) }
         </Button>
     }
@@ -83,8 +75,7 @@ fn continue_button(session: &Session, context: &AppContext) -> Html {
 
 fn lessons(session: &Session, context: &AppContext) -> Html {
     let (completed, lang) = (&session.classroom().completed_lessons, context.lang);
-    let (position, _) = resume_point(session);
-    let current = position.lesson.built_in_index();
+    let current = session.classroom().course_place().lesson.built_in_index();
     let rows = lesson::all()
         .iter()
         .enumerate()

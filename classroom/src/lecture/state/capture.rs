@@ -32,7 +32,9 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
     let Scene {
         active, position, ..
     } = scene;
-    if let Some(step) = scene.shown_step().filter(|_| active.is_focused()) {
+    if let Some((position, step)) = position.zip(scene.shown_step())
+        && active.is_focused()
+    {
         return position.lecture_slide().cloned().unwrap_or_else(|| Slide {
             captions: active.file_captions().to_vec(),
             layout: position.lesson.layout,
@@ -46,9 +48,11 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
     let title = title.or_else(|| Some(&presets.of(active)?.name));
     let title = title.filter(|_| active.is_focused());
     // A slide that a lecture defines is not part of the lesson.
-    let slide = position.lecture_slide().map(|slide| &slide.content);
+    let slide = scene.lecture_slide().map(|slide| &slide.content);
     let is_in_lesson = scene.is_step_run && !matches!(slide, Some(SlideContent::Custom(_)));
-    let title = title.or(is_in_lesson.then_some(&position.lesson.title));
+    let title = title.or(position
+        .filter(|_| is_in_lesson)
+        .map(|position| &position.lesson.title));
     let title = title.cloned().unwrap_or_default();
     let captions = Narrator::of_focused(active, presets).captions();
     Slide {

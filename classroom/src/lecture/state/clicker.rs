@@ -18,7 +18,7 @@ impl Controller<'_> {
             PresentIntent::Forward if has_stops => self.click_forward(),
             PresentIntent::Back if has_stops => self.click_back(),
             PresentIntent::DiscardChanges if is_lesson && scene.active.what_if().is_none() => {
-                self.go_to_step(scene.position.restarted());
+                self.restart_step();
                 true
             }
             _ => false,
@@ -57,7 +57,7 @@ impl Controller<'_> {
     fn click_back(&mut self) -> bool {
         self.player.start_click();
         self.arrive_at_stop();
-        let presented = self.state_mut().position.lecture_position.as_mut();
+        let presented = self.lecture_position_mut();
         if let Some(presented) = presented.filter(|presented| presented.is_closing) {
             presented.is_closing = false;
         } else if self.state().intersection.is_some() {
@@ -81,10 +81,13 @@ impl Controller<'_> {
     }
 
     fn go_to_end_of_previous_slide(&mut self) {
-        let Some(slide) = self.position().slide_index().checked_sub(1) else {
+        let previous = self
+            .position()
+            .and_then(|position| Some(position.at_slide(position.slide_index().checked_sub(1)?)));
+        let Some(previous) = previous else {
             return;
         };
-        self.go_to_step(self.position().at_slide(slide));
+        self.go_to_step(previous);
         if let Some(overlay) = &mut self.state_mut().intersection {
             while overlay.click_forward() {}
         } else if let [_, .., last] = self.scene().slide_stops(self.player.presets())[..] {
@@ -93,7 +96,9 @@ impl Controller<'_> {
     }
 
     fn jump_to_slide_stop(&mut self, stop: SlideStop) {
-        let position = &mut self.state_mut().position;
+        let Some(position) = self.position_mut() else {
+            return;
+        };
         position.answer = stop.is_answered.then_some(Answer::Revealed);
         position.answer_shown = false;
         let start_event = position.lecture_slide().and_then(|slide| slide.start_event);
@@ -113,14 +118,14 @@ impl Controller<'_> {
     /// the overlay is itself a slide of the lecture and the caller should move to the adjacent
     /// slide.
     fn click_in_intersection(&mut self, click: fn(&mut IntersectionOverlay) -> bool) -> bool {
+        let is_slide = self
+            .scene()
+            .lecture_slide()
+            .is_some_and(|slide| slide.shows_intersection);
         let state = self.state_mut();
         if state.intersection.as_mut().is_some_and(click) {
             return true;
         }
-        let is_slide = state
-            .position
-            .lecture_slide()
-            .is_some_and(|slide| slide.shows_intersection);
         if !is_slide {
             state.intersection = None;
         }

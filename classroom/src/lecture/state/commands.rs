@@ -11,7 +11,7 @@ use super::{SPEAKER_QUERY, capture};
 use crate::extension::{ClassroomIntent, Controller, dialogs};
 use crate::lecture::Lecture;
 use crate::lecture::state::SlideIntent;
-use crate::lesson::state::position::LecturePosition;
+use crate::lesson::state::position::{CoursePosition, LecturePosition};
 
 impl Controller<'_> {
     /// Returns the player's intent that a key in the speaker window stands for, if there is one.
@@ -20,7 +20,9 @@ impl Controller<'_> {
             SlideIntent::StartLecture(minutes) => self.start_built_in_lecture(minutes),
             SlideIntent::GoToSlide(index) => {
                 self.player.modal.close(dialogs::SLIDE_LIST);
-                self.go_to_step(self.position().at_slide(index));
+                if let Some(position) = self.position() {
+                    self.go_to_step(position.at_slide(index));
+                }
             }
             SlideIntent::SlideList(open) => self.player.modal.set_open(dialogs::SLIDE_LIST, open),
             SlideIntent::Digit(digit) => self.classroom.slides.type_digit(digit),
@@ -118,7 +120,7 @@ impl Controller<'_> {
     fn start_lecture(&mut self, start: LecturePosition) {
         self.player.modal.close(dialogs::LECTURE_EDITOR);
         self.player.modal.close(dialogs::SLIDE_LIST);
-        self.go_to_step(self.position().in_lecture(start));
+        self.go_to_step(CoursePosition::in_lecture(start));
     }
 
     /// Presents the built-in lecture, optionally shortened to this many minutes.

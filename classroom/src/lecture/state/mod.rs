@@ -78,7 +78,7 @@ impl SlideControls {
 impl<'a> Scene<'a> {
     /// Returns the lecture whose closing slide is shown.
     pub fn closing_lecture(self) -> Option<&'a Lecture> {
-        let presented = self.position.lecture_position.as_ref()?;
+        let presented = self.position?.lecture_position.as_ref()?;
         presented.is_closing.then_some(&presented.lecture)
     }
 }

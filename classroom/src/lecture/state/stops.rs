@@ -46,11 +46,10 @@ impl Scene<'_> {
 
     /// Returns the position among the slides of the lecture or lesson, if one is being followed.
     pub fn slide_counter(self) -> Option<StepCounter> {
-        self.activity.is_lesson().then(|| {
-            let total = self.position.slides().len();
-            let current = (self.position.slide_index() + 1).min(total);
-            StepCounter { current, total }
-        })
+        let position = self.followed_position()?;
+        let total = position.slides().len();
+        let current = (position.slide_index() + 1).min(total);
+        Some(StepCounter { current, total })
     }
 
     /// Returns the stops of the step on screen, or none if its run has been changed.
@@ -62,7 +61,7 @@ impl Scene<'_> {
     fn slide_state(self) -> SlideStop {
         SlideStop {
             at: self.active.now(),
-            is_answered: self.position.answer.is_some(),
+            is_answered: self.answer().is_some(),
         }
     }
 

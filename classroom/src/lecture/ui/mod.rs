@@ -37,7 +37,7 @@ pub(crate) fn overlays(app: &App) -> Html {
             if let Some(lecture) = session.scene().closing_lecture() {
                 { closing_slide(lecture, session.public_page(), &app.context()) }
             }
-            <SlideList open={*session.modal() == dialogs::SLIDE_LIST} position={session.scene().position.clone()} />
+            <SlideList open={*session.modal() == dialogs::SLIDE_LIST} position={session.scene().position.cloned()} />
             <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()}
                 slide={lectures.selected_slide()} can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
                 conflict={lectures.conflict_notice()} {error} unreadable={lectures.unreadable()} />

@@ -75,7 +75,7 @@ pub(crate) fn question_card(app: &App) -> Option<Html> {
     Some(html! {
         <section class="slide-card">
             <h2 data-testid="slide-question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
-            { lettered_options(step, scene.position.answer_shown, lang) }
+            { lettered_options(step, scene.is_answer_shown(), lang) }
         </section>
     })
 }
@@ -122,14 +122,15 @@ fn lettered_options(step: &LessonStep, is_answer_shown: bool, lang: Lang) -> Htm
 #[derive(Properties, PartialEq)]
 pub(crate) struct SlideListProps {
     pub open: bool,
-    pub position: CoursePosition,
+    pub position: Option<CoursePosition>,
 }
 
 /// The dialog for jumping to any slide of the lecture or lesson.
 #[component]
 pub(crate) fn SlideList(props: &SlideListProps) -> Html {
-    let (open, position, context) = (props.open, &props.position, use_app_context());
-    let slide = |(index, step): (usize, &LessonStep)| {
+    let context = use_app_context();
+    let open = props.open;
+    let slide = |position: &CoursePosition, index: usize, step: &LessonStep| {
         let lecture_slide = position
             .lecture()
             .and_then(|lecture| lecture.slides.get(index));
@@ -148,8 +149,11 @@ pub(crate) fn SlideList(props: &SlideListProps) -> Html {
             </li>
         }
     };
-    let rows = position.slides().into_iter().enumerate();
-    let rows = rows.filter(|_| open).map(slide);
+    let position = props.position.iter().filter(|_| open);
+    let rows = position.flat_map(|position| {
+        let steps = position.slides().into_iter().enumerate();
+        steps.map(|(index, step)| slide(position, index, step))
+    });
     html! {
         <Dialog id="slide-list-dialog" {open} title={context.t(key!("presentation.slides"))}
             close_intent={Intent::from(SlideIntent::SlideList(false))}>

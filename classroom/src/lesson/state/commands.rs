@@ -9,7 +9,8 @@ use super::challenge::ChallengeAttempt;
 use super::position::{Answer, CoursePosition};
 use crate::activity::{Activity, RunState};
 use crate::extension::Controller;
-use crate::homework::state::progress;
+
+use crate::landing::state::Page;
 use crate::lecture::state::SlideControls;
 
 impl Controller<'_> {
@@ -23,15 +24,13 @@ impl Controller<'_> {
 
     pub(crate) fn switch_view(&mut self, mut view: View) {
         self.close_navigation();
-        let (old_view, state) = (self.player.view(), self.state_mut());
+        let old_view = self.player.view();
+        let state = self.state_mut();
         if old_view == View::Present && view == View::Guided && !state.activity.is_lesson() {
             view = View::Explore;
         }
         if view != View::Present {
-            // A slide defined in a lecture file is not part of any lesson, so there is no lesson to
-            // return to.
-            let was_custom_slide = state.end_lecture();
-            if was_custom_slide {
+            if state.end_lecture() {
                 view = View::Explore;
             }
             state.intersection = None;
@@ -49,23 +48,24 @@ impl Controller<'_> {
         }
     }
 
-    /// Continues the current lesson step. Restarts it if the user has changed its run or played
-    /// past its unanswered question.
+    /// Continues the lesson that the run belongs to, or else the course. Restarts the step if the user has
+    /// changed its run or played past its unanswered question.
     pub(crate) fn show_lesson(&mut self) {
         self.leave_practice_for_lesson();
         let scene = self.scene();
-        let is_replaced = scene.position.step().is_some() && scene.shown_step().is_none();
+        let Some(position) = scene.position else {
+            return self.go_to_step(self.classroom.course_place().restarted());
+        };
+        let is_replaced = position.step().is_some() && scene.shown_step().is_none();
         let question_time = scene.hidden().question_time();
         if is_replaced || question_time.is_some_and(|time| scene.active.now() > time) {
-            self.go_to_step(scene.position.restarted());
+            self.restart_step();
         } else if scene.stop().is_some() && !scene.is_asking() && !self.player.reduced_motion() {
             self.player.active_run.play();
         }
     }
 
     pub(crate) fn on_learn(&mut self, intent: LearnIntent) {
-        let is_presenting = self.player.view() == View::Present;
-        let position = self.position();
         match intent {
             LearnIntent::Guess(option) => self.answer(Answer::Guessed(option)),
             LearnIntent::Reveal => self.answer(Answer::Revealed),
@@ -74,26 +74,15 @@ impl Controller<'_> {
                     self.player.replay_to(stop.at);
                 }
             }
-            // A presentation does not continue into the next lesson.
-            LearnIntent::Next
-                if is_presenting && position.slide_index() + 1 >= position.slides().len() =>
-            {
-                if let Some(presented) = &mut self.state_mut().position.lecture_position
-                    && !presented.is_closing
-                {
-                    presented.is_closing = true;
-                } else {
-                    self.player.offer_to_end(msg!("presentation.last_slide"));
-                }
-            }
-            LearnIntent::Next => self.go_to_step(position.next()),
+            LearnIntent::Next => self.go_to_next_step(),
+            LearnIntent::Resume => self.resume_course(),
             LearnIntent::GoTo(step) => self.go_to_step(CoursePosition::at(step)),
             LearnIntent::Return => {
                 // A presentation has no card.
-                if is_presenting {
+                if self.player.view() == View::Present {
                     self.switch_view(View::Explore);
                 }
-                self.go_to_step(self.position().restarted());
+                self.restart_step();
             }
             LearnIntent::StartChallenge(index) => self.start_challenge(index),
             LearnIntent::GiveUp => self.search_challenge(),
@@ -101,55 +90,87 @@ impl Controller<'_> {
     }
 
     pub(crate) fn answer(&mut self, answer: Answer) {
-        let position = &mut self.state_mut().position;
-        if position.answer.is_none() && !position.answer_shown {
+        if let Some(position) = self.position_mut()
+            && position.answer.is_none()
+            && !position.answer_shown
+        {
             position.answer = Some(answer);
             self.player.active_run.play();
-            if self.player.embedded().is_none() {
-                progress::save_step(self.position(), &*self.classroom.storage);
-            }
+            self.record_place();
         }
     }
 
-    /// Starts a lesson step or slide. At the end of a lesson the last run stays on screen.
+    fn go_to_next_step(&mut self) {
+        let Some(position) = self.position() else {
+            return;
+        };
+        // A presentation does not continue into the next lesson.
+        if self.player.view() == View::Present
+            && position.slide_index() + 1 >= position.slides().len()
+        {
+            match self.lecture_position_mut() {
+                Some(presented) if !presented.is_closing => presented.is_closing = true,
+                _ => self.player.offer_to_end(msg!("presentation.last_slide")),
+            }
+        } else if let Some(next) = position.next() {
+            self.record_completion();
+            self.go_to_step(next);
+        } else if self.player.embedded().is_none() {
+            self.open_page(Page::Learn.into());
+        }
+    }
+
+    /// Starts a lesson step or slide that the user has chosen.
     pub(crate) fn go_to_step(&mut self, position: CoursePosition) {
+        self.show_step(position);
+        self.record_place();
+    }
+
+    /// Starts the step or slide of the run on screen again, if it has one.
+    pub(crate) fn restart_step(&mut self) {
+        if let Some(position) = self.position() {
+            self.show_step(position.restarted());
+        }
+    }
+
+    fn show_step(&mut self, position: CoursePosition) {
         self.classroom.slides = SlideControls::default();
         if self.player.view() == View::Explore {
             self.enter_view(View::Guided);
         }
         self.close_navigation();
         self.player.side_panel.reset();
-        if self.player.embedded().is_none() {
-            progress::save_step(&position, &*self.classroom.storage);
-        }
         let paused = self.player.view() == View::Present
             || self.player.embedded().is_some()
             || self.player.reduced_motion();
-        if self.open_step(&position, paused) {
-            return;
+        if !self.open_step(&position, paused) {
+            self.show_lesson_end(position);
         }
-        // Only built-in lessons count towards progress.
-        if position.built_in_step().is_some() {
-            self.classroom
-                .completed_lessons
-                .insert(&position.lesson.id, &*self.classroom.storage);
-        }
-        self.show_lesson_end(position);
     }
 
     /// Opens the step that a URL names. The one after the last is the end of the lesson, which a
     /// URL shows without completing the lesson.
     pub(crate) fn go_to_linked_step(&mut self, start: &CoursePosition, step: usize) {
-        self.go_to_step(start.at_slide(step));
         if step == start.lesson.steps.len() {
+            self.go_to_step(start.at_step(step));
             self.player.active_run.pause();
-            self.show_lesson_end(start.at_step(step));
+        } else {
+            self.go_to_step(start.at_slide(step));
         }
     }
 
-    fn show_lesson_end(&mut self, position: CoursePosition) {
+    /// The end of a lesson has no run of its own. That of its last step or of a challenge stays on
+    /// screen, or else the former is opened.
+    fn show_lesson_end(&mut self, end: CoursePosition) {
+        let leads_to_end = |shown: &CoursePosition| {
+            shown.lesson == end.lesson && shown.step_index + 1 >= end.step_index
+        };
+        if !self.position().is_some_and(leads_to_end) {
+            self.open_step(&end.at_slide(end.step_index), true);
+        }
         let state = self.state_mut();
-        (state.position, state.is_step_run) = (position, false);
+        state.position = Some(end);
+        state.is_step_run = false;
         if let Activity::Sandbox | Activity::Challenge(_) = state.activity {
             state.activity = Activity::Lesson;
         }
@@ -159,20 +180,25 @@ impl Controller<'_> {
         self.player.active_run.clear_selection();
     }
 
-    /// Starts a challenge of the current lesson.
+    /// Starts a challenge of the lesson on screen.
     pub(crate) fn start_challenge(&mut self, index: usize) {
-        self.start_challenge_of(&self.position().clone(), index);
+        if let Some(position) = self.position().cloned() {
+            self.start_challenge_of(position, index);
+        }
     }
 
-    pub(crate) fn start_challenge_of(&mut self, position: &CoursePosition, index: usize) {
+    pub(crate) fn start_challenge_of(&mut self, position: CoursePosition, index: usize) {
         if let Some(attempt) = ChallengeAttempt::new(&position.lesson, index) {
-            let challenge = attempt.challenge();
-            let (document, start) = (
-                Document::new(challenge.scenario.clone()),
-                challenge.start_time,
+            let document = Document::new(attempt.challenge().scenario.clone());
+            let start = attempt.challenge().start_time;
+            let position = CoursePosition {
+                lecture_position: None,
+                ..position
+            };
+            self.load(
+                document,
+                RunState::new(Some(position), Activity::Challenge(attempt)),
             );
-            let state = RunState::new(position.clone(), Activity::Challenge(attempt));
-            self.load(document, state);
             self.player.replay_to(start);
             self.enter_view(View::Explore);
             self.player
@@ -206,18 +232,18 @@ impl Controller<'_> {
     /// An embedded page replaces the question with its answer, so rewinding to before the question
     /// must clear the answer.
     pub(crate) fn follow_rewind(&mut self) {
-        let (now, is_embedded) = (
-            self.player.active_run.now(),
-            self.player.embedded().is_some(),
-        );
+        let now = self.player.active_run.now();
+        let is_embedded = self.player.embedded().is_some();
         let state = self.state_mut();
         let has_rewound = now < std::mem::replace(&mut state.cursor_time, now);
-        let is_before_question = state
-            .position
-            .step()
-            .is_some_and(|step| now < step.question.ask_at);
-        if has_rewound && is_before_question && is_embedded {
-            state.position = state.position.restarted();
+        if let Some(position) = &mut state.position
+            && has_rewound
+            && is_embedded
+            && position
+                .step()
+                .is_some_and(|step| now < step.question.ask_at)
+        {
+            *position = position.restarted();
         }
     }
 }

@@ -2,6 +2,7 @@
 
 pub mod challenge;
 mod commands;
+pub(crate) mod place;
 pub mod position;
 pub(crate) mod step;
 
@@ -19,6 +20,8 @@ pub enum LearnIntent {
     Skip,
     /// Advances to the next step or lesson.
     Next,
+    /// Continues the course where the student last worked on it.
+    Resume,
     /// Plays a built-in lesson step from its start.
     GoTo(StepIndex),
     /// Returns to the lesson's card from a challenge or a changed run, and restarts the step.

@@ -1,4 +1,4 @@
-//! The user's position in a lesson or a lecture, together with the content it refers to.
+//! A position in a lesson or a lecture, together with the content it refers to.
 //!
 //! A lesson is a list of *steps*, each with a run and usually a question. A lecture is a list of *slides*,
 //! each of which shows one step. A *loaded* lesson comes from a file or a link instead of being built in.
@@ -12,7 +12,10 @@ use serde::{Deserialize, Serialize};
 use crate::lecture::{Lecture, Slide, SlideContent};
 use crate::lesson::{self, Lesson, LessonStep, StepIndex};
 
-/// The current lesson and lecture, and the position in them.
+/// A lesson or a lecture, and a position in it.
+///
+/// A run has the position that it was opened from, if any. The student's [place](super::place) in the
+/// course is another one.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct CoursePosition {
     #[serde(with = "saved_lesson")]
@@ -24,6 +27,9 @@ pub struct CoursePosition {
     pub answer: Option<Answer>,
     /// The run has reached the time at which the answer is visible.
     pub answer_shown: bool,
+    /// The step was opened by itself, as the question of a link or the last slide of a lecture. That is no
+    /// work on the course, unless the user goes on to another step.
+    pub is_standalone: bool,
     /// The lecture being presented, if any. Navigation then follows the lecture's slides instead of
     /// the lesson's steps.
     pub lecture_position: Option<LecturePosition>,
@@ -79,6 +85,7 @@ impl CoursePosition {
             step_index: 0,
             answer: None,
             answer_shown: false,
+            is_standalone: false,
             lecture_position: None,
             failed_assertions: Rc::default(),
         }
@@ -97,8 +104,17 @@ impl CoursePosition {
         CoursePosition {
             step_index,
             lesson_query: self.lesson_query.clone(),
+            is_standalone: self.is_standalone,
             failed_assertions: self.failed_assertions.clone(),
             ..CoursePosition::start(self.lesson.clone())
+        }
+    }
+
+    /// Returns the same position as a question by itself.
+    pub(crate) fn standalone(self) -> CoursePosition {
+        CoursePosition {
+            is_standalone: true,
+            ..self
         }
     }
 
@@ -152,7 +168,7 @@ impl CoursePosition {
     /// Returns the start of one of [`CoursePosition::slides`], clamped to the last.
     pub(crate) fn at_slide(&self, slide: usize) -> CoursePosition {
         match &self.lecture_position {
-            Some(position) => self.in_lecture(LecturePosition {
+            Some(position) => CoursePosition::in_lecture(LecturePosition {
                 slide,
                 is_closing: false,
                 ..position.clone()
@@ -162,14 +178,13 @@ impl CoursePosition {
     }
 
     /// Returns the start of a slide of a lecture, clamped to the last.
-    pub(crate) fn in_lecture(&self, mut position: LecturePosition) -> CoursePosition {
+    pub(crate) fn in_lecture(mut position: LecturePosition) -> CoursePosition {
         let slides = &position.lecture.slides;
         position.slide = position.slide.min(slides.len().saturating_sub(1));
         let start = match slides.get(position.slide).map(|slide| &slide.content) {
             Some(SlideContent::BuiltIn(step)) => CoursePosition::at(*step),
-            // A slide defined in the lecture file is not part of any lesson. Keep the current
-            // lesson, to return to it when the lecture ends.
-            _ => self.at_step(self.step_index),
+            // A slide defined in the lecture file is not part of any lesson, so nothing reads this one.
+            _ => CoursePosition::default(),
         };
         CoursePosition {
             lecture_position: Some(position),
@@ -177,16 +192,13 @@ impl CoursePosition {
         }
     }
 
-    /// Leaves the lecture and returns to the lesson. Returns `true` if the current slide was
-    /// defined in the lecture file, in which case the user's answer to it is discarded.
-    pub(crate) fn end_lecture(&mut self) -> bool {
-        let slide = self.lecture_slide();
-        let is_custom = slide.is_some_and(|slide| matches!(slide.content, SlideContent::Custom(_)));
-        if is_custom {
-            *self = self.at_step(self.step_index);
-        }
-        self.lecture_position = None;
-        is_custom
+    /// Leaves the lecture. Returns `None` if its slide is not a step of any lesson.
+    pub(crate) fn without_lecture(self) -> Option<CoursePosition> {
+        let is_built_in = matches!(self.lecture_slide()?.content, SlideContent::BuiltIn(_));
+        is_built_in.then(|| CoursePosition {
+            lecture_position: None,
+            ..self.standalone()
+        })
     }
 
     /// Returns the start of the current step.
@@ -197,23 +209,25 @@ impl CoursePosition {
         }
     }
 
-    /// Returns the lecture's next slide, or else the next step, the lesson's end or the next
-    /// lesson.
-    pub fn next(&self) -> CoursePosition {
+    /// Returns the lecture's next slide, or else the next step, the lesson's end or the next lesson.
+    /// Returns `None` if nothing follows, as after the last lesson or a standalone question.
+    pub fn next(&self) -> Option<CoursePosition> {
         if self.lecture_position.is_some() {
-            return self.at_slide(self.slide_index() + 1);
+            return Some(self.at_slide(self.slide_index() + 1));
         }
         if self.step_index < self.lesson.steps.len() {
-            return self.at_step(self.step_index + 1);
+            let mut next = self.at_step(self.step_index + 1);
+            next.is_standalone &= next.step().is_none();
+            return Some(next);
+        }
+        if self.is_standalone {
+            return None;
         }
         // Search by lesson number rather than by index, because a lesson loaded from a file has no
         // index.
         let mut lessons = lesson::all().iter();
-        let next = lessons.position(|lesson| lesson.number > self.lesson.number);
-        CoursePosition::at(StepIndex {
-            lesson: next.unwrap_or_default(),
-            step: 0,
-        })
+        let lesson = lessons.position(|lesson| lesson.number > self.lesson.number)?;
+        Some(CoursePosition::at(StepIndex { lesson, step: 0 }))
     }
 
     /// Returns the position in serializable form, without the lesson and lecture that it refers to.

@@ -6,7 +6,7 @@ use quorate_core::localized::LocalizedString;
 use quorate_run::{Replay, RunPosition};
 use quorate_session::Document;
 
-use super::position::CoursePosition;
+use super::position::{Answer, CoursePosition};
 use crate::activity::{Activity, RunState, Scene};
 use crate::extension::Controller;
 use crate::lecture::{Slide, SlideContent};
@@ -39,7 +39,7 @@ impl Controller<'_> {
                 .and_then(|slide| slide.layout)
                 .or(position.lesson.layout),
         };
-        let mut state = RunState::new(position.clone(), Activity::Sandbox);
+        let mut state = RunState::new(Some(position.clone()), Activity::Sandbox);
         let shows_intersection = slide.is_some_and(|slide| slide.shows_intersection);
         state.intersection = shows_intersection.then(IntersectionOverlay::majority);
         state.is_step_run = true;
@@ -55,14 +55,39 @@ impl Controller<'_> {
 }
 
 impl<'a> Scene<'a> {
+    /// Returns the step or slide that the run is shown for.
+    pub fn step(self) -> Option<&'a LessonStep> {
+        self.position?.step()
+    }
+
+    pub fn lecture_slide(self) -> Option<&'a Slide> {
+        self.position?.lecture_slide()
+    }
+
+    /// Returns the user's response to the step's question.
+    pub fn answer(self) -> Option<Answer> {
+        self.position?.answer
+    }
+
+    /// Returns `true` if the run has reached the time at which the step's answer is visible.
+    pub fn is_answer_shown(self) -> bool {
+        self.position.is_some_and(|position| position.answer_shown)
+    }
+
+    /// Returns the position in the lecture or lesson that is being followed, even if its run was changed.
+    pub fn followed_position(self) -> Option<&'a CoursePosition> {
+        self.position.filter(|_| self.activity.is_lesson())
+    }
+
     /// Returns `true` unless the user has changed or replaced the run of the current step.
     pub fn is_step_unchanged(self) -> bool {
-        self.position.step().is_none() || (self.is_step_run && !self.active.is_modified())
+        self.step().is_none() || (self.is_step_run && !self.active.is_modified())
     }
 
     /// Returns the position in the course if it is on screen, with its run unchanged.
     pub fn shown_position(self) -> Option<&'a CoursePosition> {
-        (self.activity.is_lesson() && self.is_step_unchanged()).then_some(self.position)
+        self.followed_position()
+            .filter(|_| self.is_step_unchanged())
     }
 
     pub(crate) fn shown_step(self) -> Option<&'a LessonStep> {
@@ -71,12 +96,12 @@ impl<'a> Scene<'a> {
 
     /// Returns the step on screen, unless its answer has been shown.
     pub(crate) fn unresolved_step(self) -> Option<&'a LessonStep> {
-        self.shown_step().filter(|_| !self.position.answer_shown)
+        self.shown_step().filter(|_| !self.is_answer_shown())
     }
 
     /// Returns the number of options of the step's unanswered question, or 0 if there is none.
     pub fn option_count(self) -> usize {
-        let step = self.shown_step().filter(|_| self.position.answer.is_none());
+        let step = self.shown_step().filter(|_| self.answer().is_none());
         step.map_or(0, |step| step.question.options.len())
     }
 
@@ -84,7 +109,7 @@ impl<'a> Scene<'a> {
     /// the question, or continue the story after its answer.
     pub fn presented_question(self) -> Option<&'a LessonStep> {
         let step = self.shown_step()?;
-        let slide = self.position.lecture_slide();
+        let slide = self.lecture_slide();
         let has_captions = slide.is_some_and(|slide| !slide.captions.is_empty());
         let is_due = (step.question.ask_at..=step.question.until).contains(&self.active.now());
         (step.has_question() && (is_due || !has_captions)).then_some(step)
@@ -92,7 +117,7 @@ impl<'a> Scene<'a> {
 
     pub(crate) fn step_title(self) -> Option<&'a LocalizedString> {
         self.shown_step()?;
-        let position = self.position;
+        let position = self.position?;
         match position.lecture_slide().map(|slide| &slide.content) {
             Some(SlideContent::Custom(step)) => Some(&step.card).filter(|card| !card.is_empty()),
             _ => Some(&position.lesson.title),

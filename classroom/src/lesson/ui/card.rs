@@ -255,6 +255,9 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
     let lang = context.lang;
     let exercise_open = use_state_eq(|| false);
     let lesson = &props.position.lesson;
+    let leads_to_overview = lesson.next.is_none() && props.position.next().is_none();
+    let is_last =
+        leads_to_overview && lesson.built_in_index().is_some() && !props.position.is_standalone;
     let next_button = match &lesson.next {
         // A user-defined lesson names its successor explicitly.
         Some(next_url) => {
@@ -268,7 +271,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
         }
         None => html! {
             <Button id="learn-next" class="primary large" intent={Intent::from(LearnIntent::Next)}>
-                { render(&msg!("learn.next_lesson", title = props.position.next().lesson.title.in_lang(lang)), lang) }
+                { next_label(&props.position, lang) }
             </Button>
         },
     };
@@ -311,7 +314,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
     };
     let content = html! {
         <>
-            <p>{ context.t(key!("learn.end")) }</p>
+            <p>{ context.t(if is_last { key!("learn.course_end") } else { key!("learn.end") }) }</p>
             { lesson.challenge.as_ref().map(|exercise| exercise_intro(&exercise.text, start_challenge)) }
             { lesson.parameter_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
             { lesson.classify_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
@@ -336,15 +339,26 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
                 </Button>
             }
             { next_button }
-            <p class="aside middle">
-                { context.t(key!("learn.or")) }{ " " }
-                <Button id="learn-library" class="link" intent={Intent::from(Page::Learn)}>
-                    { context.t(key!("learn.all")) }
-                </Button>
-            </p>
+            if !leads_to_overview {
+                <p class="aside middle">
+                    { context.t(key!("learn.or")) }{ " " }
+                    <Button id="learn-library" class="link" intent={Intent::from(Page::Learn)}>
+                        { context.t(key!("learn.all")) }
+                    </Button>
+                </p>
+            }
         </>
     };
     card_page(&props.position, None, content, &context)
+}
+
+/// Says where [`LearnIntent::Next`] leads from the end of a lesson.
+fn next_label(end: &CoursePosition, lang: Lang) -> String {
+    let label = match end.next() {
+        Some(next) => msg!("learn.next_lesson", title = next.lesson.title.in_lang(lang)),
+        None => msg!("learn.overview"),
+    };
+    render(&label, lang)
 }
 
 /// Offers to return to the lesson after the learner has changed the run.

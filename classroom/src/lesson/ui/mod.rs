@@ -23,14 +23,19 @@ pub(crate) fn card(app: &App) -> Html {
     let is_visible = session.view() == View::Guided;
     // Keep the card mounted while the user watches an exercise's test run, so that the exercise keeps
     // its inputs.
-    let is_mounted = is_visible || scene.position.step().is_none();
+    let place = || Some(session.classroom().course_place()).filter(|place| place.step().is_none());
+    let position = if is_visible {
+        scene.position.cloned()
+    } else {
+        place()
+    };
     html! {
         <aside class="lesson-card floating left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
-            if is_mounted {
-                <LessonCard position={scene.position.clone()} is_run_unchanged={scene.is_step_unchanged()}
+            if let Some(position) = position {
+                <LessonCard position={position.clone()} is_run_unchanged={scene.is_step_unchanged()}
                     awaiting_answer={scene.is_asking()} figure={history_chart(session)}
                     conclusion={articles::ui::conclusion(app).filter(|_| is_visible)} />
-                { lint_warnings(key!("lesson.has_errors"), &scene.position.failed_assertions, session.lang()) }
+                { lint_warnings(key!("lesson.has_errors"), &position.failed_assertions, session.lang()) }
             }
         </aside>
     }
@@ -38,7 +43,7 @@ pub(crate) fn card(app: &App) -> Html {
 
 /// Renders the client history so far, in the step that asks about it.
 fn history_chart(session: &Session) -> Option<Html> {
-    let step = session.scene().position.built_in_step()?;
+    let step = session.scene().position?.built_in_step()?;
     let history = &session.active_run().panels().history;
     (step == StepIndex::from_name(HISTORY_STEP)? && !history.is_empty())
         .then(|| html! { <HistoryChart history={history.to_vec()} /> })

@@ -19,7 +19,7 @@ impl<'a> Scene<'a> {
 
     /// Returns `true` if the overlay is open, other than as a slide of a lecture.
     pub(crate) fn has_intersection_dialog(self) -> bool {
-        let slide = self.position.lecture_slide();
+        let slide = self.lecture_slide();
         self.intersection.is_some() && !slide.is_some_and(|slide| slide.shows_intersection)
     }
 }

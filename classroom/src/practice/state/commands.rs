@@ -101,9 +101,9 @@ impl Controller<'_> {
         };
         let nodes = first.nodes;
         let idle = sandbox::with_nodes(sandbox::scenario(topic.id()), nodes.into());
-        let position = self.position();
+
         let activity = Activity::Practice(Practice::for_round(Round::new(first)));
-        let state = RunState::new(position.at_step(position.step_index), activity);
+        let state = RunState::new(None, activity);
         self.load(Document::new(idle), state);
         // Raft's rules are about the contents of the logs.
         if topic == Topic::Raft {

@@ -211,7 +211,7 @@ fn slide_keeps_captions_of_its_run() {
     user.dispatch(Intent::from(LectureIntent::Present(0)));
     assert!(user.session.active_run().is_asking());
     assert_eq!(click_through(&mut user), captions);
-    assert!(user.session.scene().position.answer_shown);
+    assert!(user.session.scene().is_answer_shown());
     user.present(PresentIntent::Forward);
     assert!(user.session.scene().closing_lecture().is_some());
     assert_eq!(
@@ -251,10 +251,10 @@ fn keys_jump_to_a_slide_blank_the_screen_and_end_the_lecture() {
     // Typing a number jumps to that slide.
     user.dispatch(Intent::Select(Selection::Nothing));
     user.press_keys(&["1", "2", "Enter"]);
-    assert_eq!(user.session.scene().position.slide_index(), 11);
+    assert_eq!(user.session.scene().position.unwrap().slide_index(), 11);
     user.press_keys(&["b", "PageDown"]);
     assert!(!user.session.presentation().blacked_out);
-    assert_eq!(user.session.scene().position.slide_index(), 11);
+    assert_eq!(user.session.scene().position.unwrap().slide_index(), 11);
     // Some clickers send Escape, so it must not end the presentation.
     user.press_keys(&["Escape"]);
     assert_eq!(user.toast_key(), Some(key!("presentation.exit_hint")));

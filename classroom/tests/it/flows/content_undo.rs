@@ -41,12 +41,8 @@ fn assert_shows_question(user: &mut TestUser, name: &str, protocol: &str) {
     let session = &user.session;
     assert_eq!(session.active_run().initial_scenario().protocol, protocol);
     assert_eq!(session.run_name(), name);
-    assert_eq!(session.scene().position.lesson.title.en, name);
-    let step = session
-        .scene()
-        .position
-        .step()
-        .expect("the file has a question");
+    assert_eq!(session.scene().position.unwrap().lesson.title.en, name);
+    let step = session.scene().step().expect("the file has a question");
     assert_eq!(step.question.prompt.en, format!("Question {name}?"));
     assert!(session.active_run().is_asking());
 }
@@ -79,9 +75,12 @@ fn undo_after_second_task_file_restores_first_task() {
 #[test]
 fn undo_after_second_lecture_restores_first_lecture() {
     let mut user = open_with_query(&[("lecture", "quorums"), ("step", "3")]);
-    let first = user.session.scene().position.clone();
+    let first = user.session.scene().position.unwrap().clone();
     user.dispatch(SlideIntent::StartLecture(Some(10)).into());
-    assert_ne!(user.session.scene().position.lecture(), first.lecture());
+    assert_ne!(
+        user.session.scene().position.unwrap().lecture(),
+        first.lecture()
+    );
     user.dispatch(Intent::Undo);
-    assert_eq!(*user.session.scene().position, first);
+    assert_eq!(*user.session.scene().position.unwrap(), first);
 }

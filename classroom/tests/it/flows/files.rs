@@ -53,11 +53,16 @@ fn fetched_lesson_resolves_next_file_and_reports_false_assertions() {
             "file.json".into(),
             file.as_bytes().into(),
         )));
-        let lesson = &user.session.scene().position.lesson;
+        let lesson = &user.session.scene().position.unwrap().lesson;
         assert_eq!(user.step_index(), lesson.steps.len() - 1);
         assert_eq!(lesson.next.as_deref(), Some("course/week-3.json"));
         assert_eq!(
-            user.session.scene().position.failed_assertions.is_empty(),
+            user.session
+                .scene()
+                .position
+                .unwrap()
+                .failed_assertions
+                .is_empty(),
             assertions_hold
         );
     }
@@ -92,7 +97,7 @@ fn link_to_step_loads_whole_lesson_file() {
     }
     .open();
     complete_fetch(&mut recipient);
-    assert_eq!(recipient.session.scene().position.step_index, 1);
+    assert_eq!(recipient.session.scene().position.unwrap().step_index, 1);
 
     // After switching to another run, links no longer refer to the lesson file.
     recipient.dispatch(Intent::OpenScenario(Rc::new(catalog::default_scenario())));
@@ -151,16 +156,7 @@ fn reload_keeps_the_question_of_an_opened_file_when_the_url_names_a_built_in_les
         ..launch()
     }
     .open();
-    let question = |user: &TestUser| {
-        user.session
-            .scene()
-            .position
-            .step()
-            .unwrap()
-            .question
-            .prompt
-            .clone()
-    };
+    let question = |user: &TestUser| user.session.scene().step().unwrap().question.prompt.clone();
     assert_eq!(question(&reloaded), question(&user));
     assert_eq!(reloaded.hash(), user.hash());
 }

@@ -139,7 +139,7 @@ fn any_other_command_cancels_a_slide_number() {
                     user.press_keys(&[key]);
                 }
             }
-            let index = user.session.scene().position.slide_index();
+            let index = user.session.scene().position.unwrap().slide_index();
             assert_eq!(index + 1, slide, "{keys:?}");
         }
     }

@@ -49,7 +49,7 @@ fn back_returns_from_a_run_to_its_page_and_from_there_to_the_answered_lesson() {
     assert!(!user.session.active_run().is_playing());
     user.go_back();
     assert_eq!((page(&user), user.session.view()), (None, View::Guided));
-    assert!(user.session.scene().position.answer.is_some());
+    assert!(user.session.scene().answer().is_some());
 }
 
 #[test]

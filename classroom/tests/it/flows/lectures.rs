@@ -38,11 +38,11 @@ fn screen(user: &mut TestUser) -> Screen {
     let scene = user.session.scene();
     let overlay = scene.intersection;
     Screen {
-        slide: scene.position.slide_index(),
+        slide: scene.position.unwrap().slide_index(),
         is_closing: user.session.scene().closing_lecture().is_some(),
         time: user.now(),
         run_hash: user.hash(),
-        answer: (scene.position.answer, scene.position.answer_shown),
+        answer: (scene.answer(), scene.is_answer_shown()),
         caption: user.caption().map(|caption| caption.en),
         overlay: overlay.map(|overlay| overlay.picker().clone()),
     }

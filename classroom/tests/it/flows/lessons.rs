@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::landing::state::Page;
 use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lesson::exercise::challenge::ChallengeStatus;
 use quorate_classroom::lesson::state::LearnIntent;
@@ -31,7 +32,12 @@ fn all_lessons_play_to_completion() {
     .open();
     for (lesson_index, lesson) in lesson::all().iter().enumerate() {
         assert_eq!(
-            user.session.scene().position.lesson.built_in_index(),
+            user.session
+                .scene()
+                .position
+                .unwrap()
+                .lesson
+                .built_in_index(),
             Some(lesson_index)
         );
         for (index, step) in lesson.steps.iter().enumerate() {
@@ -52,16 +58,16 @@ fn all_lessons_play_to_completion() {
             }
             user.dispatch_learn(LearnIntent::Skip);
             assert!(
-                user.session.scene().position.answer_shown || !step.has_question(),
+                user.session.scene().is_answer_shown() || !step.has_question(),
                 "{label}"
             );
             user.dispatch_learn(LearnIntent::Next);
         }
-        assert!(user.session.scene().position.step().is_none());
+        assert!(user.session.scene().step().is_none());
         user.dispatch_learn(LearnIntent::Next);
     }
-    // The course wraps around after the last lesson, and progress survives into the next visit.
-    assert_eq!(user.step_index(), 0);
+    // The last lesson leads to the list of lessons, and progress survives into the next visit.
+    assert_eq!(user.session.classroom().page, Some(Page::Learn.into()));
     let next_visit = Launch {
         storage,
         ..launch()
@@ -80,13 +86,8 @@ fn answering_plays_to_the_result_and_pauses() {
     let mut user = open_with_query(&[("lesson", "partitions")]);
     user.wait_for("the question", |session| session.active_run().is_asking());
     user.dispatch_learn(LearnIntent::Guess(0));
-    assert_eq!(
-        user.session.scene().position.answer,
-        Some(Answer::Guessed(0))
-    );
-    user.wait_for("the answer", |session| {
-        session.scene().position.answer_shown
-    });
+    assert_eq!(user.session.scene().answer(), Some(Answer::Guessed(0)));
+    user.wait_for("the answer", |session| session.scene().is_answer_shown());
     assert!(!user.session.active_run().is_playing());
     let kind = user.session.active_run().status().kind();
     assert_ne!(kind, StatusKind::Idle);
@@ -197,7 +198,7 @@ fn challenge_leads_back_to_its_lesson_from_every_view() {
     // The second presentation has a what-if run.
     for keys in [&[][..], &["f"], &["f", "1", "k"]] {
         let mut user = open_with_query(&[("lesson", "partitions")]);
-        let position = &user.session.scene().position;
+        let position = user.session.scene().position.unwrap();
         let steps = position.lesson.steps.len();
         for _ in 0..steps {
             user.dispatch_learn(LearnIntent::Next);
@@ -209,7 +210,7 @@ fn challenge_leads_back_to_its_lesson_from_every_view() {
         assert_eq!(user.session.view(), View::Guided, "{keys:?}");
         let scene = user.session.scene();
         assert!(scene.activity.is_lesson(), "{keys:?}");
-        assert_eq!(scene.position.step_index, steps);
+        assert_eq!(scene.position.unwrap().step_index, steps);
         assert!(scene.active.what_if().is_none());
     }
 }

@@ -75,7 +75,7 @@ fn reload_restores_session() {
     user.dispatch(Intent::Layout(LayoutName::Chart));
     let state_of = |user: &TestUser| {
         let (session, hash) = (&user.session, user.hash());
-        let position = session.scene().position.clone();
+        let position = session.scene().position.unwrap().clone();
         (
             session.view(),
             session.active_run().layout(),

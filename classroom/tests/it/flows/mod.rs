@@ -4,6 +4,7 @@
 mod activity_state;
 mod clicker;
 mod content_undo;
+mod course_place;
 mod design;
 mod document;
 mod download;

@@ -124,7 +124,7 @@ fn learn_opens_a_lesson_and_back_returns_to_the_run() {
     assert_shows_killed_node(&user, hash);
     user.go_forward();
     assert_eq!(user.session.view(), View::Guided);
-    assert!(user.session.scene().position.answer.is_some());
+    assert!(user.session.scene().answer().is_some());
 }
 
 #[test]
@@ -261,7 +261,7 @@ fn actions_playback_and_slides_add_no_entries() {
     user.effects.clear();
     user.go_forward();
     assert_eq!(user.session.view(), View::Present);
-    assert_eq!(user.session.scene().position.slide_index(), 1);
+    assert_eq!(user.session.scene().position.unwrap().slide_index(), 1);
     assert!(!user.effects.contains(&BrowserEffect::FullScreen(true)));
 }
 

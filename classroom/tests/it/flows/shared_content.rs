@@ -6,15 +6,16 @@ use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lecture::{self, Slide, SlideContent};
 use quorate_classroom::lesson::LessonStep;
+use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::overlap::design::Field;
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
 use quorate_render::qr;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::{ShareIntent, ShareState, ShareTab};
-use quorate_session::{Intent, Tool, View};
+use quorate_session::{Intent, Tool};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::{Scenario, parse, permalink};
+use quorate_sim::scenario::{parse, permalink};
 use quorate_test_support::task_solution;
 use serde_json::{Value, json};
 
@@ -98,7 +99,7 @@ fn link_of_each_built_in_slide_has_its_title_captions_and_question() {
         assert_eq!(scene.active.file_captions(), slide.captions, "{index}");
         if step.has_question() {
             assert!(scene.activity.is_lesson(), "{index}");
-            assert_eq!(scene.position.step().unwrap().question, step.question);
+            assert_eq!(scene.step().unwrap().question, step.question);
         }
     }
 }
@@ -109,11 +110,12 @@ fn question_without_a_description_can_be_shared_after_returning_to_it() {
     file.as_object_mut().unwrap().remove("description");
     let mut user = open_with_query(&[]);
     user.open_file("mine.json", &file.to_string());
-    user.dispatch(Intent::OpenScenario(Scenario::new("raft").into()));
-    user.dispatch(Intent::View(View::Guided));
+    user.dispatch(Intent::WriteNextValue);
+    user.dispatch(LearnIntent::Return.into());
+    assert!(user.session.active_run().file().is_none());
 
     let recipient = open_url(&shared_link(&mut user));
-    let step = recipient.session.scene().position.step().unwrap();
+    let step = recipient.session.scene().step().unwrap();
     assert_eq!(step.question.prompt.en, "Does it commit?");
 }
 
@@ -171,7 +173,7 @@ fn share_edited_slide(edit: fn(&mut LessonStep)) -> (Slide, ShareState) {
 fn link_of_an_edited_slide_has_its_question() {
     let (slide, share) = share_edited_slide(|step| step.question.prompt.en = "Mine?".to_owned());
     let recipient = open_url(&share.link());
-    let question = &recipient.session.scene().position.step().unwrap().question;
+    let question = &recipient.session.scene().step().unwrap().question;
     assert_eq!(*question, slide.content.step().unwrap().question);
 }
 

@@ -52,23 +52,21 @@ fn embedded_question_waits_for_clicker() {
     assert_eq!(slide.now(), asked_at);
     assert!(slide.session.active_run().is_asking());
     slide.press_keys(&["PageDown"]);
-    slide.wait_for("the answer", |session| {
-        session.scene().position.answer_shown
-    });
+    slide.wait_for("the answer", |session| session.scene().is_answer_shown());
     assert!(slide.now() > asked_at);
     slide.press_keys(&["PageUp"]);
     assert_eq!(slide.now(), asked_at);
     assert!(slide.session.active_run().is_asking());
     slide.press_keys(&["PageDown"]);
     slide.wait_for("the answer again", |session| {
-        session.scene().position.answer_shown
+        session.scene().is_answer_shown()
     });
     slide
         .session
         .handle_command(EmbedCommand::Apply(Intent::GoToStart))
         .expect("the command should succeed");
     assert_eq!(slide.now(), Micros::ZERO);
-    assert_eq!(slide.session.scene().position.answer, None);
+    assert_eq!(slide.session.scene().answer(), None);
 }
 
 #[test]
@@ -116,9 +114,7 @@ fn exports_hide_answer_to_open_question() {
     let stops = user.session.narrator().animation_captions();
     assert!(stops.len() > 1 && stops.iter().all(|stop| stop.en.is_empty()));
     user.dispatch_learn(LearnIntent::Reveal);
-    user.wait_for("the answer", |session| {
-        session.scene().position.answer_shown
-    });
+    user.wait_for("the answer", |session| session.scene().is_answer_shown());
     assert_eq!(user.session.active_run().hidden().question_time(), None);
     let captions = user.session.narrator().animation_captions();
     assert!(captions.iter().all(|stop| !stop.en.is_empty()));

@@ -69,6 +69,6 @@ impl Student for TestUser {
     }
 
     fn step_index(&self) -> usize {
-        self.session.scene().position.step_index
+        self.session.scene().position.unwrap().step_index
     }
 }

@@ -102,21 +102,22 @@ fn lessons_completed_in_two_tabs_add_up() {
 #[test]
 fn course_continues_where_another_tab_or_a_progress_file_has_got_to() {
     let mut user = open_with_query(&[("page", "learn")]);
-    let later_step = |user: &TestUser| {
+    let place = |user: &TestUser| {
         user.session
             .classroom()
-            .later_saved_step(user.session.scene())?
+            .course_place()
+            .built_in_step()?
             .name()
     };
-    assert_eq!(later_step(&user), None);
+    assert_eq!(place(&user).as_deref(), Some("replication/1"));
 
     let other_tab = user.open_tab(&[("lesson", "partitions"), ("step", "2")]);
-    assert_eq!(later_step(&other_tab), None);
-    assert_eq!(later_step(&user).as_deref(), Some("partitions/2"));
+    assert_eq!(place(&other_tab).as_deref(), Some("partitions/2"));
+    assert_eq!(place(&user).as_deref(), Some("partitions/2"));
 
     let file = r#"{"format": "quorate-progress", "version": 2, "resume_at": "paxos/2"}"#;
     user.open_file("progress.json", file);
-    assert_eq!(later_step(&user.reload()).as_deref(), Some("paxos/2"));
+    assert_eq!(place(&user.reload()).as_deref(), Some("paxos/2"));
 }
 
 fn edit_lecture(user: &mut TestUser, edit: LectureEdit) {

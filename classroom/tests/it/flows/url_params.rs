@@ -141,11 +141,18 @@ fn design_is_reported_in_an_embedded_page() {
 #[test]
 fn address_of_a_lessons_end_opens_it_without_completing_the_lesson() {
     let first_step = open("?lesson=partitions");
-    let steps = first_step.session.scene().position.lesson.steps.len();
+    let steps = first_step
+        .session
+        .scene()
+        .position
+        .unwrap()
+        .lesson
+        .steps
+        .len();
     let address = format!("?lesson=partitions&step={}", steps + 1);
     let user = open(&address);
     assert_eq!(toast(&user), "");
     assert!(user.url().ends_with(&address), "{}", user.url());
-    assert!(user.session.scene().position.step().is_none());
+    assert!(user.session.scene().step().is_none());
     assert_eq!(user.session.classroom().completed_lessons.count(), 0);
 }

@@ -5,6 +5,7 @@ use std::hint::black_box;
 use quorate_classroom::activity::{Activity, Scene};
 use quorate_classroom::editor::state::verification;
 use quorate_classroom::extension::{ClassroomSession as _, dialogs};
+use quorate_classroom::lesson::state::position::CoursePosition;
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
 use quorate_session::navigation::parse_query;
@@ -45,27 +46,32 @@ pub fn after_step(session: &Session) {
 }
 
 fn activity_matches_view(session: &Session) {
-    let (
-        Scene {
-            active,
-            position,
-            activity,
-            is_step_run,
-            ..
-        },
-        view,
-    ) = (session.scene(), session.view());
+    let scene = session.scene();
+    let view = session.view();
+    let Scene {
+        active,
+        position,
+        activity,
+        is_step_run,
+        ..
+    } = scene;
+    let lecture = position.and_then(CoursePosition::lecture);
     assert_eq!(
-        position.lecture().is_some(),
-        position.lecture_slide().is_some(),
+        lecture.is_some(),
+        scene.lecture_slide().is_some(),
         "the current slide of the lecture does not exist"
     );
-    let step_scenario = position.step().map(|step| &step.scenario);
+    let step_scenario = scene.step().map(|step| &step.scenario);
     assert!(
         !is_step_run || step_scenario == Some(&**active.initial_scenario()),
         "the run is not that of its step"
     );
-    let is_in_course = position.lecture().is_some() || position.step().is_none() || is_step_run;
+    assert!(
+        view != View::Guided || position.is_some(),
+        "the Learn view has no lesson"
+    );
+    let is_at_end = position.is_some() && scene.step().is_none();
+    let is_in_course = lecture.is_some() || is_at_end || is_step_run;
     if session.classroom().page.is_some() {
         assert_eq!(
             view,
@@ -75,7 +81,7 @@ fn activity_matches_view(session: &Session) {
         assert!(!active.is_playing(), "a run plays behind a page");
     }
     // The end of a lesson has no run, so a presentation may be about something else.
-    let is_after_lesson = view == View::Present && position.step().is_none();
+    let is_after_lesson = view == View::Present && is_at_end;
     match activity {
         Activity::Sandbox => assert!(
             view == View::Explore || !is_in_course || is_after_lesson,
@@ -97,7 +103,7 @@ fn activity_matches_view(session: &Session) {
             }
         }
         Activity::Challenge(attempt) => {
-            let challenge = position.lesson.challenges().nth(attempt.index());
+            let challenge = position.and_then(|it| it.lesson.challenges().nth(attempt.index()));
             assert_eq!(
                 challenge,
                 Some(attempt.challenge()),
@@ -201,7 +207,8 @@ fn run_classroom_queries(session: &Session) {
         scene.option_count(),
         scene.slide_caption(session.presets()),
         scene.other_program_versions(&classroom.programs),
-        scene.position.next(),
+        scene.position.map(CoursePosition::next),
+        classroom.course_place(),
         classroom.grading.status(),
         scene.closing_lecture(),
         verification::faulty_line(scene),

@@ -288,7 +288,8 @@ impl Generator<'_> {
             4 => Reveal,
             6 => Skip,
             4 => Next,
-            1 => GoTo(self.lesson_step()),
+            2 => Resume,
+            2 => GoTo(self.lesson_step()),
             2 => StartChallenge(self.below(2)),
             2 => GiveUp,
             1 => Return,
@@ -298,7 +299,7 @@ impl Generator<'_> {
     fn slide_intent(&mut self, session: &Session) -> SlideIntent {
         any_variant!(self, SlideIntent {
             1 => StartLecture(*self.pick(&[None, Some(10), Some(25)])),
-            1 => GoToSlide(self.index(session.scene().position.slides().len())),
+            1 => GoToSlide(self.index(session.scene().position.map_or(0, |it| it.slides().len()))),
             2 => SlideList(self.bool()),
             2 => Digit(self.below(10)),
             1 => OpenSpeakerWindow,

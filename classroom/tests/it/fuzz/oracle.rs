@@ -8,6 +8,7 @@ use quorate_classroom::activity::Activity;
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::landing::state::Page;
 use quorate_classroom::lesson::state::LearnIntent;
+use quorate_classroom::lesson::state::position::CoursePosition;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
 use quorate_run::Run;
@@ -150,7 +151,7 @@ fn dispatch(driver: &mut Driver, intent: Intent) {
 fn has_dialog(session: &Session) -> bool {
     let has_overlay = session.has_extension() && {
         let scene = session.scene();
-        let slide = scene.position.lecture_slide();
+        let slide = scene.lecture_slide();
         scene.intersection.is_some() && slide.is_none_or(|slide| !slide.shows_intersection)
     };
     has_overlay || *session.modal() != Modal::None
@@ -260,6 +261,13 @@ fn take_detour(detour: Detour, case: &Case, mut driver: Driver) -> Option<Driver
     Some(driver)
 }
 
+fn course_place(driver: &Driver) -> Option<CoursePosition> {
+    let session = &driver.session;
+    session
+        .has_extension()
+        .then(|| session.classroom().course_place())
+}
+
 /// Returns the first part that the detour has lost although it must not, and a description.
 fn find_loss(detour: Detour, case: &Case, steps: &[Step]) -> Option<(Part, String)> {
     let (driver, mut expected) = replay(&case.start, steps);
@@ -284,6 +292,11 @@ fn find_loss(detour: Detour, case: &Case, steps: &[Step]) -> Option<(Part, Strin
         }
         // Later intents would apply to different sides.
         let intent = intents.next().filter(|_| !differs(&&Part::Side))?;
+        // A departure to a lesson moves the student's place, and Back rightly leaves it there.
+        let has_studied = detour == Detour::Back && course_place(&original) != course_place(&fork);
+        if has_studied && *intent == Intent::View(View::Guided) {
+            return None;
+        }
         moment = format!("after {intent:?}");
         run_in_both([&mut original, &mut fork], &Step::Intent(intent.clone()));
         expected = settle(&mut original);

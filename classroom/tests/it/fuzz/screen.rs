@@ -123,7 +123,7 @@ fn read_classroom(session: &Session) -> Screen {
     );
     let course = (
         session.document_title(),
-        scene.position.save(),
+        scene.position.map(|it| (it.save(), it.is_standalone)),
         scene.slide_counter(),
         scene.slide_caption(session.presets()),
         scene.presented_question().map(|step| &step.question.prompt),

@@ -103,7 +103,7 @@ fn visit_lessons_and_slides(on_screen: ScreenCallback) {
         }
     }
     let mut session = open_with_query(&[("lecture", "quorums")]);
-    for slide in 0..session.scene().position.slides().len() {
+    for slide in 0..session.scene().position.unwrap().slides().len() {
         session.update(Intent::from(SlideIntent::GoToSlide(slide)));
         // Skip the quorum intersection overlay, which has its own renderer.
         if session.scene().intersection.is_none() {
@@ -122,7 +122,7 @@ fn visit_step(session: &mut Session, name: &str, on_screen: ScreenCallback) {
     settle(session);
     visit(session, "asked");
     session.update(Intent::from(LearnIntent::Reveal));
-    while !session.scene().position.answer_shown && session.active_run().is_playing() {
+    while !session.scene().is_answer_shown() && session.active_run().is_playing() {
         for _ in 0..FRAMES_PER_SCREEN {
             advance_frame(session);
         }
@@ -180,7 +180,7 @@ impl Screen<'_> {
     /// Describes a key for which the status headline and the lesson card mention different values,
     /// if there is one.
     pub fn value_mismatch(&self, lang: Lang) -> Option<String> {
-        let position = &self.session.scene().position;
+        let position = self.session.scene().position.unwrap();
         let step = position.step().filter(|_| position.answer_shown)?;
         if self.session.view() == View::Explore {
             return None;

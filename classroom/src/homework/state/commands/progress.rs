@@ -7,11 +7,10 @@ use quorate_grader::progress::{FILE_NAME, StudentProgress};
 use quorate_grader::task;
 use quorate_session::{BrowserEffect, Modal, Storage as _, ToastKind};
 
-use crate::activity::Scene;
 use crate::editor::state::ProgramSlot;
 use crate::extension::{Classroom, Controller, dialogs, storage_keys};
 use crate::homework::state::progress::{self, ProgressIntent};
-use crate::lesson::StepIndex;
+
 use crate::practice::state::results;
 
 const UNREADABLE_FILE_NAME: &str = "quorate-unreadable-practice.json";
@@ -20,13 +19,6 @@ impl Classroom {
     /// Returns the contents of the progress file.
     pub fn progress(&self) -> StudentProgress {
         progress::collect(&*self.storage, &self.programs)
-    }
-
-    /// Returns the step to resume at, if another tab or a progress file is further along in the
-    /// course than this tab.
-    pub fn later_saved_step(&self, scene: Scene<'_>) -> Option<StepIndex> {
-        let current = scene.position.built_in_step()?;
-        progress::saved_step(&*self.storage).filter(|saved| *saved > current)
     }
 
     /// Returns the stored practice results that cannot be read.

@@ -69,7 +69,8 @@ pub struct PresentationContent {
 /// The current position and display state of the presentation.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct PresentationState {
-    pub position: SavedPosition,
+    /// `None` unless a lesson or a lecture is being presented.
+    pub position: Option<SavedPosition>,
     /// Lines of text for a slide that has no run: the quorum intersection or the closing slide.
     pub replacement_text: Option<Vec<String>>,
     /// The simulated time that the audience sees.
@@ -235,40 +236,35 @@ impl SpeakerView {
     }
 
     fn position(&self) -> Option<CoursePosition> {
-        let saved = self.state.as_ref()?.position;
+        let saved = self.state.as_ref()?.position?;
         saved.restore(self.lesson.clone(), self.lecture.clone())
     }
 
     fn render_window(&self) -> Html {
         let lang = self.lang;
-        let (Some(state), Some(position)) = (&self.state, &self.position()) else {
+        let Some(state) = &self.state else {
             return html! { <main class="speaker"><p class="speaker-wait">{ t(lang, key!("speaker.wait")) }</p></main> };
         };
-        let slide_count = position.slides().len();
-        let progress = msg!(
-            "speaker.slide",
-            n = (position.slide_index() + 1) as u32,
-            total = slide_count as u32
-        );
-        let next = position.next();
-        let next = match next.lecture_slide() {
-            _ if position.slide_index() + 1 >= slide_count => None,
-            Some(slide) => Some(slide_title(slide, lang)),
-            None => next.step().map(|step| step_title(step, lang)),
-        };
+        let position = self.position();
+        let position = position.as_ref();
         html! {
             <main class="speaker" data-testid="speaker">
                 <header>
                     <b data-testid="elapsed-time">{ elapsed_text(state) }</b>
-                    <span>{ schedule_status(position, state) }</span>
-                    <span class="spacer" /><span data-testid="speaker-slide">{ render(&progress, lang) }</span>
+                    <span>{ position.and_then(|position| schedule_status(position, state)) }</span>
+                    <span class="spacer" />
+                    <span data-testid="speaker-slide">{ position.map(|position| slide_number(position, lang)) }</span>
                 </header>
-                <section class="speaker-notes">{ position.step().map(|step| notes(step, position, state)) }</section>
+                <section class="speaker-notes">
+                    { position.and_then(|position| Some(notes(position.step()?, position, state))) }
+                </section>
                 <aside>
                     <h2>{ t(lang, if state.blacked_out { key!("speaker.black") } else { key!("speaker.screen") }) }</h2>
                     <div class="speaker-preview">{ self.preview(position) }</div>
-                    <h2>{ t(lang, key!("speaker.next")) }</h2>
-                    <p>{ next }</p>
+                    if let Some(position) = position {
+                        <h2>{ t(lang, key!("speaker.next")) }</h2>
+                        <p>{ next_title(position, lang) }</p>
+                    }
                 </aside>
                 <footer>
                     { self.button("PageUp", key!("speaker.back"), "outline") }
@@ -280,12 +276,12 @@ impl SpeakerView {
         }
     }
 
-    fn preview(&self, position: &CoursePosition) -> Option<Html> {
+    fn preview(&self, position: Option<&CoursePosition>) -> Option<Html> {
         if let Some(lines) = &self.state.as_ref()?.replacement_text {
             return Some(html! { for line in lines { <p>{ inline_markup(line) }</p> } });
         }
         let panels = PanelData::capture(self.run.as_ref()?, None);
-        let slide = position.lecture_slide();
+        let slide = position.and_then(CoursePosition::lecture_slide);
         let layout = slide.and_then(|slide| slide.layout).unwrap_or_default();
         Some(html! {
             <StageView handle={self.stage.clone()} cluster={panels.cluster} selection={Selection::Nothing}
@@ -306,6 +302,22 @@ impl SpeakerView {
                 { t(self.lang, text) }
             </button>
         }
+    }
+}
+
+fn slide_number(position: &CoursePosition, lang: Lang) -> String {
+    let n = (position.slide_index() + 1) as u32;
+    let total = position.slides().len() as u32;
+    render(&msg!("speaker.slide", n = n, total = total), lang)
+}
+
+/// Returns the title of the next slide or step, unless this one is the last.
+fn next_title(position: &CoursePosition, lang: Lang) -> Option<String> {
+    let has_next = position.slide_index() + 1 < position.slides().len();
+    let next = position.next().filter(|_| has_next)?;
+    match next.lecture_slide() {
+        Some(slide) => Some(slide_title(slide, lang)),
+        None => next.step().map(|step| step_title(step, lang)),
     }
 }
 

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use quorate_app::app::App;
 use quorate_app::browser::url;
+use quorate_content::Content;
 use quorate_core::i18n::render;
 use quorate_session::{Intent, Session};
 use quorate_sim::scenario::Scenario;
@@ -11,14 +12,18 @@ use yew::prelude::*;
 
 use super::{PresentationContent, PresentationState, SpeakerChannel, SpeakerMessage};
 use crate::extension::ClassroomSession as _;
+use crate::lecture::Lecture;
 use crate::lecture::state::SlideIntent;
+use crate::lesson::Lesson;
 use crate::lesson::state::position::CoursePosition;
 
 /// Renders the invisible component that tells a speaker window what the audience sees.
 pub(crate) fn sender(app: &App) -> Html {
-    let (session, scene) = (app.session(), app.session().scene());
+    let session = app.session();
+    let scene = session.scene();
+    let position = scene.followed_position();
     let state = PresentationState {
-        position: scene.position.save(),
+        position: position.map(CoursePosition::save),
         replacement_text: replacement_text(session),
         time: scene.active.now(),
         blacked_out: session.presentation().blacked_out,
@@ -26,7 +31,7 @@ pub(crate) fn sender(app: &App) -> Html {
         start_ms: app.presentation_start_ms(),
     };
     html! {
-        <Sender {state} position={scene.position.clone()} run={Rc::new(scene.active.run().scenario())}
+        <Sender {state} position={position.cloned()} run={Rc::new(scene.active.run().scenario())}
             on_intent={app.context().on_intent} />
     }
 }
@@ -51,9 +56,17 @@ fn replacement_text(session: &Session) -> Option<Vec<String>> {
 #[derive(PartialEq, Properties)]
 struct SenderProps {
     state: PresentationState,
-    position: CoursePosition,
+    position: Option<CoursePosition>,
     run: Rc<Scenario>,
     on_intent: Callback<Intent>,
+}
+
+impl SenderProps {
+    /// Returns the lesson and the lecture that are being followed.
+    fn content(&self) -> Option<(&Content<Lesson>, Option<&Lecture>)> {
+        let position = self.position.as_ref()?;
+        Some((&position.lesson, position.lecture()))
+    }
 }
 
 struct Sender {
@@ -106,11 +119,7 @@ impl Component for Sender {
     fn changed(&mut self, ctx: &Context<Self>, old: &SenderProps) -> bool {
         let props = ctx.props();
         if self.is_connected {
-            let (position, old_position) = (&props.position, &old.position);
-            if props.run != old.run
-                || position.lesson != old_position.lesson
-                || position.lecture() != old_position.lecture()
-            {
+            if props.run != old.run || props.content() != old.content() {
                 self.send_content(props);
             }
             self.send(&SpeakerMessage::State(props.state.clone()));
@@ -125,11 +134,11 @@ impl Component for Sender {
 
 impl Sender {
     fn send_content(&self, props: &SenderProps) {
-        let position = &props.position;
-        let is_user_defined = position.built_in_step().is_none();
+        let position = props.position.as_ref();
+        let user_defined = position.filter(|position| position.built_in_step().is_none());
         self.send(&SpeakerMessage::Content(Box::new(PresentationContent {
-            lecture: position.lecture().cloned(),
-            lesson: is_user_defined.then(|| (*position.lesson).clone()),
+            lecture: position.and_then(CoursePosition::lecture).cloned(),
+            lesson: user_defined.map(|position| (*position.lesson).clone()),
             run: (*props.run).clone(),
         })));
     }
