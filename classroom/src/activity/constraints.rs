@@ -22,6 +22,7 @@ impl Scene<'_> {
             hidden: self.hidden(),
             scenario: self.scenario_kind(),
             acts_in_place: is_practice,
+            is_borrowed: !self.is_users_own(),
             name: self.name(player.lang()),
             // In "Be a node", the card describes what happens.
             captions: is_practice

@@ -26,6 +26,8 @@ pub(crate) struct RunState {
     pub activity: Activity,
     /// The run was opened from the step or slide at `position`.
     pub is_step_run: bool,
+    /// The run came with a lesson or a slide, or is a variant of one that did.
+    pub is_from_course: bool,
     /// The figure that the run was started from.
     pub origin: Option<Figure>,
     /// The row of an article or the card of a system from which the run was opened.
@@ -47,6 +49,7 @@ pub(crate) struct RunState {
 impl RunState {
     pub(crate) fn new(position: Option<CoursePosition>, activity: Activity) -> RunState {
         RunState {
+            is_from_course: position.is_some(),
             position,
             activity,
             is_step_run: false,
@@ -75,7 +78,10 @@ impl RunState {
             .position
             .as_ref()
             .filter(|position| position.lecture().is_some());
-        RunState::new(position.cloned(), activity)
+        RunState {
+            position: position.cloned(),
+            ..RunState::new(None, activity)
+        }
     }
 
     /// Ends the lecture, if there is one. Returns `true` if that leaves no lesson to return to, because the
@@ -102,9 +108,11 @@ impl DocumentPart for RunState {
     fn inherited(&self, relation: Relation) -> Rc<dyn DocumentPart> {
         let mut next = self.for_other_run(Activity::Sandbox);
         next.is_new = true;
-        // Work on a program continues, such as in a cluster of another size.
         if relation != Relation::Unrelated {
-            (next.editor, next.is_own_program) = (self.editor.clone(), self.is_own_program);
+            next.is_from_course = self.is_from_course;
+            // Work on a program continues, such as in a cluster of another size.
+            next.editor = self.editor.clone();
+            next.is_own_program = self.is_own_program;
             if let Activity::Task(attempt) = &self.activity {
                 next.activity = Activity::Task(TaskAttempt {
                     has_user_setup: true,

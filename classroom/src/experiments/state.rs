@@ -47,7 +47,7 @@ pub const fn panel(experiment: usize) -> Panel {
 
 impl Controller<'_> {
     pub(crate) fn on_experiment(&mut self, intent: ExperimentIntent) {
-        self.request_view(View::Explore);
+        self.switch_view(View::Explore);
         let start = match intent {
             ExperimentIntent::Open => None,
             ExperimentIntent::OpenAt(start) => Some(start),

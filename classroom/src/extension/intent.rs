@@ -7,7 +7,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_session::extension::ExtensionIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::search::SearchIntent;
-use quorate_session::{Intent, Tool};
+use quorate_session::{Intent, Tool, View};
 
 use super::Controller;
 use crate::articles::state::OpenRun;
@@ -130,8 +130,12 @@ impl Controller<'_> {
     /// nothing is left for the player to do.
     fn take_over(&mut self, intent: &Intent) -> Result<bool, LocalizedMsg> {
         Ok(match intent {
+            Intent::View(View::Explore) => {
+                self.explore()?;
+                true
+            }
             Intent::View(view) => {
-                self.request_view(*view);
+                self.switch_view(*view);
                 true
             }
             Intent::Present(intent) => self.on_present(*intent),

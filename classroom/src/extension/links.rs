@@ -45,6 +45,7 @@ pub(super) fn parts(active: &ActiveRun, purpose: LinkPurpose) -> LinkParts {
         is_step_run: _,
         intersection: _,
         // These record how the sender got here.
+        is_from_course: _,
         origin: _,
         opened_from: _,
         is_own_program: _,

@@ -32,7 +32,7 @@ impl Controller<'_> {
 
     /// Gives the open document the classroom's part if it has none yet. If it has another run, also
     /// closes the places in which that was chosen.
-    pub(super) fn adopt_document(&mut self) {
+    pub(crate) fn adopt_document(&mut self) {
         let (part, _) = self.player.active_run.extension_mut();
         let saved = match part {
             ExtensionState::Typed(_) | ExtensionState::Unset => None,

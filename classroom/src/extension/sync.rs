@@ -54,6 +54,8 @@ impl Controller<'_> {
                 .sync(practice, &mut player.job_ids, &mut player.effects);
         }
         let mut constraints = self.scene().constraints(self.player);
+        // A page pauses the sandbox, which is not how the user has left it.
+        constraints.is_borrowed |= self.classroom.page.is_some();
         let chrome = &mut constraints.chrome;
         chrome.section = Some(self.classroom.section(self.player).id());
         chrome.replaces_run = self.classroom.page.is_some();

@@ -1,6 +1,7 @@
 //! Which page is open, and which section the user is in.
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_session::{Intent, Player, View};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -156,6 +157,27 @@ impl Scene<'_> {
         let examples = is_example.then(|| Page::Examples.into());
         self.opened_from.or(examples)
     }
+
+    /// Returns the section that the run's activity belongs to.
+    fn section(self) -> SiteSection {
+        match self.activity {
+            _ if self.article_row().is_some() => SiteSection::Learn,
+            Activity::Lesson | Activity::Challenge(_) => SiteSection::Learn,
+            Activity::Practice(practice) if practice.round().is_none() => SiteSection::Explore,
+            Activity::Practice(_) | Activity::Figure(_) | Activity::Task(_) => {
+                SiteSection::Practice
+            }
+            Activity::Sandbox if self.origin.is_some() || self.is_own_program => {
+                SiteSection::Practice
+            }
+            Activity::Sandbox => SiteSection::Explore,
+        }
+    }
+
+    /// Returns `true` if the user has chosen the run for free exploration.
+    pub(crate) fn is_users_own(self) -> bool {
+        self.section() == SiteSection::Explore && !self.is_from_course && self.position.is_none()
+    }
 }
 
 impl Classroom {
@@ -164,20 +186,9 @@ impl Classroom {
         if let Some(open) = self.page {
             return open.page.section();
         }
-        let scene = Scene::of(player.active_run());
-        match scene.activity {
-            _ if player.view() == View::Guided || scene.article_row().is_some() => {
-                SiteSection::Learn
-            }
-            Activity::Lesson | Activity::Challenge(_) => SiteSection::Learn,
-            Activity::Practice(practice) if practice.round().is_none() => SiteSection::Explore,
-            Activity::Practice(_) | Activity::Figure(_) | Activity::Task(_) => {
-                SiteSection::Practice
-            }
-            Activity::Sandbox if scene.origin.is_some() || scene.is_own_program => {
-                SiteSection::Practice
-            }
-            Activity::Sandbox => SiteSection::Explore,
+        match player.view() {
+            View::Guided => SiteSection::Learn,
+            View::Explore | View::Present => Scene::of(player.active_run()).section(),
         }
     }
 }
@@ -209,26 +220,23 @@ impl Controller<'_> {
         self.player.modal.close(dialogs::LIBRARY);
     }
 
-    /// Goes to the Explore section: to the run on screen if that is a sandbox or a lesson's run,
-    /// and otherwise to a new sandbox.
-    pub(crate) fn explore(&mut self) {
-        // A sandbox is live, so it continues when the page that paused it is closed.
-        if self.classroom.page.is_some()
+    /// Goes to the Explore section: to the run on screen if that is the user's own or is being presented,
+    /// and otherwise to their own sandbox.
+    pub(crate) fn explore(&mut self) -> Result<(), LocalizedMsg> {
+        if !self.scene().is_users_own() && self.player.view() != View::Present {
+            self.player.return_to_own_sandbox()?;
+            self.adopt_document();
+        } else if self.classroom.page.is_some()
             && self.player.is_idle_sandbox()
             && self.player.active_run.hold().is_none()
-            && self.scene().figure().is_none()
         {
+            // A sandbox is live, so it continues when the page that paused it is closed.
             self.player
                 .active_run
                 .set_playing(!self.player.reduced_motion());
         }
-        self.close_navigation();
         self.state_mut().opened_from = None;
-        match self.classroom.section(self.player) {
-            SiteSection::Learn | SiteSection::Practice if self.player.view() == View::Explore => {
-                self.player.open_default_sandbox();
-            }
-            _ => self.switch_view(View::Explore),
-        }
+        self.switch_view(View::Explore);
+        Ok(())
     }
 }

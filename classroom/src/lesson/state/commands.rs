@@ -14,14 +14,6 @@ use crate::landing::state::Page;
 use crate::lecture::state::SlideControls;
 
 impl Controller<'_> {
-    /// Switches to the view that the user asks for.
-    pub(crate) fn request_view(&mut self, view: View) {
-        match view {
-            View::Explore => self.explore(),
-            View::Guided | View::Present => self.switch_view(view),
-        }
-    }
-
     pub(crate) fn switch_view(&mut self, mut view: View) {
         self.close_navigation();
         let old_view = self.player.view();
@@ -83,6 +75,14 @@ impl Controller<'_> {
                     self.switch_view(View::Explore);
                 }
                 self.restart_step();
+            }
+            LearnIntent::TryRun => self.switch_view(View::Explore),
+            LearnIntent::WatchTrial(scenario) => {
+                let run = self.player.active_run.id();
+                self.player.open_scenario(scenario);
+                if self.player.active_run.id() != run {
+                    self.state_mut().is_from_course = true;
+                }
             }
             LearnIntent::StartChallenge(index) => self.start_challenge(index),
             LearnIntent::GiveUp => self.search_challenge(),

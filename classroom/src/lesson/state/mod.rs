@@ -6,10 +6,14 @@ pub(crate) mod place;
 pub mod position;
 pub(crate) mod step;
 
+use std::rc::Rc;
+
+use quorate_sim::scenario::Scenario;
+
 use super::StepIndex;
 
 /// A command for navigating a lesson or the steps of a lecture.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub enum LearnIntent {
     /// Answers the question with the option at this index.
     Guess(usize),
@@ -26,6 +30,10 @@ pub enum LearnIntent {
     GoTo(StepIndex),
     /// Returns to the lesson's card from a challenge or a changed run, and restarts the step.
     Return,
+    /// Continues with the lesson's run in the Explore view.
+    TryRun,
+    /// Opens the run of one of an exercise's trials.
+    WatchTrial(Rc<Scenario>),
     /// Starts the lesson's challenge with this index.
     StartChallenge(usize),
     /// Lets the model checker attempt the current challenge.

@@ -9,7 +9,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedString;
 use quorate_core::{key, msg};
 use quorate_run::catalog;
-use quorate_session::{Intent, View};
+use quorate_session::Intent;
 use yew::prelude::*;
 
 use super::exercise::{ClassifyExerciseView, ParameterExerciseView};
@@ -183,7 +183,7 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
             </Button>
             <p class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }
-                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>
+                <Button id="learn-explore" class="link" intent={Intent::from(LearnIntent::TryRun)}>
                     { context.t(key!("learn.free_play")) }
                 </Button>
             </p>
@@ -371,7 +371,7 @@ fn changed_run_notice(context: &AppContext) -> Html {
             </Button>
             <p class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }
-                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>
+                <Button id="learn-explore" class="link" intent={Intent::from(LearnIntent::TryRun)}>
                     { context.t(key!("learn.continue")) }
                 </Button>
             </p>

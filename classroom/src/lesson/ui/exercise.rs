@@ -12,6 +12,7 @@ use quorate_session::Intent;
 use yew::prelude::*;
 
 use crate::lesson::exercise::parameters::{ParamRange, ParameterTrial, ParameterTrialResult};
+use crate::lesson::state::LearnIntent;
 use crate::lesson::{ClassifyExercise, ParameterExercise};
 
 #[derive(Properties, PartialEq)]
@@ -73,7 +74,8 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             <li {class}>
                 { outline_icon(icon) }
                 <span>{ trial.text.in_lang(lang) }{ " " }{ availability }</span>
-                <Button id="trial-watch" class="link" intent={Intent::OpenScenario(result.scenario.clone())}>
+                <Button id="trial-watch" class="link"
+                    intent={Intent::from(LearnIntent::WatchTrial(result.scenario.clone()))}>
                     { context.t(key!("exercise.watch")) }
                 </Button>
             </li>

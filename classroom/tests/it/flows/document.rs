@@ -104,7 +104,7 @@ fn example_with_the_scenario_of_a_lesson_step_stays_an_example() {
 fn reset_of_a_lesson_run_keeps_its_settings_and_its_plan() {
     let mut user = open_with_query(&[("lesson", "read-write-quorums"), ("step", "3")]);
     let scenario = user.session.active_run().run().scenario();
-    for intent in [Intent::View(View::Explore), KILL, Intent::ResetRun] {
+    for intent in [LearnIntent::TryRun.into(), KILL, Intent::ResetRun] {
         user.dispatch(intent);
     }
     assert_eq!(user.session.active_run().run().scenario(), scenario);

@@ -146,15 +146,6 @@ fn solved_challenge_can_be_undone_and_reentered() {
 }
 
 #[test]
-fn explore_keeps_lesson_run() {
-    let mut user = open_with_query(&[("view", "explore")]);
-    user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 2, step: 0 }));
-    let hash = user.hash();
-    user.dispatch(Intent::View(View::Explore));
-    assert_eq!(user.hash(), hash);
-}
-
-#[test]
 fn playback_started_during_replay_stops_at_the_question() {
     let mut user = open_with_query(&[("lesson", "in-sync-replicas"), ("view", "present")]);
     MS_PER_CLOCK_READING.set(5.0);

@@ -9,7 +9,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_run::BranchId;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
 use quorate_session::share::url::UrlFragment;
-use quorate_session::{BrowserEffect, Intent, PresentIntent, View};
+use quorate_session::{BrowserEffect, Intent, PresentIntent};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 
@@ -31,7 +31,7 @@ fn link_restores_position_branches_and_question() {
     });
     assert_eq!(recipient.hash(), user.hash());
 
-    user.dispatch(Intent::View(View::Explore));
+    user.dispatch(LearnIntent::TryRun.into());
     user.dispatch(Intent::GoToStep(10));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
     let modified_link = user.link();

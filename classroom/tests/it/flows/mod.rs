@@ -20,6 +20,7 @@ mod lessons;
 mod library;
 mod links;
 mod navigation;
+mod own_sandbox;
 mod practice;
 mod program_files;
 mod programs;

@@ -130,7 +130,7 @@ fn learn_opens_a_lesson_and_back_returns_to_the_run() {
 #[test]
 fn changes_to_a_lesson_run_stay_in_explore() {
     let mut user = open_with_query(&[("lesson", "partitions")]);
-    user.dispatch(Intent::View(View::Explore));
+    user.dispatch_learn(LearnIntent::TryRun);
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
     let hash = user.hash();
     user.go_back();

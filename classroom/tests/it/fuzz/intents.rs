@@ -292,6 +292,8 @@ impl Generator<'_> {
             2 => GoTo(self.lesson_step()),
             2 => StartChallenge(self.below(2)),
             2 => GiveUp,
+            2 => TryRun,
+            1 => WatchTrial(Rc::new(self.pick(&self.corpus.scenarios).clone())),
             1 => Return,
         })
     }

@@ -19,6 +19,9 @@ pub struct Constraints {
     pub scenario: ScenarioKind,
     /// In a presentation, actions start no what-if.
     pub acts_in_place: bool,
+    /// The run is on screen for the extension's purposes, so it does not become the user's
+    /// [own sandbox](crate::Player::return_to_own_sandbox).
+    pub is_borrowed: bool,
     /// Replaces the name of the run.
     pub name: Option<String>,
     /// Replaces the captions of the run.

@@ -27,7 +27,7 @@ use quorate_run::Run;
 use quorate_sim::scenario::file::Caption;
 
 use crate::active_run::presets::Presets;
-use crate::document::undo::UndoStack;
+use crate::document::undo::{Bookmark, UndoStack};
 use crate::extension::PanelPlace;
 use crate::files::FileState;
 use crate::hints::Hint;
@@ -53,6 +53,8 @@ pub struct Player {
     undo_stack: UndoStack,
     /// The runs that were on screen last, oldest first, so that undo and Back need not simulate them.
     recent_runs: Vec<(RunId, Run)>,
+    /// The run that the user last explored freely, as they left it.
+    pub(crate) own_sandbox: Option<Bookmark>,
     /// The user has applied actions to the cluster, and the extension has not been told yet.
     pub(crate) has_acted: bool,
 
@@ -89,6 +91,7 @@ impl Player {
             active_run: sandbox::first_run(params, &presets),
             undo_stack: UndoStack::default(),
             recent_runs: Vec::new(),
+            own_sandbox: None,
             has_acted: false,
 
             view: View::Explore,

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::catalog;
 use quorate_sim::scenario::file::LayoutName;
@@ -73,12 +74,29 @@ impl Player {
     }
 
     /// Opens the sandbox that the Explore view starts with.
-    pub fn open_default_sandbox(&mut self) {
+    fn open_default_sandbox(&mut self) {
         self.load(sandbox::document(sandbox::DEFAULT_PROTOCOL, None));
         self.active_run
             .set_layout(sandbox::remembered_layout(&*self.storage));
         self.switch_view(View::Explore);
         self.active_run.set_playing(!self.reduced_motion());
+    }
+
+    /// Returns `true` if the run on screen is the user's own, and not the extension's or an example that
+    /// they only watch.
+    pub(crate) fn shows_own_sandbox(&self) -> bool {
+        let active = &self.active_run;
+        let is_watched = active.tour().is_some_and(|tour| !tour.is_left) && !active.is_modified();
+        !active.constraints().is_borrowed && !is_watched
+    }
+
+    /// Shows the run that was last the user's own, with its undo steps, or else the default sandbox.
+    pub fn return_to_own_sandbox(&mut self) -> Result<(), LocalizedMsg> {
+        match self.own_sandbox.clone() {
+            Some(bookmark) => self.return_to(&bookmark)?,
+            None => self.open_default_sandbox(),
+        }
+        Ok(())
     }
 
     pub(crate) fn go_home(&mut self) {

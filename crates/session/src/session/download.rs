@@ -65,6 +65,7 @@ pub(super) fn before_question(link: &UrlFragment) -> Option<UrlFragment> {
 pub(super) fn held_link_constraints() -> Constraints {
     Constraints {
         hidden: Hidden::Outcome,
+        is_borrowed: true,
         chrome: Chrome {
             hides_client_buttons: true,
             ..Chrome::default()

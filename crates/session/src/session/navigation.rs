@@ -97,6 +97,10 @@ impl Session {
         let (history, extension) = (self.browser_history.as_ref(), self.extension.as_ref());
         let session = SavedSession {
             bookmark: self.bookmark(),
+            own_sandbox: self
+                .own_sandbox
+                .clone()
+                .filter(|_| !self.shows_own_sandbox()),
             view: self.view,
             speed_control: self.speed_control(),
             history: history.map(History::to_saved),
@@ -157,10 +161,14 @@ impl Session {
         )
     }
 
-    /// Records what is open in the current visit. Called before each input, since playback may have
-    /// moved on since the last one, and this one may leave the visit.
+    /// Records what is open in the current visit, and as the user's own sandbox if it is that. Called before
+    /// each input, since playback may have moved on since the last one, and this one may leave the run.
     pub(super) fn update_bookmark(&mut self) {
-        let (location, bookmark) = (self.location(), self.bookmark());
+        let location = self.location();
+        let bookmark = self.bookmark();
+        if self.shows_own_sandbox() {
+            self.player.own_sandbox = Some(bookmark.clone());
+        }
         if let Some(history) = &mut self.browser_history {
             history.update_bookmark(&location, bookmark);
         }

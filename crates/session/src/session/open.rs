@@ -69,6 +69,7 @@ impl Session {
         if !params.allows_playback() {
             self.player.active_run.pause();
         }
+        self.player.own_sandbox = saved.own_sandbox;
         self.player.playback.speed_control = saved.speed_control;
         self.player.side_panel.follow_selection(true);
         self.offer_or_report(Source::Reload {

@@ -39,6 +39,8 @@ pub struct SavedState {
 #[derive(Serialize, Deserialize)]
 pub(crate) struct SavedSession {
     pub bookmark: Bookmark,
+    /// `None` if that is on screen.
+    pub own_sandbox: Option<Bookmark>,
     pub view: View,
     pub speed_control: SpeedControl,
     pub history: Option<History>,
