@@ -67,7 +67,7 @@ pub enum ActionCategory {
 }
 
 /// The learner's progress on a challenge.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum ChallengeStatus {
     #[default]
     Unsolved,

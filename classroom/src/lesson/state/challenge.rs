@@ -12,16 +12,16 @@ use crate::lesson::{Challenge, Lesson};
 /// every frame.
 const GRADE_INTERVAL_MS: f64 = 300.0;
 
-/// The user's attempt at a challenge. It is graded repeatedly, until it has succeeded or failed,
-/// and again after a reload.
+/// The user's attempt at a challenge. It is graded repeatedly, until it has succeeded or failed.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct ChallengeAttempt {
     #[serde(with = "saved_lesson")]
     lesson: Content<Lesson>,
     /// The index into the lesson's challenges.
     index: usize,
-    #[serde(skip)]
     status: ChallengeStatus,
+    /// The number of actions in the schedule at the last grading.
+    action_count: usize,
     /// The run's change counter at the last grading.
     #[serde(skip)]
     revision: u64,
@@ -37,6 +37,7 @@ impl ChallengeAttempt {
             lesson: lesson.clone(),
             index,
             status: ChallengeStatus::Unsolved,
+            action_count: 0,
             revision: 0,
             graded_at_ms: 0.0,
         })
@@ -63,6 +64,14 @@ impl ChallengeAttempt {
         self.is_undecided() && self.revision != revision
     }
 
+    /// Withdraws the result if undo has taken back an action that led to it. The undo steps from before a
+    /// reload are rebuilt from the latest document, so they all have its result.
+    pub(crate) fn follow_undo(&mut self, run: &Run) {
+        if run.schedule().len() < self.action_count {
+            self.status = ChallengeStatus::Unsolved;
+        }
+    }
+
     /// Grades `run` if a grading is due. Returns `true` if the attempt has just succeeded or
     /// failed.
     pub(crate) fn grade(&mut self, run: &Run, now_ms: f64) -> bool {
@@ -71,7 +80,9 @@ impl ChallengeAttempt {
             return false;
         }
         self.status = self.challenge().evaluate(run);
-        (self.revision, self.graded_at_ms) = (revision, now_ms);
+        self.action_count = run.schedule().len();
+        self.revision = revision;
+        self.graded_at_ms = now_ms;
         !self.is_undecided()
     }
 }

@@ -77,6 +77,15 @@ impl Controller<'_> {
                 self.restart_step();
             }
             LearnIntent::TryRun => self.switch_view(View::Explore),
+            LearnIntent::Exercise(intent) => {
+                if let Some(end) = self
+                    .position_mut()
+                    .filter(|position| position.step().is_none())
+                {
+                    end.exercise.update(&end.lesson, intent);
+                    self.record_place();
+                }
+            }
             LearnIntent::WatchTrial(scenario) => {
                 let run = self.player.active_run.id();
                 self.player.open_scenario(scenario);

@@ -2,6 +2,7 @@
 
 pub mod challenge;
 mod commands;
+pub mod exercise;
 pub(crate) mod place;
 pub mod position;
 pub(crate) mod step;
@@ -11,6 +12,7 @@ use std::rc::Rc;
 use quorate_sim::scenario::Scenario;
 
 use super::StepIndex;
+use exercise::ExerciseIntent;
 
 /// A command for navigating a lesson or the steps of a lecture.
 #[derive(Clone, PartialEq, Debug)]
@@ -32,6 +34,8 @@ pub enum LearnIntent {
     Return,
     /// Continues with the lesson's run in the Explore view.
     TryRun,
+    /// Answers an exercise at the end of a lesson.
+    Exercise(ExerciseIntent),
     /// Opens the run of one of an exercise's trials.
     WatchTrial(Rc<Scenario>),
     /// Starts the lesson's challenge with this index.

@@ -9,6 +9,7 @@ use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use serde::{Deserialize, Serialize};
 
+use super::exercise::ExerciseAnswers;
 use crate::lecture::{Lecture, Slide, SlideContent};
 use crate::lesson::{self, Lesson, LessonStep, StepIndex};
 
@@ -27,6 +28,8 @@ pub struct CoursePosition {
     pub answer: Option<Answer>,
     /// The run has reached the time at which the answer is visible.
     pub answer_shown: bool,
+    /// Only the end of a lesson has exercises.
+    pub exercise: ExerciseAnswers,
     /// The step was opened by itself, as the question of a link or the last slide of a lecture. That is no
     /// work on the course, unless the user goes on to another step.
     pub is_standalone: bool,
@@ -85,6 +88,7 @@ impl CoursePosition {
             step_index: 0,
             answer: None,
             answer_shown: false,
+            exercise: ExerciseAnswers::default(),
             is_standalone: false,
             lecture_position: None,
             failed_assertions: Rc::default(),
@@ -201,11 +205,14 @@ impl CoursePosition {
         })
     }
 
-    /// Returns the start of the current step.
+    /// Returns the start of the current step. The end of a lesson keeps the answers to its exercises.
     pub(crate) fn restarted(&self) -> CoursePosition {
         match &self.lecture_position {
             Some(position) => self.at_slide(position.slide),
-            None => self.at_step(self.step_index),
+            None => CoursePosition {
+                exercise: self.exercise.clone(),
+                ..self.at_step(self.step_index)
+            },
         }
     }
 

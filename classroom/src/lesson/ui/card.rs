@@ -12,10 +12,11 @@ use quorate_run::catalog;
 use quorate_session::Intent;
 use yew::prelude::*;
 
-use super::exercise::{ClassifyExerciseView, ParameterExerciseView};
+use super::exercise::{ClassifyExerciseView, ParameterExerciseView, on_click};
 use crate::experiments;
 use crate::landing::state::Page;
 use crate::lesson::state::LearnIntent;
+use crate::lesson::state::exercise::ExerciseIntent;
 use crate::lesson::state::position::{Answer, CoursePosition};
 use crate::lesson::{self, Lesson, LessonStep};
 use crate::overlap::state::IntersectionIntent;
@@ -253,7 +254,7 @@ struct LessonEndProps {
 fn LessonEnd(props: &LessonEndProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
-    let exercise_open = use_state_eq(|| false);
+    let answers = &props.position.exercise;
     let lesson = &props.position.lesson;
     let leads_to_overview = lesson.next.is_none() && props.position.next().is_none();
     let is_last =
@@ -275,14 +276,14 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             </Button>
         },
     };
-    if *exercise_open {
+    if answers.is_open {
         let content = html! {
             <>
                 { lesson.parameter_exercise.as_ref().map(|exercise| html! {
-                    <ParameterExerciseView exercise={exercise.clone()} />
+                    <ParameterExerciseView exercise={exercise.clone()} answers={answers.clone()} />
                 }) }
                 { lesson.classify_exercise.as_ref().map(|exercise| html! {
-                    <ClassifyExerciseView exercise={exercise.clone()} />
+                    <ClassifyExerciseView exercise={exercise.clone()} answers={answers.clone()} />
                 }) }
                 { next_button }
             </>
@@ -304,8 +305,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
         </Button>
     };
     let start_exercise = || {
-        let exercise_open = exercise_open.clone();
-        let onclick = move |_: MouseEvent| exercise_open.set(true);
+        let onclick = on_click(&context, ExerciseIntent::Open);
         html! {
             <button type="button" class="outline" data-testid="exercise-start" {onclick}>
                 { context.t(key!("exercise.begin")) }

@@ -1,7 +1,7 @@
 //! Exercises on the lesson card: choosing parameters, which simulated trials then check, and
 //! classifying items.
 
-use quorate_app::context::{Button, use_app_context};
+use quorate_app::context::{AppContext, Button, use_app_context};
 use quorate_app::widgets::icons::{Icon, outline_icon};
 use quorate_app::widgets::{inline_markup, use_document_flag};
 use quorate_core::i18n::render;
@@ -13,11 +13,17 @@ use yew::prelude::*;
 
 use crate::lesson::exercise::parameters::{ParamRange, ParameterTrial, ParameterTrialResult};
 use crate::lesson::state::LearnIntent;
+use crate::lesson::state::exercise::{ExerciseAnswers, ExerciseIntent};
 use crate::lesson::{ClassifyExercise, ParameterExercise};
+
+pub(super) fn on_click(context: &AppContext, intent: ExerciseIntent) -> Callback<MouseEvent> {
+    context.callback(Intent::from(LearnIntent::Exercise(intent)))
+}
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ParameterExerciseProps {
     pub exercise: ParameterExercise,
+    pub answers: ExerciseAnswers,
 }
 
 #[component]
@@ -25,18 +31,23 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
     let exercise = &props.exercise;
-    let values = use_state(|| vec![None; exercise.settings.len()]);
-    let results = use_state(Vec::<ParameterTrialResult>::new);
+    let selected_values = props.answers.complete_values();
+    let checked_values = selected_values.clone().filter(|_| props.answers.is_checked);
+    let results = use_memo((exercise.clone(), checked_values), |(exercise, values)| {
+        values
+            .as_ref()
+            .map_or_else(Vec::new, |values| exercise.run_trials(values))
+    });
     let setting = |(index, setting): (usize, &ParamRange)| {
         let value = |value: u32| {
-            let (values, results) = (values.clone(), results.clone());
-            let pressed = values[index] == Some(value);
-            let onclick = move |_: MouseEvent| {
-                let mut changed = (*values).clone();
-                changed[index] = Some(value);
-                values.set(changed);
-                results.set(Vec::new());
-            };
+            let pressed = props.answers.values.get(index) == Some(&Some(value));
+            let onclick = on_click(
+                &context,
+                ExerciseIntent::SetValue {
+                    setting: index,
+                    value,
+                },
+            );
             html! {
                 <button type="button" key={value} data-testid={format!("{}-{value}", setting.param)}
                     aria-pressed={pressed.to_string()} {onclick}>{ value }</button>
@@ -49,17 +60,8 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             </fieldset>
         }
     };
-    let selected_values: Option<Vec<u32>> = values.iter().copied().collect();
     let ready = selected_values.is_some();
-    let onclick = {
-        let (exercise, selected_values, results) =
-            (exercise.clone(), selected_values.clone(), results.clone());
-        move |_: MouseEvent| {
-            if let Some(selected_values) = &selected_values {
-                results.set(exercise.run_trials(selected_values));
-            }
-        }
-    };
+    let onclick = on_click(&context, ExerciseIntent::Check);
     let trial_row = |(trial, result): (&ParameterTrial, &ParameterTrialResult)| {
         let availability = result.availability.map(|cases| {
             let share = format_share(cases.up as f64, cases.down as f64);
@@ -107,6 +109,7 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
 #[derive(Properties, PartialEq)]
 pub(crate) struct ClassifyExerciseProps {
     pub exercise: ClassifyExercise,
+    pub answers: ExerciseAnswers,
 }
 
 /// Asks for the category of each item in turn, with feedback on the previous answer and a final
@@ -116,8 +119,7 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
     let exercise = &props.exercise;
-    // The 1-based category chosen for each item so far.
-    let answers = use_state(Vec::<usize>::new);
+    let answers = &props.answers.categories;
     use_document_flag("data-question", answers.len() < exercise.items.len());
     let correct = answers.iter().zip(&exercise.items);
     let correct = correct.filter(|(answer, item)| **answer == item.kind);
@@ -142,12 +144,7 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
     let current = match exercise.items.get(answers.len()) {
         Some(item) => {
             let category = |(index, category): (usize, &LocalizedString)| {
-                let answers = answers.clone();
-                let onclick = move |_: MouseEvent| {
-                    let mut updated = (*answers).clone();
-                    updated.push(index + 1);
-                    answers.set(updated);
-                };
+                let onclick = on_click(&context, ExerciseIntent::Classify(index + 1));
                 html! {
                     <button type="button" key={index} class="option" data-testid={format!("category-{}", index + 1)}
                         {onclick}>
@@ -163,8 +160,7 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
             }
         }
         None => {
-            let answers = answers.clone();
-            let onclick = move |_: MouseEvent| answers.set(Vec::new());
+            let onclick = on_click(&context, ExerciseIntent::ClassifyAgain);
             let feedback = render(
                 &msg!("exercise.score", count = correct, total = total),
                 lang,

@@ -21,20 +21,12 @@ use card::LessonCard;
 pub(crate) fn card(app: &App) -> Html {
     let (session, scene) = (app.session(), app.session().scene());
     let is_visible = session.view() == View::Guided;
-    // Keep the card mounted while the user watches an exercise's test run, so that the exercise keeps
-    // its inputs.
-    let place = || Some(session.classroom().course_place()).filter(|place| place.step().is_none());
-    let position = if is_visible {
-        scene.position.cloned()
-    } else {
-        place()
-    };
     html! {
         <aside class="lesson-card floating left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
-            if let Some(position) = position {
+            if let Some(position) = scene.position.filter(|_| is_visible) {
                 <LessonCard position={position.clone()} is_run_unchanged={scene.is_step_unchanged()}
                     awaiting_answer={scene.is_asking()} figure={history_chart(session)}
-                    conclusion={articles::ui::conclusion(app).filter(|_| is_visible)} />
+                    conclusion={articles::ui::conclusion(app)} />
                 { lint_warnings(key!("lesson.has_errors"), &position.failed_assertions, session.lang()) }
             }
         </aside>

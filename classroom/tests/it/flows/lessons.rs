@@ -5,20 +5,24 @@ use std::rc::Rc;
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::landing::state::Page;
 use quorate_classroom::lecture::state::SlideIntent;
+use quorate_classroom::lesson;
 use quorate_classroom::lesson::exercise::challenge::ChallengeStatus;
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::challenge::ChallengeAttempt;
+use quorate_classroom::lesson::state::exercise::ExerciseIntent;
 use quorate_classroom::lesson::state::position::Answer;
-use quorate_classroom::lesson::{self, StepIndex};
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::embed::EmbedCommand;
 use quorate_session::{Hidden, Intent, Session, View};
+use quorate_sim::action::Action;
 use quorate_view::status::StatusKind;
 
 use crate::flows::student::Student as _;
-use crate::flows::user::{Launch, MS_PER_CLOCK_READING, MemoryStorage, launch, open_with_query};
+use crate::flows::user::{
+    Launch, MS_PER_CLOCK_READING, MemoryStorage, TestUser, launch, open_with_query,
+};
 
 #[test]
 fn all_lessons_play_to_completion() {
@@ -98,6 +102,91 @@ fn challenge_status(session: &Session) -> ChallengeStatus {
     attempt.expect("a challenge is open").status()
 }
 
+fn solve(user: &mut TestUser, challenge: &lesson::Challenge) {
+    for planned in &challenge.solution {
+        let reached = user
+            .session
+            .handle_command(EmbedCommand::GoToTime(planned.at));
+        reached.expect("seeking should succeed");
+        user.dispatch(Intent::ApplyAction(planned.action));
+    }
+    let is_solved =
+        |session: &Session| matches!(challenge_status(session), ChallengeStatus::Solved { .. });
+    // Playback pauses at each property violation, so keep resuming it.
+    while !is_solved(&user.session) {
+        user.dispatch(Intent::Play(true));
+        let is_stopped =
+            |session: &Session| is_solved(session) || !session.active_run().is_playing();
+        user.wait_for(&challenge.text.en, is_stopped);
+    }
+}
+
+#[test]
+fn solved_challenge_stays_solved_after_further_actions_and_a_reload() {
+    let mut user = open_with_query(&[("lesson", "partitions"), ("challenge", "1")]);
+    let challenge = user
+        .session
+        .scene()
+        .activity
+        .challenge()
+        .unwrap()
+        .challenge()
+        .clone();
+    solve(&mut user, &challenge);
+    let solved = challenge_status(&user.session);
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
+    user.press_keys(&["h"]);
+    let mut user = user.reload();
+    user.wait_ms(1_000.0);
+    assert_eq!(challenge_status(&user.session), solved);
+
+    while user.session.active_run().is_modified() {
+        user.dispatch(Intent::Undo);
+    }
+    assert_eq!(challenge_status(&user.session), ChallengeStatus::Unsolved);
+}
+
+#[test]
+fn answers_to_an_exercise_survive_a_reload_and_a_look_at_the_sandbox() {
+    let has_exercise = |lesson: &&lesson::Lesson| {
+        lesson.classify_exercise.is_some() || lesson.parameter_exercise.is_some()
+    };
+    for lesson in lesson::all().iter().filter(has_exercise) {
+        let end = (lesson.steps.len() + 1).to_string();
+        let mut user = open_with_query(&[("lesson", &lesson.id), ("step", &end)]);
+        let best = lesson
+            .parameter_exercise
+            .as_ref()
+            .map(|exercise| exercise.best.clone());
+        let values = best.iter().flatten().enumerate();
+        let mut intents = vec![
+            ExerciseIntent::Open,
+            ExerciseIntent::Classify(2),
+            ExerciseIntent::Classify(1),
+        ];
+        intents.extend(values.map(|(setting, &value)| ExerciseIntent::SetValue { setting, value }));
+        intents.push(ExerciseIntent::Check);
+        for intent in intents {
+            user.dispatch_learn(LearnIntent::Exercise(intent));
+        }
+        let answers = |user: &TestUser| user.session.scene().position.unwrap().exercise.clone();
+        let expected = answers(&user);
+        assert!(expected.is_open && expected.is_checked, "{}", lesson.id);
+        assert_eq!(expected.complete_values(), Some(best.unwrap_or_default()));
+        assert_eq!(
+            expected.categories == [2, 1],
+            lesson.classify_exercise.is_some()
+        );
+
+        let mut user = user.reload();
+        assert_eq!(answers(&user), expected, "{}", lesson.id);
+        user.dispatch(Intent::View(View::Explore));
+        let mut user = user.reload();
+        user.dispatch_learn(LearnIntent::Resume);
+        assert_eq!(answers(&user), expected, "{}", lesson.id);
+    }
+}
+
 #[test]
 fn solved_challenge_can_be_undone_and_reentered() {
     let has_solvable_challenge = |lesson: &&lesson::Lesson| {
@@ -109,26 +198,8 @@ fn solved_challenge_can_be_undone_and_reentered() {
         let before = user.hash();
         user.dispatch_learn(LearnIntent::StartChallenge(0));
         assert_eq!(user.session.view(), View::Explore);
-        let challenge = lesson
-            .challenge
-            .as_ref()
-            .expect("lessons were filtered to those with a challenge");
-        for planned in &challenge.solution {
-            let reached = user
-                .session
-                .handle_command(EmbedCommand::GoToTime(planned.at));
-            reached.expect("seeking should succeed");
-            user.dispatch(Intent::ApplyAction(planned.action));
-        }
-        let is_solved =
-            |session: &Session| matches!(challenge_status(session), ChallengeStatus::Solved { .. });
-        // Playback pauses at each property violation, so keep resuming it.
-        while !is_solved(&user.session) {
-            user.dispatch(Intent::Play(true));
-            let is_stopped =
-                |session: &Session| is_solved(session) || !session.active_run().is_playing();
-            user.wait_for(&lesson.id, is_stopped);
-        }
+        let challenge = lesson.challenge.as_ref().unwrap();
+        solve(&mut user, challenge);
         // Undoing the actions resets the challenge to unsolved. One more undo returns to the
         // lesson, and redo returns to the challenge.
         for _ in &challenge.solution {

@@ -20,6 +20,7 @@ use quorate_classroom::landing::state::Page;
 use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lesson::state::LearnIntent;
+use quorate_classroom::lesson::state::exercise::ExerciseIntent;
 use quorate_classroom::library::state::LibraryIntent;
 use quorate_classroom::overlap::design::{Field, Preset};
 use quorate_classroom::overlap::state::{IntersectionIntent, TutorialStep};
@@ -293,6 +294,13 @@ impl Generator<'_> {
             2 => StartChallenge(self.below(2)),
             2 => GiveUp,
             2 => TryRun,
+            4 => Exercise(any_variant!(self, ExerciseIntent {
+                2 => Open,
+                3 => SetValue { setting: self.below(3), value: self.below(6) as u32 },
+                1 => Check,
+                3 => Classify(self.below(4)),
+                1 => ClassifyAgain,
+            })),
             1 => WatchTrial(Rc::new(self.pick(&self.corpus.scenarios).clone())),
             1 => Return,
         })

@@ -123,7 +123,9 @@ fn read_classroom(session: &Session) -> Screen {
     );
     let course = (
         session.document_title(),
-        scene.position.map(|it| (it.save(), it.is_standalone)),
+        scene
+            .position
+            .map(|it| (it.save(), it.is_standalone, &it.exercise)),
         scene.slide_counter(),
         scene.slide_caption(session.presets()),
         scene.presented_question().map(|step| &step.question.prompt),
@@ -133,7 +135,7 @@ fn read_classroom(session: &Session) -> Screen {
     let card = match scene.activity {
         Activity::Sandbox => String::new(),
         Activity::Lesson => text(scene.shown_position().is_some()),
-        Activity::Challenge(attempt) => text(&attempt.challenge().text),
+        Activity::Challenge(attempt) => text((&attempt.challenge().text, attempt.status())),
         Activity::Practice(practice) => serde_json::json!(practice).to_string(),
         Activity::Figure(figure) => text((figure.grid(), &figure.mode, figure.headline())),
         Activity::Task(attempt) => text((&attempt.task.id, attempt.hints, attempt.solved)),
