@@ -14,6 +14,7 @@ use quorate_session::{
 };
 
 use super::checks;
+use super::ownership::Ownership;
 use super::stored_work::StoredWork;
 use crate::flows::browser_history::BrowserHistory;
 use crate::flows::user::{CLASSROOM, MemoryStorage, PAGE, decode_gbk, parse_fragment};
@@ -157,6 +158,7 @@ impl Driver {
         }
         let back_count = history.back_count();
         self.stored_work.before_step(&step, session);
+        let ownership = Ownership::before_step(&step, session);
         let is_user_navigation = matches!(
             step,
             Step::FollowLink(_) | Step::FollowOwnLink | Step::GoInHistory(_)
@@ -194,6 +196,7 @@ impl Driver {
             .after_step(&self.session, &self.storage, &effects);
         self.effects.extend(self.history.perform(effects));
         checks::after_step(&self.session);
+        ownership.after_step(&self.session);
         if self.start.embedded.is_some() && !is_user_navigation {
             assert_eq!(
                 self.history.back_count(),

@@ -13,6 +13,7 @@ mod intents;
 mod jobs;
 mod manual_mode;
 mod oracle;
+mod ownership;
 mod screen;
 mod setup_changes;
 mod shrink;
