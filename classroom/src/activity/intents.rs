@@ -64,37 +64,81 @@ fn starts_figure(intent: &Intent) -> bool {
 }
 
 /// Returns `true` if `intent` would move or change the run, or show what the deciding node cannot
-/// know.
+/// know. The match has no default, so that a new intent does not compile until it is judged.
 fn leaves_decision(intent: &Intent) -> bool {
-    advances_run(intent)
-        || matches!(
-            intent,
-            Intent::Select(_)
-                | Intent::OnSide(..)
-                | Intent::NextLink { .. }
-                | Intent::NextMessage { .. }
-                | Intent::ApplyAction(_)
-                | Intent::ApplyActions(_)
-                | Intent::ArmTool(_)
-                | Intent::PartitionMode(_)
-                | Intent::PartitionSelection
-                | Intent::Write(_)
-                | Intent::Read(_)
-                | Intent::WriteNextValue
-                | Intent::ChooseReplicas(_)
-                | Intent::SendToSelection
-                | Intent::Undo
-                | Intent::Redo
-                | Intent::StepBack
-                | Intent::GoToStart
-                | Intent::GoToTime(_)
-                | Intent::GoToStep(_)
-                | Intent::ShowResponse(..)
-                | Intent::ShowRequest(_)
-                | Intent::ReturnToPresent
-                | Intent::SwitchBranch(_)
-                | Intent::Layout(_)
-                | Intent::Panel(Some(_))
-                | Intent::OpenTool(Tool::Compare | Tool::Branches | Tool::Search)
-        )
+    match intent {
+        Intent::Play(plays) => *plays,
+        Intent::Panel(tab) => tab.is_some(),
+        Intent::OpenTool(Tool::Compare | Tool::Branches | Tool::Search)
+        | Intent::TogglePlay
+        | Intent::StepForward
+        | Intent::StepBack
+        | Intent::GoToStart
+        | Intent::GoToEnd
+        | Intent::GoToTime(_)
+        | Intent::GoToStep(_)
+        | Intent::ShowResponse(..)
+        | Intent::ShowRequest(_)
+        | Intent::ReturnToPresent
+        | Intent::SwitchBranch(_)
+        | Intent::Select(_)
+        | Intent::OnSide(..)
+        | Intent::NextLink { .. }
+        | Intent::NextMessage { .. }
+        | Intent::ApplyAction(_)
+        | Intent::ApplyActions(_)
+        | Intent::ArmTool(_)
+        | Intent::PartitionMode(_)
+        | Intent::PartitionSelection
+        | Intent::Write(_)
+        | Intent::Read(_)
+        | Intent::WriteNextValue
+        | Intent::ChooseReplicas(_)
+        | Intent::SendToSelection
+        | Intent::Undo
+        | Intent::Redo
+        | Intent::Layout(_) => true,
+        // These open another run, which ends the question.
+        Intent::OpenScenario(_)
+        | Intent::OpenPreset(_)
+        | Intent::OpenSandbox(_)
+        | Intent::OpenMode(..)
+        | Intent::SetParam(..)
+        | Intent::SetChoice(..)
+        | Intent::SetText(..)
+        | Intent::DisableRule(..)
+        | Intent::SetEnvironment(_)
+        | Intent::ResetRun
+        | Intent::GoHome => false,
+        // These come from a dialog, a tool or a tour that a question does not offer.
+        Intent::Branches(_)
+        | Intent::Search(_)
+        | Intent::DisarmTool
+        | Intent::SelectKey(_)
+        | Intent::ReplayTour
+        | Intent::LeaveTour => false,
+        // The activity has its own meaning for these.
+        Intent::Present(_) | Intent::Extension(_) => false,
+        // These concern the page.
+        Intent::OpenTool(Tool::Share(_) | Tool::Help)
+        | Intent::CancelReplay
+        | Intent::Speed(_)
+        | Intent::AutoSpeed(_)
+        | Intent::Language(_)
+        | Intent::OverrideLanguage(_)
+        | Intent::Theme(_)
+        | Intent::View(_)
+        | Intent::Menu(_)
+        | Intent::Blackout(_)
+        | Intent::CloseHelp
+        | Intent::Files(_)
+        | Intent::Share(_)
+        | Intent::UpdateAvailable
+        | Intent::InstallUpdate
+        | Intent::Download(_)
+        | Intent::JobEnded(..)
+        | Intent::CloseToast(_)
+        | Intent::ShowError(_)
+        | Intent::DismissHints => false,
+    }
 }
