@@ -69,7 +69,11 @@ fn every_kind_of_message_in_a_write_is_labeled() {
             demo.write(0);
             let seen = watch_labels(&mut demo, area);
             for label in ["Propose x = 2", "Yes", "Commit x = 2"] {
-                assert!(seen.contains(label), "{label} in {seen:?}");
+                assert!(
+                    seen.contains(label),
+                    "{label} with {nodes} nodes in {:?}: {seen:?}",
+                    area.size
+                );
             }
             // Elsewhere, the client's link can be shorter than the label.
             if nodes == 5 && area.size == LAPTOP.size {

@@ -30,8 +30,17 @@ pub fn open_file(name: &str) -> Result<Intent, String> {
 /// Plays the run past a simulated time, and pauses at that time.
 pub fn play_to(user: &mut TestUser, time_ms: u32) {
     let time = millis(time_ms.into());
-    user.dispatch(Intent::Play(true));
-    user.wait_for("the time", |session| session.active_run().now() >= time);
+    // Playback may pause on the way, such as at a violation, or run out of events.
+    loop {
+        let start = user.now();
+        user.dispatch(Intent::Play(true));
+        user.wait_for("the time", |session| {
+            session.active_run().now() >= time || !session.is_advancing()
+        });
+        if user.now() >= time || user.now() == start {
+            break;
+        }
+    }
     user.dispatch(Intent::Play(false));
     user.dispatch(Intent::GoToTime(time));
 }
