@@ -61,7 +61,8 @@ fn timer_button(timer: &PausedTimer, lang: Lang) -> Html {
 }
 
 fn row(broadcast: &WaitingBroadcast, lang: Lang) -> Html {
-    let (view, sender) = (&broadcast.view, short_name(broadcast.from));
+    let view = &broadcast.view;
+    let sender = short_name(broadcast.from);
     let keys = || broadcast.messages.iter().map(|message| message.key);
     let receiver = |key: MessageKey| {
         let action = Action::Deliver(key);
@@ -75,7 +76,8 @@ fn row(broadcast: &WaitingBroadcast, lang: Lang) -> Html {
     };
     let for_all =
         |action: fn(MessageKey) -> Action| Intent::ApplyActions(keys().map(action).collect());
-    let (message, from) = (&view.label, quorate_run::endpoint_label(broadcast.from));
+    let message = &view.label;
+    let from = quorate_run::endpoint_label(broadcast.from);
     let all = msg!(
         "manual.all_hint",
         message = message.clone(),

@@ -35,7 +35,8 @@ fn throughput() {
 /// Times every question of five rounds per topic, and the consequence of every wrong choice.
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 fn practice_latency() {
-    let (mut question_ms, mut consequence_ms) = (Vec::new(), Vec::new());
+    let mut question_ms = Vec::new();
+    let mut consequence_ms = Vec::new();
     for topic in Topic::ALL {
         for (seed, index) in (0..5).flat_map(|seed| (0..ROUND_LENGTH).map(move |i| (seed, i))) {
             let mut question = None;

@@ -26,7 +26,8 @@ impl App {
     }
 
     fn describe_selection(&self) -> String {
-        let (lang, selection) = (self.session.lang(), self.session.active_run().selection());
+        let lang = self.session.lang();
+        let selection = self.session.active_run().selection();
         let focused = self.session.active_run().focused();
         let cluster = &focused.panels().cluster;
         let description = match selection {

@@ -20,7 +20,8 @@ use crate::widgets::icons::{Icon, outline_icon};
 
 impl App {
     pub(super) fn header(&self) -> Html {
-        let (session, view) = (&self.session, self.session.view());
+        let session = &self.session;
+        let view = self.session.view();
         if view == View::Present {
             return self.presenter_bar();
         }
@@ -68,7 +69,8 @@ impl App {
     /// Renders all controls of a presentation. They have a row of their own, so that they cover
     /// nothing when they appear.
     fn presenter_bar(&self) -> Html {
-        let (session, lang) = (&self.session, self.session.lang());
+        let session = &self.session;
+        let lang = self.session.lang();
         html! {
             <header class="presenter-bar" data-testid="presenter-bar">
                 <h1 class="sr-only">{ session.run_name() }</h1>
@@ -94,7 +96,8 @@ impl App {
 
     /// Returns a callback that copies the flowchart as the stage shows it.
     fn copy_flowchart(&self) -> Callback<Callback<bool>> {
-        let (active, lang) = (self.session.active_run(), self.session.lang());
+        let active = self.session.active_run();
+        let lang = self.session.lang();
         let cluster = active.focused().panels().cluster.clone();
         let focus = ChartFocus {
             selected: match active.selection() {
@@ -111,7 +114,8 @@ impl App {
 
     pub(super) fn toolbar(&self) -> Html {
         let session = &self.session;
-        let (active, lang) = (session.active_run(), session.lang());
+        let active = session.active_run();
+        let lang = session.lang();
         let cluster = &active.focused().panels().cluster;
         let is_exploring = session.view() == View::Explore;
         let name = session.run_name();

@@ -83,7 +83,8 @@ pub(crate) fn describe_differences(
     other: (&ProtocolInfo, &[String]),
     lang: Lang,
 ) -> String {
-    let ((protocol, disabled), (other, other_disabled)) = (side, other);
+    let (protocol, disabled) = side;
+    let (other, other_disabled) = other;
     let mut parts = vec![t(lang, protocol.name).to_owned()];
     if protocol.id == other.id {
         let differs = |param: &&ParamSpec| {

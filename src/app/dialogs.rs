@@ -21,10 +21,8 @@ impl App {
         let session = &self.session;
         let tree = match *session.modal() {
             Modal::Branches { renaming } => {
-                let (run, can_restore) = (
-                    session.active_run().run(),
-                    session.has_just_deleted_branch(),
-                );
+                let run = session.active_run().run();
+                let can_restore = session.has_just_deleted_branch();
                 Some(BranchTree::new(run, renaming, can_restore))
             }
             _ => None,
@@ -77,7 +75,8 @@ impl App {
     /// Shows the status of a search whose dialog is closed.
     fn background_search_caption(&self) -> Html {
         let session = &self.session;
-        let (lang, state) = (session.lang(), session.search().state());
+        let lang = session.lang();
+        let state = session.search().state();
         if session.search().is_verifying() {
             return Html::default();
         }

@@ -72,7 +72,8 @@ impl ParentWindow {
     /// Returns `None` unless the URL requests embedded mode.
     pub(crate) fn connect(scope: &Scope<App>) -> Option<ParentWindow> {
         let location = window().location();
-        let (query, own_origin) = (location.search().ok()?, location.origin().ok()?);
+        let query = location.search().ok()?;
+        let own_origin = location.origin().ok()?;
         let origin = embed::parent_origin(&query, &own_origin, |value| {
             let value = js_sys::decode_uri_component(value).ok()?;
             Some(web_sys::Url::new(&String::from(value)).ok()?.origin())
@@ -82,7 +83,8 @@ impl ParentWindow {
         let parent = parent.filter(|parent| *parent != window());
         let is_top_level = parent.is_none();
         let listener = parent.clone().map(|parent| {
-            let (scope, origin) = (scope.clone(), origin.clone());
+            let scope = scope.clone();
+            let origin = origin.clone();
             EventListener::new(&window(), "message", move |event| {
                 let Some(event) = event.dyn_ref::<MessageEvent>() else {
                     return;
@@ -167,7 +169,8 @@ fn object<'a>(fields: impl IntoIterator<Item = (&'a str, JsValue)>) -> JsValue {
 }
 
 fn position_object(position: RunPosition) -> JsValue {
-    let (step, ms) = (position.step as f64, position.at.0 as f64 / 1_000.0);
+    let step = position.step as f64;
+    let ms = position.at.0 as f64 / 1_000.0;
     object([("step", step.into()), ("ms", ms.into())])
 }
 
@@ -220,8 +223,10 @@ impl App {
         let Some(mut parent) = self.parent.take() else {
             return;
         };
-        let (active, now_ms) = (self.session.active_run(), performance_now());
-        let (position, end) = (active.run().position(), active.run().end());
+        let active = self.session.active_run();
+        let now_ms = performance_now();
+        let position = active.run().position();
+        let end = active.run().end();
         let progress = PlaybackPosition {
             position,
             end,
@@ -289,7 +294,8 @@ impl App {
     /// Renders the embedded layout: stage, status line and clock.
     pub(super) fn render_embedded(&self) -> Html {
         let link = UrlFragment::without_query(&crash::recovery_link());
-        let (run, session) = (self.run_attributes(), &self.session);
+        let run = self.run_attributes();
+        let session = &self.session;
         html! {
             <div class={self.root_classes()} data-testid="run" data-hash={run.hash} data-step={run.step}
                 data-time-us={run.time_us} data-end-step={run.end_step} data-in-flight={run.in_flight}

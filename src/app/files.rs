@@ -40,7 +40,8 @@ impl App {
 
     pub(super) fn files_tab(&self) -> Option<Html> {
         let files = self.session.files();
-        let (export, (_, request)) = (self.exporter.current()?, files.export_request);
+        let export = self.exporter.current()?;
+        let (_, request) = files.export_request;
         Some(html! {
             <FilesTab key={request} {export} on_options={self.on_export_options.clone()}
                 error={files.error().cloned()} />

@@ -93,7 +93,8 @@ impl App {
         if let Some(tools) = late::tools() {
             (tools.paint)(self);
         }
-        let (session, active) = (&self.session, self.session.active_run());
+        let session = &self.session;
+        let active = self.session.active_run();
         self.stage
             .paint(active.on_side(ComparisonSide::First).run());
         if active.second().is_some() {

@@ -27,7 +27,8 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
                 if !is_app_shortcut(event) || app.as_deref().is_some_and(has_open_dialog) {
                     return;
                 }
-                let (key, shift) = (event.key(), event.shift_key());
+                let key = event.key();
+                let shift = event.shift_key();
                 if app.is_some_and(|app| app.session.intent_for_key(&key, shift).is_some()) {
                     event.prevent_default();
                 }

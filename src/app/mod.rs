@@ -252,7 +252,8 @@ impl Component for App {
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
-        let (session, lang) = (&self.session, self.session.lang());
+        let session = &self.session;
+        let lang = self.session.lang();
         let active = session.active_run();
         self.live_status.pending = shell::status_announcement(&active.status(), lang);
         let title = session.document_title();

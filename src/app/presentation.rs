@@ -92,7 +92,8 @@ impl App {
     /// Renders the corner beside the status. It has the cluster's controls in a sandbox. Otherwise it
     /// names the protocol and, in a prepared run, counts the steps.
     pub(super) fn presentation_corner(&self) -> Html {
-        let (session, active) = (&self.session, self.session.active_run());
+        let session = &self.session;
+        let active = self.session.active_run();
         if let Some(controls) = self.cluster_controls() {
             return html! { <div class="presentation-corner">{ controls }</div> };
         }
@@ -118,7 +119,8 @@ impl App {
 
     /// Returns `true` if the corner has the cluster's controls.
     pub(super) fn presents_sandbox(&self) -> bool {
-        let (session, active) = (&self.session, self.session.active_run());
+        let session = &self.session;
+        let active = self.session.active_run();
         session.view() == View::Present
             && session.is_idle_sandbox()
             && active.constraints().is_live_demo.is_none()
@@ -130,7 +132,8 @@ impl App {
 
     /// Renders the way back from a what-if run.
     pub(super) fn what_if_card(&self) -> Option<Html> {
-        let (what_if, context) = (self.session.active_run().what_if()?, self.context());
+        let what_if = self.session.active_run().what_if()?;
+        let context = self.context();
         let action = quorate_run::describe_action(&what_if.action);
         Some(html! {
             <p class="slide-card what-if" data-testid="what-if">

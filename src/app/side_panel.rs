@@ -161,7 +161,8 @@ impl App {
     /// Renders the description of the run and its settings or, if two runs are compared, the
     /// settings of the selected one.
     fn settings_tab(&self) -> Html {
-        let (active, context) = (self.session.active_run(), self.context());
+        let active = self.session.active_run();
+        let context = self.context();
         let focused = active.focused();
         html! {
             <>

@@ -78,7 +78,8 @@ impl App {
     }
 
     pub(super) fn playback_controls(&self) -> Html {
-        let (session, active) = (&self.session, self.session.active_run());
+        let session = &self.session;
+        let active = self.session.active_run();
         html! {
             <PlaybackControls playing={active.is_playing()} awaiting_answer={active.is_asking()} view={session.view()}
                 speed={session.speed_control().speed} auto_speed={session.speed_control().automatic}
@@ -88,7 +89,8 @@ impl App {
 
     /// Renders the clock, the time slider and the button that lists the branches.
     fn timeline_bar(&self) -> Html {
-        let (panels, lang) = (self.session.active_run().panels(), self.session.lang());
+        let panels = self.session.active_run().panels();
+        let lang = self.session.lang();
         let branch_count = panels.branches.len();
         html! {
             <div class="timeline-bar">

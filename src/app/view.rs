@@ -116,7 +116,8 @@ impl App {
 
     /// Renders the stage, or two stages side by side.
     pub(super) fn stages(&self) -> Html {
-        let (session, active) = (&self.session, self.session.active_run());
+        let session = &self.session;
+        let active = self.session.active_run();
         if active.second().is_none() {
             return self.render_stage(ComparisonSide::First);
         }
@@ -161,7 +162,8 @@ impl App {
     }
 
     fn render_stage(&self, side: ComparisonSide) -> Html {
-        let (session, active) = (&self.session, self.session.active_run());
+        let session = &self.session;
+        let active = self.session.active_run();
         let panels = active.on_side(side).panels();
         let handle = match side {
             ComparisonSide::First => &self.stage,
@@ -203,7 +205,8 @@ impl App {
 
     /// Renders the name of a prepared run, whether it has ended, and what the user can do next.
     fn tour_bar(&self) -> Option<Html> {
-        let (session, context) = (&self.session, self.context());
+        let session = &self.session;
+        let context = self.context();
         session.tour()?;
         let has_ended = session.is_at_conclusion();
         Some(html! {

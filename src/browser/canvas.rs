@@ -197,7 +197,8 @@ struct Brush<'a> {
 impl Brush<'_> {
     /// Applies the settings that differ from the current ones.
     fn set_paint(&mut self, paint: Paint) -> Result<(), JsValue> {
-        let (context, current) = (self.context, &mut self.current);
+        let context = self.context;
+        let current = &mut self.current;
         if paint.fill != ColorToken::None && current.fill != paint.fill {
             current.fill = paint.fill;
             context.set_fill_style_str(&self.palette[paint.fill]);

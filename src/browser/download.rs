@@ -81,7 +81,8 @@ pub(crate) async fn install(part: Part) -> Result<(), JsValue> {
             i18n::install_chinese(messages).map_err(to_js)
         }
         Part::Late => {
-            let (scenarios, content) = (request("quorate-scenarios"), request("quorate-plugin"));
+            let scenarios = request("quorate-scenarios");
+            let content = request("quorate-plugin");
             let code = late::load().await.map_err(to_js)?;
             // The plugin's content may refer to the scenarios.
             catalog::install(&read_text(scenarios).await?).map_err(to_js)?;

@@ -51,7 +51,8 @@ pub(crate) struct BranchesDialogProps {
 
 #[component]
 pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
-    let (context, tree) = (&use_app_context(), props.tree.as_ref());
+    let context = &use_app_context();
+    let tree = props.tree.as_ref();
     let lang = context.lang;
     html! {
         <Dialog id="branches-dialog" open={tree.is_some()} title={t(lang, key!("branches.title"))}
@@ -108,9 +109,11 @@ pub(crate) fn branch_name(branch: &BranchSummary, lang: Lang) -> String {
 }
 
 fn row(context: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummary) -> Html {
-    let (lang, id) = (context.lang, branch.id);
+    let lang = context.lang;
+    let id = branch.id;
     let is_current = id == tree.current;
-    let (name, number) = (branch_name(branch, lang), id.0);
+    let name = branch_name(branch, lang);
+    let number = id.0;
     let mut details = Vec::new();
     if let Some((_, fork)) = branch.parent {
         details.push(render(&msg!("branches.forked", time = fork.at), lang));
@@ -176,7 +179,8 @@ struct RenameFormProps {
 #[component]
 fn RenameForm(props: &RenameFormProps) -> Html {
     let context = use_app_context();
-    let (lang, id) = (context.lang, props.id);
+    let lang = context.lang;
+    let id = props.id;
     let field = use_node_ref();
     // Browsers ignore `autofocus` on an element that is added to an open dialog.
     use_effect_with(field.clone(), |field| {

@@ -25,7 +25,8 @@ pub(crate) struct HelpSections {
 
 #[component]
 pub(crate) fn HelpDialog(props: &HelpDialogProps) -> Html {
-    let (open, lang) = (props.sections.is_some(), use_app_context().lang);
+    let open = props.sections.is_some();
+    let lang = use_app_context().lang;
     let section = |title, rows: &Html| {
         html! {
             <details class="collapsible">

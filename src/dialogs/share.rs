@@ -23,7 +23,8 @@ pub(crate) struct ShareDialogProps {
 /// The dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
 pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
-    let (context, state) = (&use_app_context(), props.state.as_ref());
+    let context = &use_app_context();
+    let state = props.state.as_ref();
     html! {
         <Dialog id="share-dialog" open={state.is_some()} title={context.t(key!("share.title"))}
             close_intent={Intent::Share(ShareIntent::Close)}>
@@ -231,7 +232,8 @@ pub fn qr_code(code: &QrPath, link: &str, lang: Lang) -> Html {
 
 /// Explains that the link is too long for a QR code, and offers to omit the branches.
 fn too_long(state: &ShareState, link: &str, lang: Lang) -> Html {
-    let (count, max) = (link.len() as u32, qr::MAX_BYTES as u32);
+    let count = link.len() as u32;
+    let max = qr::MAX_BYTES as u32;
     let reason = if state.is_within_limit() {
         msg!("share.too_long_for_qr", n = count, max = max)
     } else {

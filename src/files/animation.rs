@@ -50,8 +50,9 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
         use_effect_with((), move |()| move || cancelled.set(true));
     }
     let start = {
-        let (export, progress, cancelled) =
-            (props.export.clone(), progress.setter(), cancelled.clone());
+        let export = props.export.clone();
+        let progress = progress.setter();
+        let cancelled = cancelled.clone();
         move |_: MouseEvent| {
             let captions = if export.options.narrate {
                 export.captions.clone()
@@ -67,8 +68,9 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
             };
             let name = export.file_name("gif");
             cancelled.set(false);
-            let (progress, cancelled, context) =
-                (progress.clone(), cancelled.clone(), context.clone());
+            let progress = progress.clone();
+            let cancelled = cancelled.clone();
+            let context = context.clone();
             spawn_local(async move {
                 let gif = encode_gif(&job, &cancelled, &progress).await;
                 progress.set(None);

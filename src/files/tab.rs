@@ -29,7 +29,8 @@ pub(crate) struct FilesTabProps {
 
 #[component]
 pub(crate) fn FilesTab(props: &FilesTabProps) -> Html {
-    let (export, lang) = (&props.export, use_app_context().lang);
+    let export = &props.export;
+    let lang = use_app_context().lang;
     html! {
         <div class="files">
             { open_section(props.error.as_ref(), lang) }
@@ -71,12 +72,14 @@ struct OutputProps {
 fn Output(props: &OutputProps) -> Html {
     let context = use_app_context();
     let export = &props.export;
-    let (options, theme) = (export.options, export.export_context.theme);
+    let options = export.options;
+    let theme = export.export_context.theme;
     let canvas = use_node_ref();
     let on_error =
         context.callback::<()>(Intent::Files(FilesIntent::Failed(msg!("file.save_failed"))));
     let save = {
-        let (export, on_error) = (export.clone(), on_error.clone());
+        let export = export.clone();
+        let on_error = on_error.clone();
         move |_: MouseEvent| {
             let (extension, mime_type) = options.kind.extension_and_mime();
             let name = export.file_name(extension);
@@ -92,7 +95,8 @@ fn Output(props: &OutputProps) -> Html {
         }
     };
     let save_png = {
-        let (export, canvas) = (export.clone(), canvas.clone());
+        let export = export.clone();
+        let canvas = canvas.clone();
         move |_: MouseEvent| {
             let name = export.file_name("png");
             let element = canvas.cast::<HtmlCanvasElement>();
@@ -103,7 +107,8 @@ fn Output(props: &OutputProps) -> Html {
         }
     };
     let copy = {
-        let (export, context) = (export.clone(), context.clone());
+        let export = export.clone();
+        let context = context.clone();
         move |_: MouseEvent| {
             if let ExportContent::Text(text) = &export.content {
                 let context = context.clone();

@@ -25,8 +25,10 @@ pub(crate) struct ByzantinePanelProps {
 #[component]
 pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
     let lang = use_app_context().lang;
-    let (node, cluster) = (props.detail.id, &props.cluster);
-    let (nodes, clients) = (cluster.nodes.len() as u8, cluster.clients.len() as u8);
+    let node = props.detail.id;
+    let cluster = &props.cluster;
+    let nodes = cluster.nodes.len() as u8;
+    let clients = cluster.clients.len() as u8;
     let choice = use_state(|| byzantine::default_twin_peers(node, nodes, clients));
     let endpoints = offered_endpoints(node, nodes, clients);
     let recipients = offered_part(*choice, endpoints);

@@ -25,7 +25,9 @@ pub(crate) struct LinkPanelProps {
 
 #[component]
 pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
-    let (a, b, faults) = (props.a, props.b, &props.faults);
+    let a = props.a;
+    let b = props.b;
+    let faults = &props.faults;
     let lang = use_app_context().lang;
     let fault = |from: Endpoint, to: Endpoint| {
         let found = faults
@@ -39,7 +41,9 @@ pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
         })
     };
     let (forward, backward) = (fault(a, b), fault(b, a));
-    let (from, to, both) = (a, b, true);
+    let from = a;
+    let to = b;
+    let both = true;
     let (cut, class, label) = if forward.cut && backward.cut {
         (
             Action::Heal { from, to, both },
@@ -50,7 +54,8 @@ pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
         (Action::Cut { from, to, both }, "danger", key!("link.cut"))
     };
     let current = forward.degradation;
-    let (slow, lossy) = (current.slow_percent, current.loss_permille);
+    let slow = current.slow_percent;
+    let lossy = current.loss_permille;
     let degrade = |settings| Intent::ApplyAction(Action::Degrade { a, b, settings });
     let toggle_slow = degrade(LinkOverride {
         slow_percent: slow.xor(Some(SLOW_PERCENT)),

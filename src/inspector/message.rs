@@ -26,7 +26,8 @@ pub(crate) struct MessagePanelProps {
 
 #[component]
 pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
-    let (detail, now) = (&props.detail, props.now);
+    let detail = &props.detail;
+    let now = props.now;
     let lang = use_app_context().lang;
     let key = detail.key;
     // Only a message in flight can be changed.

@@ -53,7 +53,8 @@ pub struct InspectorProps {
 #[component]
 pub fn Inspector(props: &InspectorProps) -> Html {
     let lang = use_app_context().lang;
-    let (cluster, now) = (&props.cluster, props.now);
+    let cluster = &props.cluster;
+    let now = props.now;
     let empty = || node_list(cluster, props.pointer, lang);
     let content = match props.selection {
         Selection::Node(id) => {

@@ -42,7 +42,9 @@ pub(crate) struct NodePanelProps {
 
 #[component]
 pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
-    let (detail, now, cluster) = (&props.detail, props.now, &props.cluster);
+    let detail = &props.detail;
+    let now = props.now;
+    let cluster = &props.cluster;
     let time_left = |due: Micros| match cluster.manual_since {
         Some(since) => msg!("node.timer_paused", duration = due.saturating_sub(since)),
         None => msg!("node.timer_left", duration = due.saturating_sub(now)),

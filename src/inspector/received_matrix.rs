@@ -15,7 +15,8 @@ pub(crate) struct ReceivedMatrixProps {
 
 #[component]
 pub(crate) fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
-    let (rows, lang) = (&props.rows, use_app_context().lang);
+    let rows = &props.rows;
+    let lang = use_app_context().lang;
     let values = rows.iter().flat_map(|row| row.values.iter().flatten());
     let smallest = values.min().copied();
     let cell = |value: &Option<u32>| match value {

@@ -43,7 +43,8 @@ pub(super) fn RequestForm(props: &ClientPanelProps) -> Html {
         to: value,
     };
     let send = |command: Command| {
-        let (context, entered) = (context.clone(), entered.setter());
+        let context = context.clone();
+        let entered = entered.setter();
         // The chosen node may be gone after a change of the cluster's size.
         let node = (*target).filter(|node| node.0 < props.nodes);
         let client = detail.id;

@@ -27,7 +27,9 @@ pub(crate) struct SearchDialogProps {
 
 #[component]
 pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
-    let (state, open, mismatch) = (&*props.state, props.open, props.mismatch);
+    let state = &*props.state;
+    let open = props.open;
+    let mismatch = props.mismatch;
     let context = &use_app_context();
     let lang = context.lang;
     let status_id = match &state.status {

@@ -19,7 +19,8 @@ pub(super) struct FooterProps {
 #[component]
 pub(super) fn Footer(props: &FooterProps) -> Html {
     let context = use_app_context();
-    let (handle, shows_all) = (props.handle.clone(), props.detail == Detail::EveryMessage);
+    let handle = props.handle.clone();
+    let shows_all = props.detail == Detail::EveryMessage;
     let toggle_detail = move |_: MouseEvent| {
         let detail = if shows_all {
             Detail::Summary

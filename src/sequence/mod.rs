@@ -36,7 +36,8 @@ pub(crate) struct SequenceProps {
 pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
     let context = use_app_context();
     let handle = &props.handle;
-    let (header, list) = (use_node_ref(), use_node_ref());
+    let header = use_node_ref();
+    let list = use_node_ref();
     let (_, header_height) = use_size(header.clone()).unwrap_or_default();
     let scale = if header_height > 0.0 {
         header_height / HEADER_HEIGHT
@@ -56,7 +57,8 @@ pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
         ontouch,
     } = use_scrolling(handle, &list, &frame, scale);
     let onkeydown = {
-        let (handle, context) = (handle.clone(), context.clone());
+        let handle = handle.clone();
+        let context = context.clone();
         move |event: KeyboardEvent| on_key_down(&event, &handle, &context)
     };
     let follow = use_callback(
@@ -149,7 +151,8 @@ fn on_key_down(event: &KeyboardEvent, handle: &SequenceHandle, context: &AppCont
 }
 
 fn activate_focused_row(handle: &SequenceHandle, context: &AppContext) {
-    let (target, context) = (handle.clone(), context.clone());
+    let target = handle.clone();
+    let context = context.clone();
     handle.with_next_frame(Callback::from(move |frame: SequenceFrame| {
         if let Some((index, row)) = frame.focused() {
             activate(index, row, &target, &context);

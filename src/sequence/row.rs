@@ -59,7 +59,9 @@ pub(super) fn activate(
 #[component]
 pub(super) fn Row(props: &RowProps) -> Html {
     let context = use_app_context();
-    let (index, row, columns) = (props.index, &props.row, &props.columns);
+    let index = props.index;
+    let row = &props.row;
+    let columns = &props.columns;
     let lost = row.arrow_states.iter();
     let lost = lost.filter(|state| **state == ArrowState::Lost).count();
     let fold = row.fold.map(|fold| match fold {
@@ -67,7 +69,8 @@ pub(super) fn Row(props: &RowProps) -> Html {
         Fold::Open => "open",
     });
     let onclick = {
-        let (row, handle) = (row.clone(), props.handle.clone());
+        let row = row.clone();
+        let handle = props.handle.clone();
         move |_: MouseEvent| activate(index, &row, &handle, &context)
     };
     html! {

@@ -108,7 +108,8 @@ fn distribution_fields(form: &SettingsForm, delay: Delay) -> Html {
             }
         }
         Delay::Exponential { min, mean } => {
-            let (non_negative, positive) = (0..=MAX_DELAY_MS, 1..=MAX_DELAY_MS);
+            let non_negative = 0..=MAX_DELAY_MS;
+            let positive = 1..=MAX_DELAY_MS;
             html! {
                 <>
                     { millis_field(form, "delay-min", key!("network.min"), min, non_negative, move |min| {

@@ -33,9 +33,11 @@ pub fn params(form: &SettingsForm) -> Html {
 fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
     let lang = form.context.lang;
     let error = field_error(form, param.id);
-    let (label, hint) = (t(lang, param.name), t(lang, param.hint));
+    let label = t(lang, param.name);
+    let hint = t(lang, param.hint);
     let id = format!("param-{}", param.id);
-    let (param_id, on_intent) = (param.id, &form.context.on_intent);
+    let param_id = param.id;
+    let on_intent = &form.context.on_intent;
     let error_line = html! {
         <p class="field-error" role="alert" hidden={error.is_none()}>{ error.clone().unwrap_or_default() }</p>
     };

@@ -10,7 +10,8 @@ use yew::prelude::*;
 use super::SettingsForm;
 
 pub fn rules(form: &SettingsForm) -> Html {
-    let (protocol, lang) = (&form.protocol, form.context.lang);
+    let protocol = &form.protocol;
+    let lang = form.context.lang;
     html! {
         <div class="rules" hidden={protocol.rules.is_empty()}>
             <h2 class="eyebrow">{ t(lang, key!("settings.rules")) }</h2>
@@ -20,7 +21,8 @@ pub fn rules(form: &SettingsForm) -> Html {
 }
 
 fn switch(form: &SettingsForm, rule: &SafetyRule) -> Html {
-    let (id, lang) = (rule.id, form.context.lang);
+    let id = rule.id;
+    let lang = form.context.lang;
     let disabled = form.scenario.disabled_rules.iter().any(|rule| rule == id);
     let hint_id = format!("rule-{id}-hint");
     html! {

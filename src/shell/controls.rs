@@ -28,7 +28,8 @@ pub(crate) struct PlaybackControlsProps {
 #[component]
 pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     let context = &use_app_context();
-    let (playing, blocked) = (props.playing, props.awaiting_answer);
+    let playing = props.playing;
+    let blocked = props.awaiting_answer;
     let (key, icon) = if playing {
         (key!("playback.pause"), Icon::Pause)
     } else {

@@ -28,7 +28,8 @@ pub(crate) fn replica_bar(session: &Session, context: &AppContext) -> Html {
     }
     let active = session.active_run();
     let focused = active.focused();
-    let (cluster, lang) = (&focused.panels().cluster, context.lang);
+    let cluster = &focused.panels().cluster;
+    let lang = context.lang;
     let policy = if cluster.datacenters.is_empty() {
         "replica_selection"
     } else {

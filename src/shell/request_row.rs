@@ -27,8 +27,10 @@ pub(super) struct RequestRowProps {
 
 #[component]
 pub(super) fn RequestRowView(props: &RequestRowProps) -> Html {
-    let (context, node) = (use_app_context(), use_node_ref());
-    let (lang, disabled) = (context.lang, !props.is_interactive);
+    let context = use_app_context();
+    let node = use_node_ref();
+    let lang = context.lang;
+    let disabled = !props.is_interactive;
     let size = use_size(node.clone());
     let row = props.row.clone().folded_until(|row| {
         row.entries.len() <= MAX_ENTRIES

@@ -85,10 +85,8 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
 
 /// Renders the full status and its advice behind a button.
 fn reasons_view(status: &Status, context: &AppContext) -> Html {
-    let (lines, detail) = (
-        status.to_plain_text(context.lang),
-        status.detail(context.lang),
-    );
+    let lines = status.to_plain_text(context.lang);
+    let detail = status.detail(context.lang);
     let paragraphs = lines.lines().chain(detail.as_deref());
     html! {
         <details class="status-reasons">

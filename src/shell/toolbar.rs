@@ -133,7 +133,8 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
 }
 
 fn partition_prompt(props: &ToolbarProps, lang: Lang) -> Html {
-    let (selected, node_count) = (props.selected_nodes, props.node_count);
+    let selected = props.selected_nodes;
+    let node_count = props.node_count;
     let is_proper_subset = (1..node_count).contains(&usize::from(selected.len()));
     let prompt = if selected.is_empty() {
         t(lang, key!("tools.choose_partition")).to_owned()

@@ -62,7 +62,8 @@ pub(super) struct ClientButtonsProps {
 #[component]
 pub(super) fn ClientButtons(props: &ClientButtonsProps) -> Html {
     let context = use_app_context();
-    let (client, requests) = (props.client, props.requests);
+    let client = props.client;
+    let requests = props.requests;
     let root = use_placement(props.bounds, FONT_SIZE_PX * props.scale.max(1.0));
     let write = context.t(key!("client.write"));
     let write_value = format!(

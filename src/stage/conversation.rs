@@ -37,7 +37,8 @@ struct TargetButtonProps {
 
 #[component]
 fn TargetButton(props: &TargetButtonProps) -> Html {
-    let (target, scale) = (&props.target, props.scale);
+    let target = &props.target;
+    let scale = props.scale;
     let Rect { w, h, .. } = target.bounds;
     let bounds = Rect::from_center(target.bounds.center() * scale, w * scale, h * scale);
     let root = use_placement(bounds, FONT_SIZE * scale);

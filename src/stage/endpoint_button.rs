@@ -38,7 +38,8 @@ pub(crate) fn EndpointButton(props: &EndpointButtonProps) -> Html {
         NodeStatus::Paused => "paused",
         NodeStatus::Down => "down",
     });
-    let (selected, in_selection) = (props.selected, props.in_selection);
+    let selected = props.selected;
+    let in_selection = props.in_selection;
     let class = classes!(
         kind,
         selected.then_some("selected"),

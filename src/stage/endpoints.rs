@@ -41,7 +41,8 @@ pub(super) fn use_endpoint_buttons(
             |node| matches!(selection, Selection::Nodes(nodes) if nodes.contains(node));
         let (in_selection, selected, status, name) = match endpoint {
             Endpoint::Node(id) => {
-                let (node, in_selection) = (cluster.nodes.get(id.index())?, is_in_selection(id));
+                let node = cluster.nodes.get(id.index())?;
+                let in_selection = is_in_selection(id);
                 let name =
                     drawn_node_aria_label(groups, node, cluster, in_selection, is_paused, lang);
                 let selected = selection == Selection::Node(id);

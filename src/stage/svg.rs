@@ -26,7 +26,8 @@ pub(crate) fn draw_group(group: &ShapeGroup) -> Html {
     });
     match group.kind {
         GroupKind::Tally | GroupKind::Quorum => {
-            let (title, verdict) = (texts.next(), texts.next_back());
+            let title = texts.next();
+            let verdict = texts.next_back();
             let label = format!(
                 "{}, {}",
                 title.unwrap_or_default(),

@@ -82,8 +82,10 @@ pub struct StageViewProps {
 pub fn StageView(props: &StageViewProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
-    let (wrapper, canvas) = (use_node_ref(), use_node_ref());
-    let (line, affected) = (use_node_ref(), use_node_ref());
+    let wrapper = use_node_ref();
+    let canvas = use_node_ref();
+    let line = use_node_ref();
+    let affected = use_node_ref();
     let size = use_size(wrapper.clone());
     let drag = use_mut_ref(Drag::default);
 
@@ -207,7 +209,8 @@ pub fn StageView(props: &StageViewProps) -> Html {
 fn controls(props: &StageViewProps, layout: &Rc<StageLayout>, selected: Option<NodeId>) -> Html {
     let selected_node = selected.and_then(|node| props.cluster.nodes.get(node.index()));
     let client_buttons = props.cluster.clients.iter().filter_map(|client| {
-        let (requests, bounds) = (props.requests?, layout.client_buttons_px(client.id)?);
+        let requests = props.requests?;
+        let bounds = layout.client_buttons_px(client.id)?;
         Some(html! {
             <ClientButtons key={client.id.0} client={client.id} {requests} {bounds} scale={layout.viewport.scale}
                 has_two_rows={layout.has_two_button_rows(client.id)} />

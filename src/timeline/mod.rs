@@ -49,7 +49,8 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
         Callback::from(move |event: PointerEvent| handler(&handlers, &event))
     };
     let onkeydown = {
-        let (handlers, now) = (handlers.clone(), props.now);
+        let handlers = handlers.clone();
+        let now = props.now;
         Callback::from(move |event: KeyboardEvent| handlers.key_down(&event, now))
     };
     html! {

@@ -28,7 +28,8 @@ pub(crate) fn CopyMermaid(props: &CopyMermaidProps) -> Html {
         move || drop(reset)
     });
     let on_done = {
-        let (context, set_copied) = (context.clone(), is_copied.setter());
+        let context = context.clone();
+        let set_copied = is_copied.setter();
         Callback::from(move |succeeded: bool| {
             set_copied.set(succeeded);
             if !succeeded {

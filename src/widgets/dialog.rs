@@ -29,7 +29,8 @@ pub fn Dialog(props: &DialogProps) -> Html {
     // The browser also closes the element, so it is compared with `open` after every render. The
     // session may have reopened the dialog without `open` ever being rendered as false.
     let rerender = use_force_update();
-    let (open, element) = (props.open, node.clone());
+    let open = props.open;
+    let element = node.clone();
     use_effect(move || {
         if let Some(dialog) = element.cast::<HtmlDialogElement>() {
             // Fails only if the element is detached, which is harmless.
@@ -50,7 +51,8 @@ pub fn Dialog(props: &DialogProps) -> Html {
     // Escape fires `cancel` immediately, which updates the session before the next key.
     let is_canceled = use_memo((), |()| Cell::new(false));
     let oncancel = {
-        let (is_canceled, request_close) = (is_canceled.clone(), request_close.clone());
+        let is_canceled = is_canceled.clone();
+        let request_close = request_close.clone();
         move |event: Event| {
             // Dismissing a file picker fires `cancel` too, on the input.
             if event.target_dyn_into::<HtmlDialogElement>().is_some() {

@@ -52,7 +52,8 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     };
 
     let oninput = {
-        let (draft, on_invalid) = (draft.setter(), props.on_invalid.clone());
+        let draft = draft.setter();
+        let on_invalid = props.on_invalid.clone();
         let change = props.on_change.clone();
         Callback::from(move |event: InputEvent| {
             let text = field_value(&event);
@@ -67,7 +68,9 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     };
     // Commit only when editing ends: typing 15 passes through 1, and a change may restart the run.
     let onchange = {
-        let (draft, change, value) = (draft.setter(), props.on_change.clone(), props.value);
+        let draft = draft.setter();
+        let change = props.on_change.clone();
+        let value = props.value;
         Callback::from(move |event: Event| {
             if let Some(number) = parse(&field_value(&event)) {
                 draft.set(None);
@@ -79,7 +82,8 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     };
     // On blur, invalid text reverts to the current value.
     let onblur = {
-        let (draft, keep_draft) = (draft.setter(), props.on_invalid.is_some());
+        let draft = draft.setter();
+        let keep_draft = props.on_invalid.is_some();
         Callback::from(move |_: FocusEvent| {
             if !keep_draft {
                 draft.set(None);
@@ -92,8 +96,10 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     let force_update = use_force_update();
     // Stepping discards the draft.
     let step = {
-        let (draft, on_invalid) = (draft.setter(), props.on_invalid.clone());
-        let (change, amount) = (props.on_change.clone(), props.step);
+        let draft = draft.setter();
+        let on_invalid = props.on_invalid.clone();
+        let change = props.on_change.clone();
+        let amount = props.step;
         Callback::from(move |direction: Direction| {
             draft.set(None);
             if let Some(on_invalid) = &on_invalid {

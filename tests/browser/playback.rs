@@ -95,7 +95,8 @@ async fn last_speed_option_toggles_automatic_pacing_and_keeps_the_speed() {
     let _page = Page::open_single_write(Ring).await;
     let list: HtmlSelectElement = find("speed").await.unchecked_into();
     let pacing = || list.get_attribute("data-auto-speed");
-    let (old_pacing, speed) = (pacing(), list.selected_index());
+    let old_pacing = pacing();
+    let speed = list.selected_index();
     choose("speed", |list| {
         list.set_selected_index(Speed::ALL.len() as i32)
     })

@@ -67,7 +67,8 @@ mod tests {
 
     #[test]
     fn only_contents_with_the_pinned_checksum_are_unpacked() {
-        let (sh, dir) = (Shell::new().unwrap(), tempfile::tempdir().unwrap());
+        let sh = Shell::new().unwrap();
+        let dir = tempfile::tempdir().unwrap();
         sh.change_dir(dir.path());
         let [genuine, replaced] = ["genuine", "replaced"].map(|text| {
             sh.write_file("release/tool", text).unwrap();

@@ -59,10 +59,8 @@ fn programs_below(folder: &Path) -> Result<Vec<PathBuf>> {
 fn grade_class(sh: &Shell, programs: &[PathBuf]) -> Result<Usage> {
     ensure!(!programs.is_empty(), "no programs found in {CORPUS}");
     let directory = tempfile::tempdir()?;
-    let (class, results) = (
-        directory.path().join("class"),
-        directory.path().join("results"),
-    );
+    let class = directory.path().join("class");
+    let results = directory.path().join("results");
     for (student, program) in programs.iter().cycle().take(CLASS_SIZE).enumerate() {
         let task = paths::file_name(program.parent().context("a program is in a folder")?);
         let copy = class.join(task).join(format!("{student}.py"));

@@ -115,7 +115,8 @@ mod tests {
 
     #[test]
     fn driver_of_another_major_version_is_skipped() {
-        let (sh, dir) = (Shell::new().unwrap(), tempfile::tempdir().unwrap());
+        let sh = Shell::new().unwrap();
+        let dir = tempfile::tempdir().unwrap();
         let drivers = ["old", "new"].map(|name| dir.path().join(name));
         write_program(&sh, &drivers[0], "ChromeDriver 155.0.1.2");
         write_program(&sh, &drivers[1], "ChromeDriver 156.0.3.4");

@@ -104,7 +104,8 @@ pub mod tests {
 
     #[test]
     fn script_runs_without_its_extension_in_a_path_with_a_space() {
-        let (sh, dir) = (Shell::new().unwrap(), tempfile::tempdir().unwrap());
+        let sh = Shell::new().unwrap();
+        let dir = tempfile::tempdir().unwrap();
         let program = dir.path().join("my tools/.bin/tool");
         assert_eq!(version(&sh, &program), None);
         write_program(&sh, &program, "tool 1.2");
@@ -132,10 +133,8 @@ pub mod tests {
         };
         check("linux", &["edit"]);
         check("windows", &["edit", "LOCALAPPDATA/Edit/edit.exe"]);
-        let (shared, personal) = (
-            "/Applications/Edit.app/edit",
-            "HOME/Applications/Edit.app/edit",
-        );
+        let shared = "/Applications/Edit.app/edit";
+        let personal = "HOME/Applications/Edit.app/edit";
         check("macos", &["edit", shared, personal]);
     }
 

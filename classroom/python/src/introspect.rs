@@ -75,7 +75,8 @@ fn coroutine_view<'a>(
 }
 
 fn eager_construct(frame: &CallFrame, program: &Program) -> Option<String> {
-    let (code, pc) = (program.code(frame.code), frame.pc as usize);
+    let code = program.code(frame.code);
+    let pc = frame.pc as usize;
     let builtin_at = |depth: usize| match frame.vals.iter().nth_back(depth) {
         Some(Val::Builtin(function)) => Some(*function),
         _ => None,

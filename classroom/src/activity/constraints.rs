@@ -96,7 +96,8 @@ impl Scene<'_> {
     }
 
     fn is_busy(self) -> bool {
-        let (attempt, revision) = (self.activity.challenge(), self.active.run().revision());
+        let attempt = self.activity.challenge();
+        let revision = self.active.run().revision();
         attempt.is_some_and(|attempt| attempt.is_stale(revision))
             || self.editor.is_pending()
             || self

@@ -66,7 +66,8 @@ mod tests {
             value,
             standard_error,
         } = estimate(&summary);
-        let (name, expected) = (experiment.id, (exact.evaluate)(params, x));
+        let name = experiment.id;
+        let expected = (exact.evaluate)(params, x);
         // The app offers to show a failed run exactly if the plotted kind of failure has occurred.
         let has_failure = match experiment.unit {
             AxisUnit::Nines => value < 1.0,

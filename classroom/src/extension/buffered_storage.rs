@@ -51,7 +51,8 @@ impl BufferedStorage {
 
 impl Storage for BufferedStorage {
     fn get(&self, key: &str) -> Option<String> {
-        let (stored, pending) = (self.storage.get(key), self.pending.borrow());
+        let stored = self.storage.get(key);
+        let pending = self.pending.borrow();
         let mut writes = pending.iter();
         let write = writes.find(|write| write.key == key && write.old_value == stored);
         write.map(|write| write.value.clone()).or(stored)

@@ -161,7 +161,8 @@ impl Controller<'_> {
             .extra(FIGURE)
             .filter(|_| self.scene().figure().is_some())
         {
-            let (node, column) = (NodeId(0), 0);
+            let node = NodeId(0);
+            let column = 0;
             self.on_figure(FigureIntent::Enter(Cell { node, column }, rows.to_owned()));
         }
         if let Some(question_id) = link.extra(EXERCISE)

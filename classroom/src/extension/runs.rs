@@ -67,7 +67,8 @@ impl Controller<'_> {
 
     /// Undoes the latest edit, or else redoes one.
     pub(super) fn undo_or_redo(&mut self, is_undo: bool) -> Result<(), LocalizedMsg> {
-        let (run, old) = (self.player.active_run.id(), self.state().clone());
+        let run = self.player.active_run.id();
+        let old = self.state().clone();
         let old_program = self.scene().program();
         if is_undo {
             self.player.undo()?;

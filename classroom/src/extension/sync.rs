@@ -45,7 +45,8 @@ impl Controller<'_> {
         }
         if let Event::Updated = event {
             self.sync_check_jobs();
-            let (classroom, player) = (&mut *self.classroom, &mut *self.player);
+            let classroom = &mut *self.classroom;
+            let player = &mut *self.player;
             let practice = Scene::of(&player.active_run).practice();
             // The result of such a job may start playback.
             let practice = practice.filter(|_| classroom.page.is_none());

@@ -60,7 +60,8 @@ impl Exercise {
 
     /// Returns the correct guess, or `None` if the question has no answer for this grid.
     pub fn key(&self) -> Option<Guess> {
-        let (solution, acceptors) = (&self.solution, self.solution.acceptors.as_ref());
+        let solution = &self.solution;
+        let acceptors = self.solution.acceptors.as_ref();
         Some(match self.question {
             Question::Electable => Guess::Nodes(solution.electable()?),
             Question::Safe => Guess::Prefix(solution.safe_prefix()?.to_vec()),

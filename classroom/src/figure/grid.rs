@@ -181,7 +181,8 @@ impl Grid {
     /// Digits replace the cells from there on, `?` makes the row unknown, and `-` empties it. Text
     /// with several rows replaces the whole grid.
     pub fn enter(&mut self, at: Cell, text: &str) -> Result<Cell, InputError> {
-        let (text, max_columns) = (to_ascii(text.trim()), self.kind.max_columns());
+        let text = to_ascii(text.trim());
+        let max_columns = self.kind.max_columns();
         if text.len() > 1 && text.contains([',', ';', '\n']) {
             *self = Grid::parse(self.kind, &text, max_columns)?;
             return Ok(self.nearest(at));
@@ -303,7 +304,8 @@ fn parse_cells(
             Ok(digit) if DIGITS.contains(&digit) => return Ok(digit),
             _ => msg!("figure.input.digit"),
         };
-        let (node, cell) = (start.node, Cell { column, ..start });
+        let node = start.node;
+        let cell = Cell { column, ..start };
         Err(InputError {
             cell: Some(cell),
             reason: msg!(

@@ -103,7 +103,8 @@ impl Acceptors {
         let (node, later) = self
             .proposals()
             .find(|(_, other)| other.number > chosen.number && other.value != chosen.value)?;
-        let (number, later) = (chosen.number, later.number);
+        let number = chosen.number;
+        let later = later.number;
         Some(Flaw {
             reason: msg!("figure.flaw.overruled", number = number, later = later),
             cells: proposal_cells(acceptors.with(node).iter()),

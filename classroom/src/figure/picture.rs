@@ -141,7 +141,8 @@ impl FigureLayout {
     }
 
     pub fn cell(&self, node: NodeId, column: usize) -> Rect {
-        let (row, (width_share, height_share)) = (self.row(node), CELL_SHARE);
+        let row = self.row(node);
+        let (width_share, height_share) = CELL_SHARE;
         let center = point(self.column_center(column), row.center().y);
         Rect::from_center(
             center,
@@ -166,10 +167,8 @@ impl FigureView {
     pub fn export(&self, heading: &LocalizedMsg, note: &LocalizedMsg, lang: Lang) -> Picture {
         let heading = render_capitalized(heading, lang);
         let mut picture = Picture::new(EXPORT_WIDTH, 0.0, &heading);
-        let (origin, width) = (
-            point(2.0 * MARGIN, 3.0 * MARGIN),
-            EXPORT_WIDTH - 4.0 * MARGIN,
-        );
+        let origin = point(2.0 * MARGIN, 3.0 * MARGIN);
+        let width = EXPORT_WIDTH - 4.0 * MARGIN;
         let style = |size| TextStyle::new(size, Anchor::Start, ColorToken::Foreground);
         let below = picture.wrapped_text(origin, &heading, style(19.0).bold(), width);
         let end = picture.wrapped_text(below, &render(note, lang), style(FONT_SIZE), width);
@@ -221,7 +220,8 @@ fn draw_node(
     row: &FigureRow,
     lang: Lang,
 ) {
-    let (bounds, r) = (layout.row(node), layout.radius);
+    let bounds = layout.row(node);
+    let r = layout.radius;
     let center = point(bounds.x + layout.name_width + r, bounds.center().y);
     if let Some(name) = &row.name {
         let style = TextStyle::new(FONT_SIZE, Anchor::End, ColorToken::Foreground).halo(0.0);

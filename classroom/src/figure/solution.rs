@@ -116,7 +116,8 @@ impl Solution {
 
     /// Returns the log up to the unsafe entry that the most nodes have.
     pub fn most_replicated_unsafe(&self) -> Option<&[Term]> {
-        let (logs, safe) = (self.logs.as_deref()?, self.safe_prefix()?);
+        let logs = self.logs.as_deref()?;
+        let safe = self.safe_prefix()?;
         let cells = self.grid.cells();
         let prefixes = cells.map(|cell| &self.grid.row(cell.node)[..=cell.column]);
         prefixes
@@ -125,7 +126,8 @@ impl Solution {
     }
 
     fn safe_answer(&self) -> Option<Answer> {
-        let (logs, safety) = (self.logs.as_deref()?, self.safety.as_ref()?);
+        let logs = self.logs.as_deref()?;
+        let safety = self.safety.as_ref()?;
         let verdict = safe_verdict(logs, safety.prefix());
         let mut answer = match self.most_replicated_unsafe() {
             Some(prefix) => Answer::new(verdict, describe_threat(logs, safety, prefix)?)
@@ -155,8 +157,10 @@ fn safe_verdict(logs: &[Log], safe: &[Term]) -> LocalizedMsg {
 /// Says who has the last entry of `prefix`, and who can overwrite it.
 fn describe_threat(logs: &[Log], safety: &Safety, prefix: &[Term]) -> Option<LocalizedMsg> {
     let future = safety.overwrite(prefix)?;
-    let (index, term) = (prefix.len() as u32, *prefix.last()?);
-    let (holders, node) = (raft::holders(logs, prefix), future.last()?.leader);
+    let index = prefix.len() as u32;
+    let term = *prefix.last()?;
+    let holders = raft::holders(logs, prefix);
+    let node = future.last()?.leader;
     let entry = msg!("figure.entry", index = index, term = term);
     Some(match future.len() {
         1 => msg!(
@@ -225,7 +229,8 @@ fn forced_answer(acceptors: &Acceptors) -> Answer {
     };
     let reason = |&(_, nodes): &(Option<u32>, NodeSet)| match acceptors.highest_in(nodes) {
         Some(proposal) => {
-            let (number, value) = (proposal.number, proposal.value);
+            let number = proposal.number;
+            let value = proposal.value;
             msg!(
                 "figure.forced.quorum",
                 nodes = nodes,

@@ -19,7 +19,8 @@ impl LessonStep {
     /// Returns the stops in order: the question, its answer and each caption. A step without
     /// captions also stops between the faults that follow its question.
     pub fn stops(&self, captions: &[Caption]) -> Vec<SlideStop> {
-        let (ask_at, until) = (self.question.ask_at, self.question.until);
+        let ask_at = self.question.ask_at;
+        let until = self.question.until;
         let mut times: Vec<Micros> = match captions {
             [] => self.times_between_faults(),
             _ => captions.iter().map(|caption| caption.at).collect(),

@@ -242,7 +242,8 @@ impl<'a> HarmSearch<'a> {
     /// Converts a finished trial to a consequence if it ended in harm.
     fn consequence_of(&mut self, mut trial: Simulation) -> Option<Consequence> {
         self.events += trial.world.steps() - self.start.world.steps();
-        let (harm, until) = (trial.harm?, trial.now());
+        let harm = trial.harm?;
+        let until = trial.now();
         trial.schedule.retain(|entry| entry.at <= until);
         Some(Consequence {
             from: self.start.now(),

@@ -109,7 +109,9 @@ impl Simulation {
             }
             Step::Cut(first, second) => {
                 for (from, to) in roles.links(first, second) {
-                    let (from, to, both) = (from.into(), to.into(), true);
+                    let from = from.into();
+                    let to = to.into();
+                    let both = true;
                     self.act(Action::Cut { from, to, both });
                 }
             }

@@ -51,7 +51,8 @@ fn own_value(delivery: &Delivery) -> Option<Operand> {
 /// Turns the question whether to adopt the reported value into a choice among three values.
 pub(super) fn convert(mut question: Question, delivery: &Delivery) -> Option<Question> {
     let value = |operands: &[Operand]| operands.first()?.values.first().cloned();
-    let (earlier, reported) = (value(&question.state)?, value(&question.message)?);
+    let earlier = value(&question.state)?;
+    let reported = value(&question.message)?;
     let own = own_value(delivery)?;
     let [yes, no] = question.choices.try_into().ok()?;
     let explanation = paxos::REPORTED_BALLOT_HIGHEST.refusal?.purpose;

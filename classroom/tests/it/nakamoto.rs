@@ -53,7 +53,8 @@ fn tip(world: &World<Nakamoto>) -> &Block {
 /// Simulates a double-spend attack and returns whether the confirmed payment was reverted.
 fn is_payment_reverted(chain: Nakamoto, seed: u64) -> bool {
     let mut world = new_world(chain, seed);
-    let (client, key) = (ClientId(0), Key(0));
+    let client = ClientId(0);
+    let key = Key(0);
     let command = Command::Write { key, value: 7 };
     let node = Some(NodeId(0));
     let request = Action::Request {

@@ -32,7 +32,8 @@ the cluster size. **Requires** lists the settings under which a parameter has an
 fn render_document() -> String {
     let mut out = INTRODUCTION.to_owned();
     for definition in all_protocols() {
-        let (protocol, name) = (definition.id, &definition.name);
+        let protocol = definition.id;
+        let name = &definition.name;
         let _ = write!(out, "\n## `{protocol}`: {}\n\n", en(*name));
         out.push_str("| Parameter | Values | Default | Description |\n|---|---|---|---|\n");
         let infos = variants(protocol);

@@ -218,7 +218,8 @@ impl ConsistencyMonitor {
         };
         let index = usize::from(key.0 % Key::COUNT);
         self.appended[index] |= matches!(command, Command::Append { .. });
-        let (client, key_id) = (id.client.0.into(), key.0.into());
+        let client = id.client.0.into();
+        let key_id = key.0.into();
         let action = to_action(&mut self.registers, Model::Cas, command, None);
         let op_id = self.registers.record_call(client, key_id, action);
         let action = to_action(&mut self.strings, Model::Kv, command, None);

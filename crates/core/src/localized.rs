@@ -153,7 +153,8 @@ mod tests {
 
     #[test]
     fn nested_message_survives_serialization() {
-        let (key, value) = (Key(1), 7);
+        let key = Key(1);
+        let value = 7;
         let reason = msg!("op.write", command = Command::Write { key, value });
         let message = msg!("error.param", field = NodeSet::all(3), reason = reason);
         let bytes = postcard::to_allocvec(&message).unwrap();

@@ -38,7 +38,8 @@ fn contended_rounds(clients: u32, operations: u32, values: u32, seed: u64) -> Hi
         history.values.intern(&(1 + value_index).to_string())
     };
     for index in 0..operations - 1 {
-        let (round, client) = (index / clients, index % clients);
+        let round = index / clients;
+        let client = index % clients;
         let value_index = rng.random_range(0..values);
         let written = value(&mut history, value_index);
         let action = match round % 3 {

@@ -45,7 +45,8 @@ impl Attempt {
         initial_states: &[InitialState],
     ) -> Attempt {
         let string_valued = history.model == crate::Model::Kv;
-        let (values, continuation) = (&history.values, Continuation::Complete);
+        let values = &history.values;
+        let continuation = Continuation::Complete;
         let Some(problem) =
             SearchProblem::new(spans, initial_states, values, string_valued, continuation)
         else {

@@ -62,7 +62,8 @@ impl PrefixIndex {
     /// Appends `suffix` to a prefix. Returns `None` if no indexed string starts with the result.
     pub(crate) fn append(&self, prefix: PrefixRange, suffix: &str) -> Option<PrefixRange> {
         let texts = &self.texts[prefix.from as usize..prefix.to as usize];
-        let (skip, suffix) = (prefix.length as usize, suffix.as_bytes());
+        let skip = prefix.length as usize;
+        let suffix = suffix.as_bytes();
         let first = texts.partition_point(|text| &text.as_bytes()[skip..] < suffix);
         let count =
             texts[first..].partition_point(|text| text.as_bytes()[skip..].starts_with(suffix));

@@ -48,7 +48,8 @@ impl LinearizationSearch {
         goal: SearchGoal,
         max_bytes: usize,
     ) -> LinearizationSearch {
-        let (width, optional) = (problem.width, problem.optional_ops.len());
+        let width = problem.width;
+        let optional = problem.optional_ops.len();
         let mut search = LinearizationSearch {
             visited: VisitedStates::new(SearchState::encoded_len(width, optional)),
             goal,
@@ -228,10 +229,8 @@ impl LinearizationSearch {
 
     /// Ranks candidates heuristically. Higher values are tried first.
     fn priority(&self, target: u32, op: u32) -> u8 {
-        let (required, kind) = (
-            self.problem.op(target).kind.required_state(),
-            self.problem.op(op).kind,
-        );
+        let required = self.problem.op(target).kind.required_state();
+        let kind = self.problem.op(op).kind;
         let satisfies_target = required.is_some() && kind.produced_state() == required;
         match (
             op == target || satisfies_target,

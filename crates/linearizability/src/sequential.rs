@@ -46,7 +46,8 @@ pub fn check(history: &History, max_states: usize) -> SequentialResult {
     for (index, operation) in history.operations.iter().enumerate() {
         programs.entry(operation.client).or_default().push(index);
     }
-    let (mut clients, mut indeterminate) = (Vec::new(), Vec::new());
+    let mut clients = Vec::new();
+    let mut indeterminate = Vec::new();
     for (client, mut program) in programs.into_values().enumerate() {
         program.sort_by_key(|&index| history.operations[index].call);
         let mut completed = Vec::new();

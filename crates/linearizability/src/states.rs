@@ -152,7 +152,8 @@ impl StateInterner {
     }
 
     pub(crate) fn intern_suffix(&mut self, suffix: Value, values: &ValueInterner) -> SuffixId {
-        let (suffixes, next) = (&mut self.suffixes, SuffixId(self.suffix_ids.len() as u32));
+        let suffixes = &mut self.suffixes;
+        let next = SuffixId(self.suffix_ids.len() as u32);
         *self.suffix_ids.entry(suffix).or_insert_with(|| {
             suffixes.push(values.text(suffix).to_owned());
             next

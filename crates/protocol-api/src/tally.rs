@@ -221,7 +221,8 @@ impl Tally {
 
     /// Says which nodes have completed such a set, as in "Nodes 1, 4 and 7 form a read quorum".
     pub fn formed_quorum(&self) -> Option<LocalizedMsg> {
-        let (nodes, quorum) = (self.closest_quorum()?, self.quorum_name()?);
+        let nodes = self.closest_quorum()?;
+        let quorum = self.quorum_name()?;
         (!self.is_short()).then(|| msg!("quorums.formed", nodes = nodes, quorum = quorum))
     }
 

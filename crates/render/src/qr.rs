@@ -24,7 +24,9 @@ pub struct QrPath {
 /// Encodes `text`, or returns `None` if it is too long.
 pub fn encode(text: &str) -> Option<QrPath> {
     let segments = QrSegment::make_segments(text);
-    let (min_version, max_version, mask) = (Version::MIN, Version::new(MAX_VERSION), None);
+    let min_version = Version::MIN;
+    let max_version = Version::new(MAX_VERSION);
+    let mask = None;
     // The last argument raises the error correction level as far as the size allows.
     let code = QrCode::encode_segments_advanced(
         &segments,
@@ -46,7 +48,9 @@ pub fn encode(text: &str) -> Option<QrPath> {
                 x += 1;
             }
             if x > start {
-                let (left, top, width) = (start + QUIET_ZONE, y + QUIET_ZONE, x - start);
+                let left = start + QUIET_ZONE;
+                let top = y + QUIET_ZONE;
+                let width = x - start;
                 write!(path, "M{left} {top}h{width}v1h-{width}z")
                     .expect("writing to a String cannot fail");
             }

@@ -12,7 +12,8 @@ impl Run {
     /// contacted node is waiting.
     pub fn blame_line(&mut self, violated_at: RunPosition) -> Option<u32> {
         self.seek_to_violation(violated_at);
-        let (world, trace) = (&self.cursor.world, &self.branch().trace);
+        let world = &self.cursor.world;
+        let trace = &self.branch().trace;
         let source = |node: NodeId| {
             let sim_node = &world.nodes[node.index()];
             self.protocol

@@ -48,7 +48,8 @@ impl Run {
     /// is pending, simulates until diverged replicas converge, or else until the next election. The
     /// forecast is incomplete if `deadline` passes first.
     pub fn forecast(&self, deadline: Deadline) -> Forecast {
-        let (mut world, monitor) = (self.cursor.world.clone(), &self.cursor.monitor);
+        let mut world = self.cursor.world.clone();
+        let monitor = &self.cursor.monitor;
         let horizon = self.cursor.at.saturating_add(HORIZON);
         let awaits_responses = self.oldest_pending_request().is_some();
         let awaits_convergence =

@@ -164,7 +164,8 @@ impl Replay {
 
     /// Returns the fraction of the simulated time that has been covered, from 0 to 1.
     pub fn progress(&self, run: &Run) -> f64 {
-        let (mut covered, mut total) = (0, 0);
+        let mut covered = 0;
+        let mut total = 0;
         for (index, branch) in run.branches.iter().enumerate() {
             let saved_end = self.branch_ends.get(index).map(|end| end.at);
             let target = self.target.filter(|_| index == run.current);
@@ -209,7 +210,8 @@ impl Run {
     /// does not tell whether it lies before or after them.
     fn pass_skipped_user_actions(&mut self) {
         let is_skipped_next = |run: &Run| {
-            let (cursor, branch) = (&run.cursor, run.branch());
+            let cursor = &run.cursor;
+            let branch = run.branch();
             branch.user_actions.contains(&cursor.next_action_index)
                 && run.has_event_due_by(cursor.at)
                 && !cursor.takes_step_next(&branch.schedule)

@@ -134,7 +134,8 @@ impl StandstillSearch {
 /// Returns when the messages in flight arrive that an action has sent, such as the abort of a
 /// restarted proposer.
 fn arrivals_caused_by_actions(run: &Run) -> impl Iterator<Item = Micros> {
-    let (trace, now) = (run.trace(), run.position());
+    let trace = run.trace();
+    let now = run.position();
     trace
         .messages_between(now.at, now.at)
         .filter_map(move |(_, message)| {

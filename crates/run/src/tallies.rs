@@ -31,7 +31,8 @@ impl Run {
     /// even if the collector has stopped counting.
     pub fn tally_for(&self, request: RequestId) -> Option<TallyView> {
         let state = self.request(request)?;
-        let (first_step, steps) = (state.invoke_step, self.cursor.world.steps());
+        let first_step = state.invoke_step;
+        let steps = self.cursor.world.steps();
         let attempts = self
             .branch()
             .trace

@@ -76,7 +76,8 @@ fn stage(session: &Session, area: DrawingArea) -> Vec<Part> {
     let layout = StageLayout::for_cluster(viewport, arrangement, cluster, true);
     let groups = RenderedStage::new(active.run(), cluster, &layout, session.lang()).groups;
     let [mut clients, mut collectors, mut labels, mut counts] = [const { Vec::new() }; 4];
-    let (mut nodes, mut votes) = (BTreeMap::new(), Vec::new());
+    let mut nodes = BTreeMap::new();
+    let mut votes = Vec::new();
     for group in &groups {
         let mut words = Vec::new();
         for (text, bounds) in texts(group) {
@@ -141,7 +142,8 @@ fn manual_mode(session: &Session) -> Vec<Part> {
     let timers = timers.map(|timer| format!("{}: {}", name(timer.owner), text(&timer.label)));
     let rows = manual.waiting.iter().map(|row| {
         let receivers: Vec<_> = row.messages.iter().map(|it| name(it.key.to)).collect();
-        let (label, sender) = (text(&row.view.label), name(row.from));
+        let label = text(&row.view.label);
+        let sender = name(row.from);
         format!("{label}: {sender} → {}", receivers.join(", "))
     });
     vec![("timers", timers.collect()), ("waiting", rows.collect())]
@@ -193,7 +195,8 @@ fn is_struck_out(note: &ShapeGroup) -> bool {
 }
 
 fn status_bar(session: &Session) -> Vec<Part> {
-    let (active, lang) = (session.active_run(), session.lang());
+    let active = session.active_run();
+    let lang = session.lang();
     let status = active.status();
     let text = match session.view() {
         View::Present => status.brief_text(lang),

@@ -383,7 +383,8 @@ impl TestUser {
 }
 
 fn has_settled(session: &Session, start: Micros) -> bool {
-    let (active, run) = (session.active_run(), session.active_run().run());
+    let active = session.active_run();
+    let run = session.active_run().run();
     if run.is_manual() {
         return !session.is_advancing() && active.panels().revision == run.revision();
     }

@@ -452,7 +452,8 @@ impl<P: Protocol> World<P> {
 
     /// Makes a message arrive at the current time, and lets it bypass its receiver's queue.
     fn deliver_now(&mut self, key: MessageKey, observer: &mut impl Observer<P>) {
-        let (now, (index, _)) = (self.now, self.validated_message(key));
+        let now = self.now;
+        let (index, _) = self.validated_message(key);
         let was_queued = key.to.node().is_some_and(|node| self.dequeue(node, index));
         let message = self.message_mut(index);
         message.deferred &= !was_queued;

@@ -191,7 +191,8 @@ mod tests {
 
     #[test]
     fn recent_utilization_leaves_out_interrupted_work() {
-        let (mut periods, ms) = (BusyPeriods::default(), Micros::from_millis);
+        let mut periods = BusyPeriods::default();
+        let ms = Micros::from_millis;
         periods.plan(ms(0), ms(200));
         periods.plan(ms(500), ms(5_000));
         assert_eq!(periods.recent_utilization(ms(1_000)), Some(0.7));

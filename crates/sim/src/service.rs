@@ -80,7 +80,8 @@ impl<P: Protocol> World<P> {
     pub(crate) fn enqueue(&mut self, node: NodeId, index: u32, observer: &mut impl Observer<P>) {
         let message = self.in_flight[index as usize].as_mut();
         let message = message.expect("the message is in flight");
-        let (id, queue) = (message.id, &mut self.nodes[node.index()].service);
+        let id = message.id;
+        let queue = &mut self.nodes[node.index()].service;
         if queue.messages.len() == MAX_QUEUE_LENGTH {
             queue.dropped += 1;
             queue.last_overflow = Some(self.now);

@@ -160,8 +160,9 @@ pub struct World<P: Protocol> {
 impl<P: Protocol> World<P> {
     /// Creates a world at time 0 and starts all nodes.
     pub fn new(protocol: Rc<P>, scenario: &Scenario, observer: &mut impl Observer<P>) -> World<P> {
-        let (node_count, seed, client_settings) =
-            (protocol.size(), scenario.seed, scenario.clients);
+        let node_count = protocol.size();
+        let seed = scenario.seed;
+        let client_settings = scenario.clients;
         let mut world = World {
             network: Network::new(scenario.network, seed, node_count, client_settings.count),
             nodes: Vec::with_capacity(node_count.into()),

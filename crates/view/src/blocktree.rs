@@ -83,7 +83,8 @@ pub(crate) fn blocktree(run: &Run, sides: &[Side]) -> Option<Blocktree> {
                 .chain_view(id, &sim_node.durable, &sim_node.volatile)
         })
         .collect::<Option<_>>()?;
-    let (steps, now) = (world.steps(), run.cursor().at);
+    let steps = world.steps();
+    let now = run.cursor().at;
     let history = &run.trace().blocks;
     let mined = history.mined.iter().filter(|mined| mined.steps <= steps);
     let max_height = mined.clone().map(|mined| mined.block.height).max()?;

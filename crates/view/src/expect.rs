@@ -30,7 +30,8 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
     run.seek_to_time(expect.until);
     let properties = run.properties();
     for state in &properties {
-        let (id, status) = (state.property.id.as_str(), state.status);
+        let id = state.property.id.as_str();
+        let status = state.status;
         match expect.properties.get(id) {
             Some(expected) if !has_status(state, *expected) => {
                 failures.push(mismatch(id, expected.as_str(), status.as_str()));

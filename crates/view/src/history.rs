@@ -179,7 +179,8 @@ pub fn condensed_timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
     const INTERVALS: u64 = 1_000;
 
     let interval_length = to.saturating_sub(from).0 / INTERVALS + 1;
-    let (mut last_request, mut last_decision) = (None, None);
+    let mut last_request = None;
+    let mut last_decision = None;
     filtered_timeline(run, from, to, |marker| {
         let last_interval = match marker.event {
             MarkerEvent::Invoked(..) => &mut last_request,

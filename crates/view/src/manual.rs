@@ -89,7 +89,8 @@ impl PausedTimer {
 
     /// Describes the effect of firing the timer.
     pub fn description(&self) -> LocalizedMsg {
-        let (timer, owner) = (self.label.clone(), endpoint_label(self.owner));
+        let timer = self.label.clone();
+        let owner = endpoint_label(self.owner);
         msg!("manual.fire", timer = timer, owner = owner)
     }
 }
@@ -108,7 +109,8 @@ pub fn describe_delivery(key: MessageKey, view: &MessageViewModel) -> LocalizedM
 pub fn waiting_broadcasts(run: &Run) -> Vec<WaitingBroadcast> {
     let mut broadcasts: Vec<WaitingBroadcast> = Vec::new();
     for message in run.cursor().world.waiting_messages() {
-        let (key, sent_at) = (message.key, message.sent_at);
+        let key = message.key;
+        let sent_at = message.sent_at;
         let id = MessageId(message.id);
         let view = message_view(run.protocol(), &message.body, None);
         let is_part_of = |broadcast: &&mut WaitingBroadcast| {

@@ -188,7 +188,8 @@ fn uncommitted_command(log: &LogView) -> Option<Command> {
 
 /// Returns the name of an external service, such as "controller". Returns `None` for other nodes.
 pub(crate) fn service_name(run: &Run, node: NodeId) -> Option<LocalizedMsg> {
-    let (protocol, state) = (run.protocol(), &run.cursor().world.nodes[node.index()]);
+    let protocol = run.protocol();
+    let state = &run.cursor().world.nodes[node.index()];
     let role = || {
         protocol
             .describe_node(node, &state.durable, &state.volatile)

@@ -190,7 +190,8 @@ impl NodeLabeler<'_> {
 
     /// Returns whether only the proposer of a write knows its result, and `voter` cannot ask it.
     fn is_cut_off_from_result(&self, voter: NodeId, write: LogCommand) -> bool {
-        let (run, world) = (self.run, &self.run.cursor().world);
+        let run = self.run;
+        let world = &self.run.cursor().world;
         let durable = &world.nodes[voter.index()].durable;
         let report = write
             .command

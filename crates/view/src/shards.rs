@@ -33,7 +33,8 @@ pub struct HeldKey {
 impl ShardView {
     /// Returns the shards at the cursor, if the keys are sharded.
     pub(crate) fn new(run: &Run, sides: &[Side]) -> Option<ShardView> {
-        let (cursor, protocol) = (run.cursor(), run.protocol());
+        let cursor = run.cursor();
+        let protocol = run.protocol();
         let keys = || (0..Key::COUNT).map(Key);
         let reach_of = |side: &Side| {
             keys()

@@ -124,7 +124,8 @@ impl Links {
     fn groups(&self, mut nodes: NodeSet) -> Vec<NodeSet> {
         let mut groups = Vec::new();
         while let Some(first) = nodes.iter().next() {
-            let (mut group, mut frontier) = (NodeSet::EMPTY.with(first), vec![first]);
+            let mut group = NodeSet::EMPTY.with(first);
+            let mut frontier = vec![first];
             while let Some(node) = frontier.pop() {
                 let found = self.neighbors(node.into()).intersection(nodes);
                 frontier.extend(found.difference(group).iter());

@@ -67,7 +67,8 @@ impl Student<'_> {
 
     /// Returns whether the files of both students state names, and those tell them apart.
     fn differs_from(&self, other: &Student) -> bool {
-        let (own, others) = (&self.stated_names, &other.stated_names);
+        let own = &self.stated_names;
+        let others = &other.stated_names;
         !own.is_empty()
             && !others.is_empty()
             && !own.iter().any(|a| others.iter().any(|b| names_agree(a, b)))

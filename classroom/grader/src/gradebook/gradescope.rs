@@ -12,8 +12,10 @@ impl Gradebook {
     ///
     /// All files are taken to be from one student, and the best submission for each task counts.
     pub fn to_gradescope(&self, format: &Format) -> String {
-        let (mut score, mut tests) = (0, Vec::new());
-        let (mut unsupported, mut output) = (Vec::new(), Vec::new());
+        let mut score = 0;
+        let mut tests = Vec::new();
+        let mut unsupported = Vec::new();
+        let mut output = Vec::new();
         for task in &self.tasks {
             let entries = || self.entries().filter(|entry| entry.task.id == task.id);
             let best = entries().max_by_key(Entry::score);

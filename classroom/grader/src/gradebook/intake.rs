@@ -88,7 +88,8 @@ impl Submission {
 
     /// Returns every reason to check that the right program counts for the right student and task.
     pub fn warnings(&self) -> impl Iterator<Item = LocalizedMsg> + use<> {
-        let (file, student) = (self.file.as_str(), self.student.as_str());
+        let file = self.file.as_str();
+        let student = self.student.as_str();
         let other_name = self.other_name().map(|name| {
             msg!(
                 "gradebook.note.other_name",

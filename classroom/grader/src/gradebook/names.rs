@@ -6,7 +6,8 @@ use std::cmp::Reverse;
 /// must have every word of that name, or one of its parts must be such a word. Words may be joined, as
 /// in `leeann`, but a part of another word does not count.
 pub(super) fn is_same_student(from_path: &str, stated: &str) -> bool {
-    let (from_path, stated) = (from_path.to_lowercase(), stated.to_lowercase());
+    let from_path = from_path.to_lowercase();
+    let stated = stated.to_lowercase();
     let mut names = words(&stated);
     // A short name must not take the start of a longer one.
     names.sort_by_key(|name| Reverse(name.len()));

@@ -30,7 +30,8 @@ impl<'a> PathLabel<'a> {
         let mut parts = path.split('/');
         let file = PathLabel::of_file_name(parts.next_back().unwrap_or_default(), task_ids);
         let folders = parts.map(|folder| PathLabel::of_part(folder, task_ids));
-        let (mut task, mut students) = (None, Vec::new());
+        let mut task = None;
+        let mut students = Vec::new();
         for part in folders.chain([file]) {
             task = part.task.or(task);
             students.extend(part.student);
@@ -115,7 +116,8 @@ fn split_canvas_name(name: &str) -> Option<(String, &str)> {
 /// Returns `name` without the words of `phrase`, or `None` if it does not have them in a row. Their
 /// case and the characters between them do not matter.
 fn remove_phrase(name: &str, phrase: &str) -> Option<String> {
-    let (found, wanted) = (word_ranges(name), word_ranges(phrase));
+    let found = word_ranges(name);
+    let wanted = word_ranges(phrase);
     let is_match = |window: &&[Range<usize>]| {
         let mut pairs = window.iter().cloned().zip(wanted.iter().cloned());
         pairs.all(|(found, wanted)| name[found].eq_ignore_ascii_case(&phrase[wanted]))

@@ -32,7 +32,8 @@ impl Format<'_> {
             captions: vec![caption],
             ..Narration::default()
         })?;
-        let (page, at_micros) = (self.page_url, replay.at.0);
+        let page = self.page_url;
+        let at_micros = replay.at.0;
         let run = permalink::encode(&replay.scenario);
         Some(format!(
             "{page}#s={run}&at={ANY_STEP}.{at_micros}&narration={narration}"

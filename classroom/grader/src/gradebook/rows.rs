@@ -111,7 +111,8 @@ impl Gradebook {
 
     fn student_row(&self, student: &str, by_task: &SubmissionsByTask, lang: Lang) -> Vec<Cell> {
         let mut row = vec![Cell::text(student)];
-        let (mut total, mut notes) = (0, Vec::new());
+        let mut total = 0;
+        let mut notes = Vec::new();
         for task in &self.tasks {
             let indices = by_task.get(task.id.as_str()).map_or(&[][..], Vec::as_slice);
             let best = self.best_score(task, indices, &mut notes);

@@ -149,7 +149,8 @@ fn check_students(files: &[(&str, &str, &str)]) {
     for (index, submission) in gradebook.submissions().to_vec().iter().enumerate() {
         gradebook.record(index, report(&submission.task_id, None));
     }
-    let (table, totals) = (gradebook.table(&FORMAT), gradebook.totals(Lang::En));
+    let table = gradebook.table(&FORMAT);
+    let totals = gradebook.totals(Lang::En);
     assert_eq!(table.rows.len(), files.len());
     for (path, _, expected) in files {
         let row = table.rows.iter().find(|row| row[1] == Cell::text(path));
@@ -449,8 +450,10 @@ fn totals_count_the_best_submission_and_note_what_needs_review() {
     gradebook.record_error(1, key!("gradebook.grader_failed").into());
     gradebook.record(2, report("durability", None));
     gradebook.record(3, report("durability", Some(FailureKind::Wrong)));
-    let (durability, election) = (out_of("durability"), out_of("leader-election"));
-    let (max, ann_election) = (durability + election, election - 1);
+    let durability = out_of("durability");
+    let election = out_of("leader-election");
+    let max = durability + election;
+    let ann_election = election - 1;
     let expected = format!(
         "\u{feff}Student,durability,leader-election,Total,Out of,Notes\r\n\
          ann,{durability},{ann_election},{},{max},durability: the best of 2 submissions counts. \
@@ -470,7 +473,8 @@ fn starter_program_is_marked_and_scores_nothing_in_every_format() {
         for (program, is_starter) in [(starter, true), (&saved, true), (&edited, false)] {
             let mut gradebook = gradebook(&[&task.id], &[("ann.py", program)]);
             gradebook.record(0, report(&task.id, Some(FailureKind::Wrong)));
-            let (table, totals) = (gradebook.table(&FORMAT), gradebook.totals(Lang::En));
+            let table = gradebook.table(&FORMAT);
+            let totals = gradebook.totals(Lang::En);
             let gradescope = gradebook.to_gradescope(&FORMAT);
 
             let score = if is_starter { 0 } else { max_score(task) - 1 };

@@ -48,7 +48,9 @@ pub enum MutationKind {
 
 impl fmt::Display for Mutant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (line, original, replacement) = (self.line, &self.original, &self.replacement);
+        let line = self.line;
+        let original = &self.original;
+        let replacement = &self.replacement;
         write!(f, "line {line}: `{original}` -> `{replacement}`")
     }
 }

@@ -61,7 +61,8 @@ impl<'a> Tokens<'a> {
     /// whitespace.
     pub fn bytes(&self, tokens: Range<usize>) -> Range<usize> {
         let offset = |index: usize| self.tokens[index].1.0 as usize;
-        let (start, next) = (offset(tokens.start), offset(tokens.end));
+        let start = offset(tokens.start);
+        let next = offset(tokens.end);
         start..start + self.source[start..next].trim_end().len()
     }
 

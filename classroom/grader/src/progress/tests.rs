@@ -143,7 +143,8 @@ fn rules_to_review_are_listed_most_recent_first() {
 
 #[test]
 fn practice_on_two_devices_adds_up() {
-    let (mut laptop, mut phone) = (example().practice, example().practice);
+    let mut laptop = example().practice;
+    let mut phone = example().practice;
     assert!(laptop.by_rule()[RULE].needs_review);
     laptop.record(8, RULE, Answer::Wrong);
     phone.record(9, RULE, Answer::Right);

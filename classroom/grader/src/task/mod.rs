@@ -307,7 +307,8 @@ fn ensure_few(path: &str, count: usize) -> Result<(), LocalizedMsg> {
 
 /// Returns the error for a name that is not in `known`.
 fn unknown_name(path: &str, name: &str, known: &[&str]) -> LocalizedMsg {
-    let (found, known) = (parse::sanitize(name), known.join(", "));
+    let found = parse::sanitize(name);
+    let known = known.join(", ");
     let error = msg!("file.unknown_variant", found = found, known = known);
     msg!("error.param", field = path, reason = error)
 }

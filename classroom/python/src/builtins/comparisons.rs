@@ -123,7 +123,8 @@ fn contains(vm: &Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
         (_, Val::Range(start, _, step)) => {
             let whole_float = as_float(val).filter(|float| float.fract() == 0.0);
             let number = as_int(val).or(whole_float.map(|float| float as i64));
-            let (step, count) = (i128::from(*step), length(&vm.heap, container).unwrap_or(0));
+            let step = i128::from(*step);
+            let count = length(&vm.heap, container).unwrap_or(0);
             Ok(number.is_some_and(|number| {
                 let distance = i128::from(number) - i128::from(*start);
                 distance % step == 0 && (0..count.into()).contains(&(distance / step))

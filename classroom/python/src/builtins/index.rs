@@ -185,7 +185,9 @@ pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeR
         Val::None => Ok(None),
         part => vm.expect_int(part).map(Some),
     };
-    let (start, stop, step) = (part(0)?, part(1)?, part(2)?.unwrap_or(1));
+    let start = part(0)?;
+    let stop = part(1)?;
+    let step = part(2)?.unwrap_or(1);
     if step == 0 {
         return Err(vm_error!(ValueError, "python.zero_step"));
     }
@@ -200,10 +202,8 @@ pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeR
         let position = if part < 0 { part + length } else { part };
         position.clamp(low, high)
     };
-    let (mut index, end) = (
-        start.map_or(default_start, bound),
-        stop.map_or(default_stop, bound),
-    );
+    let mut index = start.map_or(default_start, bound);
+    let end = stop.map_or(default_stop, bound);
     if let Val::Range(first, _, stride) = container {
         let item = |position: i64| first.checked_add(position.checked_mul(*stride)?);
         let range = || {

@@ -331,7 +331,8 @@ fn run(
         return Err(unsupported(&format!("{}({arguments})", builtin.name)));
     }
     if arg_count < builtin.min_args {
-        let (name, min_args) = (builtin.name, builtin.min_args as u32);
+        let name = builtin.name;
+        let min_args = builtin.min_args as u32;
         return Err(vm_error!(
             TypeError,
             "python.too_few",
@@ -341,7 +342,8 @@ fn run(
         ));
     }
     if arg_count > builtin.max_args {
-        let (name, max_args) = (builtin.name, builtin.max_args as u32);
+        let name = builtin.name;
+        let max_args = builtin.max_args as u32;
         return Err(vm_error!(
             TypeError,
             "python.too_many",

@@ -165,10 +165,8 @@ pub(crate) fn isinf(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn float_pow(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let (base, exponent) = (
-        vm.expect_number(args.first())?,
-        vm.expect_number(args.second())?,
-    );
+    let base = vm.expect_number(args.first())?;
+    let exponent = vm.expect_number(args.second())?;
     if base == 0.0 && exponent < 0.0 {
         return Err(vm_error!(ValueError, "python.math_domain", name = "pow"));
     }

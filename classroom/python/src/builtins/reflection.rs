@@ -84,7 +84,8 @@ fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
 
 /// Looks up the attribute that the second argument names on the first.
 fn find_named_attribute(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Option<Val>> {
-    let (object, name) = (args.first(), expect_str(vm, args.second())?);
+    let object = args.first();
+    let name = expect_str(vm, args.second())?;
     // The program can only have defined an attribute whose name occurs in it.
     if let Some(symbol) = vm.program.symbol(name)
         && let Some(attribute) = vm.find_attribute(object, symbol)?

@@ -84,10 +84,8 @@ fn join(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 fn replace(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let (string, old) = (
-        expect_str(vm, args.first())?,
-        expect_str(vm, args.second())?,
-    );
+    let string = expect_str(vm, args.first())?;
+    let old = expect_str(vm, args.second())?;
     let new = expect_str(vm, &args.positional[2])?;
     // Check a lower bound on the result's length first, so that a huge string is never built.
     let length = string.len() + string.matches(old).take(MAX_COLLECTION_LEN).count() * new.len();

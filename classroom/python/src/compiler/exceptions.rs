@@ -20,7 +20,8 @@ impl Compiler {
         if stmt.finally_block.is_empty() {
             return self.compile_try_except(offset, stmt);
         }
-        let (exit_slot, value_slot) = (self.builder.add_slot(None), self.builder.add_slot(None));
+        let exit_slot = self.builder.add_slot(None);
+        let value_slot = self.builder.add_slot(None);
         self.builder.blocks.push(Block::Finally(FinallyBlock {
             exit_slot,
             value_slot,
@@ -126,7 +127,8 @@ impl Compiler {
 
     /// Makes the next instruction the handler for exceptions in `range`.
     fn begin_handler(&mut self, range: std::ops::Range<u32>) {
-        let (target, stack_size) = (self.builder.next_pc(), self.builder.stack_size());
+        let target = self.builder.next_pc();
+        let stack_size = self.builder.stack_size();
         self.builder.code.handlers.push(ExceptionHandler {
             range,
             target,

@@ -78,7 +78,8 @@ impl Compiler {
         if !has_implicit_arguments(super_call, &class.name) {
             return unsupported_feature(offset, "super(…)");
         }
-        let (base, kind) = (class.base, class.kind);
+        let base = class.base;
+        let kind = class.kind;
         let receiver = Expr::identifier(offset, "self");
         let feature = format!("super().{method}(…)");
         if let Some(code) = base.and_then(|base| self.program.method_of(base, method)) {

@@ -136,7 +136,8 @@ impl Parser {
     fn parse_dict_or_set(&mut self) -> CompileResult<ExprKind> {
         let offset = self.offset();
         self.advance();
-        let (mut pairs, mut items) = (Vec::new(), Vec::new());
+        let mut pairs = Vec::new();
+        let mut items = Vec::new();
         // `{a: b, **c}` is parsed as `dict({} | {a: b} | c)`.
         let mut merged = Vec::new();
         let dict = |pairs| Expr {

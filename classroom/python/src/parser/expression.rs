@@ -258,7 +258,8 @@ impl Parser {
     }
 
     fn parse_call(&mut self, function: Expr) -> CompileResult<ExprKind> {
-        let (mut args, mut keyword_args) = (Vec::new(), Vec::new());
+        let mut args = Vec::new();
+        let mut keyword_args = Vec::new();
         self.parse_list_until(")", |parser| {
             let offset = parser.offset();
             if parser.at_punct("**") {

@@ -131,7 +131,8 @@ impl Parser {
         let target = self.parse_targets()?;
         self.expect_keyword("in")?;
         let iterable = self.parse_expr_list()?;
-        let (body, else_block) = (self.parse_block()?, self.parse_else()?);
+        let body = self.parse_block()?;
+        let else_block = self.parse_else()?;
         Ok(StmtKind::For(Box::new(ForLoop {
             target,
             iterable,

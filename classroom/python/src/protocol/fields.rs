@@ -15,7 +15,8 @@ impl ListFields for ScriptedProtocol {
         let mut items = Vec::new();
         if let Some(Obj::Dict(pairs, _)) = durable.heap.first() {
             for (key, value) in pairs.iter() {
-                let (mut item, quoted) = (String::new(), true);
+                let mut item = String::new();
+                let quoted = true;
                 write_display(&durable.heap, key, quoted, &mut item);
                 item.push_str(": ");
                 write_display(&durable.heap, value, quoted, &mut item);
@@ -31,7 +32,8 @@ impl ListFields for ScriptedProtocol {
         durable: &DurableState,
         volatile: &Volatile,
     ) -> Vec<InspectorField> {
-        let (memory, program) = (&volatile.memory, &self.program);
+        let memory = &volatile.memory;
+        let program = &self.program;
         let Some(heap) = memory.combined_heap(durable) else {
             return Vec::new();
         };

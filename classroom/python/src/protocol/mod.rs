@@ -337,7 +337,8 @@ impl StepContext<'_> {
         let was_error_free = self.state.durable.error.is_none();
         let memory = std::mem::take(&mut self.state.volatile.memory);
         let program = &self.config.program;
-        let (me, nodes) = (self.me.0, self.config.nodes);
+        let me = self.me.0;
+        let nodes = self.config.nodes;
         let mut vm = Vm::resume(program, me, nodes, self.state.durable, memory);
         let earlier_calls = self.calls_to_report(&vm);
         work(&mut vm);

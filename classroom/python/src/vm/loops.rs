@@ -118,8 +118,9 @@ impl Vm<'_> {
                     position,
                     fixed_length,
                 } => {
-                    let (sequence, current, fixed_length) =
-                        (sequence.clone(), *position, *fixed_length);
+                    let sequence = sequence.clone();
+                    let current = *position;
+                    let fixed_length = *fixed_length;
                     *position += 1;
                     if fixed_length.is_some() && fixed_length != length(&self.heap, &sequence) {
                         return Err(vm_error!(RuntimeError, "python.changed_in_loop"));

@@ -79,7 +79,8 @@ fn memory_from_before_a_disk_loss_is_not_shown() {
     let node = waiting_node(
         "log = self.disk.setdefault('log', [])\nnew = [key]\nsleep(100)\nprint(log, new)",
     );
-    let (program, empty_disk) = (&node.cluster.program, DurableState::default());
+    let program = &node.cluster.program;
+    let empty_disk = DurableState::default();
     assert_eq!(node.memory.coroutine_views(program, &node.disk).len(), 1);
     assert!(node.memory.coroutine_views(program, &empty_disk).is_empty());
     assert!(node.memory.combined_heap(&empty_disk).is_none());

@@ -15,7 +15,8 @@ use crate::extension::ClassroomSession as _;
 use crate::landing::state::{OpenPage, Page};
 
 pub(crate) fn page(article: &'static Article, context: &AppContext) -> Html {
-    let (page, lang) = (Page::Article(article.number), context.lang);
+    let page = Page::Article(article.number);
+    let lang = context.lang;
     let jump = |(index, section): (usize, &'static Section)| {
         let target = section.rows.first().map(|row| row.id.as_str());
         html! {
@@ -91,7 +92,8 @@ pub(crate) fn leads_back_to_article(session: &Session) -> bool {
 
 /// Renders the way back to the page from which the run was opened.
 pub(crate) fn back_link(app: &App) -> Option<Html> {
-    let (session, lang) = (app.session(), app.session().lang());
+    let session = app.session();
+    let lang = app.session().lang();
     let open = session.scene().way_back(session)?;
     let label = msg!("article.back_to", article = open.page.title(lang));
     (session.view() != View::Present).then(|| html! {

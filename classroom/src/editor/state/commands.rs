@@ -102,10 +102,8 @@ impl Controller<'_> {
 
     pub(crate) fn on_program(&mut self, intent: ProgramIntent) {
         let scene = Scene::of(&self.player.active_run);
-        let (text, slot) = (
-            scene.editor_text().unwrap_or_default(),
-            scene.program_slot(),
-        );
+        let text = scene.editor_text().unwrap_or_default();
+        let slot = scene.program_slot();
         match intent {
             ProgramIntent::Open => self.open_program_editor(),
             _ if scene.editor_text().is_none() => {}

@@ -34,8 +34,10 @@ pub(crate) fn shown_text(session: &Session) -> Option<&str> {
 }
 
 pub(crate) fn panel(app: &App) -> Option<Html> {
-    let (session, classroom) = (app.session(), app.session().classroom());
-    let (scene, active) = (session.scene(), session.active_run());
+    let session = app.session();
+    let classroom = app.session().classroom();
+    let scene = session.scene();
+    let active = session.active_run();
     let text = shown_text(session)?.to_owned();
     let draft = scene.editor.draft();
     let nodes = active.panels().cluster.nodes.iter();

@@ -63,7 +63,8 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
         })
     };
     let report_word = {
-        let (area, on_word) = (area.clone(), props.on_word.clone());
+        let area = area.clone();
+        let on_word = props.on_word.clone();
         move || {
             if let Some(area) = area.cast::<HtmlTextAreaElement>() {
                 on_word.emit(word_at(&area.value(), selection_range(&area).0));

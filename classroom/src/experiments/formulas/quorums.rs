@@ -23,7 +23,8 @@ pub(crate) fn availability(nodes: u32, quorum: u32, uptime: f64) -> Probability 
 /// Returns the availability under weighted voting, where one node has `heavy_weight` votes, every other
 /// node has one, and a quorum is a majority of the votes.
 pub(crate) fn weighted_availability(nodes: u32, heavy_weight: u32, uptime: f64) -> Probability {
-    let (is_up, others) = (Probability::new(uptime), nodes - 1);
+    let is_up = Probability::new(uptime);
+    let others = nodes - 1;
     let quorum = (others + heavy_weight) / 2 + 1;
     let with_heavy = is_up.at_least(quorum.saturating_sub(heavy_weight), others);
     let without_heavy = is_up.at_least(quorum, others);
@@ -108,7 +109,8 @@ pub(crate) fn probability_within_versions(
 /// probability is a binomial tail with one trial per live node and success probability `1 /
 /// spread`.
 pub(crate) fn split_vote(nodes: u32, down: u32, spread: f64) -> Probability {
-    let (live, majority) = (nodes - down, nodes / 2 + 1);
+    let live = nodes - down;
+    let majority = nodes / 2 + 1;
     match live.checked_sub(majority) {
         None => Probability::CERTAIN,
         // A single node always elects itself.

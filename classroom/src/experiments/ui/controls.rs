@@ -32,7 +32,8 @@ impl ExperimentPanel {
 
     /// Renders the slider for the x value, and the values at that point for screen readers.
     pub(super) fn x_slider(&self, ctx: &Context<ExperimentPanel>) -> Html {
-        let (lang, experiment) = (ctx.props().context.lang, self.experiment());
+        let lang = ctx.props().context.lang;
+        let experiment = self.experiment();
         let range = (experiment.x_values)(&self.parameters);
         let rows = self.plot_data(ctx, DESKTOP_WIDTH).rows();
         let row = rows.into_iter().find(|row| row.x == self.selected_x);
@@ -181,7 +182,8 @@ impl SliderView<'_> {
 }
 
 pub(super) fn table(plot: &ExperimentPlot<'_>) -> Html {
-    let (experiment, lang) = (plot.experiment, plot.lang);
+    let experiment = plot.experiment;
+    let lang = plot.lang;
     let is_simulated = experiment.simulation.estimate.is_some();
     html! {
         <table>

@@ -146,7 +146,8 @@ impl Director {
 
     /// Shows a caption from now on.
     fn say(&mut self, sentences: &[LocalizedMsg]) {
-        let (at, LocalizedString { en, zh }) = (self.world.now(), localize(sentences));
+        let at = self.world.now();
+        let LocalizedString { en, zh } = localize(sentences);
         self.captions.push(Caption { at, en, zh });
     }
 

@@ -20,7 +20,8 @@ const HISTORY_CLIENT_TIMEOUT: Micros = Micros(HOP.0 * 9 / 2);
 
 pub(super) fn election(scenario: Scenario, logs: &[Log], node: NodeId) -> Option<Director> {
     let log = logs.get(node.index())?;
-    let (index, term) = (log.len() as u32, log.last().copied().unwrap_or(0));
+    let index = log.len() as u32;
+    let term = log.last().copied().unwrap_or(0);
     let mut director = direct(scenario);
     director.say(&[msg!(
         "figure.caption.campaign",
@@ -30,7 +31,8 @@ pub(super) fn election(scenario: Scenario, logs: &[Log], node: NodeId) -> Option
     )]);
     director.hop();
     director.campaign(node);
-    let (nodes, quorum) = (voters(logs, node), quorum(logs));
+    let nodes = voters(logs, node);
+    let quorum = quorum(logs);
     director.say(&[if electable(logs).contains(node) {
         msg!("figure.caption.won", node = node, nodes = nodes)
     } else {
@@ -80,7 +82,8 @@ fn direct(mut scenario: Scenario) -> Director {
 impl Director {
     /// Plays one leadership after another, starting from `logs`, with a caption for each term.
     fn play(&mut self, mut logs: Vec<Log>, leaderships: &[Leadership]) {
-        let (mut term, mut previous_leader) = (highest_term(&logs), None);
+        let mut term = highest_term(&logs);
+        let mut previous_leader = None;
         let mut values = 1..;
         for leadership in leaderships {
             let node = leadership.leader;
@@ -163,11 +166,9 @@ fn goes_too_far(
 }
 
 fn describe(leadership: &Leadership, logs: &[Log]) -> Vec<LocalizedMsg> {
-    let (term, node, count) = (
-        leadership.term,
-        leadership.leader,
-        leadership.appended as u32,
-    );
+    let term = leadership.term;
+    let node = leadership.leader;
+    let count = leadership.appended as u32;
     let nodes = voters(logs, node);
     let elected = msg!(
         "figure.caption.elected",

@@ -38,7 +38,8 @@ fn log_mismatch(logs: &[Log], a: NodeId, b: NodeId) -> Option<Flaw> {
     let fork = common_prefix_len(first, second);
     let shared = (fork..first.len()).find(|&column| second.get(column) == Some(&first[column]))?;
     let cells = [(a, fork), (a, shared), (b, fork), (b, shared)];
-    let (index, fork) = (shared as u32 + 1, fork as u32 + 1);
+    let index = shared as u32 + 1;
+    let fork = fork as u32 + 1;
     Some(Flaw {
         reason: msg!(
             "figure.flaw.log_matching",

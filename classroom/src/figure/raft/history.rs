@@ -240,7 +240,8 @@ fn deliver_early(mut history: Vec<Leadership>, node_count: usize) -> Vec<Leaders
     let outcome = |history: &[Leadership]| {
         let mut logs = vec![Log::new(); node_count];
         for leadership in history {
-            let (leader, deliveries) = (leadership.leader, leadership.deliveries.iter());
+            let leader = leadership.leader;
+            let deliveries = leadership.deliveries.iter();
             let len = logs[leader.index()].len() + leadership.appended;
             if !can_win(&logs, leader) || deliveries.map(|(_, sent)| *sent).max() > Some(len) {
                 return None;

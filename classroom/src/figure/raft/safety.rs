@@ -114,7 +114,8 @@ impl Future {
     /// Makes the logs of `followers` end in the older entry of `fork`. Those that are `stuck` first
     /// receive the newer entry.
     fn set_back(&self, fork: &Fork, followers: NodeSet, stuck: NodeSet) -> Future {
-        let (mut next, len) = (self.clone(), fork.prefix.len());
+        let mut next = self.clone();
+        let len = fork.prefix.len();
         if !stuck.is_empty() {
             if !voters(&self.logs, fork.older).contains(fork.newer) {
                 // A new entry keeps this node electable while the other one leads.

@@ -95,7 +95,8 @@ impl Figure {
     }
 
     fn row(&self, node: NodeId, has_vacancy: bool) -> FigureRow {
-        let (grid, digits) = (self.grid(), self.grid().row(node));
+        let grid = self.grid();
+        let digits = self.grid().row(node);
         let is_value = |column| grid.kind() == GridKind::Acceptors && column == VALUE_COLUMN;
         let contents = digits.iter().enumerate().map(|(column, &digit)| {
             if is_value(column) {
@@ -133,7 +134,8 @@ impl Figure {
     fn label(&self, node: NodeId) -> Option<RowLabel> {
         let solution = self.answers()?;
         if let Some(logs) = &solution.logs {
-            let (votes, total) = (raft::voters(logs, node).len(), logs.len() as u32);
+            let votes = raft::voters(logs, node).len();
+            let total = logs.len() as u32;
             let can_win = votes >= raft::quorum(logs);
             return Some(RowLabel {
                 headline: if can_win {

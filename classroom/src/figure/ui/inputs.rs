@@ -135,7 +135,8 @@ pub(super) fn GridInputs(props: &GridInputsProps) -> Html {
     });
     let tab_stop = use_state_eq(|| typist.borrow().cursor);
     let field = |&(cell, bounds): &(Cell, Rect)| {
-        let (typist, set_tab_stop) = (typist.clone(), tab_stop.setter());
+        let typist = typist.clone();
+        let set_tab_stop = tab_stop.setter();
         let onfocus = move |_| {
             typist.borrow_mut().cursor = cell;
             set_tab_stop.set(cell);
@@ -152,8 +153,9 @@ pub(super) fn GridInputs(props: &GridInputsProps) -> Html {
             </Placed>
         }
     };
-    let (on_intent, keys_typist, input_typist) =
-        (context.on_intent.clone(), typist.clone(), typist.clone());
+    let on_intent = context.on_intent.clone();
+    let keys_typist = typist.clone();
+    let input_typist = typist.clone();
     let onkeydown = move |event: KeyboardEvent| on_key(&event, &keys_typist, &on_intent);
     let on_intent = context.on_intent.clone();
     let oninput = move |event: InputEvent| on_input(&event, &input_typist, &on_intent);

@@ -29,7 +29,8 @@ pub(crate) fn stage(app: &App) -> Option<Html> {
 
 /// Renders inputs over the logs of a live run. Typing into them starts a figure.
 pub(crate) fn log_inputs(app: &App) -> Option<Html> {
-    let (session, active) = (app.session(), app.session().active_run());
+    let session = app.session();
+    let active = app.session().active_run();
     if session.view() != View::Explore
         || session.embedded().is_some()
         || active.pointer() != PointerMode::Select
@@ -53,9 +54,11 @@ pub(crate) fn check_tab(app: &App, guarantees: Html) -> Html {
 
 /// Renders the open question or its answer in place of the run's status.
 pub(crate) fn status(app: &App) -> Option<Html> {
-    let (session, context) = (app.session(), &app.context());
+    let session = app.session();
+    let context = &app.context();
     let figure = session.scene().figure()?;
-    let (toast, lang) = (session.toasts().latest(), context.lang);
+    let toast = session.toasts().latest();
+    let lang = context.lang;
     let hint_class = figure.error.is_some().then_some("figure-error");
     Some(html! {
         <div class={classes!("status-line", toast.map(|_| "with-toast"))} data-testid="status-line">
@@ -76,7 +79,8 @@ pub(crate) fn status(app: &App) -> Option<Html> {
 
 /// Renders the way back from a run to the figure that it was started from.
 pub(crate) fn origin_bar(app: &App) -> Option<Html> {
-    let (session, context) = (app.session(), app.context());
+    let session = app.session();
+    let context = app.context();
     let origin = session
         .scene()
         .origin

@@ -30,7 +30,9 @@ pub(crate) fn FigureStage(FigureStageProps { figure }: &FigureStageProps) -> Htm
     let wrapper = use_node_ref();
     let (width, height) = use_size(wrapper.clone()).unwrap_or(DEFAULT_SIZE);
     let viewport = Viewport::from_pixels(width, height);
-    let (view, grid, scale) = (figure.view(), figure.grid(), viewport.scale);
+    let view = figure.view();
+    let grid = figure.grid();
+    let scale = viewport.scale;
     let layout = FigureLayout::new(viewport.bounds(), &view);
     let picture = view.draw(viewport, context.lang);
     let controls = if figure.is_asking() {

@@ -22,8 +22,10 @@ pub(crate) fn check_caption(app: &App) -> Option<Html> {
 }
 
 pub(crate) fn dialogs(app: &App) -> Html {
-    let (session, classroom) = (app.session(), app.session().classroom());
-    let (grading, error) = (&classroom.grading, session.files().error().cloned());
+    let session = app.session();
+    let classroom = app.session().classroom();
+    let grading = &classroom.grading;
+    let error = session.files().error().cloned();
     let progress = (*session.modal() == dialogs::PROGRESS).then(|| classroom.progress());
     let warnings = progress
         .as_ref()

@@ -57,10 +57,8 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
 
 fn continue_button(session: &Session, context: &AppContext) -> Html {
     let position = session.classroom().course_place();
-    let (n, title) = (
-        u32::from(position.lesson.number),
-        position.lesson.title.in_lang(context.lang),
-    );
+    let n = u32::from(position.lesson.number);
+    let title = position.lesson.title.in_lang(context.lang);
     let label = if position.step_index == 0 && position.answer.is_none() {
         msg!("landing.learn.start", n = n, title = title)
     } else {
@@ -74,7 +72,8 @@ fn continue_button(session: &Session, context: &AppContext) -> Html {
 }
 
 fn lessons(session: &Session, context: &AppContext) -> Html {
-    let (completed, lang) = (&session.classroom().completed_lessons, context.lang);
+    let completed = &session.classroom().completed_lessons;
+    let lang = context.lang;
     let current = session.classroom().course_place().lesson.built_in_index();
     let rows = lesson::all()
         .iter()

@@ -29,7 +29,8 @@ thread_local! {
 }
 
 pub(crate) fn page(app: &App) -> Option<Html> {
-    let (session, context) = (app.session(), app.context());
+    let session = app.session();
+    let context = app.context();
     let open = session.classroom().page?;
     let content = match open.page {
         Page::Learn => learn::page(session, &context),

@@ -141,7 +141,8 @@ impl Controller<'_> {
     /// Returns the intent for a key that was pressed in the speaker window. Opening dialogs and
     /// editing the run are excluded, because the audience would see them.
     fn speaker_intent(&self, key: &str, shift: bool) -> Option<Intent> {
-        let (player, key) = (&*self.player, key.to_ascii_lowercase());
+        let player = &*self.player;
+        let key = key.to_ascii_lowercase();
         let intent = player
             .page_binding(&key, shift)
             .or_else(|| self.classroom.key_binding(player, &key, shift))

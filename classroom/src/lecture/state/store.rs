@@ -256,7 +256,8 @@ impl LectureStore {
             LectureEdit::Delete if self.lectures.is_empty() => {}
             LectureEdit::Delete => drop(self.lectures.remove(0)),
             LectureEdit::AppendBuiltIn => {
-                let (built_in, lecture) = (lecture::built_in(), self.selected_mut());
+                let built_in = lecture::built_in();
+                let lecture = self.selected_mut();
                 check_room(lecture, built_in.slides.len())?;
                 lecture.slides.extend(built_in.slides.iter().cloned());
                 if lecture.closing.is_empty() {
@@ -301,7 +302,8 @@ impl LectureStore {
         }
         self.commit(before)?;
         if is_shortened {
-            let (lines, max) = (MAX_TAKEAWAYS as u32, MAX_LINE_LEN as u32);
+            let lines = MAX_TAKEAWAYS as u32;
+            let max = MAX_LINE_LEN as u32;
             return Err(msg!("lecture.closing_shortened", lines = lines, max = max));
         }
         Ok(())

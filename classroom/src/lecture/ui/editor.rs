@@ -39,7 +39,8 @@ pub(crate) struct LectureEditorProps {
 /// The editor dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
 pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
-    let (context, open) = (&use_app_context(), props.open);
+    let context = &use_app_context();
+    let open = props.open;
     let lecture = props.lecture.as_ref().filter(|_| open);
     let slide_count = lecture.map_or(0, |lecture| lecture.slides.len());
     html! {

@@ -22,7 +22,8 @@ pub(crate) use presentation::{question_card, shown_question, slide_counter, slid
 
 /// Renders the closing slide and the dialogs, and keeps the speaker window up to date.
 pub(crate) fn overlays(app: &App) -> Html {
-    let (session, classroom) = (app.session(), app.session().classroom());
+    let session = app.session();
+    let classroom = app.session().classroom();
     let lectures = &classroom.lectures;
     let is_editing = *session.modal() == dialogs::LECTURE_EDITOR;
     let file_error = session.files().error().cloned();

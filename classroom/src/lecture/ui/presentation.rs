@@ -22,7 +22,8 @@ use crate::lesson::{LessonStep, QuizOption};
 /// Renders the text below the stage while a step is presented: its caption, or else its situation
 /// and later its outcome. If no text was prepared, the status is shown instead.
 pub(crate) fn slide_text(app: &App) -> Option<Html> {
-    let (session, scene) = (app.session(), app.session().scene());
+    let session = app.session();
+    let scene = app.session().scene();
     let position = scene
         .shown_position()
         .filter(|_| session.view() == View::Present)?;
@@ -70,7 +71,9 @@ pub(crate) fn shown_question(session: &Session) -> Option<&LessonStep> {
 
 /// Renders the slide's question, above the sequence diagram.
 pub(crate) fn question_card(app: &App) -> Option<Html> {
-    let (session, scene, lang) = (app.session(), app.session().scene(), app.session().lang());
+    let session = app.session();
+    let scene = app.session().scene();
+    let lang = app.session().lang();
     let step = shown_question(session)?;
     Some(html! {
         <section class="slide-card">

@@ -227,7 +227,9 @@ impl SlideForm {
 
     /// Returns a callback that applies `change` to a copy of the slide and dispatches the result.
     fn edit_slide<T: 'static>(&self, change: impl Fn(&mut Slide, T) + 'static) -> Callback<T> {
-        let (context, index, slide) = (self.context.clone(), self.index, self.slide.clone());
+        let context = self.context.clone();
+        let index = self.index;
+        let slide = self.slide.clone();
         Callback::from(move |value| {
             let mut slide = slide.clone();
             change(&mut slide, value);

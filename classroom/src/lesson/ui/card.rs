@@ -109,7 +109,8 @@ fn progress_dots(lesson: &Lesson, current: usize) -> Html {
 }
 
 fn question(step: &LessonStep, props: &LessonCardProps, context: &AppContext) -> Html {
-    let (answer, lang) = (props.position.answer, context.lang);
+    let answer = props.position.answer;
+    let lang = context.lang;
     let is_waiting = answer.is_none() && props.awaiting_answer;
     let prompt = match answer {
         None if is_waiting => key!("learn.waiting_for_guess"),
@@ -152,7 +153,8 @@ pub(crate) fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> 
 }
 
 fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext) -> Html {
-    let (position, lang) = (&props.position, context.lang);
+    let position = &props.position;
+    let lang = context.lang;
     let next = match position.lesson.steps.get(position.step_index + 1) {
         None => key!("learn.finish"),
         Some(next) if next.has_question() => key!("learn.next_question"),

@@ -21,7 +21,8 @@ pub(crate) fn challenge_banner(
     attempt: &ChallengeAttempt,
     context: &AppContext,
 ) -> Html {
-    let (challenge, index) = (attempt.challenge(), attempt.index());
+    let challenge = attempt.challenge();
+    let index = attempt.index();
     // An impossible challenge counts as done once the model checker has also failed to reach the
     // goal.
     let search_found_nothing = challenge.is_impossible()
@@ -98,7 +99,8 @@ fn forbidden_action_message(category: ActionCategory) -> LocalizedMsg {
 }
 
 fn success_message(actions: usize, challenge: &Challenge) -> LocalizedMsg {
-    let (actions, par) = (actions as u32, challenge.min_actions as u32);
+    let actions = actions as u32;
+    let par = challenge.min_actions as u32;
     if actions <= par || challenge.solution.is_empty() {
         msg!("exercise.done", count = actions)
     } else {

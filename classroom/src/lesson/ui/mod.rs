@@ -19,7 +19,8 @@ use crate::extension::ClassroomSession as _;
 use card::LessonCard;
 
 pub(crate) fn card(app: &App) -> Html {
-    let (session, scene) = (app.session(), app.session().scene());
+    let session = app.session();
+    let scene = app.session().scene();
     let is_visible = session.view() == View::Guided;
     html! {
         <aside class="lesson-card floating left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
@@ -43,7 +44,8 @@ fn history_chart(session: &Session) -> Option<Html> {
 
 /// Renders the goal of a challenge and, in an embedded page, the question.
 pub(crate) fn captions(app: &App) -> Html {
-    let (session, context) = (app.session(), app.context());
+    let session = app.session();
+    let context = app.context();
     let quiz = session
         .scene()
         .shown_position()

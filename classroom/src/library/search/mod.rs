@@ -160,7 +160,8 @@ impl Entry<'_> {
             Entry::Article(article) => (article.search_title(), article.search_text()),
             Entry::Run(group, preset) => {
                 let is_default = group.defaults.iter().any(|default| default.id == preset.id);
-                let (name, protocol) = (both_languages(&preset.name), translations(group.name));
+                let name = both_languages(&preset.name);
+                let protocol = translations(group.name);
                 let description = both_languages(&preset.description);
                 // A protocol's own name and terms lead to its plain runs, not to each of its failures.
                 if is_default {

@@ -58,7 +58,8 @@ impl Query {
     /// Parses a query, in which the terms that `glossary` sets in bold count for more.
     pub(super) fn new(text: &str, glossary: &str) -> Query {
         let phrase = normalize(text);
-        let (mut phrases, mut terms) = (vec![phrase.clone()], terms::split(text));
+        let mut phrases = vec![phrase.clone()];
+        let mut terms = terms::split(text);
         terms.extend(terms::defined_in(glossary).filter(|term| phrase.contains(term.text())));
         phrases.extend(terms::subject(text).filter(|subject| *subject != phrase));
         for (term, synonym) in SYNONYMS.iter().flat_map(|&(a, b)| [(a, b), (b, a)]) {

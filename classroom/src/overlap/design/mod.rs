@@ -177,7 +177,8 @@ impl DesignResult {
         };
         let has_own_reads = !text(Field::Read).trim().is_empty();
         let read = has_own_reads.then(|| expression(Field::Read)).transpose();
-        let (uptime, read_share) = (percentage(Field::Uptime), percentage(Field::ReadShare));
+        let uptime = percentage(Field::Uptime);
+        let read_share = percentage(Field::ReadShare);
         match (expression(Field::Write), read, uptime, read_share) {
             (Ok(write), Ok(read), Ok(uptime), Ok(read_fraction)) => {
                 let read = read.unwrap_or_else(|| write.clone());

@@ -33,7 +33,8 @@ pub struct Condition {
 
 impl DesignResult {
     pub fn rows(&self) -> Vec<FactRow> {
-        let (own, majority) = (&self.analysis, &self.majority);
+        let own = &self.analysis;
+        let majority = &self.majority;
         let row = |name, hint, value: &dyn Fn(&QuorumFacts) -> LocalizedMsg| FactRow {
             name,
             hint,

@@ -157,7 +157,8 @@ impl IntersectionAnimation {
                 }
             });
         }
-        let (targets, is_separating) = (self.target_positions(), self.is_separating());
+        let targets = self.target_positions();
+        let is_separating = self.is_separating();
         let (stiffness, damping) = if is_separating {
             (420.0, 36.0)
         } else {

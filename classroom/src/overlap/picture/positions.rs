@@ -43,7 +43,8 @@ impl IntersectionAnimation {
 
     /// Returns the positions before the separation: a ring, or a grid for grid quorums.
     fn initial_positions(&self) -> Vec<Point> {
-        let (nodes, center) = (self.pair.node_count(), self.center());
+        let nodes = self.pair.node_count();
+        let center = self.center();
         if let Some(columns) = self.pair.grid_columns {
             let rows = nodes.div_ceil(columns);
             let spacing = self.ring_radius() * 2.0 / f64::from(rows.max(columns));
@@ -78,8 +79,11 @@ impl IntersectionAnimation {
         let Some(separation_ms) = self.pair.separation_ms.filter(|ms| *ms > 0.0) else {
             return initial;
         };
-        let (r, center, shared) = (self.node_radius(), self.center(), self.pair.shared());
-        let ([first, second], other_nodes) = (self.pair.members(), self.pair.outsiders());
+        let r = self.node_radius();
+        let center = self.center();
+        let shared = self.pair.shared();
+        let [first, second] = self.pair.members();
+        let other_nodes = self.pair.outsiders();
         let center_y = if other_nodes.is_empty() {
             center.y
         } else {

@@ -73,7 +73,8 @@ impl IntersectionAnimation {
     /// Returns one outline around a group or, if that would touch another node, one around each member.
     fn outlines(&self, index: usize) -> Vec<Shape> {
         let (color, padding) = OUTLINES[index];
-        let (r, paint) = (self.node_radius(), Paint::line(color, 2.5));
+        let r = self.node_radius();
+        let paint = Paint::line(color, 2.5);
         if let Some(bounds) = self.group_bounds(index) {
             let outline = Outline::Rect(bounds, r * padding);
             let tint = Paint::fill(color).with_opacity(0.08);

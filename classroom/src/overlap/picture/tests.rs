@@ -23,7 +23,8 @@ fn animation(
         title: msg!("intersection.first"),
         result: None,
     };
-    let (value, note) = (None, None);
+    let value = None;
+    let note = None;
     let pair = GroupPair {
         nodes: vec![NodeText { value, note }; node_count.into()],
         grid_columns: None,

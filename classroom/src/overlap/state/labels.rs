@@ -177,7 +177,9 @@ impl QuorumPicker {
     /// Explains whether any two quorums must intersect, and why.
     fn describe_rule(&self) -> LocalizedMsg {
         let rule = &self.rule;
-        let (always_intersects, n, f) = (rule.is_guaranteed(), rule.nodes, rule.max_byzantine);
+        let always_intersects = rule.is_guaranteed();
+        let n = rule.nodes;
+        let f = rule.max_byzantine;
         let min_shared = || rule.min_intersection().len();
         match self.quorum_sizes() {
             _ if f > 0 && always_intersects => {
@@ -197,7 +199,8 @@ impl QuorumPicker {
 
     /// Returns a consequence of the rule, such as the number of failures tolerated.
     fn consequence(&self) -> Option<LocalizedMsg> {
-        let (rule, n) = (&self.rule, self.rule.nodes);
+        let rule = &self.rule;
+        let n = self.rule.nodes;
         let [f, g] = [&rule.first, &rule.second].map(|kind| kind.quorum.tolerated_failures(n));
         let tolerated = f.min(g);
         // With an even number of nodes, a majority tolerates what it does with one node fewer.

@@ -90,7 +90,8 @@ fn step_nav(current: TutorialStep, context: &AppContext) -> Html {
 /// Renders a button for every candidate second quorum, marking those already tried.
 fn candidates(picker: &QuorumPicker, context: &AppContext) -> Html {
     let quorums = picker.second_quorums();
-    let (n, total) = (picker.tried.len() as u32, quorums.len() as u32);
+    let n = picker.tried.len() as u32;
+    let total = quorums.len() as u32;
     let button = |quorum: &NodeSet| {
         let was_tried = picker.tried.contains(quorum);
         let label = msg!("intersection.group", nodes = *quorum);
@@ -137,7 +138,8 @@ fn glyph(quorum: NodeSet, first: NodeSet, was_tried: bool) -> Html {
 /// nodes.
 fn pigeonhole_figure() -> Html {
     let seat = |index: u8| {
-        let (x, class) = (20 + 40 * u32::from(index), (index == 2).then_some("both"));
+        let x = 20 + 40 * u32::from(index);
+        let class = (index == 2).then_some("both");
         html! { <circle {class} cx={x.to_string()} cy="34" r="12" /> }
     };
     html! {

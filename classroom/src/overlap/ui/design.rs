@@ -46,7 +46,8 @@ pub(super) fn form(picker: &QuorumPicker, design: &Design, context: &AppContext)
 }
 
 fn expression_field(design: &Design, field: Field, label: TextKey, context: &AppContext) -> Html {
-    let (id, text) = (field_id(field), design.text(field));
+    let id = field_id(field);
+    let text = design.text(field);
     let rows = text.len().div_ceil(LINE_LENGTH).clamp(1, MAX_LINES);
     let (class, placeholder) = match field {
         Field::Read => ("quorum-b", Some(context.t(key!("design.read.same")))),
@@ -97,7 +98,8 @@ fn field_error(design: &Design, field: Field, context: &AppContext) -> Html {
 }
 
 pub(super) fn facts(design: &Design, context: &AppContext) -> Html {
-    let (result, lang) = (design.result(), context.lang);
+    let result = design.result();
+    let lang = context.lang;
     let row = |row: FactRow| {
         let span = (row.own.len() == 1).then_some("2");
         html! {

@@ -27,7 +27,8 @@ use crate::overlap::state::{IntersectionIntent, QuorumPicker, TutorialStep};
 pub(crate) use self::summary::summary;
 
 pub(crate) fn overlay(app: &App) -> Option<Html> {
-    let (session, scene) = (app.session(), app.session().scene());
+    let session = app.session();
+    let scene = app.session().scene();
     let picker = scene.intersection?.picker().clone();
     let run_rules = scene
         .active
@@ -54,7 +55,8 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
     let context = use_app_context();
     let picker = &props.picker;
     let text = picker.card_text();
-    let (root, container) = (use_node_ref(), use_node_ref());
+    let root = use_node_ref();
+    let container = use_node_ref();
     let (w, h) = use_size(container.clone()).unwrap_or_default();
     // Take the focus, because the previously focused element is now hidden.
     use_effect_with(root.clone(), |root| {

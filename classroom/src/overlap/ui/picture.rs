@@ -156,7 +156,8 @@ impl Component for IntersectionPicture {
     }
 
     fn view(&self, ctx: &Context<IntersectionPicture>) -> Html {
-        let (props, link) = (ctx.props(), ctx.link());
+        let props = ctx.props();
+        let link = ctx.link();
         let Viewport { width, height, .. } = props.viewport;
         let x = |event: &PointerEvent| f64::from(event.client_x());
         let onpointermove = link
@@ -182,7 +183,9 @@ impl IntersectionPicture {
     }
 
     fn node(&self, ctx: &Context<IntersectionPicture>, id: NodeId, disc: Disc) -> Html {
-        let (props, link, lang) = (ctx.props(), ctx.link(), ctx.props().context.lang);
+        let props = ctx.props();
+        let link = ctx.link();
+        let lang = ctx.props().context.lang;
         let is_member = props
             .pair
             .groups

@@ -13,10 +13,8 @@ use crate::overlap::state::IntersectionIntent;
 /// Renders the button, or nothing if the protocol has no quorums.
 pub(crate) fn summary(app: &App) -> Html {
     let session = app.session();
-    let (protocol, lang) = (
-        &session.active_run().focused().panels().protocol,
-        session.lang(),
-    );
+    let protocol = &session.active_run().focused().panels().protocol;
+    let lang = session.lang();
     if protocol.intersections.is_empty() {
         return Html::default();
     }

@@ -61,7 +61,8 @@ impl Round {
     /// Returns the query parameters that start this round.
     pub(crate) fn query(&self) -> String {
         let after = self.after_lesson.map(|number| format!("&after={number}"));
-        let (topic, after) = (self.topic.id(), after.unwrap_or_default());
+        let topic = self.topic.id();
+        let after = after.unwrap_or_default();
         format!("practice={topic}{after}&round={}", self.seed)
     }
 

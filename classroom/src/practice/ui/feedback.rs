@@ -20,7 +20,8 @@ pub(super) fn feedback(
     feedback: Feedback,
     context: &AppContext,
 ) -> Html {
-    let (question, lang) = (turn.question(), context.lang);
+    let question = turn.question();
+    let lang = context.lang;
     let choice = feedback.response.choice();
     let choice = choice.and_then(|index| question.choices.get(index));
     let is_incorrect = choice.is_some_and(|choice| choice.verdict != AnswerVerdict::Correct);
@@ -100,7 +101,8 @@ fn consequence(practice: &Practice, status: FeedbackStatus, context: &AppContext
         }
         (FeedbackStatus::Finished, Some(consequence)) => {
             let outcome = consequence.harm().map_or("no-harm", |_| "harm");
-            let (headline, description) = (consequence.headline(), consequence.description());
+            let headline = consequence.headline();
+            let description = consequence.description();
             (
                 outcome,
                 html! { <><b>{ text(&headline, lang) }</b>{ sentence_separator(lang) }{ text(&description, lang) }</> },

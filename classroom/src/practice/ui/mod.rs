@@ -26,7 +26,8 @@ pub(crate) fn card(app: &App) -> Option<Html> {
 
 /// Renders the button that lets the user make a node's decisions, if that is possible.
 pub(crate) fn play_node_button(app: &App, node: NodeId) -> Html {
-    let (session, context) = (app.session(), app.context());
+    let session = app.session();
+    let context = app.context();
     html! {
         if session.scene().can_play_node(session) {
             <Button id="play-node" class="outline" intent={Intent::from(PracticeIntent::PlayNode(node))}

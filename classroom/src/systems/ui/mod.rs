@@ -44,7 +44,9 @@ fn card(system: &'static RealSystem, context: &AppContext) -> Html {
 /// Summarizes the experiments run against real servers, if there are any.
 fn partition_test_summary(system: &RealSystem, context: &AppContext) -> Option<Html> {
     let summary = |test: &PartitionTest| {
-        let (writes, confirmed, lost) = (test.writes, test.acknowledged, test.lost);
+        let writes = test.writes;
+        let confirmed = test.acknowledged;
+        let lost = test.lost;
         let summary = msg!(
             "library.measured.result",
             setup = test.setup.as_str(),

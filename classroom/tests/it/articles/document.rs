@@ -92,7 +92,9 @@ fn render_link(link: &RunLink) -> String {
         Destination::System(_) => format!("[{label}](../static/library/systems.json)"),
         Destination::LessonStep(index) => {
             let lesson = &lesson::all()[index.lesson];
-            let (number, id, step) = (lesson.number, &lesson.id, index.step + 1);
+            let number = lesson.number;
+            let id = &lesson.id;
+            let step = index.step + 1;
             let path = format!("../static/lessons/{number:02}-{id}.json");
             format!("[{label}]({path}) (step {step})")
         }

@@ -70,10 +70,8 @@ fn outcomes_are_those_of_all_quorums_and_their_evidence_holds() {
         );
         for (value, quorum) in outcomes {
             let run = play(&Evidence::Proposal(quorum), &solution);
-            let (world, (_, _, own)) = (
-                &run.cursor().world,
-                run.schedule()[0].action.as_request().unwrap(),
-            );
+            let world = &run.cursor().world;
+            let (_, _, own) = run.schedule()[0].action.as_request().unwrap();
             let Command::Write { value: own, .. } = own else {
                 panic!("the proposer's client writes");
             };

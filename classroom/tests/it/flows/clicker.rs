@@ -148,7 +148,8 @@ fn action_during_presentation_starts_reversible_what_if_run() {
             !session.active_run().is_playing()
         });
     }
-    let (start_time, start_hash) = (user.now(), user.hash());
+    let start_time = user.now();
+    let start_hash = user.hash();
     // The audience asks what happens if node 3 also fails.
     for back_keys in [&["Backspace"][..], &["Escape"], &["PageUp"]] {
         user.dispatch(Intent::ArmTool(PendingTool::Kill));

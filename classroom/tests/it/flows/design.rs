@@ -105,7 +105,8 @@ fn steppers_and_expressions_follow_each_other() {
 #[test]
 fn invalid_fields_keep_the_last_result_and_say_so() {
     let mut user = open(Preset::Zones);
-    let (before, url) = (table(&user), user.url().to_owned());
+    let before = table(&user);
+    let url = user.url().to_owned();
     type_in(&mut user, Field::Read, "1 or 13");
     type_in(&mut user, Field::Uptime, "101");
     let error = design(&user).error(Field::Read).unwrap();
@@ -241,7 +242,8 @@ fn thresholds_go_up_to_the_largest_cluster() {
 
 #[test]
 fn threshold_that_cannot_be_analyzed_is_rejected_with_the_reason() {
-    let (range, large) = (key!("design.error.threshold"), key!("design.error.large"));
+    let range = key!("design.error.threshold");
+    let large = key!("design.error.large");
     for (write, read, field, reason) in [
         ("0 of 20", "", Field::Write, range),
         ("6 of 5", "", Field::Write, range),

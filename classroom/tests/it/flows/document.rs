@@ -114,7 +114,8 @@ fn reset_of_a_lesson_run_keeps_its_settings_and_its_plan() {
 fn contradictory_acceptors_survive_a_link_and_a_reload() {
     let mut user = open_with_query(&[]);
     user.dispatch(Intent::OpenPreset("paxos-acceptors"));
-    let (node, column) = (NodeId(1), 2);
+    let node = NodeId(1);
+    let column = 2;
     user.dispatch(FigureIntent::Enter(Cell { node, column }, "9".to_owned()).into());
     let figure = |user: &TestUser| user.session.scene().figure().unwrap().clone();
     let edited = figure(&user);

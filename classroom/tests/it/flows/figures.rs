@@ -114,7 +114,8 @@ fn invalid_input_keeps_the_grid_and_marks_its_cell() {
 fn undo_reverses_each_edit_and_then_returns_to_the_live_run() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(Intent::OpenSandbox("raft"));
-    let (hash, before) = (user.hash(), user.session.scene().editable_logs());
+    let hash = user.hash();
+    let before = user.session.scene().editable_logs();
     enter(&mut user, 0, 1, "7");
     let first = figure(&user).grid().clone();
     assert_ne!(Some(&first), before.as_ref());
@@ -166,7 +167,8 @@ fn exercise_hides_its_answers_everywhere_until_it_is_checked() {
             .all(|row| row.label.is_none() && row.cells.iter().all(|cell| cell.verdict.is_none()))
     );
 
-    let (node, column) = (NodeId(1), 1);
+    let node = NodeId(1);
+    let column = 1;
     send(&mut student, FigureIntent::Mark(Cell { node, column }));
     let Mode::Asking(guess) = figure(&student).mode.clone() else {
         panic!("the question is open");

@@ -142,7 +142,8 @@ fn lectures_that_version_1_4_could_not_read_come_back() {
         assert_reopens(&mut user);
         let mut recovered = lectures(&user).remove(0);
         assert_eq!(recovered.slides.len(), stored.slides.len());
-        let (recovered, stored) = (&mut recovered.slides[index], &mut stored.slides[index]);
+        let recovered = &mut recovered.slides[index];
+        let stored = &mut stored.slides[index];
         assert_eq!(recovered.captions, stored.captions);
         assert_eq!(step_of(recovered).question, step_of(stored).question);
     }

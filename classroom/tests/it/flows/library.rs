@@ -99,8 +99,8 @@ fn claims_of_the_articles_are_found_with_their_verdicts() {
         for entry in search(user.session.presets(), query).iter().take(3) {
             lines += &format!("{} | {}\n", entry.title(lang), entry.kind(lang));
             if let Some(row) = entry.claim() {
-                let (verdict, reason) =
-                    (t(lang, row.verdict.label()), row.explanation.in_lang(lang));
+                let verdict = t(lang, row.verdict.label());
+                let reason = row.explanation.in_lang(lang);
                 lines += &format!("  [{verdict}] {reason}\n");
             }
         }

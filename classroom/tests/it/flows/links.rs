@@ -74,7 +74,8 @@ fn reload_restores_session() {
     user.wait_for("the question", |session| session.active_run().is_asking());
     user.dispatch(Intent::Layout(LayoutName::Chart));
     let state_of = |user: &TestUser| {
-        let (session, hash) = (&user.session, user.hash());
+        let session = &user.session;
+        let hash = user.hash();
         let position = session.scene().position.unwrap().clone();
         (
             session.view(),

@@ -121,7 +121,8 @@ fn round_from_library_has_its_own_url_and_ends_with_summary() {
     user.dispatch(Intent::from(LibraryIntent::Open));
     user.dispatch_practice(PracticeIntent::StartRound(Topic::Vote));
     user.run_jobs();
-    let (url, first) = (user.url().to_owned(), user.turn());
+    let url = user.url().to_owned();
+    let first = user.turn();
     assert!(url.contains("?practice=vote&round="), "{url}");
 
     for _ in 0..ROUND_LENGTH {
@@ -155,7 +156,8 @@ fn round_after_a_lesson_keeps_its_limit_in_its_url_and_in_the_next_round() {
 #[test]
 fn question_shows_only_what_node_knows_and_blocks_playback() {
     let mut user = open_round();
-    let (node, asked_at) = (user.turn().question().node, user.now());
+    let node = user.turn().question().node;
+    let asked_at = user.now();
     for intent in [
         Intent::StepForward,
         Intent::Play(true),

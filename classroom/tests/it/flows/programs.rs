@@ -133,7 +133,8 @@ fn task_opens_by_name_file_and_link() {
     // The link omits the solutions, and a student's work survives into the next visit.
     let storage = Rc::new(MemoryStorage::default());
     let visit = || {
-        let (link, storage) = (Some(&*link), storage.clone());
+        let link = Some(&*link);
+        let storage = storage.clone();
         Launch {
             link,
             storage,

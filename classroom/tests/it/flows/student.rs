@@ -34,7 +34,8 @@ pub trait Student {
 
 impl Student for TestUser {
     fn caption(&self) -> Option<Caption> {
-        let (session, scene) = (&self.session, self.session.scene());
+        let session = &self.session;
+        let scene = self.session.scene();
         match scene.shown_position() {
             Some(_) if session.view() == View::Present => scene.slide_caption(session.presets()),
             _ => session.caption(),

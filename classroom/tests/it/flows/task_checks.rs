@@ -61,7 +61,8 @@ fn solution_passes_until_it_is_edited() {
 
 #[test]
 fn failure_is_the_graders_and_its_counterexample_plays_on_request() {
-    let (task, starter) = (first_task(), &first_task().starter.program);
+    let task = first_task();
+    let starter = &first_task().starter.program;
     let mut user = start_check(starter);
     user.run_jobs();
     let report = task.grade(starter, task::Seeds::only(task::DEFAULT_SEED));

@@ -202,7 +202,8 @@ fn run_queries(session: &Session) {
 }
 
 fn run_classroom_queries(session: &Session) {
-    let (classroom, scene) = (session.classroom(), session.scene());
+    let classroom = session.classroom();
+    let scene = session.scene();
     black_box((
         scene.option_count(),
         scene.slide_caption(session.presets()),

@@ -151,7 +151,8 @@ impl Driver {
     }
 
     pub fn run(&mut self, step: Step) {
-        let (session, history) = (&mut self.session, &mut self.history);
+        let session = &mut self.session;
+        let history = &mut self.history;
         // Intents and keys can arrive before the browser has finished going back.
         if !matches!(step, Step::Intent(_) | Step::Key { .. }) {
             self.effects.extend(history.finish_going_back(session));

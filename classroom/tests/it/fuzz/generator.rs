@@ -115,7 +115,8 @@ impl<'a> Generator<'a> {
 
     pub fn start(&mut self) -> Start {
         let mut query = Vec::new();
-        let (mut link, mut embedded) = (None, None);
+        let mut link = None;
+        let mut embedded = None;
         match self.below(10) {
             0 | 1 => {}
             8 => query.push(("practice", self.pick(&Topic::ALL).id().to_owned())),

@@ -337,7 +337,8 @@ impl Generator<'_> {
     }
 
     fn figure_intent(&mut self) -> FigureIntent {
-        let (node, column) = (NodeId(self.below(8) as u8), self.below(5));
+        let node = NodeId(self.below(8) as u8);
+        let column = self.below(5);
         let cell = Cell { node, column };
         let kind = *self.pick(&[GridKind::Logs, GridKind::Acceptors]);
         let texts = [

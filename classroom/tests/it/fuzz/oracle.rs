@@ -166,7 +166,8 @@ fn settle(driver: &mut Driver) -> Screen {
     dispatch(driver, Intent::OverrideLanguage(Lang::En));
     for _ in 0..MAX_FRAMES_TO_SETTLE {
         driver.run(Step::Frames(0));
-        let (session, active) = (&driver.session, driver.session.active_run());
+        let session = &driver.session;
+        let active = driver.session.active_run();
         let step = if active.is_replaying() {
             Step::Frames(1)
         } else if has_dialog(session) {
@@ -233,7 +234,8 @@ fn take_detour(detour: Detour, case: &Case, mut driver: Driver) -> Option<Driver
                 let second = &active.document().second;
                 (active.id(), active.run().schedule().len(), second.is_some())
             };
-            let (before, back_count) = (state(&driver.session), driver.back_count());
+            let before = state(&driver.session);
+            let back_count = driver.back_count();
             dispatch(&mut driver, case.edit.clone());
             let is_edit = state(&driver.session) != before;
             // An edit may also lead to another place, from which only Back returns. A question

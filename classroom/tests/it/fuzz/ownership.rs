@@ -149,7 +149,8 @@ impl Ownership {
         else {
             return;
         };
-        let (old, new) = (&self.subject, Subject::of(session));
+        let old = &self.subject;
+        let new = Subject::of(session);
         let about_page = [key!("download.waiting"), key!("download.failed")];
         let about_subject = [
             key!("error.message_storm"),
@@ -170,7 +171,8 @@ impl Ownership {
 
     fn check_modes_ended(&self, session: &Session) {
         let active = session.active_run();
-        let (old, new) = (&self.subject, Subject::of(session));
+        let old = &self.subject;
+        let new = Subject::of(session);
         let is_same_run = old.run == new.run;
         // A branch that an action has started continues the moment on screen.
         let has_acted = is_same_run && user_action_count(session) > self.action_count;

@@ -56,7 +56,8 @@ fn text(values: impl std::fmt::Debug) -> String {
 }
 
 fn read_visualizer(session: &Session) -> Screen {
-    let (active, run) = (session.active_run(), session.active_run().run());
+    let active = session.active_run();
+    let run = session.active_run().run();
     let stage = ScreenReader::default().read(session);
     // The hint and the hold are parts of their own.
     let is_stage = |line: &&str| !line.starts_with("  hint") && !line.starts_with("  button");
@@ -115,7 +116,8 @@ fn read_visualizer(session: &Session) -> Screen {
 }
 
 fn read_classroom(session: &Session) -> Screen {
-    let (classroom, scene) = (session.classroom(), session.scene());
+    let classroom = session.classroom();
+    let scene = session.scene();
     let way_back = (
         classroom.section(session),
         scene.way_back(session),

@@ -98,10 +98,12 @@ impl SetupChecker {
             return check_sides_agree(driver.session.active_run());
         };
         driver.finish_replay();
-        let (before, plan) = (Screen::of(&driver.session), self.plan(&driver.session));
+        let before = Screen::of(&driver.session);
+        let plan = self.plan(&driver.session);
         let restarts_activity = has_own_scenario(&driver.session);
         driver.run(step);
-        let (after, active) = (Screen::of(&driver.session), driver.session.active_run());
+        let after = Screen::of(&driver.session);
+        let active = driver.session.active_run();
         check_sides_agree(active);
         if change == Intent::ResetRun {
             check_reset(&after.tree, (!restarts_activity).then_some(&plan));

@@ -58,7 +58,8 @@ impl Generator<'_> {
     fn edit_slide(&mut self, slide: &mut Slide) {
         let time = Micros::from_millis(self.below(50) as u64 * 100);
         let text = self.text().repeat(*self.pick(&[1, 1, 1, 100]));
-        let (captions, content) = (&mut slide.captions, &mut slide.content);
+        let captions = &mut slide.captions;
+        let content = &mut slide.content;
         match (self.below(8), content, captions.last_mut()) {
             (0, SlideContent::Custom(step), _) => step.question.ask_at = time,
             (1 | 2, SlideContent::Custom(step), _) => step.question.until = time,
@@ -190,7 +191,8 @@ fn check_opened_file(session: &Session, mut recipient: TestUser, name: &str, tex
         let [opened, saved] = [&recipient.session, session].map(lectures);
         assert!(opened[0] == saved[0], "the saved lecture differs");
     } else {
-        let (opened, saved) = (recipient.session.active_run(), session.active_run());
+        let opened = recipient.session.active_run();
+        let saved = session.active_run();
         assert_eq!(**opened.initial_scenario(), saved.run().scenario());
         let holds = |active: &ActiveRun| {
             let file = active.opened_file();
@@ -206,7 +208,8 @@ fn check_opened_file(session: &Session, mut recipient: TestUser, name: &str, tex
 }
 
 fn check_opened_link(session: &Session, recipient: &TestUser) {
-    let (opened, shared) = (recipient.session.scene(), session.scene());
+    let opened = recipient.session.scene();
+    let shared = session.scene();
     if let Some(attempt) = shared.activity.task() {
         let opened_id = opened.activity.task().map(|attempt| &attempt.task.id);
         assert_eq!(opened_id, Some(&attempt.task.id));

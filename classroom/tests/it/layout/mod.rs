@@ -27,7 +27,9 @@ fn course_screens_keep_their_marks_in_place_and_agree_with_their_cards() {
     let mut mismatches = Vec::new();
     visit_all(&mut |screen: &Screen| {
         let active = screen.session.active_run();
-        let (name, run, cluster) = (&screen.name, active.run(), &active.panels().cluster);
+        let name = &screen.name;
+        let run = active.run();
+        let cluster = &active.panels().cluster;
         own_layout.check(name, run, cluster, active.layout(), &COURSE_AREAS);
         if cluster.flow.is_some() && active.layout() != LayoutName::Chart {
             flowchart.check(name, run, cluster, LayoutName::Chart, &COURSE_AREAS);

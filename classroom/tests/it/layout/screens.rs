@@ -186,10 +186,8 @@ impl Screen<'_> {
             return None;
         }
         let status = self.session.active_run().status().to_plain_text(lang);
-        let (headline, card) = (
-            parse_assignments(&status),
-            parse_assignments(&card_text(step, lang)),
-        );
+        let headline = parse_assignments(&status);
+        let card = parse_assignments(&card_text(step, lang));
         let mismatch = |(key, headline_values): (&char, &BTreeSet<u32>)| {
             let card_values = card.get(key)?;
             let differ = card_values.is_disjoint(headline_values);

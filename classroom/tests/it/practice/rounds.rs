@@ -170,7 +170,8 @@ fn check_round(
         assert_key_matches_real_step(question);
         assert_is_positive(question);
         assert!(question.state.iter().all(|operand| operand.name != "N"));
-        let (shown, key) = (shown_text(question), verdicts(question));
+        let shown = shown_text(question);
+        let key = verdicts(question);
         let earlier = keys.entry(shown.clone()).or_insert_with(|| key.clone());
         assert_eq!(*earlier, key, "two answer keys for:\n{shown}");
         for (choice, consequence) in &prepared.consequences {

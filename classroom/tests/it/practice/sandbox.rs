@@ -102,7 +102,8 @@ fn simultaneous_arrivals_are_asked_of_every_recipient() {
 #[test]
 fn early_commit_loses_the_write_even_if_a_node_must_be_restarted() {
     let mut scenario = scenario("vote", None);
-    let (at, action) = (Micros::from_millis(10), Action::Kill(NodeId(2)));
+    let at = Micros::from_millis(10);
+    let action = Action::Kill(NodeId(2));
     scenario.schedule.insert(0, TimedAction { at, action });
     let question = &play(&scenario, NodeId(0))[0];
     assert_eq!(question.decision.point, vote::COMMIT);

@@ -137,7 +137,9 @@ impl<P: Protocol> Performer<'_, P> {
             world.step(&mut NoopObserver);
             for message in moving {
                 if world.in_flight().all(|other| other.id != message.id) {
-                    let (from, to, body) = (message.key.from, message.key.to, message.body);
+                    let from = message.key.from;
+                    let to = message.key.to;
+                    let body = message.body;
                     let envelope = Envelope { from, to, body };
                     self.arrivals.push((envelope, world.now()));
                 }

@@ -198,7 +198,8 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         let protocol = &self.cache.protocol;
         let history = self.histories.resolve(self.current.history);
         history.decided.iter().all(|&(slot, value)| {
-            let (mut holders, mut byzantine) = (NodeSet::EMPTY, NodeSet::EMPTY);
+            let mut holders = NodeSet::EMPTY;
+            let mut byzantine = NodeSet::EMPTY;
             for id in (0..protocol.size()).map(NodeId) {
                 let LocalState::Node(node) = self.local(id.0) else {
                     continue;

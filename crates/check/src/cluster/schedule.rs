@@ -239,7 +239,8 @@ impl<P: Protocol> ScheduleBuilder<P> {
     /// Heals all links if the trace begins with that step. In the model, a client reaches every
     /// node, so a trace without that step may need it too.
     pub(super) fn heal_links(&mut self, trace: &[Step<P>]) -> Option<()> {
-        let (at, action) = (self.world.now(), Action::HealAll);
+        let at = self.world.now();
+        let action = Action::HealAll;
         let is_blocked = |step: &Step<P>| match step {
             Step::Deliver(envelope) => self.world.network.is_blocked(envelope.from, envelope.to),
             _ => false,

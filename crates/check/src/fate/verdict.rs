@@ -64,7 +64,8 @@ impl FateTracker {
     }
 
     fn slot_copies<P: LocateWrites>(&self, world: &World<P>, write: &TrackedWrite) -> Copies {
-        let (protocol, value) = (&world.protocol, write.log_command());
+        let protocol = &world.protocol;
+        let value = write.log_command();
         // An acknowledged write that seems passed over may come from a Byzantine leader, which reports
         // no proposals and can get two values decided in one slot.
         let byzantine = world.byzantine_nodes();

@@ -152,7 +152,9 @@ impl FateTracker {
     ) -> bool {
         let state = self.writes[index].version;
         let mut state = state.expect("only writes with versions contend");
-        let (mut holders, mut older, mut highest) = (NodeSet::EMPTY, NodeSet::EMPTY, None);
+        let mut holders = NodeSet::EMPTY;
+        let mut older = NodeSet::EMPTY;
+        let mut highest = None;
         for node in all_nodes(world).filter(|node| !copies.retired.contains(*node)) {
             let durable = &world.nodes[node.index()].durable;
             let stored = world.protocol.stored_version(durable, key);

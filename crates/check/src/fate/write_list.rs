@@ -38,7 +38,8 @@ impl WriteList {
     }
 
     pub(super) fn push(&mut self, write: TrackedWrite) {
-        let (client, index) = (write.id.client.index(), self.indices.end);
+        let client = write.id.client.index();
+        let index = self.indices.end;
         if self.last_writes.len() <= client {
             self.last_writes.resize(client + 1, None);
         }

@@ -82,7 +82,8 @@ pub(crate) fn write_varint(mut number: u32, out: &mut Vec<u8>) {
 
 /// Consumes an unsigned LEB128 varint from the front of the slice.
 pub(crate) fn read_varint(input: &mut &[u8]) -> u32 {
-    let (mut number, mut shift) = (0, 0);
+    let mut number = 0;
+    let mut shift = 0;
     loop {
         let (&byte, rest) = input.split_first().expect("the varint is complete");
         *input = rest;
@@ -100,7 +101,8 @@ mod tests {
 
     #[test]
     fn queue_is_fifo() {
-        let (mut queue, mut state) = (Queue::default(), Vec::new());
+        let mut queue = Queue::default();
+        let mut state = Vec::new();
         for n in 0..20_000u32 {
             queue.push(&n.to_le_bytes());
         }

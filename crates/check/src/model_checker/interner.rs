@@ -151,7 +151,8 @@ mod tests {
 
     #[test]
     fn equal_values_share_an_id() {
-        let (mut interner, fingerprinter) = (Interner::default(), Fingerprinter::new(1));
+        let mut interner = Interner::default();
+        let fingerprinter = Fingerprinter::new(1);
         for round in 0..2 {
             for n in 0..1_000u32 {
                 assert_eq!(

@@ -174,7 +174,8 @@ mod tests {
 
     #[test]
     fn duplicate_states_are_not_inserted() {
-        let (mut visited, fingerprinter) = (VisitedSet::default(), Fingerprinter::new(3));
+        let mut visited = VisitedSet::default();
+        let fingerprinter = Fingerprinter::new(3);
         for n in 0..50_000u32 {
             assert_eq!(
                 visited.insert(fingerprinter.fingerprint(&n), n.wrapping_sub(1)),

@@ -149,7 +149,8 @@ impl Model for TwoPhase {
     }
 
     fn initial_states(&mut self) -> Vec<(Fingerprint, Vec<u8>)> {
-        let (start, mut bytes) = (State::default(), Vec::new());
+        let start = State::default();
+        let mut bytes = Vec::new();
         self.write(&start, &mut bytes);
         vec![(self.fingerprinter.fingerprint(&start), bytes)]
     }

@@ -269,7 +269,8 @@ impl Monitor {
         slot: Slot,
         value: LogCommand,
     ) {
-        let (protocol, second) = (&*world.protocol, Decision { node, value });
+        let protocol = &*world.protocol;
+        let second = Decision { node, value };
         if let Some(first) = self.archive.get(slot) {
             self.found
                 .extend(disagreement(protocol, slot, first, second));
@@ -310,7 +311,8 @@ impl Monitor {
             },
         );
         if let Some((old_slot, old)) = evicted {
-            let (node, value) = (old.decided_by, old.value);
+            let node = old.decided_by;
+            let value = old.value;
             self.archive.set(old_slot, Some(Decision { node, value }));
         }
         self.check_durability(world, slot);

@@ -22,7 +22,8 @@ fn record_operation(
 ) {
     monitor.on_invoke(id, command);
     // The step and the time only label a violation.
-    let (step, time) = (1, Micros(1));
+    let step = 1;
+    let time = Micros(1);
     monitor.on_response(id, response, step, time);
 }
 

@@ -27,7 +27,9 @@ fn assert_result(model: Model, lines: &str, failing_line: Option<usize>) -> Opti
 
 fn to_json(line: &str) -> String {
     let tokens: Vec<&str> = line.split_whitespace().collect();
-    let (client, op, time) = (tokens[0], tokens[1], tokens[tokens.len() - 1]);
+    let client = tokens[0];
+    let op = tokens[1];
+    let time = tokens[tokens.len() - 1];
     let (call, returned) = time
         .split_once("..")
         .expect("the interval has the form call..return");

@@ -148,7 +148,8 @@ fn completed_operations_are_dropped_at_each_cut() {
             "{round}"
         );
     }
-    let (read, first) = (checker.record_call(1, 0, Read(None)), checker.intern("0"));
+    let read = checker.record_call(1, 0, Read(None));
+    let first = checker.intern("0");
     let status = checker.record_response(read, Read(Some(first)));
     assert!(matches!(status, KeyStatus::NotLinearizable { .. }));
 }

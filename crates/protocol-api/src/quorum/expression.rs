@@ -43,7 +43,8 @@ pub struct ExpressionError {
 impl ExpressionError {
     /// Returns the reason, preceded by the column.
     pub fn message(&self) -> LocalizedMsg {
-        let (column, reason) = (self.column as u64, self.reason.clone());
+        let column = self.column as u64;
+        let reason = self.reason.clone();
         msg!("quorums.error.at", column = column, reason = reason)
     }
 }
@@ -151,7 +152,8 @@ fn tokenize(text: &[char]) -> Vec<(Token, usize)> {
         (a.is_ascii_digit() && b.is_ascii_digit())
             || (a.is_ascii_alphabetic() && b.is_ascii_alphabetic())
     };
-    let (mut tokens, mut column) = (Vec::new(), 1);
+    let mut tokens = Vec::new();
+    let mut column = 1;
     for chars in text.chunk_by(is_same_token) {
         let word: String = chars.iter().map(char::to_ascii_lowercase).collect();
         let token = match word.as_str() {

@@ -193,7 +193,8 @@ impl Quorum {
 
     /// Builds a minimal quorum by adding nodes in the given order, then removing redundant ones.
     fn minimal_from(&self, order: impl Iterator<Item = NodeId>) -> NodeSet {
-        let (mut group, mut added) = (NodeSet::EMPTY, Vec::new());
+        let mut group = NodeSet::EMPTY;
+        let mut added = Vec::new();
         for node in order {
             if self.is_met(group) {
                 break;

@@ -297,7 +297,8 @@ impl StepContext<'_, Bracha> {
             // The initial message must come from the slot's sender, and echoes from other nodes.
             return;
         }
-        let (me, byzantine) = (self.me, self.config.byzantine);
+        let me = self.me;
+        let byzantine = self.config.byzantine;
         let Some(instance) = self.instance(slot) else {
             return;
         };
@@ -334,7 +335,8 @@ impl StepContext<'_, Bracha> {
 
     /// Sends Ready or delivers, if the threshold for either has been reached.
     fn try_advance(&mut self, slot: Slot) {
-        let (quorum, f) = (self.config.quorum(), self.config.f);
+        let quorum = self.config.quorum();
+        let f = self.config.f;
         let skip_ready = self.config.defects.skip_ready;
         let Some(instance) = self
             .instance(slot)

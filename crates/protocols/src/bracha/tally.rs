@@ -16,7 +16,9 @@ impl StepContext<'_, Bracha> {
     /// Reports the votes that this node is waiting for in a slot. `winner` is the value with which
     /// it is about to send Ready or deliver, if any.
     pub(super) fn report_votes(&mut self, slot: Slot, winner: Option<LogCommand>) {
-        let (config, me, instances) = (self.config, self.me, &self.durable.instances);
+        let config = self.config;
+        let me = self.me;
+        let instances = &self.durable.instances;
         self.out.report_tallies(|| {
             let instance = &instances[&slot];
             let (kind, phase, votes) = match instance.ready {

@@ -22,10 +22,8 @@ impl StepContext<'_, KafkaIsr> {
 
     pub(super) fn send_heartbeat(&mut self) {
         let version = self.durable.leader_and_isr.version;
-        let (restarted, disk_lost) = (
-            self.volatile.role == Role::AwaitingNewEpoch,
-            self.durable.disk_lost,
-        );
+        let restarted = self.volatile.role == Role::AwaitingNewEpoch;
+        let disk_lost = self.durable.disk_lost;
         let heartbeat = Message::Heartbeat {
             version,
             restarted,

@@ -11,7 +11,8 @@ impl ListFields for KafkaIsr {
     fn durable_fields(&self, me: NodeId, durable: &Durable) -> Vec<InspectorField> {
         let mut fields = leader_and_isr_fields(durable.leader_and_isr);
         if me != self.controller() {
-            let (log, start_offset) = (&durable.log, durable.log.snapshot().end);
+            let log = &durable.log;
+            let start_offset = durable.log.snapshot().end;
             let records = entry_items(start_offset, log.entries_from(start_offset), epoch_label);
             fields.extend(fields! {
                 "log": "kafka_isr.field.log" => records,

@@ -415,7 +415,8 @@ impl StepContext<'_, KafkaIsr> {
 
     /// Appends an entry to the log. The caller must persist it.
     fn append_entry(&mut self, entry: Entry) {
-        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
+        let slot = self.durable.log.end();
+        let log_command = entry.log_command;
         self.durable.log.push(entry);
         self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }

@@ -102,10 +102,8 @@ impl StepContext<'_, KafkaIsr> {
 
     /// Answers each pending fetch whose offset satisfies the predicate.
     fn complete_fetches(&mut self, should_answer: impl Fn(Slot) -> bool) {
-        let (leader_epoch, high_watermark) = (
-            self.durable.leader_and_isr.leader_epoch,
-            self.volatile.high_watermark,
-        );
+        let leader_epoch = self.durable.leader_and_isr.leader_epoch;
+        let high_watermark = self.volatile.high_watermark;
         let Role::Leader { followers, .. } = &mut self.volatile.role else {
             return;
         };

@@ -23,7 +23,8 @@ pub struct Payment {
 
 impl Payment {
     pub(crate) fn command(self) -> Command {
-        let (key, value) = (self.key, self.value);
+        let key = self.key;
+        let value = self.value;
         Command::Write { key, value }
     }
 }

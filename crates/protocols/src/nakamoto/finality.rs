@@ -112,7 +112,8 @@ impl Nakamoto {
     /// it if `half_stake_quorum` is set.
     fn is_supermajority(&self, state: &FinalityState, votes: NodeSet) -> bool {
         let stake = |nodes: NodeSet| nodes.iter().map(|node| state.stake(node)).sum::<u32>();
-        let (voting_stake, total_stake) = (stake(votes), stake(NodeSet::all(self.nodes)));
+        let voting_stake = stake(votes);
+        let total_stake = stake(NodeSet::all(self.nodes));
         if self.half_stake_quorum {
             2 * voting_stake >= total_stake
         } else {
@@ -149,7 +150,8 @@ impl Nakamoto {
         }
         for node in NodeSet::all(self.nodes).iter() {
             if !votes.contains(node) {
-                let (score, stake) = (0, INITIAL_STAKE);
+                let score = 0;
+                let stake = INITIAL_STAKE;
                 let inactivity = inactive.entry(node).or_insert(Inactivity { score, stake });
                 inactivity.score =
                     (inactivity.score + INACTIVITY_SCORE_BIAS).min(INACTIVITY_QUOTIENT);
@@ -163,7 +165,8 @@ impl Nakamoto {
 
     /// Returns the finality state of a child of `tip` that includes `votes`.
     fn next_finality_state(&self, tip: &Rc<Block>, votes: NodeSet) -> FinalityState {
-        let (target, previous) = (tip.checkpoint().height, &tip.finality);
+        let target = tip.checkpoint().height;
+        let previous = &tip.finality;
         let justified = if self.is_supermajority(previous, votes) {
             target
         } else {
@@ -231,7 +234,8 @@ impl StepContext<'_, Nakamoto> {
     /// These votes never surround each other, because the fork choice never lowers the justified
     /// height.
     pub(super) fn vote(&mut self) {
-        let (tip, voted_height) = (&self.durable.tip, self.durable.voted_height);
+        let tip = &self.durable.tip;
+        let voted_height = self.durable.voted_height;
         let target = tip.checkpoint().clone();
         let should_vote = target.height > tip.finality.justified && target.height > voted_height;
         if self.config.finality && should_vote {

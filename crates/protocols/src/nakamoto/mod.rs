@@ -118,7 +118,8 @@ impl Nakamoto {
 
     /// Returns a node's share of the hash power as `(numerator, denominator)`.
     fn hash_power(&self, node: NodeId) -> (u32, u32) {
-        let (nodes, share) = (u32::from(self.nodes), u32::from(self.attacker_share));
+        let nodes = u32::from(self.nodes);
+        let share = u32::from(self.attacker_share);
         match self.attacker() {
             None => (1, nodes),
             Some(attacker) if attacker == node => (share, 100),
@@ -179,7 +180,8 @@ impl Protocol for Nakamoto {
 
     fn initial_durable(&self) -> Durable {
         let tip = Block::genesis();
-        let (confirmed_height, voted_height) = (0, 0);
+        let confirmed_height = 0;
+        let voted_height = 0;
         Durable {
             tip,
             confirmed_height,
@@ -350,8 +352,8 @@ impl StepContext<'_, Nakamoto> {
         }
         let old = std::mem::replace(&mut self.durable.tip, tip.clone());
         self.out.persist();
-        let (fork_height, confirmed_height) =
-            (old.common_height(&tip), self.durable.confirmed_height);
+        let fork_height = old.common_height(&tip);
+        let confirmed_height = self.durable.confirmed_height;
         if fork_height < old.height {
             self.out
                 .emit(ProtocolEvent::Truncated { from: fork_height });
@@ -360,7 +362,8 @@ impl StepContext<'_, Nakamoto> {
             .ancestors_above(fork_height)
             .filter(|block| block.height <= confirmed_height);
         for (block, payment) in reverted.filter_map(|block| Some((block, block.payment?))) {
-            let (slot, log_command) = (block.height - 1, block.log_command());
+            let slot = block.height - 1;
+            let log_command = block.log_command();
             let lost = tip.height_of(payment.id).is_none();
             self.out.emit(ProtocolEvent::Reverted {
                 slot,
@@ -375,7 +378,8 @@ impl StepContext<'_, Nakamoto> {
             .rev()
             .filter(|block| block.height > fork_height)
         {
-            let (slot, log_command) = (block.height - 1, block.log_command());
+            let slot = block.height - 1;
+            let log_command = block.log_command();
             self.out.emit(ProtocolEvent::Stored { slot, log_command });
         }
         // Confirm the blocks that are now deep enough (revocably) or finalized (permanently).
@@ -389,7 +393,8 @@ impl StepContext<'_, Nakamoto> {
             .clone()
             .filter_map(|block| Some((block, block.payment?)))
         {
-            let (slot, log_command) = (block.height - 1, block.log_command());
+            let slot = block.height - 1;
+            let log_command = block.log_command();
             self.out.emit(ProtocolEvent::Decided { slot, log_command });
             if self.volatile.pending_requests.contains(&payment.id) {
                 self.volatile

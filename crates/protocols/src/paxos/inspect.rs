@@ -71,10 +71,8 @@ where
         flexible = QuorumSystem::Sizes { q1: 0, q2: 0 }, grid = QuorumSystem::Grid,
         weighted = QuorumSystem::Weighted { weight: 0 });
     let system = reader.choice(param!(paxos, quorums), systems)?;
-    let (has_sizes, has_weight) = (
-        matches!(system, QuorumSystem::Sizes { .. }),
-        matches!(system, QuorumSystem::Weighted { .. }),
-    );
+    let has_sizes = matches!(system, QuorumSystem::Sizes { .. });
+    let has_weight = matches!(system, QuorumSystem::Weighted { .. });
     let q1 = reader.node_count(param!(paxos, q1), 1..=nodes, majority(nodes))?;
     reader.hide_last_if(!has_sizes);
     let min_intersecting = nodes - q1 + 1;

@@ -119,7 +119,8 @@ impl StepContext<'_, Pbft> {
             return;
         }
         for (client, (number, command)) in self.volatile.pending.clone() {
-            let (view, log) = (self.durable.view, &self.durable.log);
+            let view = self.durable.view;
+            let log = &self.durable.log;
             let id = RequestId { client, number };
             if log.state_machine().cached_response(id).is_some()
                 || log.state_machine().is_superseded(id)
@@ -129,7 +130,8 @@ impl StepContext<'_, Pbft> {
             let request = Some(id);
             let entries = log.entries_from(log.applied_end());
             let entries = entries.filter(|(_, entry)| entry.ballot == view || entry.decided);
-            let (mut slot, mut already_proposed) = (log.applied_end(), false);
+            let mut slot = log.applied_end();
+            let mut already_proposed = false;
             for (last, entry) in entries {
                 slot = last + 1;
                 already_proposed |= entry.log_command.request == request;
@@ -151,7 +153,8 @@ impl StepContext<'_, Pbft> {
     /// Accepts a pre-prepare from the current primary, unless one was already accepted for this
     /// slot and view.
     pub(crate) fn accept_pre_prepare(&mut self, slot: Slot, log_command: LogCommand) {
-        let (view, log) = (self.durable.view, &mut self.durable.log);
+        let view = self.durable.view;
+        let log = &mut self.durable.log;
         let already_accepted = log.get(slot).is_some_and(|entry| entry.ballot == view);
         if self.durable.in_view_change || already_accepted || !log.is_open(slot) {
             return;
@@ -188,7 +191,8 @@ impl StepContext<'_, Pbft> {
     /// Casts this replica's prepare in the current view.
     fn prepare(&mut self, slot: Slot, log_command: LogCommand) {
         let view = self.durable.view;
-        let (me, primary) = (self.me, self.config.primary(view));
+        let me = self.me;
+        let primary = self.config.primary(view);
         let votes = self.durable.slot_votes.entry(slot).or_default();
         let vote = Vote { view, log_command };
         // The pre-prepare counts as the primary's prepare.
@@ -306,7 +310,8 @@ impl StepContext<'_, Pbft> {
 
     /// Executes committed slots in order. Every replica replies to the clients.
     pub(crate) fn execute_committed(&mut self) {
-        let (pending, out) = (&mut self.volatile.pending, &mut self.out);
+        let pending = &mut self.volatile.pending;
+        let out = &mut self.out;
         let before = self.durable.log.applied_end();
         self.durable.log.apply_decided(|log_command, response| {
             let Some(id) = log_command.request else {

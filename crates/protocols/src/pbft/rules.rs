@@ -57,7 +57,8 @@ pub(super) const DECISION_POINTS: &[DecisionPoint] = &[
 /// The rules of the normal case.
 impl StepContext<'_, Pbft> {
     pub(super) fn is_in_view(&mut self, view: View) -> bool {
-        let (own_view, in_view_change) = (self.durable.view, self.durable.in_view_change);
+        let own_view = self.durable.view;
+        let in_view_change = self.durable.in_view_change;
         check!(self.out, IN_VIEW, view == own_view && !in_view_change,
             state { "v" => own_view, "inViewChange" => in_view_change },
             message { "v" => view },
@@ -73,7 +74,8 @@ impl StepContext<'_, Pbft> {
     }
 
     pub(super) fn is_sequence_number_unused(&mut self, slot: Slot) -> bool {
-        let (view, log) = (self.durable.view, &self.durable.log);
+        let view = self.durable.view;
+        let log = &self.durable.log;
         let accepted = log.get(slot).filter(|entry| entry.ballot == view);
         check!(self.out, SEQUENCE_NUMBER_UNUSED, accepted.is_none() && !log.is_decided(slot),
             state {
@@ -93,7 +95,8 @@ impl StepContext<'_, Pbft> {
     }
 
     pub(super) fn has_prepare_quorum(&mut self, slot: Slot, signers: NodeSet) -> bool {
-        let (quorum, size) = (self.config.quorum(), self.config.size());
+        let quorum = self.config.quorum();
+        let size = self.config.size();
         check!(self.out, PREPARE_QUORUM, signers.len() >= quorum,
             state { "n" => slot + 1, "prepares" => nodes_label(signers), "quorum" => quorum_label(quorum, size) },
         )
@@ -109,7 +112,8 @@ impl StepContext<'_, Pbft> {
     }
 
     pub(super) fn has_commit_quorum(&mut self, slot: Slot, signers: NodeSet) -> bool {
-        let (quorum, size) = (self.config.quorum(), self.config.size());
+        let quorum = self.config.quorum();
+        let size = self.config.size();
         check!(self.out, COMMIT_QUORUM, signers.len() >= quorum,
             state { "n" => slot + 1, "commits" => nodes_label(signers), "quorum" => quorum_label(quorum, size) },
         )
@@ -127,7 +131,8 @@ impl StepContext<'_, Pbft> {
     }
 
     pub(super) fn has_not_entered(&mut self, view: View) -> bool {
-        let (own_view, in_view_change) = (self.durable.view, self.durable.in_view_change);
+        let own_view = self.durable.view;
+        let in_view_change = self.durable.in_view_change;
         check!(self.out, VIEW_NOT_ENTERED, view > own_view || view == own_view && in_view_change,
             state { "v" => own_view, "inViewChange" => in_view_change },
             message { "v" => view },
@@ -136,7 +141,8 @@ impl StepContext<'_, Pbft> {
 
     /// `all_valid` is whether every view-change message of `signers` is valid.
     pub(super) fn has_view_change_quorum(&mut self, signers: NodeSet, all_valid: bool) -> bool {
-        let (quorum, size) = (self.config.quorum(), self.config.size());
+        let quorum = self.config.quorum();
+        let size = self.config.size();
         check!(self.out, VIEW_CHANGE_QUORUM, all_valid && signers.len() >= quorum,
             state { "quorum" => quorum_label(quorum, size) },
             message { "V" => nodes_label(signers), "valid" => all_valid },

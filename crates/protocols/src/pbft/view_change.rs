@@ -78,7 +78,8 @@ impl StepContext<'_, Pbft> {
         let certificates = if self.config.defects.skip_certificates {
             let pre_prepared = log.entries_from(log.first_slot()).map(|(slot, entry)| {
                 let signers = NodeSet::EMPTY.with(self.me);
-                let (view, log_command) = (entry.ballot, entry.log_command);
+                let view = entry.ballot;
+                let log_command = entry.log_command;
                 (
                     slot,
                     Certificate {
@@ -221,7 +222,8 @@ impl StepContext<'_, Pbft> {
 
     pub(super) fn broadcast_status(&mut self) {
         self.volatile.status_timer_running = false;
-        let (view, in_view_change) = (self.durable.view, self.durable.in_view_change);
+        let view = self.durable.view;
+        let in_view_change = self.durable.in_view_change;
         let applied = self.durable.log.applied_end();
         let status = Message::Status {
             view,
@@ -285,7 +287,8 @@ impl StepContext<'_, Pbft> {
 
     /// Retransmits this replica's messages for the undecided slots of the current view.
     fn retransmit(&mut self, to: NodeId, applied: Slot) {
-        let (view, is_primary) = (self.durable.view, self.is_active_primary());
+        let view = self.durable.view;
+        let is_primary = self.is_active_primary();
         let log = &self.durable.log;
         let undecided = log.entries_from(applied.max(log.applied_end()));
         let undecided = undecided.filter(|(_, entry)| entry.ballot == view && !entry.decided);
@@ -339,7 +342,8 @@ impl StepContext<'_, Pbft> {
                 .emit(ProtocolEvent::SnapshotInstalled { from, below });
             let state_machine = self.durable.log.state_machine();
             self.volatile.pending.retain(|client, (number, _)| {
-                let (client, number) = (*client, *number);
+                let client = *client;
+                let number = *number;
                 let id = RequestId { client, number };
                 state_machine.cached_response(id).is_none() && !state_machine.is_superseded(id)
             });

@@ -213,7 +213,8 @@ impl StepContext<'_, PrimaryBackup> {
 
     /// Informs a deposed primary of the current term by sending it a rejected pre-vote.
     pub(super) fn reject_stale_primary(&mut self, old_primary: NodeId) {
-        let (granted, pre_vote) = (false, true);
+        let granted = false;
+        let pre_vote = true;
         self.send(old_primary, MessageBody::Vote { granted, pre_vote });
     }
 

@@ -90,7 +90,8 @@ impl StepContext<'_, PrimaryBackup> {
     }
 
     fn read(&self, key: Key, inherited_end: Slot) -> Response {
-        let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
+        let log = &self.durable.log;
+        let commit_index = self.volatile.commit_index;
         let mut state_machine = self.volatile.state_machine.clone();
         match self.config.reads {
             // A new primary does not know the commit index until it has committed an entry of its
@@ -129,7 +130,8 @@ impl StepContext<'_, PrimaryBackup> {
 
     /// Appends an entry to the log and persists it.
     pub(super) fn append_entry(&mut self, entry: Entry) {
-        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
+        let slot = self.durable.log.end();
+        let log_command = entry.log_command;
         self.durable.log.push(entry);
         self.out.persist();
         self.out.emit(ProtocolEvent::Stored { slot, log_command });

@@ -60,10 +60,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<PrimaryBackup, ParamError> 
         sessions,
         defects: Defects::default(),
     };
-    let (has_elections, preserves_writes) = (
-        voters != Electorate::NoFailover,
-        config.preserves_acknowledged_writes(),
-    );
+    let has_elections = voters != Electorate::NoFailover;
+    let preserves_writes = config.preserves_acknowledged_writes();
     let affected: &[PropertyId] = if preserves_writes {
         &[
             PropertyId::ElectionSafety,

@@ -51,7 +51,8 @@ impl StepContext<'_, PrimaryBackup> {
         else {
             return;
         };
-        let (replica, (last_term, end)) = (&mut replicas[from.index()], position);
+        let replica = &mut replicas[from.index()];
+        let (last_term, end) = position;
         if log.term_before(end) == Some(last_term) && generation == Some(log.snapshot().extra) {
             replica.end = replica.end.max(end);
             replica.fetch_pending = true;
@@ -68,7 +69,8 @@ impl StepContext<'_, PrimaryBackup> {
 
     /// Answers pending fetches.
     pub(super) fn complete_fetches(&mut self, replies: FetchReplies) {
-        let (term, commit_index) = (self.durable.term, self.volatile.commit_index);
+        let term = self.durable.term;
+        let commit_index = self.volatile.commit_index;
         let log = &self.durable.log;
         let Role::Primary { replicas, .. } = &mut self.volatile.role else {
             return;

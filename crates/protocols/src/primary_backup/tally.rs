@@ -17,7 +17,8 @@ impl StepContext<'_, PrimaryBackup> {
             return;
         };
         self.out.report_tally(|| {
-            let (term, voters) = (self.durable.term, self.config.voters());
+            let term = self.durable.term;
+            let voters = self.config.voters();
             let (subject, success) = if pre_vote {
                 (Subject::PreVote { term: term + 1 }, TallyOutcome::Reached)
             } else {
@@ -48,7 +49,8 @@ impl StepContext<'_, PrimaryBackup> {
         else {
             return;
         };
-        let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
+        let log = &self.durable.log;
+        let commit_index = self.volatile.commit_index;
         self.out.report_tallies(|| {
             let required_acks = if *degraded {
                 0

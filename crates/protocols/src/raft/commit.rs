@@ -60,7 +60,8 @@ impl StepContext<'_, Raft> {
                 .expect("uncommitted entries are not compacted");
             let log_command = entry.log_command;
             if let Some(members) = entry.extra.as_deref() {
-                let (voters, new_voters) = (members.voters, members.new_voters);
+                let voters = members.voters;
+                let new_voters = members.new_voters;
                 self.out.emit(ProtocolEvent::VotersCommitted {
                     below: slot + 1,
                     voters,
@@ -71,7 +72,8 @@ impl StepContext<'_, Raft> {
             let id = EntryId::Term(entry.term);
             self.out.report_fact(Fact::Identified { slot, id });
             if is_leader {
-                let (entry, term) = (entry.to_term_entry(), self.durable.current_term);
+                let entry = entry.to_term_entry();
+                let term = self.durable.current_term;
                 self.out.report_fact(Fact::Committed { slot, entry, term });
             }
             let response = self.volatile.state_machine.apply(log_command);
@@ -80,10 +82,8 @@ impl StepContext<'_, Raft> {
                 self.out.respond(id, response);
             }
         }
-        let (commit, threshold) = (
-            self.volatile.commit_index,
-            self.config.0.compaction_threshold,
-        );
+        let commit = self.volatile.commit_index;
+        let threshold = self.config.0.compaction_threshold;
         self.durable.log.maybe_compact(commit, threshold, self.out);
     }
 

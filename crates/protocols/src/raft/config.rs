@@ -151,10 +151,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Raft, ParamError> {
     let batch_size = reader.number(param!(raft, batch_size), 1..=MAX_BATCH_SIZE, MAX_BATCH_SIZE)?;
     let timeout = reader.duration(param!(raft, timeout_ms), 20..=10_000, 250)?;
     let sessions = reader.switch(SESSIONS, true)?;
-    let (is_single_server, uses_leases) = (
-        reconfig_mode == ReconfigMode::SingleServer,
-        read_mode == ReadMode::Lease,
-    );
+    let is_single_server = reconfig_mode == ReconfigMode::SingleServer;
+    let uses_leases = read_mode == ReadMode::Lease;
     let defects = Defects {
         commit_old_terms: reader
             .rule_disabled(rule!(raft, commit_old_terms, Timeout = 1), LOG_SAFETY),

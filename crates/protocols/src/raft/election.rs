@@ -238,9 +238,11 @@ impl StepContext<'_, Raft> {
             term: self.durable.current_term,
         });
         self.report_leader_log();
-        let (members, below) = (*self.durable.log.members(), self.durable.log.members_end());
+        let members = *self.durable.log.members();
+        let below = self.durable.log.members_end();
         if below <= self.volatile.commit_index {
-            let (voters, new_voters) = (members.voters, members.new_voters);
+            let voters = members.voters;
+            let new_voters = members.new_voters;
             self.out.emit(ProtocolEvent::VotersCommitted {
                 below,
                 voters,

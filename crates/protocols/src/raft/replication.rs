@@ -61,7 +61,8 @@ impl StepContext<'_, Raft> {
 
     /// Adds an entry to the log. The caller must persist it.
     fn push_entry(&mut self, entry: Entry) {
-        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
+        let slot = self.durable.log.end();
+        let log_command = entry.log_command;
         debug_assert!(
             entry.term <= self.durable.current_term,
             "an entry's term never exceeds the current term"
@@ -113,7 +114,8 @@ impl StepContext<'_, Raft> {
 
     /// Sends a follower the entries from its next index on, or a snapshot if they are compacted.
     pub(super) fn send_append(&mut self, to: NodeId, reason: AppendReason) {
-        let (term, leader_commit) = (self.durable.current_term, self.volatile.commit_index);
+        let term = self.durable.current_term;
+        let leader_commit = self.volatile.commit_index;
         let log = &self.durable.log;
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;

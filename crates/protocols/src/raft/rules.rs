@@ -136,7 +136,8 @@ impl StepContext<'_, Raft> {
     }
 
     pub(super) fn has_not_voted_for_another(&mut self, candidate: NodeId, term: u32) -> bool {
-        let (current_term, voted_for) = (self.durable.current_term, self.durable.voted_for);
+        let current_term = self.durable.current_term;
+        let voted_for = self.durable.voted_for;
         let is_free = term > current_term || voted_for.is_none_or(|voted| voted == candidate);
         check!(self.out, NOT_VOTED_YET, is_free,
             state { "currentTerm" => current_term, "votedFor" => voted_for },

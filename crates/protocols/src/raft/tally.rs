@@ -44,7 +44,8 @@ impl StepContext<'_, Raft> {
         let Role::Leader(leader) = &self.volatile.role else {
             return;
         };
-        let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
+        let log = &self.durable.log;
+        let commit_index = self.volatile.commit_index;
         self.out.report_tallies(|| {
             let followers = leader.progress.iter();
             let replication = Replication {
@@ -69,7 +70,8 @@ impl StepContext<'_, Raft> {
         let Role::Leader(leader) = &self.volatile.role else {
             return;
         };
-        let (me, members) = (self.me, self.durable.log.members());
+        let me = self.me;
+        let members = self.durable.log.members();
         self.out.report_tallies(|| {
             leader.pending_reads.iter().map(|read| {
                 let command = Command::Read { key: read.key };

@@ -364,7 +364,8 @@ impl Register {
         if let Some((id, reason)) = self.conflict_with_sets() {
             return Err(ParamError::new(id, reason.into()));
         }
-        let (has_spare, has_datacenters) = (self.has_spare, self.wan_delay.is_some());
+        let has_spare = self.has_spare;
+        let has_datacenters = self.wan_delay.is_some();
         let conflicts = [
             (
                 has_spare && self.placement != Placement::Ring,

@@ -95,7 +95,8 @@ impl StepContext<'_, Register> {
     /// Sends the current phase's request to one node. A request to this node itself is handled
     /// directly, unless it takes time and must wait for its turn.
     fn send_request(&mut self, op: &mut Operation, to: NodeId, intended_for: Option<NodeId>) {
-        let (id, key) = (op.id, op.key);
+        let id = op.id;
+        let key = op.key;
         op.contacted.insert(to);
         if let (OpPhase::Store(_), Some(replica)) = (op.phase, intended_for) {
             op.substitutes.insert(to, replica);
@@ -335,7 +336,8 @@ impl StepContext<'_, Register> {
     /// Several nodes of a sloppy quorum can stand for the same replica, since nobody knows in
     /// advance which will reply. Gives each surplus substitute a hint for a replica that has none.
     fn spread_hints(&mut self, op: &mut Operation) {
-        let (mut covered, mut surplus) = (op.replied, NodeSet::EMPTY);
+        let mut covered = op.replied;
+        let mut surplus = NodeSet::EMPTY;
         for (&substitute, &replica) in &op.substitutes {
             if op.replied.contains(substitute) && !covered.insert(replica) {
                 surplus.insert(substitute);

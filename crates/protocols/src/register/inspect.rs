@@ -280,7 +280,8 @@ impl Register {
 
     /// Formats a version as `v3.2`, or as a time and a node.
     pub(super) fn version_label(&self, version: Version) -> LocalizedMsg {
-        let (timestamp, node) = (version.timestamp, version.node);
+        let timestamp = version.timestamp;
+        let node = version.node;
         match self.versioning {
             Versioning::Counter => msg!("register.version", n = timestamp, node = node),
             Versioning::Clock => msg!(
@@ -294,10 +295,8 @@ impl Register {
     /// Formats a value as `x = 7 (v3.2)`.
     pub(super) fn value_label(&self, key: Key, versioned: VersionedValue) -> LocalizedMsg {
         let value = versioned.value;
-        let (command, version) = (
-            Command::Write { key, value },
-            self.version_label(versioned.version),
-        );
+        let command = Command::Write { key, value };
+        let version = self.version_label(versioned.version);
         msg!(
             "register.versioned_value",
             command = command,

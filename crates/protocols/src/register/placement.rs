@@ -45,7 +45,8 @@ impl Register {
     /// Returns a key's preference list: the members of the ring in clockwise order, of which the
     /// first N are its replicas.
     pub(super) fn preference_list(&self, ring: Ring, key: Key) -> impl Iterator<Item = NodeId> {
-        let (nodes, key) = (u32::from(self.nodes), u32::from(key.0));
+        let nodes = u32::from(self.nodes);
+        let key = u32::from(key.0);
         let first = match self.placement {
             Placement::Adjacent => key,
             Placement::Ring => (key * nodes).div_ceil(Key::COUNT.into()),

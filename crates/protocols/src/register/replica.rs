@@ -93,7 +93,8 @@ impl StepContext<'_, Register> {
     /// Sends every hint to its intended replica, and repeats until all are acknowledged.
     pub(super) fn send_hints(&mut self) {
         for hint in &self.durable.hints {
-            let (key, versioned) = (hint.key, hint.versioned);
+            let key = hint.key;
+            let versioned = hint.versioned;
             self.out
                 .send(hint.intended_for, Message::Handoff { key, versioned });
         }
@@ -155,7 +156,8 @@ impl StepContext<'_, Register> {
             let replicas = self.config.replicas_of(self.durable.ring, *key);
             both.difference(replicas).is_empty() && !self.ignores(*key)
         });
-        let (mut newer, mut is_behind) = (Vec::new(), false);
+        let mut newer = Vec::new();
+        let mut is_behind = false;
         for key in shared {
             let (local, remote) = (
                 self.durable.values[key_index(key)].newest(),

@@ -54,7 +54,8 @@ pub(super) const DECISION_POINTS: &[DecisionPoint] = &[
 
 impl StepContext<'_, Register> {
     pub(super) fn is_version_newer(&mut self, key: Key, incoming: VersionedValue) -> bool {
-        let (config, stored) = (self.config, &self.durable.values[key_index(key)]);
+        let config = self.config;
+        let stored = &self.durable.values[key_index(key)];
         check!(self.out, VERSION_NEWER, stored.is_older_than(incoming),
             disabled: config.defects.skip_version_check,
             state { "value" => stored.newest().map(|stored| config.value_label(key, stored)) },
@@ -112,7 +113,8 @@ impl StepContext<'_, Register> {
         result: VersionedValue,
         holders: NodeSet,
     ) -> bool {
-        let (config, quorum) = (self.config, self.config.acks_needed());
+        let config = self.config;
+        let quorum = self.config.acks_needed();
         check!(self.out, VALUE_ON_WRITE_QUORUM, config.completes_store(self.me, holders),
             state {
                 "result" => config.value_label(op.key, result),

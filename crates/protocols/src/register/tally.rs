@@ -16,7 +16,8 @@ impl StepContext<'_, Register> {
                 (OpPhase::Query, _) => (Subject::Query { command }, QUERY_PHASE),
                 (OpPhase::Store(_), Some(_)) => (Subject::Store { command }, STORE_PHASE),
                 (OpPhase::Store(versioned), None) => {
-                    let (key, value) = (op.key, versioned.value);
+                    let key = op.key;
+                    let value = versioned.value;
                     let command = Command::Write { key, value };
                     (Subject::WriteBack { command }, STORE_PHASE)
                 }
@@ -26,7 +27,8 @@ impl StepContext<'_, Register> {
             let replicas = config.eligible_nodes(self.durable.ring, op.key);
             let (voters, requirement) = match (config.scope, op.phase) {
                 (QuorumScope::Each, OpPhase::Store(_)) => {
-                    let (groups, kind) = (config.halves(), JointKind::Datacenters);
+                    let groups = config.halves();
+                    let kind = JointKind::Datacenters;
                     (replicas, Requirement::Joint { groups, kind })
                 }
                 _ => (

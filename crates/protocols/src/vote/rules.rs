@@ -213,7 +213,8 @@ pub(super) fn has_not_voted_for_another(
     candidate: NodeId,
     term: u32,
 ) -> bool {
-    let (current_term, voted_for) = (durable.current_term, durable.voted_for);
+    let current_term = durable.current_term;
+    let voted_for = durable.voted_for;
     let is_free = term > current_term || voted_for.is_none_or(|voted| voted == candidate);
     check!(out, NOT_VOTED_YET, is_free,
         state { "currentTerm" => current_term, "votedFor" => voted_for },

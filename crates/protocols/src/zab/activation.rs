@@ -88,7 +88,8 @@ impl StepContext<'_, Zab> {
         if best.1 != self.me {
             return;
         }
-        let (has_quorum, epoch) = (self.config.is_majority(*joined), *max_epoch + 1);
+        let has_quorum = self.config.is_majority(*joined);
+        let epoch = *max_epoch + 1;
         self.report_support(TallyOutcome::Reached.when(has_quorum));
         if has_quorum {
             self.accept_epoch(epoch);
@@ -155,10 +156,8 @@ impl StepContext<'_, Zab> {
         };
         let term = self.durable.accepted_epoch;
         self.out.emit(ProtocolEvent::BecameLeader { term });
-        let (slot, entry) = (
-            self.durable.log.end(),
-            self.append_proposal(LogCommand::NOOP),
-        );
+        let slot = self.durable.log.end();
+        let entry = self.append_proposal(LogCommand::NOOP);
         for follower in followers.without(self.me).iter() {
             if self.config.defects.skip_sync {
                 self.send(follower, MessageBody::Propose(slot, entry.clone()));
@@ -174,7 +173,8 @@ impl StepContext<'_, Zab> {
     pub(super) fn on_new_leader(&mut self, from: NodeId, history: Log) {
         if (history.last_term(), history.end()) > self.last_zxid() {
             self.durable.log.replace(from, history, self.out);
-            let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
+            let log = &self.durable.log;
+            let commit_index = self.volatile.commit_index;
             if commit_index < log.snapshot().end || commit_index > log.end() {
                 self.volatile.commit_index = log.snapshot().end;
                 self.volatile.state_machine = log.snapshot().state_machine.clone();

@@ -12,7 +12,8 @@ use crate::common::log::{DEFAULT_COMPACTION_THRESHOLD, Entry};
 impl StepContext<'_, Zab> {
     /// On an active leader, proposes a client request unless it is a duplicate.
     pub(super) fn propose(&mut self, id: RequestId, command: Command) {
-        let (log, state_machine) = (&self.durable.log, &self.volatile.state_machine);
+        let log = &self.durable.log;
+        let state_machine = &self.volatile.state_machine;
         let is_active_leader =
             matches!(self.volatile.role, Role::Leader { .. }) && self.is_active();
         let is_duplicate = state_machine.cached_response(id).is_some()
@@ -24,7 +25,8 @@ impl StepContext<'_, Zab> {
         {
             return;
         }
-        let (slot, request) = (log.end(), Some(id));
+        let slot = log.end();
+        let request = Some(id);
         let entry = self.append_proposal(LogCommand { request, command });
         self.broadcast(MessageBody::Propose(slot, entry));
     }
@@ -37,7 +39,8 @@ impl StepContext<'_, Zab> {
             extra: (),
         };
         self.append(entry.clone());
-        let (me, end) = (self.me.index(), self.durable.log.end());
+        let me = self.me.index();
+        let end = self.durable.log.end();
         if let Role::Leader { acks, .. } = &mut self.volatile.role {
             acks[me] = end;
         }
@@ -46,7 +49,8 @@ impl StepContext<'_, Zab> {
     }
 
     fn append(&mut self, entry: Entry) {
-        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
+        let slot = self.durable.log.end();
+        let log_command = entry.log_command;
         self.durable.log.push(entry);
         self.out.persist();
         self.out.emit(ProtocolEvent::Stored { slot, log_command });
@@ -105,7 +109,8 @@ impl StepContext<'_, Zab> {
             let slot = self.volatile.commit_index;
             let entry = self.durable.log.get(slot);
             let entry = entry.expect("committed slots are in the log");
-            let (log_command, id) = (entry.log_command, EntryId::Term(entry.term));
+            let log_command = entry.log_command;
+            let id = EntryId::Term(entry.term);
             self.out.emit(ProtocolEvent::Decided { slot, log_command });
             self.out.report_fact(Fact::Identified { slot, id });
             let response = self.volatile.state_machine.apply(log_command);
@@ -156,8 +161,8 @@ impl StepContext<'_, Zab> {
     }
 
     fn answer_reads(&mut self) {
-        let (commit_index, state_machine) =
-            (self.volatile.commit_index, &self.volatile.state_machine);
+        let commit_index = self.volatile.commit_index;
+        let state_machine = &self.volatile.state_machine;
         self.volatile.pending_reads.retain(|&(id, key, up_to)| {
             if up_to <= commit_index {
                 let value = state_machine.value(key);

@@ -215,7 +215,8 @@ impl Protocol for Zab {
     }
 
     fn initial_durable(&self) -> Durable {
-        let (accepted_epoch, log) = (0, Log::new(self.sessions, ()));
+        let accepted_epoch = 0;
+        let log = Log::new(self.sessions, ());
         Durable {
             accepted_epoch,
             log,

@@ -39,7 +39,8 @@ impl StepContext<'_, Zab> {
         let Role::Leader { acks, .. } = &self.volatile.role else {
             return;
         };
-        let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
+        let log = &self.durable.log;
+        let commit_index = self.volatile.commit_index;
         let epoch = self.durable.accepted_epoch;
         self.out.report_tallies(|| {
             let replication = Replication {

@@ -29,7 +29,8 @@ fn first_block_after_a_heal_takes_the_longer_chain_to_every_node() {
         run.advance_to(millis(20_000));
         run.act(Action::HealAll).unwrap();
 
-        let (before, sent) = (heights(&run), run.messages_sent());
+        let before = heights(&run);
+        let sent = run.messages_sent();
         while run.messages_sent() == sent {
             run.step_forward();
         }

@@ -84,7 +84,8 @@ impl Demo {
 
     /// Returns the response to a write, and how long it took.
     fn write(&mut self, node: NodeId, value: u32) -> (Response, Micros) {
-        let (client, start) = (ClientId(self.rng.between(0, 1) as u8), self.world.now());
+        let client = ClientId(self.rng.between(0, 1) as u8);
+        let start = self.world.now();
         self.act(Action::PlaceClient { client, node });
         self.act(Action::RequestOnce {
             client,
@@ -104,7 +105,8 @@ impl Demo {
 
 #[test]
 fn write_to_connected_majority_takes_effect_within_three_seconds() {
-    let (mut checked, mut failed) = (0, 0);
+    let mut checked = 0;
+    let mut failed = 0;
     for seed in tier::Seeds::from(tier::seed_range(1_000, 10_000)) {
         let mut demo = Demo::new(seed);
         for value in 1..=WRITES {
@@ -117,7 +119,8 @@ fn write_to_connected_majority_takes_effect_within_three_seconds() {
             if demo.reaches_majority(node) {
                 assert_eq!(response, Response::Done { value: None });
                 assert!(latency <= MAX_LATENCY, "x = {value} took {latency:?}");
-                let (protocol, node) = (&demo.world.protocol, &demo.world.nodes[node.index()]);
+                let protocol = &demo.world.protocol;
+                let node = &demo.world.nodes[node.index()];
                 assert_eq!(
                     protocol.local_value(&node.durable, &node.volatile, KEY),
                     Some(value)

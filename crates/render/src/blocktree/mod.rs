@@ -235,7 +235,8 @@ fn place_clients(viewport: Viewport, bounds: Rect, is_vertical: bool, count: usi
     let lines = count.div_ceil(max_per_line).max(1);
     let per_line = count.div_ceil(lines).max(1);
     let client_rect = |client: usize| {
-        let (line, index) = (client / per_line, client % per_line);
+        let line = client / per_line;
+        let index = client % per_line;
         let in_line = (count - line * per_line).min(per_line);
         // Spread the clients out so that each is near a different part of the network.
         let spacing = available / in_line as f64;

@@ -69,7 +69,8 @@ impl DiagramPainter<'_> {
 
     /// Draws the lifelines, their names and the time axis.
     pub(crate) fn draw_grid(&mut self, services: &[(Endpoint, LocalizedMsg)]) {
-        let (lifelines, lang) = (self.lifelines, self.options.lang);
+        let lifelines = self.lifelines;
+        let lang = self.options.lang;
         let labeled_endpoints = lifelines.labeled_endpoints();
         // Skip unnamed lines when they are so dense that they would merge into a gray block.
         for endpoint in lifelines.endpoints() {

@@ -132,7 +132,10 @@ impl GifEncoder {
         let changed = |index: usize| self.previous.get(index) != Some(&next[index]);
         let rows =
             (0..next.len() / width).filter(|row| (0..width).any(|x| changed(row * width + x)));
-        let (mut top, mut bottom, mut left, mut right) = (usize::MAX, 0, width, 0);
+        let mut top = usize::MAX;
+        let mut bottom = 0;
+        let mut left = width;
+        let mut right = 0;
         for row in rows {
             top = top.min(row);
             bottom = row;
@@ -228,7 +231,8 @@ fn partition_tint(theme: Theme) -> [u8; 3] {
 
 /// Alpha-blends a color over the background.
 fn blend_with_background(color: ColorToken, opacity: f64, theme: Theme) -> [u8; 3] {
-    let (background, color) = (rgb(ColorToken::Background, theme), rgb(color, theme));
+    let background = rgb(ColorToken::Background, theme);
+    let color = rgb(color, theme);
     [0, 1, 2].map(|channel| {
         let (from, to) = (f64::from(background[channel]), f64::from(color[channel]));
         (from + (to - from) * opacity + 0.5) as u8

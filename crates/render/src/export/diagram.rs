@@ -26,7 +26,8 @@ const MIN_TIME_PADDING: Micros = Micros(500);
 pub(crate) fn picture(run: &Run, options: RenderOptions) -> Picture {
     let RenderOptions { span, lang, .. } = options;
     let cluster = cluster_view(run);
-    let (nodes, clients) = (cluster.nodes.len(), cluster.clients.len());
+    let nodes = cluster.nodes.len();
+    let clients = cluster.clients.len();
     let height = ((nodes + clients) as f64 * LIFELINE_SPACING + VERTICAL_PADDING).min(MAX_HEIGHT);
     let mut content = spacetime(run, span.from, span.to);
     // A message sent at the very end would have a label but no visible arrow.

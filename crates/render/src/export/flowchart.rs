@@ -64,7 +64,8 @@ struct Graph<'a> {
 
 impl Graph<'_> {
     fn add_side(&mut self, side: usize, chart: &Chart) {
-        let (cluster, number) = (self.cluster, side + 1);
+        let cluster = self.cluster;
+        let number = side + 1;
         let is_partitioned = cluster.sides.len() > 1;
         if is_partitioned {
             let title = self.text(&msg!("flow.side", nodes = cluster.sides[side].nodes));
@@ -93,10 +94,8 @@ impl Graph<'_> {
             self.add_voter_edges(chart, voter, [&collector, &count], label);
         }
         if chart.cut_off > 0 {
-            let (id, text) = (
-                format!("cutOff{number}"),
-                msg!("flow.cut_off", count = chart.cut_off),
-            );
+            let id = format!("cutOff{number}");
+            let text = msg!("flow.cut_off", count = chart.cut_off);
             self.add_box(&id, ["([", "])"], [&text], fill(Tone::Failed));
             self.add_edge([&collector, &id], LOST, None, Some(ColorToken::Danger));
         }
@@ -176,7 +175,8 @@ impl Graph<'_> {
                 .sides
                 .iter()
                 .position(|side| side.clients.contains(&client));
-            let (id, request) = (client_id(client), chart.request.as_ref());
+            let id = client_id(client);
+            let request = chart.request.as_ref();
             let Some(request) = request.filter(|request| request.client == client) else {
                 if chart.is_at_rest && home.is_none_or(|home| home == side) {
                     self.add_edge([&id, collector], ARROW, None, None);
@@ -210,7 +210,8 @@ impl Graph<'_> {
                 faults.any(|fault| fault.cut && (fault.from, fault.to) == (from.into(), to.into()))
             })
         };
-        let (hub, node) = (chart.collector.node, Some(voter.node));
+        let hub = chart.collector.node;
+        let node = Some(voter.node);
         let (is_ask_cut, is_vote_cut) = (is_cut(hub, node), is_cut(node, hub));
         if let Some(ask) = voter.ask.filter(|_| chart.lone_node().is_none()) {
             let passage = if is_ask_cut { Passage::Lost } else { ask };

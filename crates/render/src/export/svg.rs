@@ -40,7 +40,8 @@ fn write_path(out: &mut String, outline: &Outline, paint: Paint, theme: Theme) -
     let fill = paint.fill.hex(theme);
     write!(out, "<path d=\"{}\" fill=\"{fill}\"", outline.svg_path())?;
     if paint.stroke != ColorToken::None {
-        let (color, width) = (paint.stroke.hex(theme), format_length(paint.stroke_width));
+        let color = paint.stroke.hex(theme);
+        let width = format_length(paint.stroke_width);
         write!(out, " stroke=\"{color}\" stroke-width=\"{width}\"")?;
     }
     if !paint.dashes.is_empty() {
@@ -60,12 +61,11 @@ fn write_text(
     style: TextStyle,
     theme: Theme,
 ) -> std::fmt::Result {
-    let (x, y, size) = (
-        format_length(position.x),
-        format_length(position.y),
-        format_length(style.size),
-    );
-    let (anchor, color) = (style.anchor.svg_name(), style.color.hex(theme));
+    let x = format_length(position.x);
+    let y = format_length(position.y);
+    let size = format_length(style.size);
+    let anchor = style.anchor.svg_name();
+    let color = style.color.hex(theme);
     write!(
         out,
         "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" text-anchor=\"{anchor}\" fill=\"{color}\""
@@ -74,7 +74,8 @@ fn write_text(
         out.push_str(" font-weight=\"600\"");
     }
     if style.halo > 0.0 {
-        let (background, width) = (ColorToken::Background.hex(theme), format_length(style.halo));
+        let background = ColorToken::Background.hex(theme);
+        let width = format_length(style.halo);
         write!(
             out,
             " paint-order=\"stroke\" stroke=\"{background}\" stroke-width=\"{width}\""
@@ -94,7 +95,8 @@ fn write_opacity(out: &mut String, opacity: f64) -> std::fmt::Result {
 /// Formats a length with at most one decimal place.
 fn format_length(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
-    let (integer, decimal) = (tenths / 10, (tenths % 10).abs());
+    let integer = tenths / 10;
+    let decimal = (tenths % 10).abs();
     let sign = if tenths < 0 && integer == 0 { "-" } else { "" };
     match decimal {
         0 => format!("{sign}{integer}"),

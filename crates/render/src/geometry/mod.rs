@@ -150,13 +150,15 @@ impl Rect {
 
     /// Splits the rectangle into its top `height` and the rest.
     pub fn split_top(self, height: f64) -> (Rect, Rect) {
-        let (y, h) = (self.y + height, self.h - height);
+        let y = self.y + height;
+        let h = self.h - height;
         (Rect { h: height, ..self }, Rect { y, h, ..self })
     }
 
     /// Splits the rectangle into its left `width` and the rest.
     pub(crate) fn split_left(self, width: f64) -> (Rect, Rect) {
-        let (x, w) = (self.x + width, self.w - width);
+        let x = self.x + width;
+        let w = self.w - width;
         (Rect { w: width, ..self }, Rect { x, w, ..self })
     }
 

@@ -101,7 +101,8 @@ impl Outline {
 }
 
 fn circle_path(center: Point, r: f64) -> String {
-    let (left, diameter) = (center.x - r, 2.0 * r);
+    let left = center.x - r;
+    let diameter = 2.0 * r;
     format!(
         "M{left:.1} {:.1}a{r:.1} {r:.1} 0 1 1 {diameter:.1} 0a{r:.1} {r:.1} 0 1 1 {:.1} 0Z",
         center.y, -diameter

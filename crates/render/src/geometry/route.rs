@@ -71,7 +71,9 @@ impl Route {
     pub(crate) fn svg_path(&self) -> String {
         let mut path = format!("M{:.1} {:.1}", self.0[0].x, self.0[0].y);
         for points in self.0.windows(3) {
-            let (before, corner, after) = (points[0], points[1], points[2]);
+            let before = points[0];
+            let corner = points[1];
+            let after = points[2];
             let shorter = corner.distance(before).min(corner.distance(after));
             let radius = CORNER_RADIUS.min(shorter / 2.0);
             let [from, to] = [before, after].map(|p| corner + (p - corner).normalize() * radius);

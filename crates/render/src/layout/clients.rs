@@ -120,7 +120,8 @@ pub(super) fn place_clients(viewport: Viewport, area: Rect, count: usize) -> Vec
     };
     let mut places: Vec<Rect> = (0..cards).map(card).collect();
 
-    let (chips, top) = (count - cards, bottom_of(&places, area));
+    let chips = count - cards;
+    let top = bottom_of(&places, area);
     let per_row = ((area.w / PREFERRED_CHIP_WIDTH) as usize).max(chips.div_ceil(2));
     let per_row = per_row.min(chips).max(1);
     let width = ((area.w + CHIP_GAP) / per_row as f64 - CHIP_GAP).min(TEXT_WIDTH);

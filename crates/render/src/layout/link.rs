@@ -69,7 +69,8 @@ impl StageLayout {
     /// never overlap.
     pub(crate) fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
         if from == to {
-            let (center, r) = (self.position(from)?, self.node_radius());
+            let center = self.position(from)?;
+            let r = self.node_radius();
             let [start, end] = [-r, r].map(|x| center + point(x, -0.8 * r));
             return Some(QuadBezier::bent(start, end, 1.3 * r));
         }
@@ -212,7 +213,8 @@ impl StageLayout {
         let Endpoint::Node(node) = endpoint else {
             return CLEARANCE;
         };
-        let (r, labels) = (self.nodes[node.index()].r, self.labels[node.index()]);
+        let r = self.nodes[node.index()].r;
+        let labels = self.labels[node.index()];
         let overhang = labels
             .tag
             .map_or(0.0, |_| LabelPlaces::OVERHANG * direction.y.abs());

@@ -88,7 +88,8 @@ impl StageLayout {
         match endpoint {
             Endpoint::Client(client) => self.clients.get(&client).copied().unwrap_or_default(),
             Endpoint::Node(node) => {
-                let (disc, labels) = (self.nodes[node.index()], self.labels[node.index()]);
+                let disc = self.nodes[node.index()];
+                let labels = self.labels[node.index()];
                 let size = 2.0 * (disc.r + labels.tag.map_or(0.0, |_| LabelPlaces::OVERHANG));
                 Rect::from_center(disc.center, size, size)
             }

@@ -277,7 +277,8 @@ impl StageLayout {
                 self.clients.insert(client, chip);
             }
             for node in side.nodes.iter() {
-                let (center, r) = (next_center(size), 0.43 * size);
+                let center = next_center(size);
+                let r = 0.43 * size;
                 self.nodes[node.index()] = Disc { center, r };
             }
         }

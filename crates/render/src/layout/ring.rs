@@ -68,7 +68,8 @@ impl Ring {
 
     /// Returns the nodes, clockwise from the top, with the places of their labels.
     pub(super) fn places(&self) -> impl Iterator<Item = (Disc, LabelPlaces)> {
-        let (discs, ring) = (self.discs(), *self);
+        let discs = self.discs();
+        let ring = *self;
         (0..discs.len()).map(move |index| {
             if ring.has_labels {
                 (
@@ -87,7 +88,8 @@ impl Ring {
     }
 
     fn fits(&self) -> bool {
-        let (centers, discs) = (self.center_bounds(), self.discs());
+        let centers = self.center_bounds();
+        let discs = self.discs();
         let spacing = if self.has_labels {
             LABELED_SPACING
         } else {

@@ -129,7 +129,8 @@ impl ExperimentPlot<'_> {
     }
 
     pub fn picture(&self) -> Picture {
-        let (experiment, lang) = (self.experiment, self.lang);
+        let experiment = self.experiment;
+        let lang = self.lang;
         let rows = self.rows();
         let height = if self.width == DESKTOP_WIDTH {
             DESKTOP_HEIGHT
@@ -254,7 +255,8 @@ impl ExperimentPlot<'_> {
         if experiment.unit == AxisUnit::Nines && self.width == DESKTOP_WIDTH {
             let mut previous_value = 0.0;
             for row in &rows {
-                let (value, vertex) = (row.curves[0], project(row.x, row.curves[0]));
+                let value = row.curves[0];
+                let vertex = project(row.x, row.curves[0]);
                 let (color, y) = if value < previous_value {
                     (ColorToken::Danger, 22.0)
                 } else {
@@ -282,7 +284,8 @@ impl ExperimentPlot<'_> {
     /// Draws the legend, with each curve's value at the highlighted x value. Returns the baseline
     /// of its last line.
     fn legend(&self, picture: &mut Picture, selected_row: Option<&PlotRow>) -> f64 {
-        let (experiment, lang) = (self.experiment, self.lang);
+        let experiment = self.experiment;
+        let lang = self.lang;
         let plain = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Muted);
         let (mut x, mut y) = (PLOT_LEFT, 18.0);
         let mut entry = |line_style: Option<Paint>, name: TextKey, value: String| {

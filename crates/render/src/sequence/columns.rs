@@ -139,8 +139,11 @@ impl Columns {
             .columns
             .chunk_by(|first, second| is_shaded(first) == is_shaded(second));
         for run in runs.filter(|run| is_shaded(&run[0])) {
-            let (x, right) = (run[0].left, run[run.len() - 1].right);
-            let (y, w, h) = (top, right - x, bottom - top);
+            let x = run[0].left;
+            let right = run[run.len() - 1].right;
+            let y = top;
+            let w = right - x;
+            let h = bottom - top;
             let paint = Paint::fill(ColorToken::Danger).with_opacity(TINT_OPACITY);
             picture.draw(Outline::Rect(Rect { x, y, w, h }, 0.0), paint);
         }

@@ -46,13 +46,12 @@ impl BlockTreePainter<'_> {
         block: &BlockView,
         group: &mut ShapeGroup,
     ) -> Option<()> {
-        let (tips, is_vertical) = (self.tips_containing(block), self.tree_layout.is_vertical);
+        let tips = self.tips_containing(block);
+        let is_vertical = self.tree_layout.is_vertical;
         let finalized = tips.iter().map(|tip| tip.confirmed).max()?;
         let justified = tips.iter().map(|tip| tip.justified).max()?;
-        let (offset, half) = (
-            placement.size / 2.0 + 7.0,
-            placement.size * BLOCK_PITCH / 2.0,
-        );
+        let offset = placement.size / 2.0 + 7.0;
+        let half = placement.size * BLOCK_PITCH / 2.0;
         if finalized >= block.height {
             let (from, to) = if is_vertical {
                 (point(-offset, -half), point(-offset, half))
@@ -161,7 +160,8 @@ impl BlockTreePainter<'_> {
     /// Returns the space from a block in a vertical chain to the next lane that has a block at its
     /// height, or to the edge. `side` is -1 for the left and 1 for the right.
     fn place_beside(&self, placement: &BlockPlacement, side: f64) -> Rect {
-        let (center, size) = (placement.center, self.tree_layout.block_size);
+        let center = placement.center;
+        let size = self.tree_layout.block_size;
         let offsets = self
             .tree_layout
             .blocks

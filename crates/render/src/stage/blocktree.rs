@@ -43,7 +43,8 @@ pub(crate) fn node_border_color(
     cluster: &ClusterView,
     node: NodeId,
 ) -> Option<ColorToken> {
-    let (tree_layout, tree) = (layout.block_tree.as_ref()?, cluster.blocktree.as_ref()?);
+    let tree_layout = layout.block_tree.as_ref()?;
+    let tree = cluster.blocktree.as_ref()?;
     let miners = tree_layout
         .groups
         .iter()
@@ -115,7 +116,8 @@ impl<'a> BlockTreePainter<'a> {
     }
 
     pub(crate) fn blocks(&self) -> impl Iterator<Item = (&'a BlockPlacement, &'a BlockView)> {
-        let (tree_layout, tree) = (self.tree_layout, self.tree);
+        let tree_layout = self.tree_layout;
+        let tree = self.tree;
         let blocks = tree_layout.blocks.iter();
         blocks.filter_map(move |placement| Some((placement, tree.block(placement.id)?)))
     }
@@ -239,7 +241,8 @@ impl<'a> BlockTreePainter<'a> {
 
 /// Returns the block's rounded square, with its rotation applied.
 fn block_outline(placement: &BlockPlacement) -> Outline {
-    let (half_size, corner_radius) = (placement.size / 2.0, placement.size * 0.2);
+    let half_size = placement.size / 2.0;
+    let corner_radius = placement.size * 0.2;
     if placement.rotation == 0.0 {
         return Outline::Rect(
             Rect::from_center(placement.center, placement.size, placement.size),

@@ -108,7 +108,8 @@ fn draw_condition(
 ) -> Option<ShapeGroup> {
     let condition = cluster.spotlight.scenes[side].shown_condition()?;
     let tone = condition.severity().into();
-    let (fill, color) = (flow::fill(tone), flow::color(tone));
+    let fill = flow::fill(tone);
+    let color = flow::color(tone);
     let (title, verdict) = match condition.verdict(cluster.leader_name) {
         Some(verdict) => (condition.title(), verdict),
         None => (msg!("status.degraded"), condition.title()),

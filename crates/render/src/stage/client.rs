@@ -29,17 +29,16 @@ pub(crate) fn draw(
     let Some((text_area, _)) = layout.client_areas(client.id) else {
         return Vec::new();
     };
-    let (bounds, owner) = (
-        layout.clients[&client.id],
-        GroupOwner::Endpoint(client.id.into()),
-    );
+    let bounds = layout.clients[&client.id];
+    let owner = GroupOwner::Endpoint(client.id.into());
     let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Client, 1.8);
     let mut body =
         ShapeGroup::new(owner, GroupKind::Body).with_shape(Outline::Rect(bounds, 11.0), paint);
     let command = client.pending.map(|(command, ..)| command);
     let command = command.or(client.last_result.map(|(command, _)| command));
     let (replies, color) = reply(client, caveat, lang);
-    let (letter, center) = (client.id.letter().to_string(), text_area.center());
+    let letter = client.id.letter().to_string();
+    let center = text_area.center();
     let brief = command.map(|command| format!("{letter}: {}", format_command(command, lang)));
     let mut write = |texts: Vec<String>, size: f64, dy: f64, color| {
         let fitting = first_fitting(texts, size, text_area.w - (0.1 * text_area.w).min(12.0));

@@ -87,7 +87,8 @@ impl Placer<'_> {
             Endpoint::Node(_) => None,
             client => Some(Place::new(self.layout.position(client)?, 260.0, 160.0)),
         };
-        let (mut places, size) = ([place].into_iter().chain(elsewhere), size(&label, ONE_LINE));
+        let mut places = [place].into_iter().chain(elsewhere);
+        let size = size(&label, ONE_LINE);
         Some(Target {
             bounds: places.find_map(|place| self.space.take(place, size))?,
             action: timer.action,
@@ -100,7 +101,8 @@ impl Placer<'_> {
 
     /// A timer lies beside its owner, and away from the links.
     fn timer_place(&self, owner: Endpoint) -> Option<Place> {
-        let (layout, center) = (self.layout, self.layout.position(owner)?);
+        let layout = self.layout;
+        let center = self.layout.position(owner)?;
         let in_row = |center| Place::new(center, 420.0, 8.0);
         let Some(node) = owner.node() else {
             return Some(in_row(center));
@@ -127,7 +129,9 @@ impl Placer<'_> {
         view: &MessageViewModel,
         selected: NodeId,
     ) -> Option<Target> {
-        let (layout, from, to) = (self.layout, key.from.node()?, key.to.node()?);
+        let layout = self.layout;
+        let from = key.from.node()?;
+        let to = key.to.node()?;
         let peer = if from == selected { to } else { from };
         let center = layout.node(peer)?.center;
         let route = render(&msg!("manual.route", from = from, to = to), self.lang);

@@ -83,7 +83,8 @@ pub(super) fn draw_card(
     for (index, reach) in reaches.iter().enumerate() {
         let cell = middle.cell_in_row(index, reaches.len(), width, 0.0);
         let (letter, count) = cell.split_top(0.6 * cell.h);
-        let (reachable, total) = (reach.reachable.len(), reach.placement.replicas.len());
+        let reachable = reach.reachable.len();
+        let total = reach.placement.replicas.len();
         let (ink, count_ink) = if !reach.is_available() {
             (ColorToken::Danger, ColorToken::Danger)
         } else if reachable < total {

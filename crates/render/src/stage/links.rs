@@ -95,10 +95,8 @@ impl NetworkView {
             .iter()
             .filter(|client| has_cut_link(client.id.into()));
         let spare_links = clients.flat_map(|client| {
-            let (own, nodes) = (
-                Endpoint::from(client.id),
-                client.reachable.iter().take(MAX_BOLD_LINK_NODES),
-            );
+            let own = Endpoint::from(client.id);
+            let nodes = client.reachable.iter().take(MAX_BOLD_LINK_NODES);
             nodes.map(move |node| (own.min(node.into()), own.max(node.into())))
         });
         let non_members = cluster
@@ -296,10 +294,12 @@ fn search_link(faulty: &[(LinkEnds, LinkCondition)], link: LinkEnds) -> Result<u
 /// Draws a break symbol on a cut link. On a one-way cut, an arrowhead runs into it.
 fn draw_cut_mark(link: LinkEnds, condition: LinkCondition, curve: QuadBezier) -> ShapeGroup {
     let mut group = ShapeGroup::new(GroupOwner::Link(link.0, link.1), GroupKind::CutLink);
-    let (center, tangent) = (curve.point_at(0.5), curve.tangent_at(0.5));
+    let center = curve.point_at(0.5);
+    let tangent = curve.tangent_at(0.5);
     if let LinkCondition::CutOneWay(from, to) = condition {
         let direction = if from < to { tangent } else { tangent * -1.0 };
-        let (tip, side) = (center - direction * 5.0, direction.perp() * 5.5);
+        let tip = center - direction * 5.0;
+        let side = direction.perp() * 5.5;
         let base = tip - direction * 11.0;
         let arrowhead = vec![tip, base + side, base - side];
         group.draw(Outline::Polygon(arrowhead), Paint::fill(ColorToken::Danger));

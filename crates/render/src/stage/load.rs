@@ -70,7 +70,8 @@ pub(super) fn draw_queue_bar(
         .with_shape(outline(bar), Paint::fill(ColorToken::Panel))
         .with_shape(outline(filled), Paint::fill(fill))
         .with_shape(outline(bar), Paint::line(border, 1.4));
-    let (mut text_area, mut ink) = (bar, ColorToken::Foreground);
+    let mut text_area = bar;
+    let mut ink = ColorToken::Foreground;
     if load.is_overflowing {
         let end;
         (text_area, end) = bar.split_left(bar.w - bar.h);

@@ -55,7 +55,8 @@ pub(super) struct NodePainter<'a> {
 impl NodePainter<'_> {
     /// Returns the node's groups, starting with its body.
     pub(super) fn draw(&self, node: &NodeDetail, fill: Fill) -> Vec<ShapeGroup> {
-        let (disc, load) = (self.layout.nodes[node.id.index()], self.load(node));
+        let disc = self.layout.nodes[node.id.index()];
+        let load = self.load(node);
         let fill = match load {
             _ if !node.standing.is_member() => Fill::Absent,
             _ if node.status == NodeStatus::Down => Fill::Hatched,
@@ -193,10 +194,8 @@ impl NodePainter<'_> {
             }
             Some(UnappliedWrite::Lost(command)) => {
                 let label = fit(vec![format_command(*command, self.lang)])?;
-                let (center, half) = (
-                    label.bounds.center(),
-                    point(label.bounds.w / 2.0 - 3.0, 0.0),
-                );
+                let center = label.bounds.center();
+                let half = point(label.bounds.w / 2.0 - 3.0, 0.0);
                 let strike = Outline::line(center - half, center + half);
                 let group = label.draw(
                     group,

@@ -49,7 +49,8 @@ pub fn crack(ends: [Point; 2], scale: f64) -> Shape {
 
 /// Returns the corners of a crack's center line, or of one of its edges if `edge` is 1 or -1.
 fn zigzag([from, to]: [Point; 2], scale: f64, edge: f64) -> Vec<Point> {
-    let (direction, step) = ((to - from).normalize(), STEP * scale);
+    let direction = (to - from).normalize();
+    let step = STEP * scale;
     let steps = (from.distance(to) / step).round() as usize;
     let corners = (1..steps).map(|index| {
         let (offset, half_width) = CORNERS[index % CORNERS.len()];

@@ -16,7 +16,8 @@ pub(super) const NOT_ASKED_FILL: Fill = Fill::Pale(ColorToken::Inactive);
 
 /// Names and counts a tally, such as "Votes for x = 3: 2 of 5".
 pub fn tally_text(view: &TallyView, lang: Lang) -> String {
-    let (title, count) = (view.title.clone(), view.tally.count_label());
+    let title = view.title.clone();
+    let count = view.tally.count_label();
     render(&msg!("stage.tally", title = title, count = count), lang)
 }
 
@@ -93,7 +94,8 @@ fn rows(shown: &ShownTally, lang: Lang) -> Vec<SeatRow> {
         name: t(lang, name).to_owned(),
         ..row
     };
-    let (promise, accept) = (key!("stage.row.promise"), key!("stage.row.accept"));
+    let promise = key!("stage.row.promise");
+    let accept = key!("stage.row.accept");
     let tally = &shown.tally;
     let only = row(shown, tally.count(), lang);
     match (&tally.counts()[..], &shown.promises, tally.subject) {
@@ -153,7 +155,8 @@ pub(super) fn row(shown: &ShownTally, count: Count, lang: Lang) -> SeatRow {
             (group, arrival(node))
         });
     }
-    let (closest_quorum, mut votes) = (tally.closest_quorum(), 0);
+    let closest_quorum = tally.closest_quorum();
+    let mut votes = 0;
     let mut seat = |node: NodeId| {
         let is_needed = match closest_quorum {
             Some(quorum) => quorum.contains(node),

@@ -120,11 +120,9 @@ fn text_bounds(shape: &Shape) -> Option<(Rect, &str)> {
         Anchor::Middle => 0.5,
         Anchor::End => 1.0,
     };
-    let (x, y, h) = (
-        position.x - fraction * w,
-        position.y - style.size * 0.75,
-        style.size * 0.75,
-    );
+    let x = position.x - fraction * w;
+    let y = position.y - style.size * 0.75;
+    let h = style.size * 0.75;
     Some((Rect { x, y, w, h }, text))
 }
 

@@ -89,7 +89,8 @@ impl DrawnStage<'_> {
             }
         };
         for node in &self.cluster.nodes {
-            let (owner, id) = (GroupOwner::from(node.id), node.id.display_number());
+            let owner = GroupOwner::from(node.id);
+            let id = node.id.display_number();
             let has = |kind| self.group(owner, kind).is_some();
             require(self.has_text(owner, &id.to_string()), format!("node {id}"));
 
@@ -121,7 +122,8 @@ impl DrawnStage<'_> {
             }
         }
         for client in self.cluster.clients.iter().filter(|it| !it.is_unused) {
-            let (owner, id) = (GroupOwner::Endpoint(client.id.into()), client.id.letter());
+            let owner = GroupOwner::Endpoint(client.id.into());
+            let id = client.id.letter();
             require(
                 self.group(owner, GroupKind::Body).is_some(),
                 format!("client {id}"),

@@ -78,9 +78,11 @@ proptest! {
             run.advance_to(run.position().at.saturating_add(Micros::from_millis(millis)));
             let _ = run.act(action);
         }
-        let (faults, cluster) = (active_faults(&run), cluster_view(&run));
+        let faults = active_faults(&run);
+        let cluster = cluster_view(&run);
         for NodeDetail { id, status, .. } in &cluster.nodes {
-            let (id, status) = (*id, *status);
+            let id = *id;
+            let status = *status;
             let down = has_fault(&faults, Some(id), &[key!("action.kill"), key!("action.lose_disk")]);
             prop_assert_eq!(down, status == NodeStatus::Down, "{:?}: {:?}", id, faults);
             let paused = has_fault(&faults, Some(id), &[key!("action.pause")]);

@@ -34,7 +34,8 @@ fn check(id: &str, at_ms: u64, views: &[View], phrases: [&str; 2]) {
 
 #[test]
 fn outvoted_write_shows_who_votes_no() {
-    let (id, stages) = ("vote-outvoted", [FLOW, RING, FLOWCHART]);
+    let id = "vote-outvoted";
+    let stages = [FLOW, RING, FLOWCHART];
     check(id, 1_000, &stages, ["votes no", "投反对票"]);
     check(id, 1_000, &stages, ["outvoted", "被否决"]);
     check(id, 1_000, &[SEQUENCE], ["3 nodes voted no", "3 票反对"]);

@@ -33,7 +33,8 @@ impl Run {
         self.advance_to(from);
         self.seek_to_time(from);
         self.fork();
-        let (start, step) = (self.cursor.next_action_index, self.cursor.world.steps());
+        let start = self.cursor.next_action_index;
+        let step = self.cursor.world.steps();
         let branch = &mut self.branches[self.current];
         branch.name = Some(name.chars().take(MAX_BRANCH_NAME_CHARS).collect());
         branch.schedule.truncate(start);

@@ -93,7 +93,8 @@ impl Branch {
 
     /// Creates a child branch that shares this branch's history up to `cursor`.
     pub(crate) fn fork(&self, fork_point: ForkPoint, cursor: &Cursor) -> Branch {
-        let (steps, shared) = (fork_point.position.step, fork_point.shared_action_count);
+        let steps = fork_point.position.step;
+        let shared = fork_point.shared_action_count;
         // The child drops later user actions but keeps those scheduled by the scenario.
         let inherited =
             (0..self.schedule.len()).filter(|i| *i < shared || !self.user_actions.contains(i));

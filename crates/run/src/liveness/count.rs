@@ -35,7 +35,8 @@ impl<'a> Reach<'a> {
     /// Returns the voters whose votes can still arrive: those that are connected to the collector,
     /// and those with a message in flight to it.
     pub(crate) fn possible_voters(&self, tally: &Tally) -> impl Iterator<Item = NodeId> {
-        let (world, collector) = (self.world, tally.collector);
+        let world = self.world;
+        let collector = tally.collector;
         // A node that has stopped refusing is asked again.
         let accepts_now = |voter: &NodeId| {
             tally.outcome.is_open()
@@ -154,8 +155,10 @@ impl Cursor {
     /// Returns the shortage in a network component, if its nodes explain why it cannot
     /// serve. It does not if the protocol relies on an external service.
     pub fn shortage_in(&self, side: NodeSet) -> Option<QuorumShortage> {
-        let (protocol, monitor) = (&*self.world.protocol, &self.monitor);
-        let (nodes, voters) = (self.running(side), monitor.voters(protocol));
+        let protocol = &*self.world.protocol;
+        let monitor = &self.monitor;
+        let nodes = self.running(side);
+        let voters = monitor.voters(protocol);
         let has_service = voters.iter().any(|node| protocol.is_external_service(node));
         if has_service || nodes.is_empty() || monitor.can_serve(protocol, nodes) {
             return None;

@@ -50,7 +50,8 @@ impl Run {
     }
 
     fn unknown_outcome(&self, group: NodeSet, key: Key) -> Option<Doubt> {
-        let (protocol, world) = (&*self.protocol, &self.cursor.world);
+        let protocol = &*self.protocol;
+        let world = &self.cursor.world;
         let present = self.cursor.running(group);
         let absent = NodeSet::all(protocol.size()).difference(present);
         if absent.is_empty() {

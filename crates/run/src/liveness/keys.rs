@@ -43,11 +43,13 @@ impl KeyReach {
 impl Cursor {
     /// Returns how much of `key` the nodes of `side` can reach, or `None` unless keys are sharded.
     pub fn key_reach(&self, key: Key, side: NodeSet) -> Option<KeyReach> {
-        let (world, protocol) = (&self.world, &*self.world.protocol);
+        let world = &self.world;
+        let protocol = &*self.world.protocol;
         if !protocol.capabilities().is_sharded {
             return None;
         }
-        let (running, serving) = (self.running(side), world.replicas_of(key));
+        let running = self.running(side);
+        let serving = world.replicas_of(key);
         let reach_from = |coordinator: NodeId| {
             let placement =
                 protocol.key_placement(&world.nodes[coordinator.index()].durable, key)?;

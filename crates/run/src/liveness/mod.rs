@@ -159,7 +159,8 @@ impl<'a> Situation<'a> {
     /// Returns whether the probe's simulation of this request shows that it is stuck, or `None` if
     /// the probe has not simulated it or leaves the cause open.
     fn prediction(&self) -> Option<bool> {
-        let (diagnosis, request) = (self.probe?, self.request);
+        let diagnosis = self.probe?;
+        let request = self.request;
         let probed = diagnosis.probed_request(request.id);
         let gets_nowhere = match probed.map(|probed| probed.unaided) {
             Some(WriteFate::Committed | WriteFate::Lost) => false,

@@ -278,7 +278,9 @@ impl Probe {
 
 /// Returns the actions that restore a link to its configured state.
 fn heal(a: Endpoint, b: Endpoint) -> [Action; 2] {
-    let (from, to, both) = (a, b, true);
+    let from = a;
+    let to = b;
+    let both = true;
     let settings = LinkOverride::default();
     [
         Action::Heal { from, to, both },

@@ -226,7 +226,8 @@ impl FateRollout {
 
     /// Sends the write's client to the nodes that are likely to answer, if it is still waiting.
     fn steer_client(&mut self) {
-        let (id, client) = (self.id, self.id.client);
+        let id = self.id;
+        let client = self.id.client;
         let pending = self.world.clients[client.index()].client.pending;
         if pending.is_some_and(|pending| pending.id == id) {
             self.world.prepare_clients_for_probe();

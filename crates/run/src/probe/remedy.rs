@@ -37,7 +37,9 @@ impl Probe {
         repair: CombinedRepair,
         helps: impl Fn(&mut Probe, &[Action]) -> Result<bool, OutOfBudget>,
     ) -> Result<Option<CombinedRepair>, OutOfBudget> {
-        let (heal, count, candidates) = (repair.heal, repair.count, repair.candidates);
+        let heal = repair.heal;
+        let count = repair.count;
+        let candidates = repair.candidates;
         let stride = if candidates.len() <= SMALL_CLUSTER_SIZE {
             1
         } else {

@@ -18,7 +18,8 @@ impl Probe {
         &mut self,
         diagnosis: &mut Diagnosis,
     ) -> Result<(), OutOfBudget> {
-        let (running, serving) = (self.fallible_nodes(), diagnosis.serving);
+        let running = self.fallible_nodes();
+        let serving = diagnosis.serving;
         let failure_sets = self.known_failure_sets.get_or_init(|| self.failure_sets());
         let failure_sets = failure_sets.clone();
         let mut harmless = NodeSet::EMPTY;

@@ -36,7 +36,8 @@ pub(super) fn to_violation(loss: Loss) -> Evaluation {
         ),
         None => msg!("violation.durability.forgotten", command = command),
     };
-    let (step, at) = (loss.step, loss.at);
+    let step = loss.step;
+    let at = loss.at;
     (
         PropertyStatus::Violated,
         reason,

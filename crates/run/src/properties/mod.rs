@@ -194,7 +194,8 @@ impl Run {
         if let Some(loss) = self.unmonitored_loss() {
             return lost_write::to_violation(loss);
         }
-        let (id, monitor) = (PropertyId::DecisionDurability, &self.cursor.monitor);
+        let id = PropertyId::DecisionDurability;
+        let monitor = &self.cursor.monitor;
         self.invariant_status(
             id,
             msg!("property.decisions_checked", count = monitor.commits),

@@ -17,7 +17,8 @@ impl Run {
     /// Checks that a broadcast that one correct node has delivered reaches the others within a
     /// deadline. Each broadcast has its own, which runs only while the correct nodes are connected.
     pub(super) fn totality_status(&self) -> Evaluation {
-        let (world, protocol) = (&self.cursor.world, &*self.protocol);
+        let world = &self.cursor.world;
+        let protocol = &*self.protocol;
         let all = NodeSet::all(protocol.size());
         let honest = all.difference(world.byzantine_nodes());
         let is_alive = |node: &NodeId| world.nodes[node.index()].status != NodeStatus::Down;
@@ -81,7 +82,8 @@ impl Run {
 
     /// Returns the time of the last fault or repair, or of the last delivery in `slot` if that is later.
     fn quiet_since(&self, slot: Slot) -> Micros {
-        let (markers, steps) = (&self.trace().markers, self.cursor.world.steps());
+        let markers = &self.trace().markers;
+        let steps = self.cursor.world.steps();
         let stable_since = self.cursor.monitor.last_action_applied_at;
         let past = markers.range(..markers.partition_point(|marker| marker.step < steps));
         let mut recent = past.rev().take_while(|marker| marker.at > stable_since);

@@ -212,7 +212,9 @@ pub fn describe_anomaly(violation: &ConsistencyViolation) -> LocalizedMsg {
             writer = write.id.client
         ),
         Anomaly::StaleRead { old, new, newer } => {
-            let (other, old, new) = (newer.id.client, label(old), label(new));
+            let other = newer.id.client;
+            let old = label(old);
+            let new = label(new);
             let earlier_op = match newer.command {
                 Command::Read { .. } => msg!("anomaly.had_read", client = other, value = new),
                 _ => msg!("anomaly.had_written", client = other, value = new),

@@ -58,7 +58,8 @@ impl BlockHistory {
     /// Records the blocks and tip changes since the last call. Does nothing for protocols without a
     /// chain.
     pub(crate) fn update(&mut self, world: &World<AnyProtocol>) {
-        let (steps, at) = (world.steps(), world.now());
+        let steps = world.steps();
+        let at = world.now();
         for (index, sim_node) in world.nodes.iter().enumerate() {
             let id = NodeId(index as u8);
             let Some(chain) = world

@@ -105,7 +105,8 @@ impl RecordedMessage {
                 at.saturating_sub(from).0 as f32 / to.saturating_sub(from).0 as f32
             }
         };
-        let (mut since, mut progress) = (self.sent_at, 0.0);
+        let mut since = self.sent_at;
+        let mut progress = 0.0;
         let changes = self.reschedules.iter();
         let legs = changes.map(|change| (change.at, change.previous_due));
         for (changed_at, due) in legs.chain([(NEVER, self.due)]) {

@@ -175,7 +175,8 @@ impl Trace {
 
     /// Returns a copy of the trace rewound to the earlier state `world`.
     pub(crate) fn rewound_to(&self, world: &World<AnyProtocol>, at: Micros) -> Trace {
-        let (steps, messages) = (world.steps(), world.messages_sent());
+        let steps = world.steps();
+        let messages = world.messages_sent();
         let mut trace = self.clone();
         trace
             .events

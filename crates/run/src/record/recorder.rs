@@ -103,7 +103,8 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         let Some(trace) = &mut self.trace else {
             return;
         };
-        let (now, step) = (trace.now, trace.steps() - 1);
+        let now = trace.now;
+        let step = trace.steps() - 1;
         let Some(message) = trace.message_mut(number) else {
             return;
         };
@@ -230,7 +231,8 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         let Some(trace) = &mut self.trace else {
             return;
         };
-        let (now, step) = (trace.now, trace.steps() - 1);
+        let now = trace.now;
+        let step = trace.steps() - 1;
         if let Some(operation) = trace.operation_mut(id) {
             operation.answered = Some((now, response));
             operation.response_step = step;

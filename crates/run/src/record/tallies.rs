@@ -252,10 +252,8 @@ impl TallyHistory {
             self.collectors
                 .resize_with(collector + 1, CollectorIndex::default);
         }
-        let (index, number) = (
-            &mut self.collectors[collector],
-            self.first_number + self.records.len(),
-        );
+        let index = &mut self.collectors[collector];
+        let number = self.first_number + self.records.len();
         index.all.push_back(number);
         if record.tally.outcome.is_open() && record.replaced_at.is_none() {
             index.open.push(number);

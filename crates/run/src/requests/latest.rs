@@ -69,7 +69,8 @@ impl Run {
     /// If the last partition kept a committed write from its quorum, returns the write that was
     /// committed to its key meanwhile, and that it has followed.
     pub fn write_before_retry(&self, request: &RequestState) -> Option<Command> {
-        let (partition, own) = (self.cursor.faults.last_partition.as_ref()?, request.fate?);
+        let partition = self.cursor.faults.last_partition.as_ref()?;
+        let own = request.fate?;
         let heal_step = partition.steps.end;
         if !(request.invoke_step..own.commit_step?).contains(&heal_step) {
             return None;
@@ -138,7 +139,8 @@ impl Run {
 
     /// Returns the node at which a request is or was handled.
     pub fn handling_node(&self, request: &RequestState) -> Option<NodeId> {
-        let (world, id) = (&self.cursor.world, request.id);
+        let world = &self.cursor.world;
+        let id = request.id;
         let pending = world.clients[id.client.index()].client.pending;
         let contacted = pending
             .filter(|pending| pending.id == id)

@@ -280,7 +280,9 @@ impl ReplayContext<'_> {
             }
             self.find_violation(&scheduled, at)
         };
-        let (protocol, scenario, from) = (self.protocol, self.scenario, self.from);
+        let protocol = self.protocol;
+        let scenario = self.scenario;
+        let from = self.from;
         if let Some((scheduled, end)) = schedule_by_hand(protocol, clients, scenario, from, steps)
             && let Some(schedule) = confirm(&scheduled.scenario, end)
         {

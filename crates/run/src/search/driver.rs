@@ -334,7 +334,8 @@ fn unstarted_report(pass: &Pass, stop_reason: StopReason) -> PassReport {
 impl ActivePass {
     /// Adds what this pass has explored to `coverage`.
     fn add_to(&self, coverage: &mut Coverage, stop_reason: StopReason) {
-        let (stats, model) = (self.checker.stats(), self.checker.model());
+        let stats = self.checker.stats();
+        let model = self.checker.model();
         coverage.passes.push(PassReport {
             states: stats.unique,
             generated: stats.generated,

@@ -118,7 +118,8 @@ impl SearchOutcome<'_> {
             state.status == PropertyStatus::Violated && !self.refuted.contains(&state.property.id)
         });
         let missed = violated.filter_map(|state| {
-            let (property, at) = (state.property.id, state.violated_at?.at);
+            let property = state.property.id;
+            let at = state.violated_at?.at;
             let exclusions = if self.unchecked.contains(&property) {
                 vec![Exclusion::UncheckedProperty]
             } else if Some(at) <= self.from {
@@ -298,7 +299,8 @@ impl Usage {
     /// Returns what a search with these budgets cannot follow, apart from the `irrelevant` budgets.
     fn exclusions(self, budgets: Budgets, irrelevant: &[BudgetKind]) -> Vec<Exclusion> {
         let exceeded = BudgetKind::ALL.into_iter().filter_map(|kind| {
-            let (needed, limit) = (self.steps[kind as usize], budgets.get(kind));
+            let needed = self.steps[kind as usize];
+            let limit = budgets.get(kind);
             (needed > limit.into() && !irrelevant.contains(&kind)).then_some(Exclusion::Budget {
                 kind,
                 needed,

@@ -53,7 +53,8 @@ impl Totals {
 
     /// Adds the result of one seed.
     pub fn record(&mut self, result: &SeedResult) {
-        let (requests, chain) = (&result.requests, result.chain);
+        let requests = &result.requests;
+        let chain = result.chain;
         let maximum = |value| Maximum {
             value,
             seed: Reverse(result.seed),

@@ -27,7 +27,8 @@ fn reopen_via_link(run: &Run) -> Run {
 
 /// Describes each branch by its name, fork point, end and final hash.
 fn describe_branches(run: &mut Run) -> Vec<String> {
-    let (current_branch, position) = (run.current_branch_id(), run.position());
+    let current_branch = run.current_branch_id();
+    let position = run.position();
     let descriptions = run.branch_summaries().into_iter().map(|branch| {
         run.switch_branch(branch.id);
         run.seek_to_time(branch.end.at);
@@ -289,7 +290,8 @@ fn invalid_tree_errors_name_the_field() {
         ("/branches/fork", |tree| {
             let branch = &mut tree.branches[3];
             let fork = branch.fork.expect("the branch omits an action");
-            let (at, action) = (Micros(fork.position.at.0 - 1), Action::HealAll);
+            let at = Micros(fork.position.at.0 - 1);
+            let action = Action::HealAll;
             let early = BranchAction {
                 timed_action: TimedAction { at, action },
                 manual: true,

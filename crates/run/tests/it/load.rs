@@ -155,7 +155,8 @@ fn dropped_or_forced_message_leaves_the_queue_unserved() {
     for remove in [Action::Drop, Action::DeliverNow] {
         for position in [0, 5] {
             let mut run = overloaded();
-            let (served, message) = (slow_node(&run).served, queued_messages(&run)[position]);
+            let served = slow_node(&run).served;
+            let message = queued_messages(&run)[position];
             act(&mut run, remove(message), 0);
             assert!(
                 run.cursor()
@@ -175,7 +176,8 @@ fn link_and_rewind_reproduce_the_queues() {
     let mut run = overloaded();
     act(&mut run, Action::Pause(NodeId(0)), 130);
     act(&mut run, Action::Resume(NodeId(0)), 400);
-    let (at, expected) = (run.position().at, (run.hash(), run.load()));
+    let at = run.position().at;
+    let expected = (run.hash(), run.load());
     let mut opened = open_link(&permalink::encode(&run.scenario()));
     opened.seek_or_simulate(at);
     assert_eq!((opened.hash(), opened.load()), expected);
@@ -220,12 +222,11 @@ fn only_a_local_quorum_avoids_the_delay_between_data_centers() {
 
 #[test]
 fn senseless_combination_is_rejected_with_its_fix() {
-    let (spare, ring, two) = (
-        ("spare", "true"),
-        ("placement", "ring"),
-        ("datacenters", "2"),
-    );
-    let (four, three) = (("nodes", "4"), ("replicas", "3"));
+    let spare = ("spare", "true");
+    let ring = ("placement", "ring");
+    let two = ("datacenters", "2");
+    let four = ("nodes", "4");
+    let three = ("replicas", "3");
     for (params, fix) in [
         (&[four, three, spare][..], "Set placement to ring"),
         (&[four, ring, spare], "Lower replicas"),

@@ -181,7 +181,9 @@ fn run_moves_until_delivered_or_lost_message_has_ended() {
     let mut run = run_with_waiting_write(catalog::vote("leaderless", 3));
     assert!(!run.is_moving());
     let message = newest_waiting(&run);
-    let (from, to, both) = (message.to, message.from, false);
+    let from = message.to;
+    let to = message.from;
+    let both = false;
     act(&mut run, Action::Cut { from, to, both });
     act(&mut run, Action::Deliver(message));
     assert!(run.is_moving());
@@ -196,7 +198,8 @@ fn run_moves_until_delivered_or_lost_message_has_ended() {
 #[test]
 fn new_branch_forgets_later_changes_to_waiting_message() {
     let mut run = run_with_waiting_write(catalog::vote("leaderless", 3));
-    let (message, fork) = (newest_waiting(&run), run.position());
+    let message = newest_waiting(&run);
+    let fork = run.position();
     for action in [Action::Manual(false), Action::Manual(true)] {
         wait(&mut run, millis(5));
         act(&mut run, action);

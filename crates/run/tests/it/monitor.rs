@@ -33,13 +33,12 @@ fn every_violation_is_returned_and_the_first_is_kept() {
 
 #[test]
 fn monitored_simulation_finds_the_violations_of_the_recorded_run() {
-    let (mut unsafe_runs, mut inconsistent_runs) = (0, 0);
+    let mut unsafe_runs = 0;
+    let mut inconsistent_runs = 0;
     for entry in all_scenarios() {
         let file = entry.file();
-        let (scenario, until) = (
-            file.scenario(),
-            file.expect.expect("it has expectations").until,
-        );
+        let scenario = file.scenario();
+        let until = file.expect.expect("it has expectations").until;
         let protocol = build_protocol(&scenario).expect("the scenario is valid");
         let monitored = MonitoredRun::simulate(protocol, &scenario, until);
         let mut run = open(&scenario).expect("the scenario is valid");

@@ -244,7 +244,8 @@ fn scenario((protocol, params): Setup, nodes: u8, seed: u64) -> Scenario {
 /// node that reaches only some of its peers may win or lose an election by a millisecond. The seeds
 /// are fixed, because so low an error rate would make the test flaky with random ones.
 fn assert_accurate(name: &str, seeds: u64, scenario: impl Fn(u64, &mut SplitMix64) -> Scenario) {
-    let (mut kinds, mut wrong) = (Vec::new(), Vec::new());
+    let mut kinds = Vec::new();
+    let mut wrong = Vec::new();
     for seed in 0..seeds {
         let mut rng = SplitMix64(seed);
         let scenario = scenario(seed, &mut rng);
@@ -260,7 +261,8 @@ fn assert_accurate(name: &str, seeds: u64, scenario: impl Fn(u64, &mut SplitMix6
             kinds.push(kind);
             if !is_correct {
                 let text = format!("{diagnosis:?}");
-                let (at, schedule) = (run.position().at, run.scenario().schedule);
+                let at = run.position().at;
+                let schedule = run.scenario().schedule;
                 let params = &scenario.params;
                 let description = format!("{params:?}\n  {schedule:?}");
                 wrong.push(format!(

@@ -123,7 +123,8 @@ fn branching_does_not_change_parent() {
 }
 
 fn assert_undo_and_redo(run: &mut Run, before: &str, after: &str) {
-    let (tree, position) = (run.to_tree(), run.position());
+    let tree = run.to_tree();
+    let position = run.position();
     assert!(run.undo().is_ok());
     assert_eq!(snapshot(run), before);
     run.restore(&tree, Some(position))
@@ -269,7 +270,8 @@ fn between_two_kills() -> Run {
 fn redo_restores_cursor_between_simultaneous_events() {
     let mut run = between_two_kills();
     let before = snapshot(&run);
-    let (tree, position) = (run.to_tree(), run.position());
+    let tree = run.to_tree();
+    let position = run.position();
     assert!(run.undo().is_ok(), "node 3 was killed");
     run.restore(&tree, Some(position))
         .resume(&mut run, Deadline::NEVER);
@@ -461,7 +463,8 @@ fn linearizability_on_late_branch(quorum: u8) -> (PropertyStatus, TextKey) {
     let mut run = open_scenario(&scenario);
     let wait = |run: &mut Run| run.advance_to(run.position().at.saturating_add(millis(10_000)));
     let first_step = |run: &Run| run.trace().operations[0].invoke_step;
-    let (client, node) = (ClientId(0), NodeId(0));
+    let client = ClientId(0);
+    let node = NodeId(0);
     let isolation = [Action::PlaceClient { client, node }, Action::Isolate(node)];
     run.act_as_group(&isolation).expect("the node exists");
     wait(&mut run);

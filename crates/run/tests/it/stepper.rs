@@ -33,7 +33,8 @@ fn actions_run_after_simultaneous_events_and_are_skipped_if_they_do_not_apply() 
         .find(|(_, event)| matches!(event, SimEvent::Arrived(_)))
         .expect("the request arrives");
 
-    let (kill, restart) = (Action::Kill(NodeId(0)), Action::Restart(NodeId(0)));
+    let kill = Action::Kill(NodeId(0));
+    let restart = Action::Restart(NodeId(0));
     let actions = [kill, kill, restart].map(|action| TimedAction { at, action });
     scenario.schedule.extend(actions);
     let expected = [arrival, SimEvent::Action(kill), SimEvent::Action(restart)];

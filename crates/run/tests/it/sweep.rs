@@ -114,13 +114,15 @@ fn is_stale(read: &Operation, history: &[Operation]) -> bool {
 
 /// Returns the fields of the summary that the traces of the runs determine.
 fn count_by_brute_force(sweep: &Sweep, seeds: impl Iterator<Item = u64>) -> Value {
-    let (mut latencies, mut messages) = (Vec::new(), Vec::new());
+    let mut latencies = Vec::new();
+    let mut messages = Vec::new();
     let [mut failed, mut in_flight, mut reads, mut stale_reads] = [0; 4];
     let [mut fully_served_runs, mut violating_runs] = [0; 2];
     for seed in seeds {
         let run = simulate(sweep, seed);
         let history = Vec::from(run.trace().operations.clone());
-        let (failed_before, stale_before) = (failed, stale_reads);
+        let failed_before = failed;
+        let stale_before = stale_reads;
         for operation in &history {
             let waited = sweep.until.saturating_sub(operation.invoked_at);
             match (latency(operation), response(operation)) {
@@ -195,7 +197,8 @@ fn totals_match_single_runs_for_every_protocol_and_kind_of_request() {
 fn read_that_misses_any_kind_of_change_is_stale() {
     let key = Key(0);
     let request = |millis, node, command| {
-        let (client, node) = (ClientId(0), Some(NodeId(node)));
+        let client = ClientId(0);
+        let node = Some(NodeId(node));
         let action = Action::Request {
             client,
             node,

@@ -101,7 +101,8 @@ fn no_op_actions_are_rejected() {
     let mut run = default_run();
     run.advance_to(millis(900));
     let assert_rejected = |run: &mut Run, action, key| {
-        let (before, schedule) = (checkpoint(run), run.scenario().schedule);
+        let before = checkpoint(run);
+        let schedule = run.scenario().schedule;
         let error = run.act(action).expect_err("the action is a no-op");
         assert_eq!(error.key, key);
         assert_eq!(checkpoint(run), before);
@@ -205,7 +206,8 @@ fn taking_back_an_action_of_a_long_run_replays_few_events() {
     while run.position().step < 100_000 {
         run.advance_to(run.position().at.saturating_add(millis(10_000)));
     }
-    let (tree, before) = (run.to_tree(), checkpoint(&run));
+    let tree = run.to_tree();
+    let before = checkpoint(&run);
     run.act(kill(4)).expect("node 5 is up");
     let mut replay = run.restore(&tree, Some(before.0)).with_max_events(1_024);
     replay.resume(&mut run, Deadline::NEVER);

@@ -179,7 +179,8 @@ impl SetupChange {
 
     /// Explains why this change of `protocol` was rejected.
     fn explain(&self, error: &ParamError, protocol: &ProtocolInfo) -> LocalizedMsg {
-        let (mut params, reason) = (protocol.params.iter(), error.reason.clone());
+        let mut params = protocol.params.iter();
+        let reason = error.reason.clone();
         match params.find(|param| param.id == error.id && Some(param.id) != self.param()) {
             Some(other) => msg!(
                 "error.conflicting_param",

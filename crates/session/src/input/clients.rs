@@ -111,7 +111,8 @@ pub(crate) fn place_clients(cluster: &ClusterView, actions: &[Action]) -> Vec<Ac
 
 /// Returns the sides that `actions` leave, if there is a partition among them.
 fn sides_after(cluster: &ClusterView, actions: &[Action]) -> Option<Vec<NodeSet>> {
-    let (mut sides, mut has_partition) = (cluster.components.clone(), false);
+    let mut sides = cluster.components.clone();
+    let mut has_partition = false;
     for action in actions {
         let group = match *action {
             Action::Partition(group) => group,

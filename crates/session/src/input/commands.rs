@@ -105,7 +105,9 @@ fn faults_to_keep(cluster: &ClusterView, group: NodeSet) -> Vec<Action> {
     };
     let mut actions = Vec::new();
     for fault in &cluster.faults {
-        let (from, to, settings) = (fault.from, fault.to, fault.degradation);
+        let from = fault.from;
+        let to = fault.to;
+        let settings = fault.degradation;
         if fault.cut
             && from
                 .node()

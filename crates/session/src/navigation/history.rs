@@ -165,8 +165,8 @@ impl History {
 
     /// Records that the browser has moved to `entry`.
     pub(crate) fn arrive(&mut self, entry: &HistoryEntry) -> Arrival {
-        let (was_going_back, left_visit) =
-            (std::mem::take(&mut self.is_going_back), self.visit_index());
+        let was_going_back = std::mem::take(&mut self.is_going_back);
+        let left_visit = self.visit_index();
         let Some(index) = entry.index else {
             self.advance();
             self.address = None;

@@ -91,7 +91,8 @@ mod tests {
 
     /// Returns the real milliseconds that the paced playback takes from time zero to `until`.
     fn playback_ms(pacing: &Pacing, until: Micros) -> u32 {
-        let (mut now, mut elapsed_ms) = (Micros::ZERO, 0);
+        let mut now = Micros::ZERO;
+        let mut elapsed_ms = 0;
         while now < until {
             now = pacing.min_time(now, 1.0);
             elapsed_ms += 1;

@@ -89,7 +89,8 @@ impl Player {
 
     /// Returns the next caption, notable event or conclusion, which one frame must not pass.
     pub(crate) fn tour_stop(&self) -> Option<Stop> {
-        let (end, now) = (self.tour()?.end, self.active_run.now());
+        let end = self.tour()?.end;
+        let now = self.active_run.now();
         let events = self.narrator().generated();
         let captions = self.active_run.file_captions().iter().chain(&*events);
         let times = captions.map(|caption| caption.at);
@@ -117,7 +118,8 @@ impl Player {
         if is_reading {
             tour.waited_ms += frame_ms * speed.factor();
         } else {
-            let (stop, before) = (self.tour_stop(), self.active_run.now());
+            let stop = self.tour_stop();
+            let before = self.active_run.now();
             let active = &mut self.active_run;
             self.playback.advance(active, stop, frame_ms, self.clock);
             if active.now() >= tour.end {

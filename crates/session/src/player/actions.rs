@@ -169,7 +169,8 @@ impl Player {
     /// first action starts a what-if.
     fn perform(&mut self, actions: &[Action]) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
         let active = &self.active_run;
-        let (mode, branch_count) = (active.mode(), active.document().branches.len());
+        let mode = active.mode();
+        let branch_count = active.document().branches.len();
         let starts_what_if = self.view == View::Present
             && matches!(mode, PlaybackMode::Sandbox | PlaybackMode::Prepared)
             && !active.constraints().acts_in_place

@@ -192,7 +192,8 @@ impl Player {
         let active = &self.active_run;
         let place = active.constraints().chrome.panel;
         if let PanelPlace::Pinned(default) = place {
-            let (tab, is_docked) = (self.panel().unwrap_or(default), true);
+            let tab = self.panel().unwrap_or(default);
+            let is_docked = true;
             return Some(PanelView { tab, is_docked });
         }
         let has_room = place == PanelPlace::Column && active.second().is_none();

@@ -41,7 +41,8 @@ impl Player {
         let Some(RequestDraft { client, kind }) = active.pointer().draft() else {
             return Ok(());
         };
-        let (command, chosen) = (active.next_command(kind), active.selection().nodes());
+        let command = active.next_command(kind);
+        let chosen = active.selection().nodes();
         let validate =
             |side: &Simulation| validate_replicas(side.run().protocol(), command, chosen);
         validate(active.focused())?;

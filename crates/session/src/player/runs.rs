@@ -45,8 +45,10 @@ impl Player {
         skips_election: bool,
     ) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
         let old = &self.active_run;
-        let (viewpoint, needed_ring) = (old.viewpoint(), old.panels().cluster.needs_ring());
-        let (had_actions, was_untouched) = (old.is_modified(), self.is_untouched_sandbox());
+        let viewpoint = old.viewpoint();
+        let needed_ring = old.panels().cluster.needs_ring();
+        let had_actions = old.is_modified();
+        let was_untouched = self.is_untouched_sandbox();
         if self.view == View::Present {
             // A focused list would take the clicker's keys.
             self.effects.push(BrowserEffect::BlurButton);

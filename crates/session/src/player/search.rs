@@ -13,7 +13,8 @@ use crate::{Document, Edit, Intent, Modal, NewBranch, Seek};
 
 impl Player {
     pub fn on_search(&mut self, intent: SearchIntent) -> Result<(), LocalizedMsg> {
-        let (active, effects) = (&self.active_run, &mut self.effects);
+        let active = &self.active_run;
+        let effects = &mut self.effects;
         match intent {
             SearchIntent::Open => {
                 let opened = self.search.open(active, effects);

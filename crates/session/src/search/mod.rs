@@ -152,7 +152,8 @@ impl SearchController {
     ) -> Result<(), LocalizedMsg> {
         self.cancel_job(effects);
         self.is_verification = false;
-        let (run, state) = (active.focused().run(), self.state_mut());
+        let run = active.focused().run();
+        let state = self.state_mut();
         state.configure(run.scenario(), run.position().at, run.current_branch_id())?;
         if let Some(target) = &mut state.target {
             // Only the first run of a comparison knows which actions are the user's.

@@ -106,7 +106,8 @@ impl Session {
         if key == "Escape" && self.active_run.is_replaying() {
             return Some(Intent::CancelReplay);
         }
-        let (player, name) = (&self.player, key.to_ascii_lowercase());
+        let player = &self.player;
+        let name = key.to_ascii_lowercase();
         let intent = player
             .page_binding(&name, shift)
             .or_else(|| self.extension.as_ref()?.key(player, &name, shift))

@@ -94,7 +94,8 @@ impl Session {
         let page = self
             .overlay_url()
             .unwrap_or_else(|| self.urls.with_query(&self.location().query()));
-        let (history, extension) = (self.browser_history.as_ref(), self.extension.as_ref());
+        let history = self.browser_history.as_ref();
+        let extension = self.extension.as_ref();
         let session = SavedSession {
             bookmark: self.bookmark(),
             own_sandbox: self
@@ -189,7 +190,8 @@ impl Session {
         {
             self.check_query(&url, &self.location());
         }
-        let (visit, dialog) = (self.current_visit(), self.open_dialog());
+        let visit = self.current_visit();
+        let dialog = self.open_dialog();
         let overlay_url = self.overlay_url();
         let Some(history) = &mut self.browser_history else {
             return Vec::new();

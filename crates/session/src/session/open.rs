@@ -83,7 +83,8 @@ impl Session {
 
     /// Shows as much of a link as is possible without the late parts.
     fn open_early(&mut self, link: UrlFragment, params: &mut StartupParams) {
-        let (start, sandbox) = (before_question(&link), self.active_run.id());
+        let start = before_question(&link);
+        let sandbox = self.active_run.id();
         let is_held = start.is_some();
         params.link = start.or_else(|| Some(link.clone()));
         self.open_start(params);
@@ -114,7 +115,8 @@ impl Session {
         self.player
             .active_run
             .set_playing(plays && params.allows_playback());
-        let (query, is_home) = (&params.query, params.is_home());
+        let query = &params.query;
+        let is_home = params.is_home();
         let is_opened = self.offer_or_report(Source::Start {
             query,
             link,
@@ -172,7 +174,8 @@ impl Session {
     fn open_linked_run(&mut self, fragment: &UrlFragment) -> Result<(), LocalizedMsg> {
         let mut point = RestorePoint::from_fragment(fragment, &self.presets)?;
         let second = fragment.comparison.as_deref().map(permalink::decode);
-        let (document, old) = (&mut point.document, self.active_run.document());
+        let document = &mut point.document;
+        let old = self.active_run.document();
         document.second = second.clone().and_then(Result::ok).map(Rc::new);
         document.extension = old.extension.inherited(Relation::Unrelated);
         self.player.open_restore_point(&point)?;

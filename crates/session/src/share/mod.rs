@@ -140,7 +140,8 @@ impl ShareState {
                     ShareIntent::Copy => self.link(),
                     _ => self.embed_code(title),
                 };
-                let (link, text) = (self.link(), self.copied_text.clone());
+                let link = self.link();
+                let text = self.copied_text.clone();
                 return effects.push(BrowserEffect::CopyToClipboard { link, text });
             }
             ShareIntent::Copied(link, succeeded) => {

@@ -54,7 +54,8 @@ impl<P: Protocol> World<P> {
         if !message.is_waiting() {
             return Err(msg!("rejected.not_waiting"));
         }
-        let (key, due) = (message.key, self.now.saturating_add(DELIVERY_TIME));
+        let key = message.key;
+        let due = self.now.saturating_add(DELIVERY_TIME);
         let overtakes = |other: &InFlight<P>| {
             (other.key.from, other.key.to) == (key.from, key.to)
                 && other.key.number < key.number

@@ -145,7 +145,8 @@ impl TestCluster {
 
     /// Makes a client write its number, counted from 1, without retries.
     pub fn write(&mut self, client: u8) {
-        let (key, value) = (Key(0), u32::from(client) + 1);
+        let key = Key(0);
+        let value = u32::from(client) + 1;
         self.act(Action::RequestOnce {
             client: ClientId(client),
             node: None,

@@ -75,9 +75,11 @@ fn timers_continue_with_time_that_they_had_left() {
     cluster.act(Action::Manual(true));
     cluster.run_until(5_000);
     // A timer that is set in manual mode has all of its time left, and a twin inherits the node's.
-    let (node, timer) = (NodeId(1), 0);
+    let node = NodeId(1);
+    let timer = 0;
     cluster.act(Action::FireTimer { node, timer });
-    let (node, to) = (NodeId(2), self::node(0).into());
+    let node = NodeId(2);
+    let to = self::node(0).into();
     cluster.act(Action::Equivocate { node, to });
     cluster.run_until(HOUR);
     assert_eq!(cluster.log.node_timeouts, []);
@@ -143,7 +145,8 @@ fn generated_load_stops_and_continues() {
 #[test]
 fn time_out_makes_client_retry_or_give_up() {
     let mut cluster = TestCluster::with_two_writes(|_| {});
-    let (client, key) = (ClientId(2), Key(0));
+    let client = ClientId(2);
+    let key = Key(0);
     cluster.act(Action::Request {
         client,
         node: None,
@@ -176,7 +179,8 @@ fn released_messages_get_their_ordinary_delays() {
             cluster.run_until(HOUR);
             cluster.act(Action::Manual(false));
         }
-        let (now, messages) = (cluster.world.now(), cluster.world.in_flight());
+        let now = cluster.world.now();
+        let messages = cluster.world.in_flight();
         let delays = messages.map(|message| (message.key, message.due.saturating_sub(now)));
         delays.collect::<Vec<_>>()
     };
@@ -290,7 +294,8 @@ fn queued_message_is_served_although_manual_mode_begins() {
 fn impossible_actions_are_rejected_with_reason() {
     let mut cluster = TestCluster::with_two_writes(|_| {});
     cluster.act(Action::Deliver(message(1, 0)));
-    let (idle, by) = (ClientId(2), ms(1));
+    let idle = ClientId(2);
+    let by = ms(1);
     let delay = |message| Action::Delay { message, by };
     let cases = [
         (Action::Manual(true), msg!("rejected.manual_on")),

@@ -152,7 +152,9 @@ impl Network {
     /// Returns the arrival time of a message that has waited and sets off at `now`. It gets the delay
     /// that [`Network::transmit`] would sample for it.
     pub(crate) fn release(&mut self, key: MessageKey, now: Micros) -> Micros {
-        let (from, to, number) = (key.from, key.to, key.number.into());
+        let from = key.from;
+        let to = key.to;
+        let number = key.number.into();
         let mut rng = KeyedRng::new(self.seed, RngPurpose::Delay, link_key(from, to), number);
         let samples = (0..=key.copy).map(|_| self.settings.delay.sample(&mut rng));
         let delay = samples.last().expect("each copy has a sample");
@@ -322,7 +324,8 @@ impl Network {
         for from in 0..self.peer_count {
             for to in (0..self.peer_count).filter(|&to| to != from) {
                 let (from, to) = (self.peer(from), self.peer(to));
-                let (cut, degradation) = (self.is_cut(from, to), self.link_override(from, to));
+                let cut = self.is_cut(from, to);
+                let degradation = self.link_override(from, to);
                 if cut || degradation != LinkOverride::default() {
                     faults.push(LinkFault {
                         from,

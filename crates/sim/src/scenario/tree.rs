@@ -153,7 +153,8 @@ impl BranchTree {
             Some(fork) if fork.shared_action_count > index => tree = self.active_branch_only(),
             _ => {}
         }
-        let (at, active) = (branch.schedule[index].timed_action.at, tree.active);
+        let at = branch.schedule[index].timed_action.at;
+        let active = tree.active;
         tree.remove_branches(|_, fork| {
             let used = fork.shared_action_count + usize::from(fork.cause == ForkCause::Omitted);
             fork.parent == active && (used > index || fork.position.at > at)
@@ -251,7 +252,8 @@ impl BranchTree {
         let mut own_actions = schedule.iter().skip(fork.shared_action_count);
         let are_after_fork = own_actions.all(|entry| entry.timed_action.at >= fork.position.at);
         ensure_field("/branches/fork", are_after_fork, invalid_link_error)?;
-        let (end, forked_at) = (self.branches[index].end, fork.position);
+        let end = self.branches[index].end;
+        let forked_at = fork.position;
         let ends_after_fork = end.step >= forked_at.step && end.at >= forked_at.at;
         ensure_field("/branches/end", ends_after_fork, invalid_link_error)
     }

@@ -72,7 +72,8 @@ impl Scenario {
                 MAX_TIME,
             )?;
         }
-        let (reads, swaps) = (self.clients.read_percent, self.clients.swap_percent);
+        let reads = self.clients.read_percent;
+        let swaps = self.clients.swap_percent;
         let appends = self.clients.append_percent;
         let total = u32::from(reads) + u32::from(swaps) + u32::from(appends);
         ensure_in_range("/clients/read_percent", total, 0, 100)?;

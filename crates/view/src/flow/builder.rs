@@ -28,7 +28,8 @@ pub(super) struct ChartBuilder<'a> {
 
 impl<'a> ChartBuilder<'a> {
     pub(super) fn new(cluster: &'a ClusterView, side: usize, focus: ChartFocus) -> Option<Self> {
-        let (flow, nodes) = (cluster.flow.as_ref()?, cluster.sides.get(side)?.nodes);
+        let flow = cluster.flow.as_ref()?;
+        let nodes = cluster.sides.get(side)?.nodes;
         let as_selected = |attempt: &'a Attempt| {
             let node = focus.selected.filter(|node| nodes.contains(*node));
             match node.and_then(|node| attempt.tally()?.as_counted_by(node)) {
@@ -166,7 +167,8 @@ impl<'a> ChartBuilder<'a> {
     }
 
     fn collector(&self) -> Collector {
-        let (role, has_leader) = (self.cluster.leader_name, self.cluster.has_leader);
+        let role = self.cluster.leader_name;
+        let has_leader = self.cluster.has_leader;
         let Some(id) = self.collector_node() else {
             let title = if has_leader {
                 msg!("flow.role.vacant", role = role)
@@ -236,7 +238,8 @@ impl<'a> ChartBuilder<'a> {
 
     /// Returns the role in which a node has counted, which it may have lost since.
     fn collector_role(&self, node: NodeId) -> Option<LocalizedMsg> {
-        let (role, has_leader) = (self.cluster.leader_name, self.cluster.has_leader);
+        let role = self.cluster.leader_name;
+        let has_leader = self.cluster.has_leader;
         let is_in_charge = match self.tally() {
             Some(shown) if shown.tally.subject.is_election() => return self.election_role(shown),
             Some(shown) if self.flow.counting != Counting::EveryNode => {

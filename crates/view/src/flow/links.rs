@@ -29,7 +29,8 @@ impl ClusterView {
         if names.is_empty() {
             return Vec::new();
         }
-        let (count, links) = (names.len() as u32, names.join(", "));
+        let count = names.len() as u32;
+        let links = names.join(", ");
         let named =
             (names.len() <= MAX_NAMED_CUTS).then(|| msg!("flow.cuts.named", links = &*links));
         let counted = [

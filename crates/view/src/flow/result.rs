@@ -162,14 +162,16 @@ impl ChartBuilder<'_> {
         traffic: &VoteTraffic,
         request: Option<&Request>,
     ) -> Wordings {
-        let (tally, decided) = (&shown.tally, shown.decision_verb);
+        let tally = &shown.tally;
+        let decided = shown.decision_verb;
         if let Subject::Replies { .. } = tally.subject {
             return vec![match shown.verdict {
                 TallyVerdict::Counting => msg!("flow.result.waiting"),
                 _ => msg!("flow.result.program"),
             }];
         }
-        let (node, command) = (tally.collector, command_name(tally));
+        let node = tally.collector;
+        let command = command_name(tally);
         // A register first asks for versions, and nobody votes on the value.
         let is_version_query =
             matches!(tally.subject, Subject::Query { command } if command.is_write());
@@ -302,7 +304,8 @@ impl ChartBuilder<'_> {
 
     /// Describes a count that goes on, which it may do after its value has been decided.
     fn open_count(&self, shown: &ShownTally, traffic: &VoteTraffic) -> Wordings {
-        let (tally, decided) = (&shown.tally, shown.decision_verb);
+        let tally = &shown.tally;
+        let decided = shown.decision_verb;
         let is_decided = traffic.is_chosen || shown.fate == Some(WriteFate::Committed);
         let sentence = match (tally.subject, command_name(tally)) {
             (Subject::Value { .. }, Some(command)) if is_decided => {
@@ -340,7 +343,8 @@ impl ChartBuilder<'_> {
     }
 
     fn no_quorum(&self, shown: &ShownTally) -> Wordings {
-        let (tally, lack) = (&shown.tally, shown.shortfall_name);
+        let tally = &shown.tally;
+        let lack = shown.shortfall_name;
         let sentence = match (tally.subject, command_name(tally)) {
             (Subject::WriteBack { .. }, Some(command)) => {
                 let write_back = msg!("status.write_back_of", request = command);
@@ -361,7 +365,8 @@ impl ChartBuilder<'_> {
     }
 
     fn committed(&self, shown: &ShownTally, request: Option<&Request>) -> Wordings {
-        let (tally, decided) = (&shown.tally, shown.decision_verb);
+        let tally = &shown.tally;
+        let decided = shown.decision_verb;
         let mut wordings = Vec::from_iter(request.and_then(read_result));
         if let Some(command) = command_name(tally) {
             if is_decided_alone(tally) && self.cluster.nodes.len() > 1 {
@@ -383,7 +388,8 @@ impl ChartBuilder<'_> {
     }
 
     fn elected(&self, shown: &ShownTally) -> LocalizedMsg {
-        let (node, term) = (shown.tally.collector, shown.tally.subject.term());
+        let node = shown.tally.collector;
+        let term = shown.tally.subject.term();
         let name = self.flow.term_name;
         if self.leads(node) {
             msg!("flow.result.leads", node = node, name = name, term = term)

@@ -15,7 +15,8 @@ use crate::spotlight::ShownTally;
 
 /// Says what the collector has received, and what it needs. A finished count is in the past tense.
 pub(super) fn count(shown: &ShownTally, has_read_quorums: bool) -> Wordings {
-    let (tally, node) = (&shown.tally, shown.tally.collector);
+    let tally = &shown.tally;
+    let node = shown.tally.collector;
     let Count {
         votes,
         total,

@@ -183,7 +183,8 @@ impl VoteTraffic {
 
     /// Finds the votes that the tally has not counted, where they answer no message of the collector.
     fn read_broadcast_votes(&mut self, run: &Run, view: &TallyView) {
-        let (tally, position) = (&view.tally, run.position());
+        let tally = &view.tally;
+        let position = run.position();
         let Subject::Value { kind, command, .. } = tally.subject else {
             return;
         };

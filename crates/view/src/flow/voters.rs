@@ -59,7 +59,8 @@ impl ChartBuilder<'_> {
     }
 
     fn participant(&self, node: &NodeDetail, shown: &ShownTally, exchange: Exchange) -> Voter {
-        let (tally, id) = (&shown.tally, node.id);
+        let tally = &shown.tally;
+        let id = node.id;
         let has_outcome = tally.outcome.is_success() || tally.outcome == TallyOutcome::Rejected;
         let is_late = has_outcome && !is_decided_alone(tally);
         let vote = match exchange.answer {

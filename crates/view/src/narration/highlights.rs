@@ -98,7 +98,8 @@ fn stuck_requests(run: &mut Run) -> Vec<TimedHighlight> {
         let clients = run.cursor().world.clients.iter();
         let waiting = clients.filter_map(|state| run.request(state.client.pending?.id));
         for request in waiting.filter(|request| request_liveness(run, request, None).is_stuck()) {
-            let (client, command) = (request.id.client, request.command);
+            let client = request.id.client;
+            let command = request.command;
             let caption = msg!("narration.stalled", client = client, command = command);
             let highlight = Highlight::Other(caption);
             if highlights.iter().all(|known| known.highlight != highlight) {
@@ -182,7 +183,8 @@ fn highlight_for(run: &Run, marker: &TraceMarker, state: &mut NarrationState) ->
         MarkerEvent::Completed(id) => {
             let operation = run.operation(id)?;
             let (_, response) = operation.answered?;
-            let (client, command) = (id.client, operation.command);
+            let client = id.client;
+            let command = operation.command;
             match response {
                 Response::Done { value } if matches!(command, Command::Read { .. }) => {
                     Some(Highlight::Routine(match value {

@@ -115,7 +115,8 @@ impl RequestRow {
                 decision_verb: info.decision_verb,
             }
         });
-        let (operations, steps) = (&run.trace().operations, run.position().step);
+        let operations = &run.trace().operations;
+        let steps = run.position().step;
         let total = operations.partition_point(|operation| operation.is_invoked_by(steps));
         RequestRow {
             entries: entries.collect(),

@@ -180,7 +180,8 @@ pub fn sequence(run: &Run, from: Micros, to: Micros, detail: Detail) -> Sequence
         at: to,
         step: u64::MAX,
     };
-    let (is_summary, has_leader) = (detail == Detail::Summary, run.protocol().info().has_leader);
+    let is_summary = detail == Detail::Summary;
+    let has_leader = run.protocol().info().has_leader;
     let rows = builder.stories.iter().flat_map(|story| {
         let is_folded = is_summary && story.can_fold(detail) && !story.deserves_room();
         let fold = is_folded.then_some(Fold::Closed);

@@ -22,7 +22,8 @@ impl StoryBuilder {
     /// Returns the origin of a message that arrives or is lost in this event. One that was in flight
     /// when manual mode began has waited too, so it gets an arrow unless it has one.
     pub(super) fn origin_at_end(&self, context: EventContext<'_>, id: MessageId) -> Option<Origin> {
-        let (mut origin, message) = (self.origin(id)?, context.trace().message(id.0)?);
+        let mut origin = self.origin(id)?;
+        let message = context.trace().message(id.0)?;
         let has_waited = context.event.is_manual && message.key.is_between_nodes();
         if has_waited && origin.listing != Listing::WhenSent {
             if origin.topic == Topic::Background {
@@ -70,7 +71,8 @@ impl StoryBuilder {
     ) {
         let mut open = context.tallies().filter(|tally| tally.outcome.is_open());
         let attempt = open.find_map(|tally| self.topic_of(tally));
-        let (topic, actor) = (attempt.unwrap_or(Topic::Other), Endpoint::Node(node));
+        let topic = attempt.unwrap_or(Topic::Other);
+        let actor = Endpoint::Node(node);
         let story = match self.latest_story(topic) {
             Some((_, story)) if story.has_succeeded() => self.start_story(topic, actor.into()),
             _ => self.story_for(topic, actor.into()),

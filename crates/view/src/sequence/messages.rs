@@ -148,7 +148,8 @@ impl StoryBuilder {
         group: MessageGroup,
     ) -> Place {
         let Origin { topic, place, .. } = origin;
-        let (senders, participants) = (group.senders, group.participants(context));
+        let senders = group.senders;
+        let participants = group.participants(context);
         let is_background = topic == Topic::Background;
         if !is_background {
             self.cast.on_send(&group);

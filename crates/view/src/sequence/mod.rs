@@ -222,7 +222,8 @@ impl CountedVotes {
     /// Returns "3 + own" if the row has all votes but the collector's, and otherwise the counts,
     /// such as "3/5", or "2/3, 1/3" in a joint configuration.
     fn text(&self) -> LocalizedMsg {
-        let (voters, collector) = (self.voters, self.tally.collector);
+        let voters = self.voters;
+        let collector = self.tally.collector;
         // The collector's own answer to a query may differ from the one in the label.
         let is_query = matches!(
             self.tally.subject,

@@ -197,11 +197,9 @@ impl StoryBuilder {
 
 impl MessageGroup {
     pub(super) fn single(run: &Run, id: MessageId, message: &RecordedMessage) -> MessageGroup {
-        let (view, from, to) = (
-            recorded_message_view(run, message),
-            message.key.from,
-            message.key.to,
-        );
+        let view = recorded_message_view(run, message);
+        let from = message.key.from;
+        let to = message.key.to;
         MessageGroup {
             label: view.label,
             kind: view.kind,

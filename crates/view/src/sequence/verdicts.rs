@@ -143,7 +143,8 @@ impl StoryBuilder {
         let best = earlier
             .filter(|best| distance(best) < distance(tally))
             .unwrap_or_else(|| Rc::new(tally.clone()));
-        let (count, votes) = (story.failures, best.count_label());
+        let count = story.failures;
+        let votes = best.count_label();
         story.best_failure = Some(best);
         let text = match story.topic {
             Topic::Elections(_) if is_shared => {
@@ -187,7 +188,8 @@ impl StoryBuilder {
         let MarkerEvent::Protocol(_, event) = context.trace().markers[index].event else {
             return false;
         };
-        let (protocol, mut tallies) = (context.run.protocol(), context.tallies());
+        let protocol = context.run.protocol();
+        let mut tallies = context.tallies();
         let mut quorum =
             |slot| tallies.find(|tally| tally.outcome.is_success() && tally.subject.slot() == slot);
         let (value, LogCommand { request, command }, tally) = match event {
@@ -256,7 +258,8 @@ impl StoryBuilder {
         let Some(operation) = context.run.operation(request) else {
             return;
         };
-        let (topic, client) = (Topic::Request(request), Endpoint::Client(request.client));
+        let topic = Topic::Request(request);
+        let client = Endpoint::Client(request.client);
         let name = msg!(
             "message.request",
             operation = operation.command.to_spelled_out_arg()
@@ -350,7 +353,8 @@ impl StoryBuilder {
         else {
             return;
         };
-        let (count, total) = (shortage.reachable.len(), shortage.voters.len());
+        let count = shortage.reachable.len();
+        let total = shortage.voters.len();
         let count = msg!("area.count", count = count, total = total);
         let value = msg!("value.command", command = operation.command);
         let text = about(value, msg!("sequence.reachable", count = count));
@@ -370,7 +374,8 @@ impl StoryBuilder {
         judge: impl Into<Endpoint>,
         note: Note,
     ) -> usize {
-        let (topic, judge) = (topic.unwrap_or(Topic::Other), judge.into());
+        let topic = topic.unwrap_or(Topic::Other);
+        let judge = judge.into();
         let index = self.story_for(topic, judge.into());
         let place = self.add_note_to(context, index, cause.place, note);
         let story = self.story_mut(index);

@@ -176,7 +176,8 @@ impl Facts<'_> {
 
     /// Returns the progress of an unanswered request that is not blocked.
     fn current_step(&self) -> RequestProgress {
-        let (run, id) = (self.run, self.state.id);
+        let run = self.run;
+        let id = self.state.id;
         let world = &run.cursor().world;
         let open = self.tally.as_ref();
         if let Some(view) = open.filter(|view| view.tally.outcome.is_open()) {
@@ -258,7 +259,8 @@ impl Facts<'_> {
     /// Returns the newest write to a register's key, if `write` has lost before any node stored it. A
     /// replica also acknowledges a version that is older than its own.
     fn overtaking_write(&self, write: FateRecord) -> Option<Command> {
-        let (protocol, key) = (self.run.protocol(), self.state.command.key()?);
+        let protocol = self.run.protocol();
+        let key = self.state.command.key()?;
         let nodes = self.run.cursor().world.nodes.iter();
         let versions = nodes.filter_map(|node| protocol.stored_version(&node.durable, key));
         let newest = versions.max()?;
@@ -269,7 +271,8 @@ impl Facts<'_> {
 
     /// Returns how a committed write could still be lost, if it could.
     fn risk_of_loss(&self, holders: NodeSet) -> Option<Commit> {
-        let (run, protocol) = (self.run, self.run.protocol());
+        let run = self.run;
+        let protocol = self.run.protocol();
         if protocol.capabilities().confirmation_depth.is_some() {
             let confirmations = self.confirmations(holders);
             return Some(Commit::Provisional { confirmations });
@@ -294,7 +297,8 @@ impl Facts<'_> {
     /// Returns the greatest depth of a payment's block in the chain of any node that has it, or
     /// `None` if a node lists too few blocks to tell.
     fn confirmations(&self, holders: NodeSet) -> Option<u32> {
-        let (protocol, world) = (self.run.protocol(), &self.run.cursor().world);
+        let protocol = self.run.protocol();
+        let world = &self.run.cursor().world;
         let mut greatest = None;
         for node in holders.iter().map(|node| &world.nodes[node.index()]) {
             let log = protocol.log_view(&node.durable, &node.volatile)?;

@@ -27,7 +27,8 @@ pub(super) fn attempts_for<'a, 'r>(
     requests: impl Iterator<Item = &'r RequestState> + Clone,
 ) -> Vec<&'a TallyRecord> {
     let first_step = requests.clone().map(|request| request.invoke_step).min();
-    let (history, steps) = (&tallies.run.trace().tallies, tallies.run.position().step);
+    let history = &tallies.run.trace().tallies;
+    let steps = tallies.run.position().step;
     history
         .attempts_since(first_step.unwrap_or(steps), steps)
         .filter(|record| record.tally.request.is_some())
@@ -187,7 +188,8 @@ impl<'a> SideTallies<'a> {
         self.run.cursor().monitor.violation(PropertyId::Agreement)?;
         let slot = own.subject.slot().filter(|_| own.is_decision())?;
         let value = |tally: &Tally| {
-            let (request, command) = (tally.request, tally.subject.command()?);
+            let request = tally.request;
+            let command = tally.subject.command()?;
             Some(LogCommand { request, command })
         };
         let differs = |tally: &Tally| {

@@ -82,7 +82,8 @@ pub(crate) struct Assessor<'a> {
 impl Assessor<'_> {
     /// Returns `None` before the first fault, and for a protocol whose quorums are not known.
     pub(super) fn condition(&self, side: &Side) -> Option<Condition> {
-        let (run, cursor) = (self.run, self.run.cursor());
+        let run = self.run;
+        let cursor = self.run.cursor();
         let cause = cursor.faults.last_change?;
         self.info
             .counting
@@ -123,7 +124,8 @@ impl Assessor<'_> {
         leader: Option<NodeId>,
         cut_links: u32,
     ) -> SideAvailability {
-        let (cursor, protocol) = (self.run.cursor(), self.run.protocol());
+        let cursor = self.run.cursor();
+        let protocol = self.run.protocol();
         if let Some(property) = self.run.violated_invariant() {
             return SideAvailability::Violated(property.name);
         }
@@ -201,7 +203,8 @@ impl Assessor<'_> {
 
     /// Returns the spread of the key that was last asked for.
     fn spread(&self, running: NodeSet) -> Option<Spread> {
-        let (run, key) = (self.run, self.recent.first()?.command.key()?);
+        let run = self.run;
+        let key = self.recent.first()?.command.key()?;
         let replicas = running.iter().filter(|node| {
             let durable = &run.cursor().world.nodes[node.index()].durable;
             run.protocol().is_replica(*node, durable, key)

@@ -62,7 +62,8 @@ impl Spotlight {
         assessor: &Assessor,
         chosen: Option<RequestId>,
     ) -> Spotlight {
-        let (run, diagnosis) = (tallies.run, assessor.diagnosis);
+        let run = tallies.run;
+        let diagnosis = assessor.diagnosis;
         let chosen = chosen.and_then(|id| run.request(id));
         let (scenes, mut shown) = build_scenes(tallies, assessor, chosen);
         let requests: Vec<RequestAccount> = scenes
@@ -141,12 +142,14 @@ fn build_scenes(
     assessor: &Assessor,
     chosen: Option<RequestState>,
 ) -> (Vec<Scene>, Vec<ShownTally>) {
-    let (run, sides) = (tallies.run, assessor.sides);
+    let run = tallies.run;
+    let sides = assessor.sides;
     let lost = run.newly_lost_write();
     let recent: Vec<RequestState> = lost.iter().chain(assessor.recent).copied().collect();
     let attempts = choice::attempts_for(tallies, recent.iter().chain(&chosen));
     let is_count_shared = assessor.info.counting == Some(Counting::EveryNode);
-    let (mut scenes, mut all_shown) = (Vec::new(), Vec::new());
+    let mut scenes = Vec::new();
+    let mut all_shown = Vec::new();
     for (index, side) in sides.iter().enumerate() {
         let is_here = |request: &RequestState| {
             sides.len() == 1 || is_on_side(run, request, &attempts, sides, side)

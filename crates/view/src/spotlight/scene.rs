@@ -65,7 +65,8 @@ pub(super) struct SceneBuilder<'a> {
 impl<'a> SceneBuilder<'a> {
     /// Returns the scene and its tallies, the most important first.
     pub(super) fn build(&self, chosen: Option<RequestState>) -> (Scene, Vec<ShownTally>) {
-        let (request, vote) = (self.current_request(), self.tallies.internal_vote());
+        let request = self.current_request();
+        let vote = self.tallies.internal_vote();
         let (request, leading_vote) = match self.clicked_tally() {
             Some(record) => match record.tally.request {
                 Some(id) => (
@@ -119,7 +120,8 @@ impl<'a> SceneBuilder<'a> {
         let count = self.tallies.of_request(request.id);
         let vote =
             vote.filter(|vote| vote.step > request.invoke_step || vote.tally.outcome.is_open());
-        let (id, is_counted) = (request.id, count.is_some());
+        let id = request.id;
+        let is_counted = count.is_some();
         (Topic::Request { id, is_counted }, count.or(vote))
     }
 

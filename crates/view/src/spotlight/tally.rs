@@ -256,7 +256,8 @@ pub(super) fn has_collector_crashed(run: &Run, step: u64) -> bool {
 /// Returns the yes voters of a tally as of `step`, in the order in which they were counted.
 pub(super) fn arrivals(run: &Run, tally: &Tally, step: u64) -> Vec<NodeId> {
     let history = &run.trace().tallies;
-    let (mut unseen, mut newest_first) = (tally.yes, Vec::new());
+    let mut unseen = tally.yes;
+    let mut newest_first = Vec::new();
     for change in history.of_collector(tally.collector, step + 1) {
         if unseen.is_empty() {
             break;

@@ -22,7 +22,8 @@ impl Advice {
                 blocker,
                 ..
             } => {
-                let (request, repairs) = (request_name(command), describe_remedy(remedy));
+                let request = request_name(command);
+                let repairs = describe_remedy(remedy);
                 with_blocker(
                     blocker,
                     msg!("diagnosis.rescue", request = request, repairs = repairs),
@@ -164,7 +165,8 @@ fn repair_phrases(repairs: &[Repair]) -> Vec<LocalizedMsg> {
 }
 
 fn describe_combined(repair: CombinedRepair) -> LocalizedMsg {
-    let (count, nodes) = (repair.count, repair.candidates);
+    let count = repair.count;
+    let nodes = repair.candidates;
     let revival = match (repair.paused, count == nodes.len()) {
         (false, true) => msg!("diagnosis.restart_all", nodes = nodes),
         (false, false) => msg!("diagnosis.restart_any", count = count, nodes = nodes),

@@ -24,7 +24,8 @@ pub(super) fn describe_briefly(
             ..
         } => shorten(progress, request_name(*command)).or(Some(body)),
         StatusLine::Vote(view) => {
-            let (title, count) = (view.title.clone(), view.tally.count_label());
+            let title = view.title.clone();
+            let count = view.tally.count_label();
             Some(msg!("status.tally", title = title, count = count))
         }
         StatusLine::UnderLoad { load, .. } => {

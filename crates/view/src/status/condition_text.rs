@@ -7,15 +7,14 @@ use super::text::Wording;
 use crate::spotlight::{Condition, SideAvailability};
 
 pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary) -> Wording {
-    let (role, nodes) = (vocabulary.leader, condition.running);
-    let (count, total) = (
-        nodes.len(),
-        if condition.has_non_voters {
-            msg!("status.reachable.voters", count = condition.voters)
-        } else {
-            msg!("status.reachable.nodes", count = condition.voters)
-        },
-    );
+    let role = vocabulary.leader;
+    let nodes = condition.running;
+    let count = nodes.len();
+    let total = if condition.has_non_voters {
+        msg!("status.reachable.voters", count = condition.voters)
+    } else {
+        msg!("status.reachable.nodes", count = condition.voters)
+    };
     let sentence = |text| msg!("status.phase", name = text);
     let mut census = match (condition.is_partitioned, nodes.is_empty()) {
         (true, true) => msg!("status.census.side_down"),

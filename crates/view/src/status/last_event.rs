@@ -90,7 +90,8 @@ impl LastEvent {
                 let (from, to) = ends(&key);
                 let mut body = msg!("event.arrived", message = label, from = from, to = to);
                 if let Some(view) = count {
-                    let (title, count) = (view.title, view.tally.count_label());
+                    let title = view.title;
+                    let count = view.tally.count_label();
                     body = sentences(body, msg!("status.tally", title = title, count = count));
                 }
                 (msg!("status.manual.delivered"), body)
@@ -138,7 +139,8 @@ impl LastEvent {
 
 /// Describes the event at `step`, in which `message` arrives.
 fn arrival(run: &Run, step: u64, message: &RecordedMessage, lines: &[StatusLine]) -> LastEvent {
-    let (key, label) = (message.key, recorded_message_view(run, message).label);
+    let key = message.key;
+    let label = recorded_message_view(run, message).label;
     if matches!(message.status, DeliveryStatus::Lost(..)) {
         return LastEvent::Lost { key, label };
     }

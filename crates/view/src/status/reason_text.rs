@@ -129,7 +129,8 @@ pub(super) fn describe_votes(tally: &Tally) -> LocalizedMsg {
 
 /// Says why a tally has too few votes, such as "no majority".
 pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
-    let (count, refusers) = (tally.count(), tally.refusers());
+    let count = tally.count();
+    let refusers = tally.refusers();
     // No votes are the reason only if they rule out a quorum, or would have completed one.
     let are_refusals_decisive =
         tally.is_outvoted() || !refusers.is_empty() && tally.is_quorum(tally.yes.union(refusers));

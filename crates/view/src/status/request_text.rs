@@ -203,7 +203,8 @@ fn describe_commit(
 }
 
 fn describe_quorum(tally: &Tally, request: LocalizedMsg, vocabulary: &Vocabulary) -> LocalizedMsg {
-    let (votes, nodes) = (describe_votes(tally), tally.counted_voters());
+    let votes = describe_votes(tally);
+    let nodes = tally.counted_voters();
     if let Some(quorum) = tally.quorum_name() {
         msg!(
             "status.quorum.set",

@@ -194,7 +194,8 @@ pub(super) fn describe_vote(view: &TallyView, vocabulary: &Vocabulary) -> Wordin
 
 /// Describes a vote in progress, such as "Votes for x = 7: 2 of 5, 3 needed."
 fn describe_count(view: &TallyView, vocabulary: &Vocabulary) -> LocalizedMsg {
-    let (mut title, count) = (view.title.clone(), view.tally.count_label());
+    let mut title = view.title.clone();
+    let count = view.tally.count_label();
     if vocabulary.names_collector {
         title = msg!(
             "stage.tally.at_node",

@@ -78,7 +78,8 @@ fn broadcasts_are_listed_without_an_order() {
     act(&mut run, Action::Isolate(NodeId(3)));
     for (client, node, value) in [(A, NodeId(0), 2), (B, NodeId(3), 3)] {
         act(&mut run, Action::PlaceClient { client, node });
-        let (node, command) = (Some(node), Command::Write { key: Key(0), value });
+        let node = Some(node);
+        let command = Command::Write { key: Key(0), value };
         act(
             &mut run,
             Action::RequestOnce {
@@ -135,9 +136,12 @@ fn both_failed_writes_are_reported_until_the_heal() {
 #[test]
 fn unfinished_write_is_listed_where_it_was_sent() {
     let mut run = cluster(("register", &[("anti_entropy", "yes")]), 5);
-    let (client, node, value) = (B, NodeId(4), 2);
+    let client = B;
+    let node = NodeId(4);
+    let value = 2;
     act(&mut run, Action::PlaceClient { client, node });
-    let (node, command) = (Some(node), Command::Write { key: Key(0), value });
+    let node = Some(node);
+    let command = Command::Write { key: Key(0), value };
     act(
         &mut run,
         Action::RequestOnce {

@@ -43,7 +43,8 @@ fn liveness(run: &Run) -> PropertyState {
 
 fn submit_write(run: &mut Run, value: u32) {
     let command = Command::Write { key: Key(0), value };
-    let (client, node) = (ClientId(0), None);
+    let client = ClientId(0);
+    let node = None;
     run.act(Action::Request {
         client,
         node,

@@ -346,7 +346,8 @@ fn count_of_a_grid_names_the_line_that_it_needs() {
 
 #[test]
 fn threshold_at_rest_is_that_of_the_next_write() {
-    let (mut checked, mut wrong) = (0, Vec::new());
+    let mut checked = 0;
+    let mut wrong = Vec::new();
     for entry in all_scenarios() {
         let mut scenario = entry.scenario();
         scenario.schedule.clear();

@@ -284,7 +284,9 @@ fn register_write_with_a_lower_version_is_not_said_to_be_rolled_back() {
 fn peers_that_get_a_proposal_one_by_one_share_a_commit_bar() {
     let mut run = cluster(PEERS, 5);
     for node in 1..4 {
-        let (from, to, both) = (NodeId(0).into(), NodeId(node).into(), true);
+        let from = NodeId(0).into();
+        let to = NodeId(node).into();
+        let both = true;
         act(&mut run, Action::Cut { from, to, both });
     }
     request_at(&mut run, A, 0, write_command(2));
@@ -322,7 +324,9 @@ fn timeout_of_a_client_is_drawn_in_its_place_and_judges_no_open_count() {
 #[test]
 fn no_tolerance_is_promised_while_it_depends_on_the_contacted_node() {
     let mut run = cluster(PEERS, 5);
-    let (from, to, both) = (NodeId(2).into(), NodeId(3).into(), true);
+    let from = NodeId(2).into();
+    let to = NodeId(3).into();
+    let both = true;
     act(&mut run, Action::Cut { from, to, both });
     assert_eq!(diagnosed_status(&run).advice, None);
 }

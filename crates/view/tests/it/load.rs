@@ -41,7 +41,9 @@ fn write(key: Key) -> Action {
 }
 
 fn set_cut(a: u8, b: u8, is_cut: bool) -> Action {
-    let (from, to, both) = (NodeId(a - 1).into(), NodeId(b - 1).into(), true);
+    let from = NodeId(a - 1).into();
+    let to = NodeId(b - 1).into();
+    let both = true;
     if is_cut {
         Action::Cut { from, to, both }
     } else {
@@ -192,7 +194,8 @@ fn handover_neither_commits_nor_destroys_a_partial_write() {
     ]
     .concat();
     let mut run = idle_register(&params);
-    let (old_owner, spare) = (NodeId(2), NodeId(8));
+    let old_owner = NodeId(2);
+    let spare = NodeId(8);
     let partial_write = Action::RequestOnce {
         client: ClientId(0),
         node: Some(old_owner),

@@ -55,7 +55,8 @@ fn waiting_messages_are_grouped_by_broadcast_newest_first() {
 #[test]
 fn each_paused_timer_fires_under_its_own_name() {
     let mut run = forgotten_vote(4_500);
-    let (node, to) = (NodeId(0), Endpoint::Node(NodeId(2)).into());
+    let node = NodeId(0);
+    let to = Endpoint::Node(NodeId(2)).into();
     for action in [
         Action::Equivocate { node, to },
         catalog::write_at(0, 7).action,

@@ -14,13 +14,16 @@ const LINKS: [(u8, u8); 6] = [(0, 1), (0, 2), (0, 3), (1, 2), (1, 3), (2, 3)];
 fn client_belongs_to_a_side_if_and_only_if_it_reaches_no_other() {
     let mut scenario = scenario_with("kafka_isr", &[("nodes", "3")]);
     scenario.schedule.clear();
-    let (client, node) = (ClientId(0), NodeId(0));
+    let client = ClientId(0);
+    let node = NodeId(0);
     for cuts in 0..1 << LINKS.len() {
         let mut run = open_scenario(&scenario);
         act(&mut run, Action::PlaceClient { client, node });
         for (bit, (a, b)) in LINKS.into_iter().enumerate() {
             if cuts & (1 << bit) != 0 {
-                let (from, to, both) = (NodeId(a).into(), NodeId(b).into(), true);
+                let from = NodeId(a).into();
+                let to = NodeId(b).into();
+                let both = true;
                 act(&mut run, Action::Cut { from, to, both });
             }
         }

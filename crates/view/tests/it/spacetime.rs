@@ -46,7 +46,8 @@ fn restart_of_a_primary_is_no_election() {
     let mut scenario = default_for_protocol("primary_backup");
     scenario.schedule.clear();
     let mut run = open(&scenario).expect("the scenario is valid");
-    let (crash, end) = (Micros::from_millis(500), Micros::from_millis(600));
+    let crash = Micros::from_millis(500);
+    let end = Micros::from_millis(600);
     run.advance_to(crash);
     for action in [Action::Kill(NodeId(0)), Action::Restart(NodeId(0))] {
         run.act(action).expect("the action applies");

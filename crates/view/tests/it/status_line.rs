@@ -15,7 +15,8 @@ use quorate_view::status::{StatusLine, status};
 /// votes with its count, and the state of the phase chart.
 fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChartState>) {
     let mut run = open(scenario).expect("the scenario is valid");
-    let (mut counts, mut chart) = (Vec::new(), Vec::new());
+    let mut counts = Vec::new();
+    let mut chart = Vec::new();
     run.advance_to(Micros::from_millis(3_000));
     let end = run.position().step;
     for step in 0..=end {
@@ -49,7 +50,8 @@ fn count_advances_one_vote_at_a_time() {
             let (counts, _) = first_three_seconds(&scenario);
             assert!(counts.iter().any(|(_, yes)| *yes > 1), "{id}");
             for pair in counts.windows(2) {
-                let ((collector, before), (next_collector, after)) = (&pair[0], &pair[1]);
+                let (collector, before) = &pair[0];
+                let (next_collector, after) = &pair[1];
                 let jumps = collector == next_collector && *after > before + 1;
                 assert!(!jumps, "{id}: {collector:?} from {before} to {after}");
             }

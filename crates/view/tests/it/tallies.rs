@@ -37,7 +37,8 @@ fn leader(run: &Run) -> Option<NodeId> {
 }
 
 fn write(node: Option<NodeId>, value: u32) -> Action {
-    let (client, key) = (ClientId(0), Key(0));
+    let client = ClientId(0);
+    let key = Key(0);
     let command = Command::Write { key, value };
     Action::RequestOnce {
         client,
@@ -56,7 +57,8 @@ fn describe(view: &TallyView) -> String {
 
 /// Checks the tallies of a node against their own requirements and against the node's role.
 fn check_tallies(run: &Run, node: &NodeDetail, context: &str) {
-    let (kind, awaited) = (node.view.kind, awaited_keys(run, node.id));
+    let kind = node.view.kind;
+    let awaited = awaited_keys(run, node.id);
     for TallyView { tally, .. } in run.tallies_of(node.id) {
         let has_quorum = tally.is_quorum(tally.yes);
         let is_consistent = match (tally.outcome, tally.subject) {

@@ -127,7 +127,8 @@ fn read_is_reported_and_called_stale_if_it_has_missed_a_write() {
             "Stale read. Client B read x = 1, although x = 2 had been acknowledged.",
         ),
     ] {
-        let (node, command) = (None, Command::Read { key: Key(0) });
+        let node = None;
+        let command = Command::Read { key: Key(0) };
         let read = Action::RequestOnce {
             client,
             node,
@@ -170,7 +171,8 @@ fn observers_are_not_counted_as_progress_toward_a_quorum() {
 fn read_at_an_isolated_raft_leader_counts_its_heartbeat_replies() {
     let mut run = cluster(("raft", &[("reads", "index")]), 5);
     cut_off_leader(&mut run, 2);
-    let (client, command) = (B, Command::Read { key: Key(0) });
+    let client = B;
+    let command = Command::Read { key: Key(0) };
     let node = Some(nodes_from_leader(&run)[0]);
     act(
         &mut run,
@@ -309,7 +311,8 @@ fn tolerated_failures_follow_a_membership_change() {
     ] {
         let mut run = cluster(("raft", mode), 5);
         let nodes = nodes_from_leader(&run);
-        let (node, command) = (nodes[0], AdminCommand::Remove(nodes[4]));
+        let node = nodes[0];
+        let command = AdminCommand::Remove(nodes[4]);
         act(&mut run, Action::Admin { node, command });
         let key = run.probe_cache_key();
         for millis in [10, 1_000] {
@@ -317,7 +320,8 @@ fn tolerated_failures_follow_a_membership_change() {
             let Some(Advice::Available { tolerance, .. }) = diagnosed_status(&run).advice else {
                 panic!("{mode:?}: the cluster is available");
             };
-            let (count, all_up) = (1, true);
+            let count = 1;
+            let all_up = true;
             assert_eq!(
                 tolerance,
                 Some(Tolerance::Failures { count, all_up }),

@@ -94,7 +94,8 @@ impl Consensus {
         let Some(proposal) = self.proposals.iter_mut().find(|proposal| proposal.id == id) else {
             return Ok(());
         };
-        let (client, value) = (id.client, proposal.value);
+        let client = id.client;
+        let value = proposal.value;
         proposal.is_refused = response == Response::Failed;
         let is_decided = self.decided == Some(value);
         match response {

@@ -157,7 +157,8 @@ impl Driver<'_> {
     }
 
     fn is_cut_off(&self) -> bool {
-        let (check, cluster) = (self.check, &self.cluster);
+        let check = self.check;
+        let cluster = &self.cluster;
         let extra_requests = u64::from(check.requests.streak) + u64::from(check.faults.preemptions);
         let scale = 1 + extra_requests / REQUESTS_PER_LIMIT;
         cluster.work >= scale * MAX_RUN_WORK_EVENTS * EVENT_COST
@@ -166,7 +167,8 @@ impl Driver<'_> {
 
     /// Applies the faults, requests and delays of the current moment.
     fn act(&mut self) -> Result<(), Violation> {
-        let (cluster, clients) = (&mut self.cluster, &mut self.clients);
+        let cluster = &mut self.cluster;
+        let clients = &mut self.clients;
         clients.check_deadlines(cluster, self.faults.last_change_at)?;
         self.faults.apply_due_repairs(cluster);
         if let (Some(active), Phase::Requests) = (cluster.buffer.active_node.take(), self.phase) {
@@ -258,7 +260,8 @@ impl Driver<'_> {
 
     /// Ends the delays of the messages that ambush a node, or that waited for another request.
     fn release_delayed_messages(&mut self) {
-        let (buffer, now) = (&self.cluster.buffer, self.cluster.now());
+        let buffer = &self.cluster.buffer;
+        let now = self.cluster.now();
         let is_released = |message: &Sent| match &self.delays {
             Some(delays) => {
                 (buffer.changed_nodes.contains(message.to) || buffer.has_calls_from(message.to))
@@ -283,7 +286,8 @@ impl Driver<'_> {
                 chosen = delays.choose(cluster);
             }
             for (sent, by) in chosen {
-                let (message, until) = (sent.key, cluster.now().saturating_add(by));
+                let message = sent.key;
+                let until = cluster.now().saturating_add(by);
                 if !self.omitted_delays.contains(&message) {
                     cluster.apply(Action::Delay { message, by });
                     self.delayed.push((sent, until));

@@ -84,7 +84,8 @@ impl Election {
     }
 
     fn on_lead(&mut self, cluster: &Cluster, node: NodeId, term: u32) -> Result<(), Violation> {
-        let (record, now) = (&mut self.nodes[node.index()], cluster.now());
+        let record = &mut self.nodes[node.index()];
+        let now = cluster.now();
         if record
             .leadership
             .is_some_and(|earlier| earlier.term >= term)

@@ -113,10 +113,8 @@ impl Judge {
         node: NodeId,
         event: ProtocolEvent,
     ) -> Result<(), Violation> {
-        let (protocol, durable) = (
-            &cluster.world.protocol,
-            &cluster.world.nodes[node.index()].durable,
-        );
+        let protocol = &cluster.world.protocol;
+        let durable = &cluster.world.nodes[node.index()].durable;
         if let (Some(error), Some(violation)) =
             (&durable.error, protocol.invariant_violation(durable))
         {

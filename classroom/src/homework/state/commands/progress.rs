@@ -85,7 +85,8 @@ impl Controller<'_> {
     }
 
     pub(crate) fn import_progress(&mut self, imported: StudentProgress) {
-        let (lessons, programs) = (imported.lessons.len(), imported.programs.len());
+        let lessons = imported.lessons.len();
+        let programs = imported.programs.len();
         let programs = programs + usize::from(imported.own_program.is_some());
         let slot = self.scene().program_slot();
         let program_before = self.classroom.programs.current(&slot);

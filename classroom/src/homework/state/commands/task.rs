@@ -82,7 +82,8 @@ impl Controller<'_> {
             .activity
             .task_mut()
         {
-            let (job_ids, effects) = (&mut player.job_ids, &mut player.effects);
+            let job_ids = &mut player.job_ids;
+            let effects = &mut player.effects;
             let check = TaskCheck::start(&attempt.task, &source, job_ids, effects)?;
             self.classroom.check_jobs.extend(check.running_jobs());
             (attempt.check, attempt.solved) = (Some(check), false);

@@ -23,7 +23,8 @@ pub(super) struct GradingResultsProps {
 #[component]
 pub(super) fn GradingResults(props: &GradingResultsProps) -> Html {
     let context = use_app_context();
-    let (gradebook, lang) = (&props.gradebook, context.lang);
+    let gradebook = &props.gradebook;
+    let lang = context.lang;
     let shown = use_state_eq(|| GradeTable::Submissions);
     let tab = |table: GradeTable, label: TextKey, id: &'static str| {
         let pressed = (*shown == table).to_string();

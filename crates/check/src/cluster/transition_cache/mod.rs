@@ -151,7 +151,8 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
     /// Starts all actors. Returns their state ids, the ids of the messages sent, and the history
     /// events.
     pub(crate) fn start(&mut self) -> (Vec<u32>, Vec<u32>, Vec<HistoryEvent>) {
-        let (mut actor_states, mut step_output) = (Vec::new(), StepOutput::default());
+        let mut actor_states = Vec::new();
+        let mut step_output = StepOutput::default();
         for node in (0..self.protocol.size()).map(NodeId) {
             let durable = self.protocol.initial_durable();
             let local = self.start_node(node, durable, None, &mut step_output);
@@ -314,7 +315,8 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
                 else {
                     unreachable!("nodes only send responses to clients")
                 };
-                let (id, response) = (*id, *response);
+                let id = *id;
+                let response = *response;
                 self.clients
                     .on_response(client, from, Reply { id, response }, &mut output);
             }

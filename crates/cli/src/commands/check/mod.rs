@@ -59,7 +59,8 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     });
     let mutations = mutation::grade_mutants(&pool, &tasks.collect::<Vec<_>>());
 
-    let (mut any_invalid, mut all_passed) = (false, true);
+    let mut any_invalid = false;
+    let mut all_passed = true;
     let mut seen_ids: Vec<(&DocumentId, &Input)> = Vec::new();
     for ((input, report), mutation) in inputs.iter().zip(&reports).zip(&mutations) {
         let mut warnings = Vec::new();
@@ -93,7 +94,8 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         }
     }
     if interrupt::is_requested() {
-        let (checked, total) = (reports.len(), inputs.len());
+        let checked = reports.len();
+        let total = inputs.len();
         output::note(format_args!(
             "interrupted: checked {checked} of {total} files"
         ));

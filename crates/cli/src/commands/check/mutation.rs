@@ -35,7 +35,8 @@ pub fn grade_mutants(pool: &ThreadPool, tasks: &[Option<&Task>]) -> Vec<Mutation
     let mut verdicts = verdicts.into_iter();
     let mut reports = vec![MutationReport::default(); tasks.len()];
     for (index, _, mutant) in mutants {
-        let (report, verdict) = (&mut reports[index], verdicts.next());
+        let report = &mut reports[index];
+        let verdict = verdicts.next();
         report.mutant_count += 1;
         report.graded_count += usize::from(verdict.is_some());
         if verdict == Some(CheckVerdict::Passed) {
@@ -50,7 +51,8 @@ impl MutationReport {
         if self.mutant_count == 0 {
             return Ok(());
         }
-        let (survived, graded) = (self.survivors.len(), self.graded_count);
+        let survived = self.survivors.len();
+        let graded = self.graded_count;
         write!(
             out,
             "  {survived} of {graded} mutants of the solution survived"

@@ -164,7 +164,8 @@ impl Args {
                 BudgetKind::Skew => (budgets.get(BudgetKind::Tick) > 0, "a budget of ticks"),
                 _ => continue,
             };
-            let (name, is_unused) = (kind.name(), budgets.get(kind) == 0);
+            let name = kind.name();
+            let is_unused = budgets.get(kind) == 0;
             ensure!(
                 can_occur || is_unused,
                 "--budget {name} needs {requirement}"

@@ -55,7 +55,8 @@ pub fn replay_all(
             let until = last_action.saturating_add(TRAILING_TIME);
             confirm_violation(candidate, property, until)
         };
-        let (protocol, clients) = (model.protocol(), model.clients());
+        let protocol = model.protocol();
+        let clients = model.clients();
         let (scheduled, file) =
             schedule_trace_with(protocol, clients, scenario, from, &steps, confirm)?;
         Some(Replay {

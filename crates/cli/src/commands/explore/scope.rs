@@ -67,7 +67,8 @@ impl Scope {
         };
         writeln!(out, "scope:    from {start}, with {requests}")?;
         for missed in &self.missed {
-            let (id, time) = (missed.property, format_duration(missed.at, Lang::En));
+            let id = missed.property;
+            let time = format_duration(missed.at, Lang::En);
             writeln!(out, "missed:   the run itself violates {id} at {time}")?;
             for reason in reasons(missed) {
                 writeln!(out, "          {reason}")?;

@@ -139,7 +139,8 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     if !shows_notices || out_file.is_some() {
         report::print_notices(&gradebook, lang);
     }
-    let (graded, total) = (gradebook.graded_count(), gradebook.submissions().len());
+    let graded = gradebook.graded_count();
+    let total = gradebook.submissions().len();
     if output_format == OutputFormat::Gradescope && gradebook.totals(lang).rows.len() > 1 {
         output::note(format_args!(
             "warning: Gradescope results are for one student; the best program for each task counts"

@@ -126,7 +126,8 @@ impl Report<'_> {
         };
         let (call, returned) = file.times[index];
         let returned = returned.map_or("?".to_owned(), |time| time.to_string());
-        let (line, client) = (file.lines[index], &file.clients[operation.client as usize]);
+        let line = file.lines[index];
+        let client = &file.clients[operation.client as usize];
         writeln!(
             out,
             "  line {line}: client {client}, {call}..{returned}, {action}"

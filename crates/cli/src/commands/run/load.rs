@@ -64,7 +64,8 @@ impl LoadReport {
 
     pub(super) fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
         let figure = |value: Option<f64>| value.map_or("-".to_owned(), |it| format!("{it:.1}"));
-        let (throughput, capacity) = (figure(self.throughput), figure(self.capacity));
+        let throughput = figure(self.throughput);
+        let capacity = figure(self.capacity);
         let latency = figure(self.mean_latency_us.map(|micros| micros / 1_000.0));
         writeln!(
             out,

@@ -217,7 +217,8 @@ impl Report {
         }
         writeln!(out)?;
         for property in &self.properties {
-            let (id, status) = (&property.id, property.status);
+            let id = &property.id;
+            let status = property.status;
             writeln!(out, "{id:<12} {status:<14} {}", property.explanation)?;
         }
         writeln!(out)?;
@@ -230,14 +231,17 @@ impl Report {
         for expectation in self.unmet.iter().flatten() {
             writeln!(out, "\nunmet expectation: {expectation}")?;
         }
-        let (events, at_us, hash) = (self.events, self.at_us, &self.hash);
+        let events = self.events;
+        let at_us = self.at_us;
+        let hash = &self.hash;
         writeln!(out, "\n{events} events, {at_us} µs, hash {hash}")
     }
 }
 
 impl Operation {
     fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
-        let (client, command) = (self.client, &self.command);
+        let client = self.client;
+        let command = &self.command;
         write!(out, "{client} {command} called at {} µs", self.called_at_us)?;
         if let Some(returned) = self.returned_at_us {
             write!(out, ", returned at {returned} µs")?;

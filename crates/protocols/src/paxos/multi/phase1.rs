@@ -121,7 +121,8 @@ impl StepContext<'_, MultiPaxos> {
         if !rules::has_promise_quorum(self.out, &self.config.0, *promised_by) {
             return self.report_promises(TallyOutcome::Open);
         }
-        let (ballot, reported) = (*ballot, std::mem::take(highest_accepted));
+        let ballot = *ballot;
+        let reported = std::mem::take(highest_accepted);
         self.report_promises(TallyOutcome::Elected);
         let applied = self.durable.log.applied_end();
         *self.volatile = Volatile::Leader {
@@ -160,7 +161,8 @@ impl StepContext<'_, MultiPaxos> {
             ..
         } = *self.volatile
         {
-            let (config, votes) = (&self.config.0, (promised_by, rejected_by));
+            let config = &self.config.0;
+            let votes = (promised_by, rejected_by);
             self.out
                 .report_tally(|| config.promise_tally(ballot, None, votes, outcome));
         }

@@ -53,7 +53,8 @@ impl StepContext<'_, MultiPaxos> {
         else {
             unreachable!("only a leader proposes")
         };
-        let (ballot, log) = (*ballot, &self.durable.log);
+        let ballot = *ballot;
+        let log = &self.durable.log;
         if log.is_decided(slot) {
             *next_slot = (*next_slot).max(slot + 1);
             return;
@@ -150,10 +151,8 @@ impl StepContext<'_, MultiPaxos> {
         let config = &self.config.0;
         let has_quorum = rules::has_accept_quorum(self.out, config, proposal.accepted_by);
         self.out.report_tally(|| {
-            let (value, votes) = (
-                (ballot, proposal.log_command),
-                (proposal.accepted_by, NodeSet::EMPTY),
-            );
+            let value = (ballot, proposal.log_command);
+            let votes = (proposal.accepted_by, NodeSet::EMPTY);
             let outcome = TallyOutcome::Committed.when(has_quorum);
             config.accept_tally(value, slot, votes, outcome)
         });

@@ -39,7 +39,8 @@ impl SinglePaxos {
         let ballot = |round| Ballot { round, node };
         instance.promised = ballot(acceptor.promised);
         if let Some(proposal) = acceptor.accepted {
-            let (key, value) = (Key(0), proposal.value);
+            let key = Key(0);
+            let value = proposal.value;
             let log_command = LogCommand {
                 request: None,
                 command: Command::Write { key, value },

@@ -337,8 +337,10 @@ impl StepContext<'_, SinglePaxos> {
     /// Reports the replies to the current phase of the proposal for `key`.
     fn report_replies(&mut self, key: Key, outcome: TallyOutcome) {
         self.out.report_tallies(|| {
-            let (config, proposal) = (&self.config.0, self.volatile.proposals.get(&key)?);
-            let (ballot, slot) = (proposal.ballot, key.0.into());
+            let config = &self.config.0;
+            let proposal = self.volatile.proposals.get(&key)?;
+            let ballot = proposal.ballot;
+            let slot = key.0.into();
             let votes = (proposal.acks, proposal.rejections);
             match proposal.phase {
                 ProposerPhase::Prepare { .. } => Some(Tally {

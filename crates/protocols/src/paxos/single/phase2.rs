@@ -150,7 +150,8 @@ impl StepContext<'_, SinglePaxos> {
             return;
         };
         proposal.rejections.insert(from);
-        let (phase, rejections) = (proposal.phase, proposal.rejections);
+        let phase = proposal.phase;
+        let rejections = proposal.rejections;
         let remaining = NodeSet::all(self.config.0.nodes()).difference(rejections);
         let is_preempted = match phase {
             ProposerPhase::Prepare { .. } => !self.config.0.is_phase1_quorum(remaining),

@@ -38,7 +38,9 @@ impl StepContext<'_, BallotlessVote> {
     /// them may have learned more.
     fn query(&mut self, index: usize) {
         let read = &self.volatile.reads[index];
-        let (id, key, replied) = (read.id, read.key, read.replies.nodes());
+        let id = read.id;
+        let key = read.key;
+        let replied = read.replies.nodes();
         let mut targets = NodeSet::all(self.config.0.nodes).without(self.me);
         if replied.len() < self.config.0.quorum_size() {
             targets = targets.difference(replied);

@@ -59,7 +59,8 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     pub(super) fn count_refusal(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
-        let (nodes, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
+        let nodes = self.config.0.nodes;
+        let quorum_size = self.config.0.quorum_size();
         if let Some(proposal) = self.volatile.proposal_mut(slot)
             && proposal.log_command == log_command
         {

@@ -148,7 +148,8 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     fn reject(&mut self, proposer: NodeId, slot: Slot) {
-        let (free_slot, content) = (self.durable.end(), self.durable.slot_content(slot));
+        let free_slot = self.durable.end();
+        let content = self.durable.slot_content(slot);
         // After an override, the slot can be free. The proposer then asks again.
         if slot < free_slot {
             self.out.send(
@@ -211,7 +212,8 @@ impl StepContext<'_, BallotlessVote> {
             .volatile
             .tally_mut(slot, log_command, self.durable.max_slots());
         tally.voters.insert(voter);
-        let (config, votes) = (&self.config.0, tally.voters);
+        let config = &self.config.0;
+        let votes = tally.voters;
         let quorum_size = config.quorum_size();
         let has_quorum = rules::has_commit_quorum(self.out, config, votes, quorum_size);
         self.report_votes(
@@ -312,7 +314,8 @@ impl StepContext<'_, BallotlessVote> {
     /// Counts a node that cannot vote for this node's proposal. Schedules a new attempt when a quorum
     /// first becomes impossible, or the proposal contested.
     pub(super) fn count_rejection(&mut self, from: NodeId, slot: Slot) {
-        let (nodes, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
+        let nodes = self.config.0.nodes;
+        let quorum_size = self.config.0.quorum_size();
         let Some(proposal) = self.volatile.proposal_mut(slot) else {
             return;
         };
@@ -320,7 +323,8 @@ impl StepContext<'_, BallotlessVote> {
         let was_contested = proposal.is_contested();
         let has_just_lost = proposal.rejected_by.insert(from)
             && nodes - proposal.rejected_by.len() + 1 == quorum_size;
-        let (log_command, is_contested) = (proposal.log_command, proposal.is_contested());
+        let log_command = proposal.log_command;
+        let is_contested = proposal.is_contested();
         self.report_votes(slot, log_command, quorum_size, TallyOutcome::Open);
         if has_just_lost {
             self.abandon_slot(slot, log_command);
@@ -377,7 +381,8 @@ impl StepContext<'_, BallotlessVote> {
             .cloned()
             .partition(|proposal| self.needs_new_slot(proposal));
         for proposal in &losing {
-            let (slot, log_command) = (proposal.slot, proposal.log_command);
+            let slot = proposal.slot;
+            let log_command = proposal.log_command;
             self.report_votes(slot, log_command, quorum_size, TallyOutcome::Abandoned);
             // A lost slot has been abandoned already.
             if !self.has_lost_slot(proposal) {
@@ -400,7 +405,8 @@ impl StepContext<'_, BallotlessVote> {
         let others = NodeSet::all(self.config.0.nodes).without(self.me);
         for proposal in &mut self.volatile.proposals {
             proposal.retries = proposal.retries.saturating_add(1);
-            let (slot, log_command) = (proposal.slot, proposal.log_command);
+            let slot = proposal.slot;
+            let log_command = proposal.log_command;
             let has_voted = proposal.votes_for.contains(self.me);
             for to in others
                 .difference(proposal.votes_for)

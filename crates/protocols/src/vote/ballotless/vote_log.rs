@@ -333,7 +333,8 @@ mod tests {
     fn late_decision_for_compacted_slot_takes_effect() {
         let first = (0, write(1, 1, 90));
         let rest = || (1..=LogLimits::default().retained).map(|slot| (slot, LogCommand::NOOP));
-        let (mut lagging, up_to_date) = (vote_log_with(rest()), vote_log_with([first]));
+        let mut lagging = vote_log_with(rest());
+        let up_to_date = vote_log_with([first]);
         assert_eq!(lagging.state().deduplicated_value(Key(0)), None);
         assert!(lagging.merge_compacted(&up_to_date.decisions()));
         assert_eq!(lagging.state().deduplicated_value(Key(0)), Some(90));

@@ -68,7 +68,8 @@ impl StepContext<'_, CoordinatorVote> {
             return self.query_for_coordinator();
         }
         self.begin_term();
-        let (term, from_slot) = (self.durable.current_term, self.durable.log.applied_end());
+        let term = self.durable.current_term;
+        let from_slot = self.durable.log.applied_end();
         *self.volatile = Volatile::Candidate {
             votes_granted: NodeSet::EMPTY.with(self.me),
             rejected_by: NodeSet::EMPTY,

@@ -156,7 +156,8 @@ impl StepContext<'_, CoordinatorVote> {
         if proposals.is_empty() {
             return;
         }
-        let (pending, term) = (proposals.clone(), self.durable.current_term);
+        let pending = proposals.clone();
+        let term = self.durable.current_term;
         for &Proposal { slot, voters, .. } in &pending {
             let entry = self.durable.log.get(slot);
             let log_command = entry
@@ -232,7 +233,8 @@ impl StepContext<'_, CoordinatorVote> {
         let entries = log
             .entries_from(from_slot)
             .filter(|(_, entry)| entry.decided);
-        let (snapshot, entries) = (log.snapshot_for(from_slot), entries.collect::<Vec<_>>());
+        let snapshot = log.snapshot_for(from_slot);
+        let entries = entries.collect::<Vec<_>>();
         if snapshot.is_some() || !entries.is_empty() {
             self.out.send(from, Message::Decided { snapshot, entries });
         }

@@ -19,7 +19,8 @@ impl StepContext<'_, CoordinatorVote> {
             return;
         };
         self.out.report_tally(|| {
-            let (term, voters) = (self.durable.current_term, NodeSet::all(self.config.0.nodes));
+            let term = self.durable.current_term;
+            let voters = NodeSet::all(self.config.0.nodes);
             Tally {
                 subject: Subject::Election { term },
                 request: None,
@@ -44,7 +45,8 @@ impl StepContext<'_, CoordinatorVote> {
         outcome: TallyOutcome,
     ) {
         self.out.report_tallies(|| {
-            let (slot, yes) = (proposal.slot, proposal.voters);
+            let slot = proposal.slot;
+            let yes = proposal.voters;
             let no = proposal.refused_by.difference(yes);
             let entry = self.durable.log.get(slot).filter(|entry| !entry.decided)?;
             Some(Tally {

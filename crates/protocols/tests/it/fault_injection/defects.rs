@@ -54,8 +54,10 @@ fn defects() -> Vec<Defect> {
     // a decided value, which is detected immediately.
     const LOST: &[PropertyId] = &[PropertyId::DecisionDurability];
     const LOST_AND_REPLACED: &[PropertyId] = &[PropertyId::DecisionDurability, PropertyId::Agreement];
-    let (majority, grid) = (QuorumSystem::Majority, QuorumSystem::Grid);
-    let (sizes, weighted) = (QuorumSystem::Sizes { q1: 2, q2: 4 }, QuorumSystem::Weighted { weight: 3 });
+    let majority = QuorumSystem::Majority;
+    let grid = QuorumSystem::Grid;
+    let sizes = QuorumSystem::Sizes { q1: 2, q2: 4 };
+    let weighted = QuorumSystem::Weighted { weight: 3 };
     let atomic = short_timeout_register;
 
     vec![

@@ -180,7 +180,8 @@ impl<P: Inspect> FaultRun<P> {
         let answered = harness.run_until_answered(info.response_deadline).is_some();
         let converged = harness.converges(&info);
 
-        let (monitor, consistency) = (&harness.monitor, &harness.consistency);
+        let monitor = &harness.monitor;
+        let consistency = &harness.consistency;
         let violations = monitor.violations().iter();
         let mut violated: BTreeSet<_> = violations
             .map(|violation| violation.kind.property())

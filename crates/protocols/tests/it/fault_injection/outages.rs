@@ -168,7 +168,8 @@ impl OutageRun {
         workload: &str,
         step: impl Fn(&mut Self),
     ) -> Result<(), String> {
-        let (start, first) = (self.harness.world.now(), self.harness.history.len());
+        let start = self.harness.world.now();
+        let first = self.harness.history.len();
         let has_write_once_keys = self.info.has_write_once_keys;
         let is_success = |request: &ClientOperation| match request.answered {
             Some((_, Response::Failed)) => has_write_once_keys,
@@ -189,7 +190,8 @@ impl OutageRun {
     }
 
     fn repair_bare_quorum(&mut self) -> NodeSet {
-        let (mut quorum, mut untried) = (self.all_nodes, self.all_nodes);
+        let mut quorum = self.all_nodes;
+        let mut untried = self.all_nodes;
         while let Some(node) = self.pick(untried.iter()) {
             untried.remove(node);
             if can_serve(&self.harness.world, quorum.without(node)) {

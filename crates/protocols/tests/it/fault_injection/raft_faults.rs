@@ -72,7 +72,8 @@ pub fn unstable_leader(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng) {
         harness.act(Action::Kill(node));
     }
     harness.act(Action::HealAll);
-    let (restarted, candidate) = (any_node(harness, rng), any_node(harness, rng));
+    let restarted = any_node(harness, rng);
+    let candidate = any_node(harness, rng);
     harness.act(Action::Restart(restarted));
     harness.act(Action::FireTimer {
         node: candidate,
@@ -169,7 +170,8 @@ pub fn competing_candidates(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng
 /// A candidate starts another election just after a node has voted for it, and so does that voter.
 pub fn impatient_candidate(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng) {
     let nodes = shuffled(harness, rng);
-    let (candidate, voter) = (nodes[0], nodes[1]);
+    let candidate = nodes[0];
+    let voter = nodes[1];
     let time_out = |node| Action::FireTimer { node, timer: 0 };
     harness.heal();
     harness.act(time_out(candidate));

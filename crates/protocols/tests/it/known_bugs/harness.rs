@@ -223,7 +223,8 @@ impl CheckCase {
                     && state.status == PropertyStatus::Violated
             })
         };
-        let (protocol, clients) = (model.protocol(), model.clients());
+        let protocol = model.protocol();
+        let clients = model.clients();
         schedule_trace_with(
             protocol,
             clients,

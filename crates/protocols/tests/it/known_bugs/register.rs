@@ -108,7 +108,9 @@ fn missing_version_check_lets_old_write_win() {
 /// Node 4 joins and takes y over from node 1, while a client writes y and reads it back.
 fn join_during_write() -> CheckCase {
     let params = [("replicas", "3"), ("placement", "ring"), ("spare", "yes")];
-    let (key, client, spare) = (Key(1), ClientId(0), NodeId(3));
+    let key = Key(1);
+    let client = ClientId(0);
+    let spare = NodeId(3);
     small_cluster("register", 4, &params)
         .request(client, NodeId(1), Command::Write { key, value: 4 })
         .request(client, spare, Command::Read { key })
@@ -140,7 +142,8 @@ fn coordinator_that_changes_rings_counts_each_copy_once() {
         ("spare", "yes"),
         ("read_before_write", "no"),
     ];
-    let (key, client) = (Key(1), ClientId(0));
+    let key = Key(1);
+    let client = ClientId(0);
     // The spare is no replica in the old ring, so it has no acknowledgment of its own.
     small_cluster("register", 4, &params)
         .request(client, NodeId(3), Command::Write { key, value: 4 })

@@ -44,7 +44,8 @@ fn single_node(me: u8) -> TestNode<SinglePaxos> {
 /// a value in ballot 2.1.
 #[test]
 fn acceptor_rejects_ballots_below_its_promise() {
-    let (old, promised) = (ballot(2, 1), ballot(3, 2));
+    let old = ballot(2, 1);
+    let promised = ballot(3, 2);
     let acceptor = || {
         let mut node = single_node(4);
         node.receive(0, accept(old, other_write(4)));
@@ -197,7 +198,9 @@ fn value_is_chosen_when_quorum_accepts_in_one_ballot() {
 fn acceptances_of_an_earlier_ballot_do_not_count() {
     let mut node = single_node(0);
     node.submit(0, 1, write(1));
-    let (first, rival, second) = (ballot(1, 1), ballot(1, 5), ballot(2, 1));
+    let first = ballot(1, 1);
+    let rival = ballot(1, 5);
+    let second = ballot(2, 1);
     node.receive(1, promise(first, None))
         .receive(2, promise(first, None));
     for from in [2, 3, 4] {
@@ -264,7 +267,8 @@ fn proposer_retries_only_when_quorum_is_impossible() {
         let mut node = single_node(0);
         node.protocol.0.back_off = back_off;
         node.submit(0, 1, write(1));
-        let (own_ballot, higher) = (ballot(1, 1), ballot(1, 3));
+        let own_ballot = ballot(1, 1);
+        let higher = ballot(1, 3);
         node.receive(2, rejected(own_ballot, higher))
             .receive(3, rejected(own_ballot, higher));
         assert!(

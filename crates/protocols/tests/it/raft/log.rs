@@ -126,7 +126,8 @@ fn only_current_term_entries_commit_by_count() {
     // Deliver the vote, but drop the no-op of term 3.
     cluster.deliver_filtered(&[0, 2], is_not_append);
     assert!(cluster.is_leader(0));
-    let (term, round) = (3, 0);
+    let term = 3;
+    let round = 0;
     let message = |match_index| Message::AppendAccepted {
         term,
         match_index,

@@ -81,7 +81,8 @@ fn read_waits_for_commit_in_current_term() {
         let Role::Leader(leader) = &cluster.nodes[0].volatile.role else {
             unreachable!("node 0 is the leader")
         };
-        let (round, term) = (leader.round, cluster.term(0));
+        let round = leader.round;
+        let term = cluster.term(0);
         cluster.in_flight.clear();
         for from in [NodeId(1), NodeId(2)] {
             let message = Message::AppendRejected {

@@ -26,7 +26,8 @@ impl TestCluster {
             command,
             replicas: Some(nodes(chosen)),
         });
-        let (mut queried, mut stored) = (Vec::new(), Vec::new());
+        let mut queried = Vec::new();
+        let mut stored = Vec::new();
         for round in 0..20_000 {
             let last = self.harness.history.last();
             if round >= 400 && last.is_some_and(|request| request.answered.is_some()) {
@@ -113,7 +114,10 @@ fn write_back_reaches_replicas_that_were_not_chosen() {
 #[test]
 fn coordinator_is_the_lowest_chosen_node_in_reach_or_else_the_usual_one() {
     for (chosen, expected) in [(&[2, 3, 4, 5][..], NodeId(3)), (&[2, 3], NodeId(0))] {
-        let (client, node, command, replicas) = (CLIENT, None, READ, Some(nodes(chosen)));
+        let client = CLIENT;
+        let node = None;
+        let command = READ;
+        let replicas = Some(nodes(chosen));
         for request in [
             Action::Request {
                 client,

@@ -210,7 +210,8 @@ impl FlowLayout {
     /// Returns the edge from the result up one of the lanes to a client.
     pub fn reply_edge(&self, chart: &ChartLayout, port: &Port) -> Route {
         let direction = chart.outward(port, self.charts.len() == 1);
-        let (lane, card) = (chart.lane(direction), port.bounds);
+        let lane = chart.lane(direction);
+        let card = port.bounds;
         let start = chart.result.center() + point(direction * chart.result.w / 2.0, 0.0);
         // A shared client can be right above the lane.
         let end = card.clamp(point(lane, card.center().y));

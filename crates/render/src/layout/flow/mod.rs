@@ -111,7 +111,9 @@ impl DiamondSize {
 
     /// Returns about how far `p` lies outside of a diamond.
     pub(crate) fn distance(self, center: Point, p: Point) -> f64 {
-        let (x, y, offset) = (self.width / 2.0, self.height / 2.0, p - center);
+        let x = self.width / 2.0;
+        let y = self.height / 2.0;
+        let offset = p - center;
         let excess = offset.x.abs() / x + offset.y.abs() / y - 1.0;
         (excess * x * y / point(x, y).length()).max(0.0)
     }

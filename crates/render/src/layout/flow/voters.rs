@@ -58,7 +58,8 @@ impl StageLayout {
     /// Places the nodes of all charts, and returns the size that their diamonds share.
     pub(super) fn place_voters(&mut self, charts: &mut [(ChartLayout, Rows)]) -> DiamondSize {
         let most = charts.iter().map(|(chart, _)| chart.nodes.len()).max();
-        let (most, rows) = (most.unwrap_or(1), charts[0].1);
+        let most = most.unwrap_or(1);
+        let rows = charts[0].1;
         if let Some(columns) = self.grid_width {
             return self.place_in_grids(charts, columns);
         }
@@ -78,10 +79,8 @@ impl StageLayout {
                 let cell = rows.voters.cell_in_row(index, count, pitch, 0.0);
                 self.place_diamond(node, cell, size);
                 // The role is left of the edge, and stays clear of the neighbor's.
-                let (right, top) = (
-                    cell.center().x - ROLE_GAP,
-                    self.nodes[node.index()].center.y,
-                );
+                let right = cell.center().x - ROLE_GAP;
+                let top = self.nodes[node.index()].center.y;
                 let width = (pitch - 2.0 * ROLE_GAP).min(MAX_ROLE_WIDTH);
                 let x = (right - width).max(rows.voters.x - overhang);
                 self.labels[node.index()].tag = Some(Rect {

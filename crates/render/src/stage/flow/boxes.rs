@@ -22,7 +22,8 @@ const VACANT_PAINT: Paint = Paint::fill(ColorToken::Panel)
 
 impl ChartPainter<'_> {
     pub(super) fn draw_collector(&self) -> ShapeGroup {
-        let (collector, bounds) = (&self.chart.collector, self.places.collector);
+        let collector = &self.chart.collector;
+        let bounds = self.places.collector;
         let node = collector
             .node
             .map(|node| &self.nodes.cluster.nodes[node.index()]);
@@ -63,7 +64,8 @@ impl ChartPainter<'_> {
     }
 
     pub(super) fn result_shapes(&self) -> Vec<Shape> {
-        let (result, bounds) = (&self.chart.result, self.places.result);
+        let result = &self.chart.result;
+        let bounds = self.places.result;
         let fill = fill(result.tone);
         let paint = fill.paint(ColorToken::Inactive, BORDER_WIDTH);
         let (paint, ink) = match result.tone {

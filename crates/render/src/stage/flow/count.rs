@@ -27,7 +27,8 @@ const SEATS_MARGIN: f64 = 7.0;
 impl ChartPainter<'_> {
     /// Returns one group whose first text is the count, and whose last is the result.
     pub(super) fn draw_count_and_result(&self) -> ShapeGroup {
-        let (count, bounds) = (&self.chart.count, self.places.count);
+        let count = &self.chart.count;
+        let bounds = self.places.count;
         let kind = match (count.tally(), fill(self.chart.result.tone)) {
             (None, _) => GroupKind::EmptyCount,
             (_, Fill::Solid(_)) => GroupKind::Quorum,
@@ -152,7 +153,8 @@ fn empty_row(required: u8, total: u8) -> SeatRow {
 }
 
 fn hexagon(bounds: Rect) -> Vec<Point> {
-    let (tip, middle) = (bounds.w * TIP_RATIO, bounds.center().y);
+    let tip = bounds.w * TIP_RATIO;
+    let middle = bounds.center().y;
     vec![
         point(bounds.x, middle),
         point(bounds.x + tip, bounds.y),

@@ -37,7 +37,8 @@ impl ChartPainter<'_> {
             .voters
             .iter()
             .find(|voter| voter.node == node.id)?;
-        let (size, center) = (self.flow.diamond, self.layout.nodes[node.id.index()].center);
+        let size = self.flow.diamond;
+        let center = self.layout.nodes[node.id.index()].center;
         let fill = match node.status {
             _ if !node.standing.is_member() => Fill::Absent,
             NodeStatus::Down => Fill::Hatched,

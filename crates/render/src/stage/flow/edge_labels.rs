@@ -14,7 +14,8 @@ const LABEL_SIZE: f64 = 14.0;
 
 impl ChartPainter<'_> {
     pub(super) fn edge_labels(&self) -> Vec<Shape> {
-        let (chart, places) = (&self.chart, self.places);
+        let chart = &self.chart;
+        let places = self.places;
         let mut labels = Vec::from_iter(self.broadcast_label());
         labels.extend(
             chart

@@ -62,11 +62,10 @@ pub(super) struct Edges {
 
 impl Edges {
     pub(super) fn arrow(&mut self, route: &Route, stroke: Stroke) {
-        let (tip, heading) = (route.end() - route.heading(), route.heading());
-        let (base, half) = (
-            tip - heading * ARROW_LENGTH,
-            heading.perp() * (ARROW_LENGTH / 2.0),
-        );
+        let tip = route.end() - route.heading();
+        let heading = route.heading();
+        let base = tip - heading * ARROW_LENGTH;
+        let half = heading.perp() * (ARROW_LENGTH / 2.0);
         let head = Outline::Polygon(vec![tip, base + half, base - half]).svg_path();
         self.add(&route.prefix(route.length() - ARROW_LENGTH), stroke, &head);
     }

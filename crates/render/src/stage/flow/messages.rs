@@ -115,7 +115,8 @@ impl Router<'_> {
             (Endpoint::Node(node), Endpoint::Client(client)) => self.response(node, client)?,
             (Endpoint::Client(_), Endpoint::Client(_)) => return None,
         };
-        let (length, progress) = (route.length(), f64::from(message.progress));
+        let length = route.length();
+        let progress = f64::from(message.progress);
         let covered = if message.queued {
             length - QUEUE_DISTANCE
         } else if self.layout.are_separated(message.from, message.to) {

@@ -34,7 +34,9 @@ struct ChartPainter<'a> {
 
 /// Draws all charts. The groups of the clients and nodes come last, in the order of their ids.
 pub(super) fn draw(nodes: &NodePainter, flow: &FlowLayout) -> Vec<ShapeGroup> {
-    let (cluster, layout, lang) = (nodes.cluster, nodes.layout, nodes.lang);
+    let cluster = nodes.cluster;
+    let layout = nodes.layout;
+    let lang = nodes.lang;
     let painters = flow.charts.iter().filter_map(|places| {
         let chart = cluster.chart(places.side, nodes.focus.into())?;
         Some(ChartPainter {

@@ -18,7 +18,8 @@ const TEXT_SIZE: f64 = 14.0;
 
 impl ChartPainter<'_> {
     pub(super) fn draw_steps(&self) -> Option<ShapeGroup> {
-        let (area, names) = (self.flow.steps?, &self.nodes.cluster.flow.as_ref()?.steps);
+        let area = self.flow.steps?;
+        let names = &self.nodes.cluster.flow.as_ref()?.steps;
         let h = (0.6 * area.h / names.len() as f64).min(MAX_STEP_HEIGHT);
         let pitch = (area.h - h) / (names.len() - 1) as f64;
         let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Steps);

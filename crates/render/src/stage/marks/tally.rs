@@ -127,7 +127,8 @@ pub(in crate::stage) fn seat_shapes(
     };
     let height = area.h / rows.len() as f64;
     for (index, row) in rows.iter().enumerate() {
-        let (y, h) = (area.y + index as f64 * height + 1.0, height - 2.0);
+        let y = area.y + index as f64 * height + 1.0;
+        let h = height - 2.0;
         painter.draw_row(row, Rect { y, h, ..area });
     }
     shapes
@@ -166,7 +167,8 @@ impl SeatPainter<'_> {
         let (left, right) = (widest(|row| &row.name), widest(|row| &row.threshold_label));
         let height = (area.h - 2.0) / rows.len() as f64;
         for (index, row) in rows.iter().enumerate() {
-            let (y, h) = (area.y + index as f64 * height, height - 4.0);
+            let y = area.y + index as f64 * height;
+            let h = height - 4.0;
             let (name, rest) = Rect { y, h, ..area }.split_left(left);
             let (seats, label) = rest.split_left(rest.w - right);
             self.draw_label(name.center() - point(2.0, 0.0), &row.name);
@@ -224,7 +226,9 @@ impl SeatPainter<'_> {
     /// Draws all seats that look alike as one shape, since there can be a hundred.
     fn draw_seats(&mut self, seats: &[Seat], places: &[Rect]) {
         let mut outlines: Vec<(Paint, String)> = Vec::new();
-        let (mut hatch, mut strikes, mut names) = (Vec::new(), Vec::new(), Vec::new());
+        let mut hatch = Vec::new();
+        let mut strikes = Vec::new();
+        let mut names = Vec::new();
         for (seat, &place) in seats.iter().zip(places) {
             let shorter = place.w.min(place.h);
             let mut paint = seat

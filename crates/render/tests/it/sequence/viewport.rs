@@ -81,7 +81,8 @@ fn heartbeats_do_not_change_the_frame() {
         write(&mut run);
         advance_ms(&mut run, 1_000);
         let mut viewport = new_viewport();
-        let (frame, step) = (viewport.frame(&run), run.position().step);
+        let frame = viewport.frame(&run);
+        let step = run.position().step;
         advance_ms(&mut run, 5_000);
         assert!(run.position().step > step);
         assert_eq!(viewport.frame(&run), frame);

@@ -75,7 +75,9 @@ fn corrupted_links_are_rejected_or_run() {
     mixed.clients.request_interval = Some(Micros::from_millis(20));
     let mixed = permalink::encode(&mixed);
     corpus.push(URL_SAFE_NO_PAD.decode(mixed).expect("the link is base64"));
-    let (mut rejected, mut accepted, mut ran) = (0u64, 0u64, 0u64);
+    let mut rejected = 0u64;
+    let mut accepted = 0u64;
+    let mut ran = 0u64;
     for seed in tier::seeds(30_000, 1_000_000) {
         let mut rng = KeyedRng::new(seed, RngPurpose::Command, 7, 0);
         let mut bytes = corpus[(seed % corpus.len() as u64) as usize].clone();
@@ -149,7 +151,10 @@ fn corrupted_files_are_rejected_or_run() {
         .iter()
         .map(|entry| read_file(entry.id))
         .collect();
-    let (mut rejected, mut with_path, mut accepted, mut ran) = (0u64, 0u64, 0u64, 0u64);
+    let mut rejected = 0u64;
+    let mut with_path = 0u64;
+    let mut accepted = 0u64;
+    let mut ran = 0u64;
     for seed in tier::seeds(3_000, 60_000) {
         let mut rng = KeyedRng::new(seed, RngPurpose::Command, 8, 0);
         let mut bytes = corpus[(seed % corpus.len() as u64) as usize].clone();

@@ -66,7 +66,9 @@ fn try_run_tree(tree: &BranchTree) -> bool {
 #[test]
 fn corrupted_trees_are_rejected_or_run() {
     let corpus = tree_corpus();
-    let (mut rejected, mut accepted, mut ran) = (0u64, 0u64, 0u64);
+    let mut rejected = 0u64;
+    let mut accepted = 0u64;
+    let mut ran = 0u64;
     for seed in tier::seeds(30_000, 1_000_000) {
         let mut rng = KeyedRng::new(seed, RngPurpose::Command, 9, 0);
         let mut bytes = corpus[(seed % corpus.len() as u64) as usize].clone();

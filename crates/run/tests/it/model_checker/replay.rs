@@ -108,7 +108,8 @@ fn step_times_match_schedule_with_and_without_skew() {
     };
     for wants_skew in [false, true] {
         let accept = |timed: &Scenario| (skewed(timed) == wants_skew).then_some(());
-        let (protocol, clients) = (model.protocol(), model.clients());
+        let protocol = model.protocol();
+        let clients = model.clients();
         let timed = schedule_trace_with(protocol, clients, &scenario, None, &steps, accept);
         let (timed, ()) = timed.expect("a matching schedule exists");
         let setup: Vec<Action> = timed

@@ -97,7 +97,8 @@ fn reduced_search_visits_one_state_per_orbit() {
             SearchStrategy::BreadthFirst,
             Limits::NONE,
         );
-        let (reduced_stats, full_stats) = (reduced.run(u64::MAX), full.run(u64::MAX));
+        let reduced_stats = reduced.run(u64::MAX);
+        let full_stats = full.run(u64::MAX);
         assert_eq!(
             reduced_stats.unique as usize,
             orbits.len(),

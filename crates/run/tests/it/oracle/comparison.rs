@@ -41,7 +41,8 @@ pub fn compare((scenario, until): &(Scenario, Micros)) -> Result<Verdicts, Strin
         let mut ends = ends.into_iter().filter_map(|ends| ends.get(definition));
         definitions.contains(definition) && ends.all(|end| *step < *end)
     };
-    let (mut expected, mut reported) = (oracle.violated, monitors.violated);
+    let mut expected = oracle.violated;
+    let mut reported = monitors.violated;
     expected.retain(is_checked_by_both);
     reported.retain(is_checked_by_both);
     if reported == expected {

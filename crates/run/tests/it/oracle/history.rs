@@ -204,7 +204,8 @@ impl Historian {
                 history.decided.extend(delivered);
             }
             (AnyDurable::Raft(durable), AnyVolatile::Raft(volatile)) => {
-                let (term, log) = (durable.current_term, &*durable.log);
+                let term = durable.current_term;
+                let log = &*durable.log;
                 history
                     .decided
                     .extend(entries(log, 0..volatile.commit_index));

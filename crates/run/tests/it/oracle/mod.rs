@@ -76,7 +76,8 @@ fn each_disabled_rule_violates_the_definitions_that_it_protects() {
     });
     // Every rule has an example, so this finds one that the variants lack.
     for (script, _) in &scripted {
-        let (id, rules) = (&script.protocol, &script.disabled_rules);
+        let id = &script.protocol;
+        let rules = &script.disabled_rules;
         let is_covered = seen.contains(&rules_of(script));
         assert!(
             is_covered || rules.len() != 1 || id == "queue",
@@ -84,7 +85,8 @@ fn each_disabled_rule_violates_the_definitions_that_it_protects() {
         );
     }
     assert_all_ok(par_map(setups, |setup| {
-        let (protocol, id) = (protocol_of(&setup), &setup.disabled_rules[0]);
+        let protocol = protocol_of(&setup);
+        let id = &setup.disabled_rules[0];
         let rules = protocol_info(&setup).expect("the scenario is valid").rules;
         let rule = rules
             .iter()

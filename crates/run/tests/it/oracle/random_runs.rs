@@ -142,7 +142,8 @@ fn deceive(
 
 /// Writes a value that is far above those of the random requests.
 fn write(harness: &mut FaultHarness<AnyProtocol>, client: ClientId, node: NodeId) {
-    let (key, value) = (Key(0), 1_000 + u32::from(client.0));
+    let key = Key(0);
+    let value = 1_000 + u32::from(client.0);
     harness.act(Action::Request {
         client,
         node: Some(node),

@@ -57,7 +57,8 @@ fn fates(run: &Run) -> Vec<WriteFate> {
 
 /// Returns a case with one more action, at time zero.
 fn case_with(name: &str, action: Action) -> Scenario {
-    let (mut scenario, at) = (case(name).scenario(), Micros::ZERO);
+    let mut scenario = case(name).scenario();
+    let at = Micros::ZERO;
     scenario.schedule.insert(0, TimedAction { at, action });
     scenario
 }
@@ -114,7 +115,8 @@ fn model_checker_judges_totality_like_the_run() {
                 scenario.disabled_rules.clear();
             }
             let protocol = build_protocol(&scenario).expect("the scenario is valid");
-            let (properties, from) = ([PropertyId::ReplicasConverge], Some(millis(from_ms)));
+            let properties = [PropertyId::ReplicasConverge];
+            let from = Some(millis(from_ms));
             let model = build_model(protocol, &scenario, Budgets::NONE, &properties, from);
             let limits = Limits {
                 states: 2_000,
@@ -209,7 +211,8 @@ fn write_is_not_lost_to_a_later_one_of_a_byzantine_coordinator() {
     let one_round = [("read_before_write", "no"), ("write_back", "no")];
     let mut scenario = scenario_with("register", &[&one_round[..], &[("nodes", "3")]].concat());
     scenario.schedule.clear();
-    let (mut run, node) = (open_scenario(&scenario), NodeId(0));
+    let mut run = open_scenario(&scenario);
+    let node = NodeId(0);
     let write = |value| Action::Request {
         client: ClientId(0),
         node: Some(node),

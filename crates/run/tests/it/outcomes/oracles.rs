@@ -78,7 +78,8 @@ impl RandomRun {
     }
 
     fn describe(&self) -> String {
-        let (at, scenario) = (self.run.position().at, json!(self.run.scenario()));
+        let at = self.run.position().at;
+        let scenario = json!(self.run.scenario());
         format!("at {at:?} in {scenario}")
     }
 }
@@ -190,7 +191,9 @@ fn compare_totality(rule: Option<&str>, seed: u64) -> bool {
     let sender = random.node();
     for value in 1..=random.rng.between(1, 2) as u32 {
         for _ in 0..random.rng.between(0, 2 * f as u64) {
-            let (from, to, both) = (sender.into(), random.node().into(), true);
+            let from = sender.into();
+            let to = random.node().into();
+            let both = true;
             random.act(Action::Cut { from, to, both }, 0);
         }
         if random.rng.bernoulli_permille(300) {

@@ -12,7 +12,8 @@ use quorate_test_support::{fixture_scenario, millis};
 use super::{from_catalog, job, two_writers};
 
 fn in_manual_mode(mut scenario: Scenario) -> Scenario {
-    let (at, action) = (Micros::ZERO, Action::Manual(true));
+    let at = Micros::ZERO;
+    let action = Action::Manual(true);
     scenario.schedule.insert(0, TimedAction { at, action });
     scenario
 }
@@ -34,7 +35,8 @@ fn play(scenario: &Scenario, from: Micros, property: PropertyId) -> Vec<Action> 
 }
 
 fn play_job(job: SearchJob, scenario: &Scenario, property: PropertyId) -> Vec<Action> {
-    let (from, found) = (job.start_time, find(job, property));
+    let from = job.start_time;
+    let found = find(job, property);
     assert_replays(scenario, from, &found);
     let schedule = found.schedule.expect("it was replayed").actions.into_iter();
     let actions: Vec<Action> = schedule.map(|entry| entry.action).collect();

@@ -46,7 +46,8 @@ fn unsafe_cluster(rng: &mut KeyedRng) -> Scenario {
 
 fn random_action(rng: &mut KeyedRng, value: u32) -> Action {
     let node = NodeId(rng.between(0, u64::from(NODES) - 1) as u8);
-    let (client, key) = (ClientId(rng.between(0, 1) as u8), Key(0));
+    let client = ClientId(rng.between(0, 1) as u8);
+    let key = Key(0);
     let command = if rng.bernoulli_permille(500) {
         Command::Read { key }
     } else {
@@ -165,7 +166,8 @@ fn search_random_run(seed: u64) -> Verdict {
     }
     let mut expected = Vec::new();
     for kind in BudgetKind::ALL {
-        let (needed, limit) = (count(kind) as u32, budgets.get(kind));
+        let needed = count(kind) as u32;
+        let limit = budgets.get(kind);
         expected.extend((needed > limit.into()).then_some(Exclusion::Budget {
             kind,
             needed,

@@ -56,7 +56,8 @@ fn counterexample_keeps_a_partition_that_it_does_not_cross() {
 #[test]
 #[ignore = "soak"]
 fn healed_cluster_does_not_crowd_out_a_bug_of_the_partitioned_one() {
-    let (scenario, from) = (from_catalog("raft-early-membership-change"), millis(490));
+    let scenario = from_catalog("raft-early-membership-change");
+    let from = millis(490);
     let (counterexamples, _) = run_search(&SearchJob {
         budgets: Budgets::NONE
             .with(BudgetKind::Timeout, 2)
@@ -104,7 +105,8 @@ fn counterexample_heals_the_links_that_its_clients_need() {
     for (name, value) in params {
         scenario.set_param(name, ParamValue::from_input(value));
     }
-    let (client, node) = (ClientId(1), NodeId(0));
+    let client = ClientId(1);
+    let node = NodeId(0);
     let faults = [Action::Isolate(node), Action::PlaceClient { client, node }];
     let at = millis(100);
     let faults = faults.map(|action| TimedAction { at, action });

@@ -27,7 +27,8 @@ pub struct Audience {
 
 impl Audience {
     pub fn check(&mut self, active: &ActiveRun) -> Result<(), String> {
-        let (run, row) = (active.run(), active.status().requests);
+        let run = active.run();
+        let row = active.status().requests;
         self.observe(run, active.panels().cluster.nodes.len() as u8);
         self.check_green_results(active)?;
         self.check_row(run, &row)?;
@@ -165,8 +166,10 @@ fn is_pending(run: &Run, write: Command) -> bool {
 
 /// Returns the writes that a side's chart, card, sentence and condition show in green.
 fn green_results(active: &ActiveRun, side: usize) -> Vec<Command> {
-    let (cluster, mut writes) = (&active.panels().cluster, Vec::new());
-    let (spotlight, scene) = (&cluster.spotlight, cluster.spotlight.scenes[side]);
+    let cluster = &active.panels().cluster;
+    let mut writes = Vec::new();
+    let spotlight = &cluster.spotlight;
+    let scene = cluster.spotlight.scenes[side];
     let chart = cluster
         .chart(side, ChartFocus::default())
         .filter(|chart| chart.result.tone == Tone::Decided);

@@ -202,7 +202,8 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
     let minority = presenter.partition_seven(leader_side);
     let majority = NodeSet::all(NODE_COUNT).difference(minority);
     let needs_election = leader_side == Side::Minority && presenter.cluster().has_leader;
-    let (mut committed, mut blocked) = (0, 0);
+    let mut committed = 0;
+    let mut blocked = 0;
     for side in write_order {
         if side == Side::Majority {
             let limit_ms = if needs_election {

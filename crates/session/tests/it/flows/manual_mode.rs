@@ -110,7 +110,8 @@ fn playback_rests_without_a_hold_at_every_speed() {
         let first = waiting(&user)[0];
         act(&mut user, Action::Drop(first));
         user.wait_for("the last frame", |session| !session.is_busy());
-        let (now, active) = (user.now(), user.session.active_run());
+        let now = user.now();
+        let active = user.session.active_run();
         assert!(
             active.is_playing() && active.hold().is_none(),
             "{setting:?}"
@@ -137,7 +138,8 @@ fn undo_takes_back_one_click() {
 #[test]
 fn reload_and_link_keep_the_waiting_messages_and_the_switch() {
     let user = open_election();
-    let (link, before) = (user.link(), waiting(&user));
+    let link = user.link();
+    let before = waiting(&user);
     let linked = Launch {
         link: Some(&link),
         ..Launch::default()

@@ -68,7 +68,8 @@ fn link_replays_in_slices_to_the_same_run() {
     // Changing the theme does not cancel the replay.
     user.dispatch(Intent::Theme(Theme::Dark));
 
-    let (mut last_step, mut percentages) = (0, Vec::new());
+    let mut last_step = 0;
+    let mut percentages = Vec::new();
     while let Some(percent) = user.session.active_run().replay_percent() {
         assert!(step(&user.session) - last_step <= MAX_EVENTS_PER_SLICE);
         assert!(user.session.is_busy());
@@ -168,7 +169,8 @@ fn message_storm_stops_replay_and_playback_and_keeps_the_run() {
     user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
     go_to_time(&mut user, END);
     finish_replay(&mut user);
-    let (end, hash) = (user.now(), user.hash());
+    let end = user.now();
+    let hash = user.hash();
     assert!(end < END);
     assert_eq!(user.toast_key(), Some(key!("error.message_storm")));
 

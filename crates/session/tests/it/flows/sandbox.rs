@@ -252,7 +252,9 @@ fn sandbox_opens_in_flow_until_the_user_chooses_the_ring() {
 #[test]
 fn selected_nodes_become_one_side_and_other_cuts_stay() {
     let mut user = open_explore();
-    let (from, to, both) = (NodeId(0).into(), CLIENT_A.into(), false);
+    let from = NodeId(0).into();
+    let to = CLIENT_A.into();
+    let both = false;
     user.dispatch(Intent::ApplyAction(Action::Cut { from, to, both }));
     user.press_keys(&["s", "1", "2", "Enter", "s", "1", "2", "3", "Enter"]);
     let sides = [NodeSet::all(3), NodeSet::all(5).difference(NodeSet::all(3))];

@@ -47,7 +47,8 @@ impl<P: Protocol> Observer<P> for LastResponse {
 
 /// Returns whether a new client can write every key after `crashed` crash, while the load goes on.
 fn survives(run: &Run, crashed: NodeSet) -> bool {
-    let (mut world, mut last) = (run.cursor().world.clone(), LastResponse(None));
+    let mut world = run.cursor().world.clone();
+    let mut last = LastResponse(None);
     for node in crashed.iter() {
         world
             .apply_action(Action::Kill(node), &mut last)

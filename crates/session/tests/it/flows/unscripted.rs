@@ -84,8 +84,10 @@ impl Lecturer {
 
     /// After a fault or repair, the color of each side's result must describe the present.
     fn check_main_boxes(&self) {
-        let (run, cluster) = (self.run(), &self.active().panels().cluster);
-        let (running, monitor) = (run.running_nodes(), &run.cursor().monitor);
+        let run = self.run();
+        let cluster = &self.active().panels().cluster;
+        let running = run.running_nodes();
+        let monitor = &run.cursor().monitor;
         let is_recovered = !self.has_faults()
             && run.last_lost_write().is_none()
             && run.violated_invariant().is_none();
@@ -270,7 +272,9 @@ impl Lecturer {
 
     fn heal_links_of(&mut self, endpoint: Endpoint) {
         for link in self.run().cursor().world.network.faults() {
-            let (from, to, both) = (link.from, link.to, false);
+            let from = link.from;
+            let to = link.to;
+            let both = false;
             if [from, to].contains(&endpoint) {
                 self.act(Action::Heal { from, to, both });
             }
@@ -330,7 +334,8 @@ impl Lecturer {
 
     /// Describes the demo for a failure message.
     fn context(&self) -> String {
-        let (now, scenario) = (self.user.now(), json!(self.run().scenario()));
+        let now = self.user.now();
+        let scenario = json!(self.run().scenario());
         let stops = Vec::from_iter(
             self.transcript
                 .iter()

@@ -29,7 +29,8 @@ fn visit_round(protocol: &str, params: &[(&str, &str)], visit: impl Fn(&Run)) {
     scenario.schedule.clear();
     let mut run = open_scenario(&scenario);
     act(&mut run, Action::Manual(true));
-    let (node, key) = (SELECTED, Key(0));
+    let node = SELECTED;
+    let key = Key(0);
     let start = match protocol {
         "raft" => Action::FireTimer { node, timer: 0 },
         _ => Action::RequestOnce {
@@ -85,7 +86,8 @@ fn check(run: &Run, area: DrawingArea, name: LayoutName, lang: Lang, context: &s
     let groups = draw_cluster(&cluster, &layout, focus, lang);
     let targets = targets(manual, selected, &layout, groups.iter(), lang);
     for (index, target) in targets.iter().enumerate() {
-        let (bounds, context) = (target.bounds, format!("{context}: {}", target.description));
+        let bounds = target.bounds;
+        let context = format!("{context}: {}", target.description);
         assert!(layout.viewport.bounds().contains_rect(bounds), "{context}");
         assert!(bounds.h * layout.viewport.scale >= 24.0, "{context}");
         assert_eq!(covered(bounds, &layout, &groups), None, "{context}");

@@ -104,7 +104,8 @@ fn check_run(setup: &str, scenario: &Scenario, seed: u64) -> Vec<usize> {
         rng.between(540, 1_000) as f64,
     );
     let areas = [LAPTOP, PROJECTOR, PHONE, area(size.0, size.1, None)];
-    let (mut problems, mut chart_counts) = (Problems::default(), Vec::new());
+    let mut problems = Problems::default();
+    let mut chart_counts = Vec::new();
     let mut before = cluster_view(&demo.run);
     for step in 0..ACTIONS_PER_RUN {
         random_action(&mut demo, &before, &mut rng);

@@ -39,10 +39,8 @@ fn demo_marks_keep_their_places() {
         for (size, demo) in demos {
             has_run = true;
             demo.visit_states(&mut |state, run| {
-                let (name, cluster) = (
-                    format!("{protocol}, {size} nodes, {state}"),
-                    cluster_view(run),
-                );
+                let name = format!("{protocol}, {size} nodes, {state}");
+                let cluster = cluster_view(run);
                 for layout in [LayoutName::Ring, LayoutName::Chart, LayoutName::Logs] {
                     problems.check(&name, run, &cluster, layout, &[LAPTOP, PROJECTOR, PHONE]);
                 }
@@ -141,7 +139,8 @@ fn both_verdicts_stay_on_the_stage_and_are_legible_on_a_projector() {
                         .filter_map(|card| Some(texts(card).last()?.0))
                         .collect::<Vec<_>>()
                 };
-                let (reached, failed) = (verdicts(GroupKind::Quorum), verdicts(GroupKind::Tally));
+                let reached = verdicts(GroupKind::Quorum);
+                let failed = verdicts(GroupKind::Tally);
                 let context = format!("{protocol}: {reached:?} and {failed:?}");
                 assert!(
                     matches!(reached[..], ["committed at 4 of 7" | "chosen at 4 of 7"]),

@@ -155,7 +155,8 @@ fn slide_leads_from_one_layout_to_the_next() {
 #[test]
 fn selected_node_shows_its_own_count_when_every_node_counts() {
     let demo = open("pbft", 4);
-    let (cluster, layout) = (cluster_view(&demo.run), layout(&demo));
+    let cluster = cluster_view(&demo.run);
+    let layout = layout(&demo);
     for node in NodeSet::all(4).iter() {
         let focus = Focus {
             selected: Some(node),

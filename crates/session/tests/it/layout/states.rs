@@ -81,7 +81,8 @@ impl Demo {
         let cluster = cluster_view(&self.run);
         let reachable = cluster.clients[usize::from(client)].reachable;
         let is_leader = |node: &NodeId| cluster.nodes[node.index()].view.kind.drives_requests();
-        let (key, value) = (Key(0), self.next_value);
+        let key = Key(0);
+        let value = self.next_value;
         self.next_value += 1;
         self.act(Action::RequestOnce {
             client: ClientId(client),
@@ -101,7 +102,8 @@ impl Demo {
             };
             let client = ClientId(side);
             self.act(Action::PlaceClient { client, node });
-            let (world, partition) = (&self.run.cursor().world, Action::Partition(group));
+            let world = &self.run.cursor().world;
+            let partition = Action::Partition(group);
             if side > 0 && world.check_changes_links(&partition).is_ok() {
                 self.act(partition);
             }
@@ -118,7 +120,8 @@ impl Demo {
 
     /// Calls `visit` with the name of each state.
     pub fn visit_states(mut self, visit: &mut dyn FnMut(&str, &Run)) {
-        let (start, size) = (self.run.position().step, self.members.len());
+        let start = self.run.position().step;
+        let size = self.members.len();
         let mut state = |demo: &mut Demo, name: &str, wait_ms| {
             demo.wait(wait_ms);
             visit(name, &demo.run);

@@ -96,8 +96,10 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
         ["pause", name] => vec![Intent::ApplyAction(Action::Pause(node(session, name)?))],
         ["resume", name] => vec![Intent::ApplyAction(Action::Resume(node(session, name)?))],
         ["byzantine", name] => {
-            let (node, cluster) = (node(session, name)?, &active.panels().cluster);
-            let (nodes, clients) = (cluster.nodes.len() as u8, cluster.clients.len() as u8);
+            let node = node(session, name)?;
+            let cluster = &active.panels().cluster;
+            let nodes = cluster.nodes.len() as u8;
+            let clients = cluster.clients.len() as u8;
             let to = default_twin_peers(node, nodes, clients);
             vec![Intent::ApplyAction(Action::Equivocate { node, to })]
         }

@@ -47,7 +47,8 @@ pub fn play_to(user: &mut TestUser, time_ms: u32) {
 
 /// Returns the output of the line `show NAME`.
 pub fn read(session: &Session, name: &str) -> Result<String, String> {
-    let (run, lang) = (session.active_run().run(), session.lang());
+    let run = session.active_run().run();
+    let lang = session.lang();
     let lines = match name.split_once(' ') {
         None if name == "captions" => captions(session),
         None if name == "event" => {

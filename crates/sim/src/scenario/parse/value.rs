@@ -203,7 +203,8 @@ impl<'de> Deserializer<'de> for Name<'de> {
         _variants: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, Error> {
-        let (name, content) = (self.0, None);
+        let name = self.0;
+        let content = None;
         visitor.visit_enum(Variant { name, content })
     }
 

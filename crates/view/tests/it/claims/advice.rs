@@ -44,7 +44,8 @@ fn message_loss_is_not_diagnosed_as_blocking() {
 
 pub fn check_predictions(run: &Run, rng: &mut KeyedRng) -> Result<(), String> {
     let status = diagnosed_status(run);
-    let (mut lines, mut advice) = (status.lines.iter(), status.advice.iter());
+    let mut lines = status.lines.iter();
+    let mut advice = status.advice.iter();
     lines
         .try_for_each(|line| check_line(run, line))
         .and_then(|()| advice.try_for_each(|advice| check_advice(run, advice, rng)))
@@ -158,7 +159,8 @@ fn check_advice(run: &Run, advice: &Advice, rng: &mut KeyedRng) -> Result<(), St
 }
 
 fn check_tolerance(run: &Run, tolerance: Tolerance, rng: &mut KeyedRng) -> Result<(), String> {
-    let (everyone, running) = (all_nodes(run), nodes_with_status(run, NodeStatus::Up));
+    let everyone = all_nodes(run);
+    let running = nodes_with_status(run, NodeStatus::Up);
     let survives = |copy: &mut Run, crashed: NodeSet| {
         for node in crashed.iter() {
             copy.act(Action::Kill(node)).expect("the node is running");
@@ -248,7 +250,9 @@ fn drop_messages_to_crashed_nodes(run: &mut Run) {
 fn heal_links_of(run: &mut Run, endpoint: Endpoint) {
     for link in run.cursor().world.network.faults() {
         if link.from == endpoint || link.to == endpoint {
-            let (from, to, both) = (link.from, link.to, true);
+            let from = link.from;
+            let to = link.to;
+            let both = true;
             run.act(Action::Heal { from, to, both })
                 .expect("the link exists");
         }
@@ -289,7 +293,8 @@ fn is_committed_soon(run: &mut Run, id: RequestId, write: Command) -> bool {
             MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => command == write,
             _ => false,
         });
-        let (holders, protocol) = (nodes_with_value(run, write), run.protocol());
+        let holders = nodes_with_value(run, write);
+        let protocol = run.protocol();
         let has_write_quorum = holders
             .iter()
             .any(|node| protocol.is_write_quorum(node, holders));

@@ -74,7 +74,8 @@ struct Disk {
 impl Disk {
     fn read(run: &Run, node: NodeId) -> Disk {
         let world = &run.cursor().world;
-        let (mut commands, mut has_compacted) = (Vec::new(), false);
+        let mut commands = Vec::new();
+        let mut has_compacted = false;
         // Senders may take turns in the slots, so each missed write can leave a gap of a whole turn.
         let max_gap = match world.protocol.write_storage() {
             WriteStorage::Slots => {
@@ -82,7 +83,8 @@ impl Disk {
             }
             _ => MAX_GAP,
         };
-        let (mut slot, mut end) = (0, max_gap);
+        let mut slot = 0;
+        let mut end = max_gap;
         while slot < end {
             let content = world
                 .protocol

@@ -38,7 +38,8 @@ fn write_command(value: u32) -> Command {
 
 /// Places a client next to `node`, and lets it write `x` there once.
 fn write(run: &mut Run, client: u8, node: NodeId, value: u32) {
-    let (client, command) = (ClientId(client), write_command(value));
+    let client = ClientId(client);
+    let command = write_command(value);
     act(run, Action::PlaceClient { client, node });
     let node = Some(node);
     let request = Action::RequestOnce {
@@ -103,7 +104,8 @@ fn old_primary_loses_its_acknowledged_writes_when_the_partition_heals() {
         }
         let split = fates_after(&mut run, 1_000);
         assert_eq!(split, vec![Committed; expected.len()]);
-        let (healed_at, last_lost) = (run.position(), run.requests().nth_back(1));
+        let healed_at = run.position();
+        let last_lost = run.requests().nth_back(1);
         repair_everything(&mut run);
         assert_eq!(fates_after(&mut run, 3_000), expected);
         assert_eq!(run.last_lost_write(), last_lost.map(|write| write.id));

@@ -122,7 +122,8 @@ impl Evidence<'_> {
         progress: &RequestProgress,
     ) -> Result<(), String> {
         let world = &self.run.cursor().world;
-        let (write, response) = (request.command, request.answered.map(|(_, told)| told));
+        let write = request.command;
+        let response = request.answered.map(|(_, told)| told);
         let pending = world.clients[id.client.index()].client.pending;
         let is_waiting = pending.is_some_and(|pending| pending.id == id);
         match progress {

@@ -142,7 +142,8 @@ fn check_seed(protocol: &str, seed: u64) -> Result<bool, String> {
         Ok(!watcher.ever_lost.is_empty())
     });
     result.map_err(|error| {
-        let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+        let at = random.run.position().at;
+        let scenario = json!(random.run.scenario());
         format!("at {at:?}: {error}\n  {scenario}")
     })
 }

@@ -30,7 +30,8 @@ fn screen_is_true_in_random_manual_runs() {
 fn check_random_run(protocol: &str, seed: u64) -> Result<(), String> {
     // A snapshot hides which writes a disk has.
     let scenario = settling_scenario(protocol, seed, &["snapshot_threshold", "retained_slots"]);
-    let (mut random, mut disks) = (RandomRun::new(scenario), DiskHistory::default());
+    let mut random = RandomRun::new(scenario);
+    let mut disks = DiskHistory::default();
     let has_faults = seed % 2 == 1;
     let start = random.random_delay();
     advance(&mut random.run, &mut disks, start);
@@ -110,7 +111,8 @@ fn check_stage(run: &Run) -> Result<Vec<MessageId>, String> {
     let broadcasts = waiting_broadcasts(run);
     let listed: Vec<_> = broadcasts.iter().flat_map(|it| &it.messages).collect();
     for message in run.cursor().world.in_flight() {
-        let (id, waits) = (MessageId(message.id), message.is_waiting());
+        let id = MessageId(message.id);
+        let waits = message.is_waiting();
         let is_listed = listed.iter().any(|listed| listed.id == id);
         let has_due = message_detail(run, id).is_some_and(|detail| detail.due.is_some());
         let shown = (is_listed, drawn.contains(&id), has_due);

@@ -123,7 +123,8 @@ impl RandomRun {
     /// clients first move next to a node.
     pub fn request(&mut self, command: Command) {
         let client = ClientId(self.rng.between(0, u64::from(CLIENT_COUNT) - 1) as u8);
-        let (target, leader) = (self.random_node(), self.run.cursor().monitor.last_leader());
+        let target = self.random_node();
+        let leader = self.run.cursor().monitor.last_leader();
         let target = leader
             .filter(|_| self.rng.bernoulli_permille(500))
             .unwrap_or(target);

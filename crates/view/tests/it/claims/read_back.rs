@@ -184,10 +184,8 @@ fn check_pending(run: &mut Run, write: RequestState, key: Key) -> Result<(), &'s
     let is_pending = run
         .fate(write.id)
         .is_some_and(|write| write.fate == WriteFate::Pending);
-    let (command, mut nodes) = (
-        format!("{:?}", write.command),
-        run.cursor().world.nodes.iter(),
-    );
+    let command = format!("{:?}", write.command);
+    let mut nodes = run.cursor().world.nodes.iter();
     let is_remembered = nodes.any(|node| format!("{:?}", node.volatile).contains(&command));
     if is_pending && !is_remembered && !is_on_a_replica(run, key) && !has_lost_a_disk(run) {
         return Err("pending, but cannot take effect");
@@ -215,7 +213,8 @@ fn is_on_a_replica(run: &Run, key: Key) -> bool {
 
 /// Issues a request from a client of its own, and returns the answer if there is one in time.
 fn request(run: &mut Run, command: Command) -> Option<(Micros, Response)> {
-    let (client, node) = (ClientId(run.scenario().clients.count), NodeId(0));
+    let client = ClientId(run.scenario().clients.count);
+    let node = NodeId(0);
     run.act(Action::PlaceClient { client, node })
         .expect("there is room for another client");
     let first_step = run.position().step;

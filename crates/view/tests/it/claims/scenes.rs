@@ -48,7 +48,8 @@ fn check_seed(protocol: &str, seed: u64) -> Result<Vec<SideAvailability>, String
     scenario.clients.request_interval = seed.is_multiple_of(4).then_some(millis(300));
     let mut random = RandomRun::new(scenario);
     play(&mut random).map_err(|error| {
-        let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+        let at = random.run.position().at;
+        let scenario = json!(random.run.scenario());
         format!("at {at:?}: {error}\n  {scenario}")
     })
 }
@@ -131,7 +132,8 @@ fn commits_without_quorum(protocol: &AnyProtocol) -> bool {
 fn cut_and_restored(protocol: &str, seed: u64, heals_all: bool) -> RandomRun {
     let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
     wait(&mut random.run, millis(1_500));
-    let ((from, to), both) = (random_link(&mut random), true);
+    let (from, to) = random_link(&mut random);
+    let both = true;
     random.act(Action::Cut { from, to, both });
     for value in [1, 2] {
         random_request(&mut random, value);
@@ -156,7 +158,8 @@ fn random_link(random: &mut RandomRun) -> (Endpoint, Endpoint) {
 }
 
 fn random_request(random: &mut RandomRun, value: u32) {
-    let (info, key) = (random.run.protocol_info(), Key(0));
+    let info = random.run.protocol_info();
+    let key = Key(0);
     let command = match random.rng.between(0, 5) {
         0 if info.supports_read => Command::Read { key },
         1 if info.supports_swap => Command::CompareAndSwap {
@@ -181,18 +184,22 @@ fn play(random: &mut RandomRun) -> Result<Vec<SideAvailability>, String> {
             run.cursor().world.network.faults(),
         )
     };
-    let (mut seen, mut changed_at) = (Vec::new(), None);
+    let mut seen = Vec::new();
+    let mut changed_at = None;
     wait(&mut random.run, millis(1_500));
     for value in 1..=ACTION_COUNT {
         let before = state(&random.run);
         match (random.rng.between(0, 6), before.1.first()) {
             (0..=2, _) => random_request(random, value),
             (3 | 4, Some(fault)) => {
-                let (from, to, both) = (fault.from, fault.to, true);
+                let from = fault.from;
+                let to = fault.to;
+                let both = true;
                 random.act(Action::Heal { from, to, both });
             }
             (3, None) => {
-                let ((from, to), both) = (random_link(random), true);
+                let (from, to) = random_link(random);
+                let both = true;
                 random.act(Action::Cut { from, to, both });
             }
             _ => random.random_fault(),

@@ -153,7 +153,8 @@ fn check_retries(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
 /// them, and that none is drawn above the message that caused it. Repetitions are exempt, and so is
 /// background traffic, which is drawn only if and when its arrival matters.
 fn check_order(run: &Run, rows: &[ShownRow]) -> Result<(), String> {
-    let (drawn, now) = (rows_of_messages(rows)?, run.position().at);
+    let drawn = rows_of_messages(rows)?;
+    let now = run.position().at;
     let events = run.trace().events_between(Micros::ZERO, now);
     let arrivals = events.filter_map(|(step, event)| match event.kind {
         SimEvent::Arrived(number) => Some((step, MessageId(number))),

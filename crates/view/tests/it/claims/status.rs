@@ -89,7 +89,8 @@ fn check_seed(protocol: &str, seed: u64) -> Result<(), String> {
     let mut disks = DiskHistory::default();
     let result = check_random_run(&mut random, &mut disks);
     result.map_err(|error| {
-        let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+        let at = random.run.position().at;
+        let scenario = json!(random.run.scenario());
         format!("at {at:?}: {error}\n  {scenario}")
     })
 }
@@ -122,14 +123,16 @@ fn elected_primary_counts_no_replica_that_it_has_not_heard_from() {
         ("min_replicas", "1"),
     ];
     let mut run = open_scenario(&scenario_with("primary_backup", &params));
-    let (primary, replica) = (NodeId(0), NodeId(1));
+    let primary = NodeId(0);
+    let replica = NodeId(1);
     wait(&mut run, millis(1_500));
     run.act(Action::Kill(primary)).expect("it is running");
     while cluster_view(&run).nodes[replica.index()].view.kind != RoleKind::Leader {
         assert!(run.position().at < millis(20_000), "no primary is elected");
         wait(&mut run, millis(10));
     }
-    let (key, value) = (Key(0), 9);
+    let key = Key(0);
+    let value = 9;
     let request = Action::Request {
         client: ClientId(0),
         node: Some(replica),
@@ -146,7 +149,8 @@ fn elected_primary_counts_no_replica_that_it_has_not_heard_from() {
 #[test]
 fn status_is_true_in_the_library_scenarios_that_break_a_rule() {
     for entry in all_scenarios() {
-        let (file, mut disks) = (entry.file(), DiskHistory::default());
+        let file = entry.file();
+        let mut disks = DiskHistory::default();
         let mut run = open_scenario(&file.scenario());
         let Some(expect) = file.expect.filter(|_| is_checkable(&run)) else {
             continue;

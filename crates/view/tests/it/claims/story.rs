@@ -66,7 +66,8 @@ fn check_seed(protocol: &str, seed: u64) -> Result<bool, String> {
     let mut random = RandomRun::new(settling_scenario(protocol, seed, &[]));
     let mut reader = Reader::new(&random.run);
     reader.play(&mut random).map_err(|error| {
-        let (at, scenario) = (random.run.position().at, json!(random.run.scenario()));
+        let at = random.run.position().at;
+        let scenario = json!(random.run.scenario());
         format!("at {at:?}: {error}\n  {scenario}")
     })?;
     Ok(reader.has_seen_succession)
@@ -134,7 +135,8 @@ impl Reader {
                 continue;
             };
             random.act(Action::PlaceClient { client, node });
-            let (node, command) = (Some(node), self.next_write(Key(0)));
+            let node = Some(node);
+            let command = self.next_write(Key(0));
             random.act(Action::RequestOnce {
                 client,
                 node,
@@ -323,7 +325,8 @@ fn is_safely_committed(progress: &RequestProgress) -> bool {
 fn gains_vote(run: &Run, tally: &Tally) -> bool {
     let mut future = run.copy_to_cursor();
     future.advance_to(run.position().at.saturating_add(millis(5_000)));
-    let (first_step, steps) = (run.position().step, future.position().step);
+    let first_step = run.position().step;
+    let steps = future.position().step;
     let mut attempts = future.trace().tallies.attempts_since(first_step, steps);
     attempts.any(|record| record.tally.is_same_attempt(tally) && record.tally.yes != tally.yes)
 }

@@ -32,7 +32,8 @@ pub fn check_tally(evidence: &Evidence, view: &TallyView) -> Result<(), String> 
 /// If the stage counts the same vote on the same side as the status, it must show the same count,
 /// even where several nodes collect that vote.
 pub fn check_stage_agrees(evidence: &Evidence, view: &TallyView) -> Result<(), String> {
-    let (cluster, tally) = (evidence.cluster, &view.tally);
+    let cluster = evidence.cluster;
+    let tally = &view.tally;
     let mut sides = cluster.components.iter();
     let side = sides.find(|side| side.contains(tally.collector));
     let shown = cluster.spotlight.tallies.iter().filter(|shown| {
@@ -145,7 +146,8 @@ fn check_diagram(evidence: &Evidence, view: &TallyView) -> Result<(), String> {
 /// An election on the stage must be that of the candidate with the most votes on its side. Manual
 /// mode shows the candidate of the last click instead.
 pub fn check_leading_candidate(evidence: &Evidence, view: &TallyView) -> Result<(), String> {
-    let (run, tally) = (evidence.run, &view.tally);
+    let run = evidence.run;
+    let tally = &view.tally;
     let is_open_election = tally.subject.is_election() && tally.outcome.is_open();
     if !is_open_election || view.is_reachable() || run.is_manual() {
         return Ok(());

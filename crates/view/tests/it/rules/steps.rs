@@ -40,7 +40,8 @@ fn find_upcoming(run: &mut Run, node: NodeId, accept: impl Fn(&StepRules) -> boo
     loop {
         let in_flight = run.cursor().world.in_flight();
         let upcoming = in_flight.filter_map(|message| {
-            let (id, key) = (MessageId(message.id), message.key);
+            let id = MessageId(message.id);
+            let key = message.key;
             let step = message_rules(run, id)?;
             (step.node == node && accept(&step)).then_some(Upcoming { id, key, step })
         });
@@ -145,7 +146,8 @@ fn step_lists_rules_with_values_from_before_the_step() {
 #[test]
 fn preview_equals_recorded_step() {
     let (mut run, vote) = before_vote();
-    let (message, preview) = (vote.id, vote.step);
+    let message = vote.id;
+    let preview = vote.step;
     assert_eq!(message_rules(&run, message).as_ref(), Some(&preview));
     run.advance_to(preview.at);
     assert_eq!(

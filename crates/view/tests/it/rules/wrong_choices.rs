@@ -69,7 +69,8 @@ fn random_mistake(decision: &DecisionRecord, rng: &mut KeyedRng) -> Vec<RuleOver
 /// number of overrides that had an effect.
 fn exercise_wrong_choices(variant: Variant, seed: u64) -> usize {
     let sequence = Sequence::run(variant, seed, random_mistake);
-    let (scenario, end) = (&sequence.scenario, sequence.harness.world.now());
+    let scenario = &sequence.scenario;
+    let end = sequence.harness.world.now();
 
     let mut run = open_scenario(scenario);
     for timed_action in scenario.schedule.iter().step_by(8) {

@@ -311,7 +311,9 @@ impl<'a> Clients<'a> {
     }
 
     fn action_for(&self, request: &Pending) -> Action {
-        let (client, node, command) = (request.client, Some(request.node), request.command);
+        let client = request.client;
+        let node = Some(request.node);
+        let command = request.command;
         if self.fails_over {
             Action::Request {
                 client,

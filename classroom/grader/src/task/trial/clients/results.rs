@@ -66,7 +66,8 @@ impl Clients<'_> {
                 return Ok(());
             }
         }
-        let (command, node) = (request.command.to_spelled_out_arg(), request.node);
+        let command = request.command.to_spelled_out_arg();
+        let node = request.node;
         let reason = if response == Response::Failed {
             msg!(
                 "grader.refused",
