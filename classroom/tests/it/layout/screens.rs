@@ -180,7 +180,7 @@ impl Screen<'_> {
     /// Describes a key for which the status headline and the lesson card mention different values,
     /// if there is one.
     pub fn value_mismatch(&self, lang: Lang) -> Option<String> {
-        let position = self.session.scene().position.unwrap();
+        let position = self.session.scene().position?;
         let step = position.step().filter(|_| position.answer_shown)?;
         if self.session.view() == View::Explore {
             return None;
