@@ -69,7 +69,12 @@ impl ActiveRun {
             side: self.viewpoint.side,
             ..point.viewpoint
         };
-        if !self.contains(self.selection()) {
+        // The run cannot tell whether a message exists: a replay or the second side may not have reached it yet.
+        let is_kept = match self.selection() {
+            Selection::Message(_) => self.selected_side() == point.viewpoint.side,
+            selection => self.contains(selection),
+        };
+        if !is_kept {
             self.clear_selection();
         }
     }

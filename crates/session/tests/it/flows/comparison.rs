@@ -290,3 +290,17 @@ fn comparison_of_every_sandbox_starts_one_step_apart() {
         assert_eq!(distance, Some(1), "{}", preset.id);
     }
 }
+
+#[test]
+fn reload_keeps_a_selected_message_of_the_second_side() {
+    let mut user = open_explore();
+    user.dispatch(COMPARE);
+    user.dispatch(Intent::Write(ClientId(0)));
+    user.wait_for("the votes", |session| {
+        session.active_run().focused().in_flight().len() > 1
+    });
+    user.dispatch(Intent::NextMessage { backwards: true });
+    let selection = user.session.active_run().selection();
+    assert!(matches!(selection, Selection::Message(_)));
+    assert_eq!(user.reload().session.active_run().selection(), selection);
+}
