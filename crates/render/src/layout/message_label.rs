@@ -1,4 +1,4 @@
-//! The place of a message's label, which depends only on the message's path and its position on it.
+//! The places for a message's label, which depend only on the message's path and its position on it.
 
 use quorate_core::ids::Endpoint;
 
@@ -12,16 +12,16 @@ const MARKER_GAP: f64 = 8.5;
 const MIN_TRAVEL: f64 = 4.5 * HEIGHT;
 
 impl StageLayout {
-    /// Returns the box of the label for a `marker` on `path`. The label rides above the marker, from
+    /// Returns the boxes for the label of a `marker` on `path`, the better one first. The label rides above the marker, from
     /// just beyond the sender to just before the receiver. On a short link, it rides beside the
-    /// marker instead.
-    pub(crate) fn message_label(
+    /// marker instead. The second box is on the marker's other side.
+    pub(crate) fn message_label_places(
         &self,
         [from, to]: [Endpoint; 2],
         path: QuadBezier,
         marker: Point,
         width: f64,
-    ) -> Rect {
+    ) -> [Rect; 2] {
         let label = |center| Rect::from_center(center, width, HEIGHT);
         // The label is clear of a box while its center is outside of the grown box.
         let grown = |rect: Rect, sign: f64| {
@@ -80,7 +80,8 @@ impl StageLayout {
                         .map(|end| end.exit(beside, outward))
                         .fold(0.0, f64::max)
         };
-        label(grown(region, -1.0).clamp(center))
+        let mirrored = point(2.0 * marker.x - center.x, center.y);
+        [center, mirrored].map(|center| label(grown(region, -1.0).clamp(center)))
     }
 
     /// Returns the box of a client, or of a node with the middle part of its labels.

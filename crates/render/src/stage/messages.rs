@@ -268,17 +268,19 @@ impl MessageLayer {
             else {
                 continue;
             };
-            let bounds =
-                layout.message_label([message.from, message.to], *path, *position, label.width);
-            let text_bounds = bounds.inflate(-LABEL_PADDING);
-            if drawn.iter().any(|(_, other)| other.overlaps(bounds))
-                || bounds.distance(*position) > MAX_LABEL_DISTANCE
-                || covers_marker(text_bounds)
-                || context.foreground.overlaps(text_bounds)
-            {
+            let is_free = |bounds: &Rect| {
+                let text_bounds = bounds.inflate(-LABEL_PADDING);
+                !drawn.iter().any(|(_, other)| other.overlaps(*bounds))
+                    && bounds.distance(*position) <= MAX_LABEL_DISTANCE
+                    && !covers_marker(text_bounds)
+                    && !context.foreground.overlaps(text_bounds)
+            };
+            let ends = [message.from, message.to];
+            let places = layout.message_label_places(ends, *path, *position, label.width);
+            let Some(bounds) = places.into_iter().find(is_free) else {
                 continue;
-            }
-            drawn.push((message, text_bounds));
+            };
+            drawn.push((message, bounds.inflate(-LABEL_PADDING)));
             let opacity = message
                 .lost
                 .map_or(1.0, |visibility| f64::from(visibility).max(0.25));
