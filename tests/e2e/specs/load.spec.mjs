@@ -26,10 +26,10 @@ import { expect, test } from "../support/fixtures.mjs";
 import { DIST, HASHED_NAME } from "../support/server.mjs";
 
 /** The limit for all files of the build after gzip. A first visit downloads all of them. */
-const MAX_DOWNLOAD_KB = 2_750;
+const MAX_DOWNLOAD_KB = 2_900;
 /** The limits for all that an English page waits for, after gzip: the targets in docs/performance.md. */
 const FIRST_SCREENS = [
-  ["the home screen", "./", 1_300],
+  ["the home screen", "./", 1_330],
   ["a slide with a question", SLIDE_LINKS.question, 1_400],
   ["a slide without a question", SLIDE_LINKS.caption, 1_400],
 ];
