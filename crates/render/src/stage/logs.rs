@@ -179,8 +179,10 @@ impl LogPainter {
             (SlotState::Conflicting, key!("logs.conflicting")),
         ];
         for (state, name) in states {
-            if self.table.cells.iter().any(|cell| cell.state == state) {
-                let swatch = Swatch::Cell(state, ColorToken::Muted);
+            let cells = self.table.cells.iter().filter(|cell| cell.state == state);
+            // Any other color would seem to be a part of the explanation.
+            if let Some(term) = cells.map(|cell| cell.term).max() {
+                let swatch = Swatch::Cell(state, ColorToken::for_term(term));
                 entries.push((swatch, t(self.lang, name).to_owned()));
             }
         }
