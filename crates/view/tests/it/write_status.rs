@@ -195,7 +195,10 @@ fn refusal_or_a_missing_leader_is_explained() {
     for (id, reason) in [
         ("kafka-not-enough-replicas", "too few replicas were in sync"),
         ("kafka-single-replica-isr", "can't reach a leader"),
-        ("lock-fencing", "its fencing token was out of date"),
+        (
+            "lock-fencing",
+            "its fencing token was lower than the store's highest",
+        ),
         ("paxos-backoff", "already had a chosen value"),
         ("redis-min-replicas", "could reach too few replicas"),
     ] {
