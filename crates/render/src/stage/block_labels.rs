@@ -1,5 +1,5 @@
-//! Labels for blocks: payments, confirmation counts and finality. Each has one place beside its
-//! block, and is shortened or omitted if it does not fit there.
+//! Labels for blocks: payments, confirmation counts, finality and the longest chain. Each has one place
+//! beside its block, and is shortened or omitted if it does not fit there.
 //!
 //! With finality votes, as in Casper FFG, a block is *justified* once a quorum has voted for it,
 //! and *finalized* once it can no longer be reverted.
@@ -35,8 +35,22 @@ impl BlockTreePainter<'_> {
                 self.draw_finality(placement, block, &mut group);
             }
             self.draw_payment(placement, block, &mut group);
+            if self.is_labeled_longest(block) {
+                let names = [key!("blocks.longest"), key!("blocks.longest.short")];
+                let texts = names.map(|name| t(self.lang, name).to_owned()).to_vec();
+                let place = self.status_place(placement);
+                self.draw_label(placement, place, texts, ColorToken::Foreground, &mut group);
+            }
         }
         group
+    }
+
+    /// Returns whether `block` ends the longest of several rival chains. A payment's status would take the
+    /// label's place, and with finality votes, length decides nothing.
+    fn is_labeled_longest(&self, block: &BlockView) -> bool {
+        block.payment.is_none()
+            && self.tree.confirmation_depth.is_some()
+            && self.leading_tip() == Some(block.id)
     }
 
     /// Underlines a finalized block, and labels the latest finalized and justified ones.
@@ -121,7 +135,7 @@ impl BlockTreePainter<'_> {
         self.draw_label(placement, place, texts, color, group)
     }
 
-    /// Returns the place of a payment's status, on the side that faces away from the other lanes.
+    /// Returns the place of a block's status, on the side that faces away from the other lanes.
     fn status_place(&self, placement: &BlockPlacement) -> Rect {
         let from_middle = placement.center - self.layout.viewport.bounds().center();
         // The first line below a block, or to the left of it, is for its finality.
@@ -150,7 +164,8 @@ impl BlockTreePainter<'_> {
         // The label may reach into the next columns, unless they have a label or a block there.
         let has_neighbor = self.blocks().any(|(other, block)| {
             let offset = other.center - placement.center;
-            let has_label = block.payment.is_some() && offset.y.abs() < 1.0;
+            let has_label =
+                (block.payment.is_some() || self.is_labeled_longest(block)) && offset.y.abs() < 1.0;
             let is_level = (offset.y - dy).abs() < (other.size + FONT_SIZE) / 2.0;
             (1.0..1.5 * pitch).contains(&offset.x.abs()) && (has_label || is_level)
         });
@@ -198,7 +213,7 @@ impl BlockTreePainter<'_> {
         Some(())
     }
 
-    /// Returns the confirmation count, which includes the block itself ("confirmed 3×"). With
+    /// Returns the confirmation count, which includes the block itself ("3 confirmations"). With
     /// finality votes, returns a label only while the block is not final.
     fn confirmation_texts(
         &self,

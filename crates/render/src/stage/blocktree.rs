@@ -136,6 +136,25 @@ impl<'a> BlockTreePainter<'a> {
         tips.filter_map(|tip| self.tree.block(*tip)).collect()
     }
 
+    /// Returns the tip that is higher than all others, if some node follows a rival chain.
+    pub(crate) fn leading_tip(&self) -> Option<BlockId> {
+        let tips = self
+            .public_tips
+            .iter()
+            .filter_map(|tip| self.tree.block(*tip));
+        let highest = tips.clone().max_by_key(|tip| tip.height)?;
+        let is_behind = |tip: &&BlockView| {
+            self.tree
+                .ancestors(highest.id)
+                .any(|block| block.id == tip.id)
+        };
+        let best_rival = tips
+            .filter(|tip| !is_behind(tip))
+            .map(|tip| tip.height)
+            .max()?;
+        (best_rival < highest.height).then_some(highest.id)
+    }
+
     fn draw_private_area(&self) -> Option<ShapeGroup> {
         let area = self.tree_layout.private_area?;
         let background = Paint::fill(ColorToken::Foreground).with_opacity(0.08);

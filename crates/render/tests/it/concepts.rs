@@ -230,3 +230,20 @@ fn floating_buttons_move_nothing_and_cover_no_other_node_or_client() {
         }
     }
 }
+
+/// The larger side leads by one block at 6.2 s. The chains are level at 5.3 s, and one after the heal.
+#[test]
+fn longest_chain_is_named_only_while_it_leads_a_rival() {
+    let mut run = example("blockchain-partition");
+    for (at, is_named) in [
+        (2_000, false),
+        (5_300, false),
+        (6_200, true),
+        (9_000, false),
+    ] {
+        run.advance_to(millis(at));
+        let labels = texts(&frame(&run).into_shapes().collect::<Vec<_>>());
+        let has_label = labels.iter().any(|label| label.starts_with("longest"));
+        assert_eq!(has_label, is_named, "{at}: {labels:?}");
+    }
+}
