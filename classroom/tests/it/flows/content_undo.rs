@@ -41,7 +41,16 @@ fn assert_shows_question(user: &mut TestUser, name: &str, protocol: &str) {
     let session = &user.session;
     assert_eq!(session.active_run().initial_scenario().protocol, protocol);
     assert_eq!(session.run_name(), name);
-    assert_eq!(session.scene().position.unwrap().lesson.title.en, name);
+    assert_eq!(
+        session
+            .scene()
+            .position
+            .expect("a lesson is open")
+            .lesson
+            .title
+            .en,
+        name
+    );
     let step = session.scene().step().expect("the file has a question");
     assert_eq!(step.question.prompt.en, format!("Question {name}?"));
     assert!(session.active_run().is_asking());

@@ -135,7 +135,7 @@ fn leaving_a_linked_challenge_completes_nothing() {
 #[test]
 fn back_and_undo_show_an_earlier_step_without_moving_the_place() {
     for go_back in [TestUser::go_back, |user: &mut TestUser| {
-        user.dispatch(Intent::Undo)
+        user.dispatch(Intent::Undo);
     }] {
         let mut user = open_with_query(&[("lesson", "paxos")]);
         user.dispatch_learn(LearnIntent::Next);

@@ -38,7 +38,7 @@ fn screen(user: &mut TestUser) -> Screen {
     let scene = user.session.scene();
     let overlay = scene.intersection;
     Screen {
-        slide: scene.position.unwrap().slide_index(),
+        slide: scene.position.expect("a lecture is open").slide_index(),
         is_closing: user.session.scene().closing_lecture().is_some(),
         time: user.now(),
         run_hash: user.hash(),

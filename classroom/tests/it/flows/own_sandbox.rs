@@ -52,7 +52,7 @@ fn describe(user: &mut TestUser) -> impl PartialEq + std::fmt::Debug + use<> {
 fn excursions() -> Vec<Vec<Intent>> {
     let lesson = || {
         Intent::from(LearnIntent::GoTo(
-            StepIndex::from_name("partitions/1").unwrap(),
+            StepIndex::from_name("partitions/1").expect("the step is built in"),
         ))
     };
     vec![

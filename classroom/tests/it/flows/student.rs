@@ -70,6 +70,10 @@ impl Student for TestUser {
     }
 
     fn step_index(&self) -> usize {
-        self.session.scene().position.unwrap().step_index
+        self.session
+            .scene()
+            .position
+            .expect("a lesson is open")
+            .step_index
     }
 }

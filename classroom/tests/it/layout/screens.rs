@@ -103,7 +103,13 @@ fn visit_lessons_and_slides(on_screen: ScreenCallback) {
         }
     }
     let mut session = open_with_query(&[("lecture", "quorums")]);
-    for slide in 0..session.scene().position.unwrap().slides().len() {
+    for slide in 0..session
+        .scene()
+        .position
+        .expect("a lecture is open")
+        .slides()
+        .len()
+    {
         session.update(Intent::from(SlideIntent::GoToSlide(slide)));
         // Skip the quorum intersection overlay, which has its own renderer.
         if session.scene().intersection.is_none() {
