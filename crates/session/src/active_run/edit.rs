@@ -106,7 +106,7 @@ impl ActiveRun {
                 }
             }
             Edit::RenameBranch(branch, name) => {
-                self.simulation.run_mut().rename_branch(branch, &name)?
+                self.simulation.run_mut().rename_branch(branch, &name)?;
             }
             Edit::RemoveBranch(removed) => {
                 self.simulation.run_mut().delete_branch(removed)?;
