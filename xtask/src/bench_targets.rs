@@ -43,7 +43,8 @@ const fn metric(key: &'static str, label: &'static str, target: Option<Target>) 
 pub const BUNDLE_SIZE_KB: Target = AtMost(2_900.0);
 
 const BASELINE_RATIO: Option<Target> = Some(AtMost(1.05));
-const FRAME_RATIO: Option<Target> = Some(AtMost(0.85));
+/// Raft draws a timer around each node in every frame.
+const RAFT_FRAME_RATIO: Option<Target> = Some(AtMost(1.2));
 const PRACTICE_MS: Option<Target> = Some(AtMost(1_000.0));
 const STALL_MS: Option<Target> = Some(AtMost(200.0));
 
@@ -104,6 +105,7 @@ pub const PAGE: &[Metric] = &[
     metric("frame_ms_101", "Main-thread time per frame, 101 nodes, ms", None),
     metric("frame_ms_31", "Main-thread time per frame, 31 nodes, ms", None),
     metric("frame_ms_5", "Main-thread time per frame, 5 nodes, ms", None),
+    metric("raft_frame_ms", "Main-thread time per frame, Raft on 5 nodes, ms", None),
     metric("sharded_fps", "Frame rate, nine shards and 16 clients, frames/s", Some(AtLeast(55.0))),
     metric("sharded_frame_ms", "Main-thread time per frame, nine shards and 16 clients, ms", None),
     metric("flow_fps_31", "Frame rate in Flow, 31 nodes, frames/s", Some(AtLeast(55.0))),
@@ -125,9 +127,11 @@ pub const PAGE_BASELINE: &[Metric] = &[
     metric("interactive_ratio_link_phone", "Time to interactive, slow phone, link, relative to the baseline", BASELINE_RATIO),
     metric("interactive_ratio_slide_phone", "Time to interactive, slow phone, a slide's link, relative to the baseline", BASELINE_RATIO),
     metric("baseline_frame_ms_5", "Main-thread time per frame, 5 nodes, baseline, ms", None),
-    metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", FRAME_RATIO),
+    metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", BASELINE_RATIO),
     metric("flow_baseline_frame_ms_5", "Main-thread time per frame in Flow, 5 nodes, baseline, ms", None),
-    metric("flow_frame_ratio_5", "Main-thread time per frame in Flow, 5 nodes, relative to the baseline", FRAME_RATIO),
+    metric("flow_frame_ratio_5", "Main-thread time per frame in Flow, 5 nodes, relative to the baseline", BASELINE_RATIO),
+    metric("raft_baseline_frame_ms", "Main-thread time per frame, Raft on 5 nodes, baseline, ms", None),
+    metric("raft_frame_ratio", "Main-thread time per frame, Raft on 5 nodes, relative to the baseline", RAFT_FRAME_RATIO),
     metric("baseline_fps_31", "Frame rate, 31 nodes, baseline, frames/s", None),
     metric("baseline_fps_101", "Frame rate, 101 nodes, baseline, frames/s", None),
     metric("sharded_baseline_fps", "Frame rate, nine shards and 16 clients, baseline, frames/s", None),

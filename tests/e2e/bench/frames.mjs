@@ -30,6 +30,7 @@ const CASES = [
       key: (metric) => `${prefix}${metric}_${nodes}`,
     })),
   ),
+  { scenario: { ...busyCluster(5, "ring"), protocol: "raft" }, key: (metric) => `raft_${metric}` },
   { scenario: SHARDED_CLUSTER, key: (metric) => `sharded_${metric}` },
 ];
 
