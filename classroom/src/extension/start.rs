@@ -73,6 +73,8 @@ impl Controller<'_> {
             for (buffer, writes) in self.classroom.buffers().into_iter().zip(pending) {
                 buffer.flush(writes);
             }
+            // These writes are this tab's own, so they also say which lecture it was editing.
+            self.classroom.lectures.reload();
             self.classroom.place = place;
         }
         self.on_storage_change();

@@ -202,6 +202,13 @@ impl LectureStore {
         self.last_stored = Some(stored);
     }
 
+    /// Reads the lectures again, and makes the first stored one the current one.
+    pub(crate) fn reload(&mut self) {
+        self.lectures.clear();
+        self.last_stored = None;
+        self.sync_from_storage();
+    }
+
     /// Appends a slide to the current lecture, unless it is full.
     pub(crate) fn add_slide(&mut self, slide: Slide) -> Result<(), LocalizedMsg> {
         self.sync_from_storage();

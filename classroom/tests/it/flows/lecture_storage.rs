@@ -234,6 +234,22 @@ fn slides_that_storage_rejects_survive_a_reload() {
 }
 
 #[test]
+fn current_lecture_that_storage_rejects_stays_current_after_a_reload() {
+    for change in [LectureEdit::New, LectureEdit::SelectLecture(1)] {
+        for stays_full in [false, true] {
+            let mut user = edit_built_in_lecture((0, |_| {}));
+            edit(&mut user, LectureEdit::New);
+            user.dispatch(LectureIntent::AddSlide.into());
+            user.storage.full.set(true);
+            edit(&mut user, change.clone());
+            user.storage.full.set(stays_full);
+            let before = lectures(&user);
+            assert!(lectures(&user.reload()) == before, "{change:?}");
+        }
+    }
+}
+
+#[test]
 fn edits_reach_the_lecture_that_is_being_presented() {
     let mut user = open_with_query(&[("view", "explore")]);
     edit(&mut user, LectureEdit::AppendBuiltIn);
