@@ -303,6 +303,7 @@ macro_rules! protocol_info {
             refusal_reason: None,
             own_stale_read_note: None,
             unnoticed_leader_loss_note: None,
+            byzantine_nodes_forge_replies: false,
             has_write_once_keys: false,
             orders_writes: true,
         }

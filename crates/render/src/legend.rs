@@ -47,11 +47,12 @@ impl LegendEntry {
 
 /// Explains the marks that a run can show in `layout`, and those of its sequence diagram and timeline.
 pub fn legend(run: &Run, cluster: &ClusterView, layout: LayoutName) -> Vec<LegendSection> {
+    let has_liar = cluster.nodes.iter().any(|node| !node.twins.is_empty());
     let mut sections = stage::legend::sections(run, cluster, layout);
     sections.extend([
         LegendSection {
             title: key!("legend.sequence"),
-            entries: sequence::legend_entries(),
+            entries: sequence::legend_entries(has_liar),
         },
         LegendSection {
             title: key!("legend.timeline"),

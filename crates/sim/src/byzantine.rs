@@ -8,7 +8,7 @@
 //! Properties apply to honest nodes only.
 
 use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
-use quorate_protocol_api::{Input, Protocol};
+use quorate_protocol_api::{Input, Output, Protocol};
 
 use crate::observer::Observer;
 use crate::queue::PendingEvent;
@@ -61,6 +61,17 @@ impl<P: Protocol> SimNode<P> {
     /// Returns the index of the twin that talks to a peer.
     pub fn twin_for(&self, to: Endpoint) -> usize {
         twin_for(self.twins.iter().map(|twin| twin.peers), to)
+    }
+
+    /// Returns the nodes that `outputs` address, but that the twin with this index does not talk to.
+    pub(crate) fn left_out_by(&self, twin_index: usize, outputs: &[Output<P>]) -> NodeSet {
+        let recipients = outputs.iter().filter_map(|output| match output {
+            Output::Send { to, .. } => Some(*to),
+            _ => None,
+        });
+        recipients
+            .filter(|to| self.twin_for((*to).into()) != twin_index)
+            .collect()
     }
 
     /// Returns the twin with this index; 0 is the node itself.

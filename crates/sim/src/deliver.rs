@@ -151,9 +151,11 @@ impl<P: Protocol> World<P> {
         observer: &mut impl Observer<P>,
     ) {
         let mut outbox = std::mem::take(&mut self.outbox);
-        if let Some(reports) = outbox.tallies.take()
-            && !self.nodes[node.index()].is_byzantine()
-        {
+        let sim_node = &self.nodes[node.index()];
+        let reports = outbox.tallies.take();
+        if sim_node.is_byzantine() {
+            observer.on_byzantine_step(sim_node.left_out_by(twin_index, &outbox.outputs));
+        } else if let Some(reports) = reports {
             for report in reports {
                 observer.on_tally(node, report);
             }

@@ -1,6 +1,6 @@
 //! The observer interface through which the simulator reports events.
 
-use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::tally::TallyReport;
 use quorate_protocol_api::{Input, MessageBody, Protocol, ProtocolEvent};
@@ -103,6 +103,9 @@ pub trait Observer<P: Protocol> {
     }
     /// Reports a change in the tallies of an honest node, before the other effects of its step.
     fn on_tally(&mut self, _node: NodeId, _report: TallyReport) {}
+    /// Reports a step of a Byzantine node before its effects, with the nodes to which it withholds
+    /// messages.
+    fn on_byzantine_step(&mut self, _withheld_from: NodeSet) {}
     fn on_protocol_event(&mut self, _node: NodeId, _event: ProtocolEvent) {}
     /// Reports that a node restarted, which may have changed its durable state.
     fn on_restart(&mut self, _node: NodeId) {}

@@ -17,6 +17,7 @@ pub mod flow;
 mod focus;
 mod history;
 mod layers;
+pub mod lies;
 pub mod load;
 pub mod manual;
 mod narration;

@@ -214,6 +214,8 @@ pub struct ProtocolInfo {
     pub own_stale_read_note: Option<TextKey>,
     /// Text key of a remark on a cluster that has lost its leader, if only a request makes it notice.
     pub unnoticed_leader_loss_note: Option<TextKey>,
+    /// Whether a Byzantine node reports success to a client as soon as a request arrives.
+    pub byzantine_nodes_forge_replies: bool,
     /// Whether the protocol decides one value for each key, and refuses further writes to it.
     pub has_write_once_keys: bool,
     /// Whether writes are meant to take effect in the same order everywhere.

@@ -109,6 +109,7 @@ impl Inspect for Pbft {
             vote_name: key!("flow.unit.commits"),
             featured_tool: Some(FeaturedTool::Equivocation),
             unnoticed_leader_loss_note: Some(key!("pbft.idle_backups")),
+            byzantine_nodes_forge_replies: true,
             ..protocol_info!(self, pbft)
         }
     }

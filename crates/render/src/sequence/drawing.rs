@@ -82,6 +82,7 @@ impl Columns {
 
     fn draw_messages(&self, picture: &mut Picture, shown: &ShownRow, group: &MessageGroup) {
         let color = match group.kind {
+            _ if group.lie.is_some() => ColorToken::Danger,
             // As on the stage, votes are amber, since green is reserved for decisions.
             MessageKind::Ack if !group.recipients.nodes.is_empty() => ColorToken::Pending,
             kind => ColorToken::from_semantic(kind.color()),
@@ -225,7 +226,7 @@ impl Columns {
     }
 }
 
-pub(crate) fn legend_entries() -> Vec<LegendEntry> {
+pub(crate) fn legend_entries(has_liar: bool) -> Vec<LegendEntry> {
     let [left, right] = legend::LINE.map(|end| end.x);
     let row = |meaning, color, paint: fn(Paint) -> Paint, marks: &[(f64, Mark)]| {
         LegendEntry::new(meaning, |picture| {
@@ -240,7 +241,8 @@ pub(crate) fn legend_entries() -> Vec<LegendEntry> {
     let faint = |paint: Paint| paint.with_opacity(IN_FLIGHT_OPACITY);
     let start = (left, Mark::Sent);
     let back = (left, Mark::Delivered(right));
-    vec![
+    let delivered = [start, (right, Mark::Delivered(left))];
+    let mut entries = vec![
         LegendEntry::new(key!("legend.lifeline"), |picture| {
             let head = Rect::from_center(point(legend::CENTER.x, 13.0), 44.0, NOTE_HEIGHT);
             let foot = point(legend::CENTER.x, legend::BOUNDS.h);
@@ -249,12 +251,7 @@ pub(crate) fn legend_entries() -> Vec<LegendEntry> {
             let style = TextStyle::new(FONT_SIZE, Anchor::Middle, ColorToken::Foreground);
             picture.text(head.center() + point(0.0, 5.0), "1", style.bold());
         }),
-        row(
-            key!("legend.row.delivered"),
-            sent,
-            solid,
-            &[start, (right, Mark::Delivered(left))],
-        ),
+        row(key!("legend.row.delivered"), sent, solid, &delivered),
         row(key!("legend.row.in_flight"), sent, faint, &[start]),
         row(
             key!("legend.row.lost"),
@@ -279,7 +276,12 @@ pub(crate) fn legend_entries() -> Vec<LegendEntry> {
             let bounds = Rect::from_center(legend::CENTER, right - left, NOTE_HEIGHT);
             picture.rect(bounds, 6.0, fill, border);
         }),
-    ]
+    ];
+    if has_liar {
+        let meaning = key!("legend.row.lie");
+        entries.push(row(meaning, ColorToken::Danger, solid, &delivered));
+    }
+    entries
 }
 
 fn draw_marks(picture: &mut Picture, marks: &[(f64, Mark)], color: ColorToken) {

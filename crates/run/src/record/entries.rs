@@ -29,6 +29,9 @@ pub struct RecordedEvent {
     pub stores_version: bool,
     /// The timer that a node has handled. An action that fires one gives only its index.
     pub timer: Option<AnyTimer>,
+    /// Present if a Byzantine node has handled the event: the nodes to which it has withheld messages.
+    /// It is boxed because few events have it.
+    pub withheld_from: Option<Box<NodeSet>>,
     /// Manual mode is on after this event.
     pub is_manual: bool,
 }

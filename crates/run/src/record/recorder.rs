@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use quorate_check::monitor::MonitorEvent;
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::tally::TallyReport;
 use quorate_protocol_api::{Input, MessageBody, ProtocolEvent};
@@ -53,6 +53,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
             first_message,
             stores_version: false,
             timer: None,
+            withheld_from: None,
             is_manual,
         });
         if let SimEvent::Action(action) = event {
@@ -101,6 +102,14 @@ impl Observer<AnyProtocol> for Recorder<'_> {
             kind: Cell::new(None),
         });
         trace.update_chunk_end(message.id, message.due);
+    }
+
+    fn on_byzantine_step(&mut self, withheld_from: NodeSet) {
+        let trace = self.trace.as_mut();
+        if let Some(event) = trace.and_then(|trace| trace.events.back_mut()) {
+            let nodes = event.withheld_from.get_or_insert_default();
+            **nodes = nodes.union(withheld_from);
+        }
     }
 
     fn on_delivery_status(&mut self, number: u32, status: DeliveryStatus) {

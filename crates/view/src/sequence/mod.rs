@@ -32,6 +32,7 @@ use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::Run;
 
 use super::{DeliveryStatus, MessageId, RunPosition};
+use crate::lies::Lie;
 pub use cast::Lifeline;
 pub use log::{Sequence, SequenceLog, sequence};
 
@@ -94,6 +95,8 @@ pub struct MessageGroup {
     /// Present if the recipient counted some of these messages as votes.
     pub votes: Option<CountedVotes>,
     pub retries: Retries,
+    /// If present, the messages have a single sender.
+    pub lie: Option<Lie>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -198,7 +201,7 @@ impl MessageGroup {
     }
 
     fn text(&self) -> LocalizedMsg {
-        let label = self.label.clone();
+        let label = self.qualified_label();
         match (&self.votes, self.retries.rounds) {
             // A count of all replies would look like the support for this row's value.
             (Some(votes), _) if matches!(votes.tally.subject, Subject::Query { .. }) => label,
@@ -209,6 +212,18 @@ impl MessageGroup {
             (Some(votes), _) => msg!("sequence.with_votes", label = label, votes = votes.text()),
             (None, count) if count == 0 || self.is_reply => label,
             (None, count) => msg!("sequence.with_retries", label = label, count = count),
+        }
+    }
+
+    /// Returns the label, with what the arrows alone do not show.
+    fn qualified_label(&self) -> LocalizedMsg {
+        let label = self.label.clone();
+        match self.lie {
+            Some(Lie::WithheldFrom(nodes)) => {
+                msg!("sequence.withheld", label = label, nodes = nodes)
+            }
+            Some(Lie::ForgedReply) => msg!("sequence.forged", label = label),
+            None => label,
         }
     }
 

@@ -12,6 +12,7 @@ use super::{
     Detail, MAX_SEPARATE_NODES, MessageGroup, NoteKind, Retries, RowContent, SequenceArrow,
 };
 use crate::cluster::recorded_message_view;
+use crate::lies::Lie;
 
 /// The number of rows at the end of a story that are searched.
 pub(super) const MAX_ROWS_SEARCHED: usize = 32;
@@ -213,6 +214,7 @@ impl MessageGroup {
             recipients: to.into(),
             votes: None,
             retries: Retries::default(),
+            lie: Lie::of(run, message),
         }
     }
 
@@ -220,6 +222,9 @@ impl MessageGroup {
         self.arrows.extend(other.arrows);
         self.senders = self.senders.union(other.senders);
         self.recipients = self.recipients.union(other.recipients);
+        if let Some(Lie::WithheldFrom(nodes)) = self.lie {
+            self.lie = Lie::withheld_from(nodes.difference(self.recipients.nodes));
+        }
         if let Some(mut votes) = other.votes {
             let earlier = self.votes.take().map(|earlier| earlier.voters);
             votes.voters = votes.voters.union(earlier.unwrap_or_default());
@@ -244,11 +249,18 @@ impl MessageGroup {
             (Some(first), Some(second)) => first.tally.is_same_attempt(&second.tally),
             _ => true,
         };
+        // A lie has a row of its own, since its label is not true of the other senders.
+        let is_as_honest = match (self.lie, other.lie) {
+            (None, None) => true,
+            (Some(_), Some(_)) => self.senders == other.senders,
+            _ => false,
+        };
         (self.is_reply, &self.label) == (other.is_reply, &other.label)
             && (!self.is_reply || self.recipients == other.recipients)
             && is_from_node(self)
             && is_from_node(other)
             && is_same_vote
+            && is_as_honest
             && !self.shares_link_with(other)
             && self.arrows.len() < MAX_ARROWS_PER_ROW
     }

@@ -5,7 +5,6 @@ use std::cmp::Reverse;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Key;
 use quorate_protocol_api::PropertyId;
-use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::RoleKind;
@@ -246,25 +245,6 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
         .chain(lost_keys.map(Remark::LostKeys))
         .chain(doubt.map(Remark::InDoubt))
         .collect()
-}
-
-/// Returns what the running Byzantine nodes do, if there are any.
-pub(super) fn lies(cluster: &ClusterView) -> Option<Remark> {
-    let running = cluster
-        .nodes
-        .iter()
-        .filter(|node| node.status == NodeStatus::Up);
-    let liars: Vec<_> = running.filter(|node| !node.twins.is_empty()).collect();
-    let faces = liars.first()?.twins.iter();
-    let groups = faces.map(|(peers, _)| peers.nodes);
-    let groups: Vec<NodeSet> = groups.filter(|group| !group.is_empty()).collect();
-    Some(match (&liars[..], &groups[..]) {
-        ([liar], &[first, second]) => Remark::TwoFaced {
-            node: liar.id,
-            groups: [first, second],
-        },
-        _ => Remark::Liars(liars.iter().map(|liar| liar.id).collect()),
-    })
 }
 
 /// Returns the protocol's remark on a read that has missed an operation of its own client.

@@ -10,6 +10,7 @@ mod condition_text;
 mod derive;
 mod kind;
 mod last_event;
+mod liars;
 mod load_text;
 mod reason_text;
 mod replies;
@@ -17,6 +18,7 @@ mod request_text;
 mod text;
 
 pub use last_event::LastEvent;
+pub use liars::ToldLies;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -137,7 +139,11 @@ pub enum Remark {
     Replies(DifferentReplies),
     InDoubt(Doubt),
     Dissent(Dissent),
-    /// The only Byzantine node shows different faces to two groups of nodes.
+    /// The only Byzantine node has had no request to lie about.
+    UntestedLiar(NodeId),
+    Lied(ToldLies),
+    /// The only Byzantine node has not lied about the latest request, but it can show different faces
+    /// to two groups of nodes.
     TwoFaced {
         node: NodeId,
         groups: [NodeSet; 2],
@@ -216,7 +222,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
     remarks.extend((waiting > 0).then_some(Remark::WaitingMessages(waiting)));
     // A lie leaves few marks on the stage, but is less urgent than anything else on this line.
     if remarks.is_empty() && advice.is_none() {
-        remarks.extend(derive::lies(cluster));
+        remarks.extend(liars::remark(run, cluster));
     }
     let info = run.protocol().info();
     Status {

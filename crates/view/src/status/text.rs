@@ -101,6 +101,8 @@ impl Status {
             Remark::Replies(ref replies) => replies.describe(),
             Remark::InDoubt(ref doubt) => describe_doubt(doubt),
             Remark::Dissent(dissent) => describe_dissent(dissent),
+            Remark::UntestedLiar(node) => msg!("status.untested_liar", node = node),
+            Remark::Lied(ref lies) => lies.describe(),
             Remark::TwoFaced {
                 node,
                 groups: [first, second],

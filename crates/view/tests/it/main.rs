@@ -9,6 +9,7 @@ mod claims;
 mod faults;
 mod flow;
 mod last_action;
+mod lies;
 mod load;
 mod manual_mode;
 mod rules;
