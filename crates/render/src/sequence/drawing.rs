@@ -5,7 +5,7 @@
 
 use quorate_core::i18n::{render, render_capitalized};
 use quorate_core::ids::Endpoint;
-use quorate_core::key;
+use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_view::sequence::{
     ArrowState, Fold, MessageGroup, Note, NoteKind, RowContent, SequenceArrow, ShownRow,
@@ -104,15 +104,25 @@ impl Columns {
         }
         draw_marks(picture, &self.marks(shown, group), color);
 
-        let text = ellipsize(
-            &render(&shown.row.text(), self.lang),
-            FONT_SIZE,
-            self.max_width(),
-        );
+        let text = self.label(shown, group);
         let width = text_width(&text, FONT_SIZE);
         let x = self.clamp_center(f64::midpoint(whole.0, whole.1), width);
         let style = TextStyle::new(FONT_SIZE, Anchor::Middle, color).bold();
         picture.text(point(x, LABEL_BASELINE), &text, style);
+    }
+
+    /// Returns the label of a row. If arrows run in all directions, it also names the senders.
+    fn label(&self, shown: &ShownRow, group: &MessageGroup) -> String {
+        let text = shown.row.text();
+        let nodes = group.senders.nodes;
+        if nodes.len() > 1 && group.recipients.nodes.len() > 1 {
+            let long = msg!("sequence.each_sends", nodes = nodes, text = text.clone());
+            let long = render(&long, self.lang);
+            if text_width(&long, FONT_SIZE) <= self.max_width() {
+                return long;
+            }
+        }
+        ellipsize(&render(&text, self.lang), FONT_SIZE, self.max_width())
     }
 
     /// Returns the leftmost and the rightmost end of `arrows`.
@@ -292,7 +302,12 @@ fn draw_marks(picture: &mut Picture, marks: &[(f64, Mark)], color: ColorToken) {
             Mark::Surplus if marks.contains(&(x, Mark::Sent)) => {}
             Mark::Surplus => picture.circle(center, DOT_RADIUS, ColorToken::Panel, color, 1.2),
             Mark::Delivered(tail) => {
-                picture.arrowhead(point(tail, LINE_Y), center, ARROWHEAD_SIZE, color);
+                // An arrowhead stops short of a sender's dot, with which it would form one blot.
+                let is_sender = marks.contains(&(x, Mark::Sent));
+                let gap = if is_sender { DOT_RADIUS + 1.5 } else { 0.0 };
+                let back = point((tail - x).signum() * gap, 0.0);
+                let tail = point(tail, LINE_Y);
+                picture.arrowhead(tail + back, center + back, ARROWHEAD_SIZE, color);
             }
             Mark::Lost => {}
         }

@@ -208,6 +208,10 @@ impl<'a> ChartBuilder<'a> {
                 );
             }
         }
+        // Without this, a node that has no role would seem to have taken over from the leader.
+        if title.is_empty() && self.vote().is_some() && self.flow.counting == Counting::EveryNode {
+            title.push(msg!("flow.role.observer", node = id));
+        }
         title.push(msg!("stage.node", node = id));
         Collector {
             node: Some(id),

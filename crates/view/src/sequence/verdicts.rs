@@ -57,8 +57,13 @@ impl StoryBuilder {
             if let Some(command @ Command::Noop) = tally.subject.command() {
                 text = about(msg!("value.command", command = command), text);
             }
+            let protocol = context.run.protocol();
+            let info = protocol.info();
             if tally.subject.is_election() {
-                text = about(context.run.protocol().tally_title(tally), text);
+                text = about(protocol.tally_title(tally), text);
+            } else if info.counting == Some(Counting::EveryNode) {
+                // The nodes' rounds overlap, so the row above the note may be of a later phase.
+                text = about(info.phases[tally.phase].name.into(), text);
             }
             if matches!(tally.subject, Subject::Query { .. }) && tally.yes.contains(tally.collector)
             {
