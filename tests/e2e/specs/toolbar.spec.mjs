@@ -127,3 +127,14 @@ test("the keyboard chooses a control in the menu, which then closes and keeps th
   await expectPressed(page, "layout-logs");
   await expect(more).toBeHidden();
 });
+
+test("PBFT's toolbar needs no menu on a laptop, also when Kill turns into Restart", async ({ page }) => {
+  await resize(page, LAPTOP.width);
+  await openPaused(page);
+  await page.getByTestId("cluster-protocol").selectOption("pbft");
+  await page.getByTestId("node-1").click();
+  await page.getByTestId("tool-kill").click();
+  await expect(page.getByTestId("tool-kill")).toHaveText("Restart");
+  await waitForFrames(page, 2);
+  await expect(page.getByTestId("more-tools")).toBeHidden();
+});
