@@ -38,7 +38,7 @@ impl App {
             <>
                 { self.slot(Slot::Overlays, Html::default()) }
                 { self.help_dialog() }
-                { legend_dialog(session, layout) }
+                { legend_dialog(session, layout, self.offered_sizes()) }
                 <ShareDialog state={session.modal().share_state().cloned()} files_tab={self.files_tab()} />
                 <BranchesDialog {tree} />
                 { self.drop_overlay() }

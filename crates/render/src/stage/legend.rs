@@ -8,7 +8,7 @@ use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::flow::Tone;
-use quorate_view::{ClusterView, Standing};
+use quorate_view::{ClusterView, NodeDetail, Standing};
 
 use super::marks::{
     Fill, NodeForm, NodeMark, Seat, SeatRow, centered_text, chip_paint, seat_shapes,
@@ -19,7 +19,7 @@ use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
 use crate::layout::Disc;
 use crate::legend::{BOUNDS, CENTER, DIAMOND, LINE, LegendEntry, LegendSection};
-use crate::picture::{ColorToken, Shape};
+use crate::picture::{ColorToken, Paint, Shape};
 use crate::text_metrics::MIN_FONT_SIZE;
 
 const NODE: Disc = Disc {
@@ -41,9 +41,10 @@ pub(crate) fn sections(run: &Run, cluster: &ClusterView, layout: LayoutName) -> 
         let ends = [point(CENTER.x, 1.0), point(CENTER.x, BOUNDS.h - 1.0)];
         picture.shapes.push(partitions::crack(ends, 0.5));
     }));
+    let boxes = || flow::box_legend(cluster, run.protocol_info().counting);
     let sections = [
         (key!("legend.nodes"), nodes),
-        (key!("legend.flowchart"), when(is_chart, flow::box_legend)),
+        (key!("legend.flowchart"), when(is_chart, boxes)),
         (key!("legend.steps"), when(is_chart, flow::step_legend)),
         (key!("legend.count"), count(cluster)),
         (
@@ -91,8 +92,20 @@ fn nodes(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
         shapes.extend(badge.draw(NodeId(0), Disc { r: 22.0, ..NODE }).shapes);
         entry(meaning, shapes)
     };
+    let outlined = |meaning, margin, paint| {
+        let outline = if is_chart {
+            Outline::Polygon(DIAMOND.corners(CENTER, margin).to_vec())
+        } else {
+            Outline::Circle(CENTER, NODE.r + margin)
+        };
+        let mut shapes = body(at_rest);
+        shapes.push(Shape::Path(outline, paint));
+        entry(meaning, shapes)
+    };
+    let selection_paint = Paint::line(ColorToken::Foreground, 2.0);
     let mut entries = vec![
         entry(key!("legend.node"), body(at_rest)),
+        outlined(key!("legend.node.selected"), 3.5, selection_paint),
         entry(key!("legend.client"), super::client::sample()),
         with_badge(key!("legend.node.down"), Fill::Hatched, Badge::Down),
     ];
@@ -129,6 +142,11 @@ fn nodes(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
             entry(key!("legend.node.elected"), body(flow::fill(Tone::Reached))),
             with_badge(key!("legend.node.leader"), at_rest, Badge::Leader),
         ]);
+    }
+    let misbehaves = |node: &NodeDetail| node.is_refusing || !node.twins.is_empty();
+    if cluster.nodes.iter().any(misbehaves) {
+        let paint = Paint::line(ColorToken::Danger, 3.0);
+        entries.push(outlined(key!("legend.node.misbehaving"), 0.0, paint));
     }
     // The other badges are explained while a node wears them.
     let rare = [

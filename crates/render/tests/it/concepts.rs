@@ -2,7 +2,7 @@
 //! words that change only with events.
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::key;
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_render::geometry::outline::Outline;
@@ -365,4 +365,24 @@ fn legend_explains_the_timer_also_while_none_is_running() {
     let sections = legend(&run, &cluster_view(&run), LayoutName::Chart);
     let mut entries = sections.iter().flat_map(|section| &section.entries);
     assert!(entries.any(|entry| entry.meaning == key!("legend.timer")));
+}
+
+#[test]
+fn legend_explains_the_marks_of_a_liar_also_after_its_crash() {
+    let marks = [key!("legend.node.misbehaving"), key!("legend.row.lie")];
+    let listed = |run: &Run| {
+        let sections = legend(run, &cluster_view(run), LayoutName::Chart);
+        let entries = sections.iter().flat_map(|section| &section.entries);
+        let meanings = entries.map(|entry| entry.meaning);
+        meanings.filter(|it| marks.contains(it)).collect::<Vec<_>>()
+    };
+    let mut run = open_scenario(&scenario_with("pbft", &[]));
+    assert_eq!(listed(&run), []);
+
+    let node = NodeId(0);
+    let to = NodeSet::EMPTY.with(NodeId(1)).into();
+    for action in [Action::Equivocate { node, to }, Action::Kill(node)] {
+        run.act(action).expect("the action is valid");
+        assert_eq!(listed(&run), marks);
+    }
 }

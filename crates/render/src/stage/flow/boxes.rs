@@ -2,6 +2,8 @@
 
 use quorate_core::key;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::Counting;
+use quorate_view::ClusterView;
 use quorate_view::flow::Tone;
 
 use super::count::hexagon;
@@ -83,13 +85,21 @@ impl ChartPainter<'_> {
     }
 }
 
-pub(in crate::stage) fn box_legend() -> Vec<LegendEntry> {
+pub(in crate::stage) fn box_legend(
+    cluster: &ClusterView,
+    counting: Option<Counting>,
+) -> Vec<LegendEntry> {
+    let collector = match counting {
+        Some(Counting::EveryNode) => key!("legend.collector.observer"),
+        _ if cluster.has_leader => key!("legend.collector"),
+        _ => key!("legend.collector.per_request"),
+    };
     let bounds = legend::BOUNDS.inflate(-6.0);
     let rounded = || Outline::Rect(bounds, CORNER_RADIUS);
     let filled = |tone| fill(tone).paint(ColorToken::Inactive, BORDER_WIDTH);
     let count = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Accent, BORDER_WIDTH);
     let boxes = [
-        (key!("legend.collector"), rounded(), filled(Tone::Neutral)),
+        (collector, rounded(), filled(Tone::Neutral)),
         (
             key!("legend.hexagon"),
             Outline::Polygon(hexagon(bounds)),

@@ -82,5 +82,11 @@ pub(in crate::stage) fn step_legend() -> Vec<LegendEntry> {
             picture.draw(Outline::Rect(bounds, CORNER_RADIUS), paint);
         })
     };
-    steps.map(entry).into()
+    let to_recovery = LegendEntry::new(key!("legend.step.recover"), |picture| {
+        let ends = [2.0, legend::BOUNDS.h - 2.0].map(|y| point(legend::CENTER.x, y));
+        let mut edges = Edges::default();
+        edges.arrow(&Route::new(ends), Stroke::Faint);
+        picture.shapes = edges.into_shapes();
+    });
+    steps.map(entry).into_iter().chain([to_recovery]).collect()
 }
