@@ -98,7 +98,7 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
             <div class="size-controls">
                 <>{ for sizes.steppers.iter().map(stepper) }</>
                 if let Some(nodes) = sizes.derived_nodes {
-                    <span class="derived-size">{ format!("N = {nodes}") }</span>
+                    <span class="derived-size derived-nodes">{ format!("N = {nodes}") }</span>
                 }
                 if let Some(quorum) = quorum {
                     <span class="derived-size" data-testid="cluster-quorum">{ quorum }</span>

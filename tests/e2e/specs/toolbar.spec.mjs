@@ -2,7 +2,7 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import { expectPressed, openPaused, press, tabTo, waitForFrames } from "../support/app.mjs";
-import { LAPTOP, readRepositoryFile } from "../support/data.mjs";
+import { LAPTOP, PHONE, readRepositoryFile } from "../support/data.mjs";
 import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findObscuredContent, findUnreachableControls } from "../support/layout.mjs";
 
@@ -137,4 +137,22 @@ test("PBFT's toolbar needs no menu on a laptop, also when Kill turns into Restar
   await expect(page.getByTestId("tool-kill")).toHaveText("Restart");
   await waitForFrames(page, 2);
   await expect(page.getByTestId("more-tools")).toBeHidden();
+});
+
+test("on a phone, at most three bars stand above the stage of any protocol", async ({ page }) => {
+  await page.setViewportSize(PHONE);
+  await openPaused(page);
+  const picker = page.getByTestId("cluster-protocol");
+  const choices = await picker.evaluate((select) => [...select.options].map((option) => option.value));
+  const firstNode = page.getByTestId("node-1");
+  // A Python program has its editor in place of the toolbar.
+  for (const choice of choices.filter((choice) => choice !== "python")) {
+    await picker.selectOption(choice);
+    await waitForFrames(page, 2);
+    const bars = [page.locator(".sections"), picker, page.locator(".size-controls"), page.getByTestId("tools")];
+    const [node, ...boxes] = await Promise.all([firstNode, ...bars].map((element) => element.boundingBox()));
+    const above = boxes.filter((box) => box.y < node.y);
+    const startsRow = (box, index) => index === 0 || box.y >= above[index - 1].y + above[index - 1].height;
+    expect(above.filter(startsRow).length, choice).toBeLessThanOrEqual(3);
+  }
 });
