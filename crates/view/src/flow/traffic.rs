@@ -17,6 +17,7 @@ use super::Passage;
 use crate::cluster::{
     MAX_MESSAGES_SEARCHED, first_message_of, message_kind, messages_since, recorded_message_view,
 };
+use crate::lies::Lie;
 use crate::{DeliveryStatus, LossReason};
 
 /// Limits on the messages and tally records that are searched, so that the cost of a chart does not
@@ -270,6 +271,10 @@ impl ClientTraffic {
                 MessageBody::Response { id, response } if id == request.id => response,
                 _ => continue,
             };
+            // A forged reply settles nothing. If the client believes it, its answer is used below.
+            if Lie::of(run, message).is_some() {
+                continue;
+            }
             let passage = passage(run, message);
             if !matches!(response, Response::Redirect(_) | Response::Busy) {
                 traffic.reply = furthest(traffic.reply, passage);
