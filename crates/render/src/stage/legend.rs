@@ -35,7 +35,7 @@ pub(crate) fn sections(run: &Run, cluster: &ClusterView, layout: LayoutName) -> 
     let mut links = if is_chart {
         flow::edge_legend()
     } else {
-        links::legend_entries()
+        links::legend_entries(cluster)
     };
     links.push(LegendEntry::new(key!("legend.partition"), |picture| {
         let ends = [point(CENTER.x, 1.0), point(CENTER.x, BOUNDS.h - 1.0)];

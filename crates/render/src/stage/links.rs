@@ -191,12 +191,11 @@ impl NetworkView {
             Paint::line(ColorToken::Border, width),
         );
         for (twin, links) in self.twin_links.iter().enumerate() {
-            let paint = Paint::line(ColorToken::for_twin(twin), 5.0).with_opacity(0.35);
             let links = links
                 .iter()
                 .copied()
                 .filter(|(a, b)| !layout.are_separated(*a, *b));
-            add(GroupKind::TwinLinks, links.collect(), paint);
+            add(GroupKind::TwinLinks, links.collect(), twin_paint(twin));
         }
         for link in self.requests(layout).filter(is_healthy) {
             add(GroupKind::PendingRequest, vec![link], REQUEST_PAINT);
@@ -330,19 +329,32 @@ pub(super) fn break_symbol(center: Point, tangent: Point) -> Outline {
     Outline::Lines(strokes.to_vec())
 }
 
-pub(super) fn legend_entries() -> Vec<LegendEntry> {
+fn twin_paint(twin: usize) -> Paint {
+    Paint::line(ColorToken::for_twin(twin), 5.0).with_opacity(0.35)
+}
+
+pub(super) fn legend_entries(cluster: &ClusterView) -> Vec<LegendEntry> {
     let [from, to] = legend::LINE;
     let line =
         |meaning, paint| LegendEntry::new(meaning, |picture| picture.push_line(from, to, paint));
     let mut cut = line(key!("legend.link.cut"), CUT_PAINT);
     cut.picture
         .draw(break_symbol(legend::CENTER, point(1.0, 0.0)), BREAK_PAINT);
-    vec![
+    let mut entries = vec![
         line(key!("legend.link"), Paint::line(ColorToken::Border, 1.5)),
         line(key!("legend.link.request"), REQUEST_PAINT),
         line(key!("legend.link.degraded"), DEGRADED_PAINT),
         cut,
-    ]
+    ];
+    if cluster.nodes.iter().any(|node| !node.twins.is_empty()) {
+        entries.push(LegendEntry::new(key!("legend.link.twins"), |picture| {
+            for (twin, y) in [-6.0, 6.0].into_iter().enumerate() {
+                let offset = point(0.0, y);
+                picture.push_line(from + offset, to + offset, twin_paint(twin));
+            }
+        }));
+    }
+    entries
 }
 
 fn degradation_label(degradation: LinkOverride, lang: Lang) -> String {
