@@ -304,6 +304,10 @@ test("a reload keeps the notes that are being typed", async ({ page }) => {
   await page.getByTestId("lecture-create").click();
   await page.getByTestId("lecture-add-built-in").click();
   await page.getByTestId("slide-notes").fill("Still typing");
+  // After a slow render, Yew handles no message until a zero-delay timer has fired. A script can type
+  // and reload before that, and the timer then never fires.
+  await waitForFrames(page, 2);
+  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve)));
   await page.reload();
   await page.getByTestId("user-lecture-1").click();
   await expect(page.getByTestId("slide-notes")).toHaveValue("Still typing");
