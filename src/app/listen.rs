@@ -1,5 +1,8 @@
 //! Global event listeners, and synchronization of form controls with the session.
 
+use std::pin::pin;
+use std::task::{Context, Waker};
+
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{document, window};
 use quorate_session::{Intent, Modal};
@@ -58,15 +61,16 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
     let update = forward(&window(), "quorate-update", || {
         Msg::Intent(Intent::UpdateAvailable)
     });
-    // Save state for a reload synchronously. A queued message might not be handled before the page
-    // unloads.
+    // Save state for a reload synchronously, because nothing runs once the page has unloaded.
     let save_on = |target: &EventTarget, event: &'static str| {
         let scope = scope.clone();
         EventListener::new(target, event, move |_| {
+            if crash::has_panicked() {
+                return;
+            }
             dialog::commit_focused_field();
-            if let Some(app) = scope.get_component()
-                && !crash::has_panicked()
-            {
+            handle_queued_messages();
+            if let Some(app) = scope.get_component() {
                 app.save_state();
             }
         })
@@ -102,6 +106,13 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
         .chain(focus.listen())
         .chain(double_click::listen())
         .collect()
+}
+
+/// Handles the messages of all components before it returns. Yew would handle them in a microtask
+/// or, after a slow render, only when a timer fires.
+fn handle_queued_messages() {
+    // The first poll empties the queues. The future then only waits for that microtask or timer.
+    let _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
 }
 
 /// Resets every `<select>` and switch to the session's value. After user input the browser ignores

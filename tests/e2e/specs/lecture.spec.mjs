@@ -22,6 +22,7 @@ import {
   readText,
   repeat,
   skipToQuestion,
+  stallRendering,
   waitForFrames,
   waitForRun,
 } from "../support/app.mjs";
@@ -304,10 +305,7 @@ test("a reload keeps the notes that are being typed", async ({ page }) => {
   await page.getByTestId("lecture-create").click();
   await page.getByTestId("lecture-add-built-in").click();
   await page.getByTestId("slide-notes").fill("Still typing");
-  // After a slow render, Yew handles no message until a zero-delay timer has fired. A script can type
-  // and reload before that, and the timer then never fires.
-  await waitForFrames(page, 2);
-  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve)));
+  await stallRendering(page);
   await page.reload();
   await page.getByTestId("user-lecture-1").click();
   await expect(page.getByTestId("slide-notes")).toHaveValue("Still typing");

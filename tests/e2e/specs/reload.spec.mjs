@@ -19,6 +19,7 @@ import {
   readText,
   repeat,
   skipToQuestion,
+  stallRendering,
   waitForRun,
 } from "../support/app.mjs";
 import { expect, SOAK, test } from "../support/fixtures.mjs";
@@ -85,6 +86,15 @@ test("a reload restores the lesson step and the challenge", SOAK, async ({ page 
   // A plain URL resumes the course.
   await page.goto("./");
   await expectLessonStep(page, "partitions", 4);
+});
+
+test("a reload keeps an action that the page was too busy to show", async ({ page }) => {
+  await openPaused(page);
+  await stallRendering(page);
+  await press(page, "2", "k");
+  await expectNodeState(page, 2, "up");
+  await page.reload();
+  await expectNodeState(page, 2, "down");
 });
 
 test("a lesson works when storage is blocked", async ({ page }) => {

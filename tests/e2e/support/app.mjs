@@ -277,6 +277,26 @@ export const slowDownRendering = (page) =>
     requestAnimationFrame(waste);
   });
 
+/**
+ * Stops Yew from handling messages until the page is reloaded. After a slow render, Yew waits for a
+ * zero-delay timer. Here every render seems slow, and that timer never fires.
+ */
+export async function stallRendering(page) {
+  await page.evaluate(() => {
+    let now = Date.now();
+    Date.now = () => (now += 100);
+    const { setTimeout } = window;
+    window.setTimeout = (handler, delay) => {
+      if (delay !== 0) return setTimeout(handler, delay);
+      window.isRenderingStalled = true;
+      return 0;
+    };
+    // Any message starts a render.
+    window.dispatchEvent(new Event("storage"));
+  });
+  await expect.poll(() => page.evaluate(() => window.isRenderingStalled)).toBe(true);
+}
+
 export const waitForFrames = (page, count) =>
   page.evaluate(async (count) => {
     for (let frame = 0; frame < count; frame += 1) await new Promise(requestAnimationFrame);
