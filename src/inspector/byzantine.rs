@@ -51,7 +51,7 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
             </button>
         }
     };
-    let is_byzantine = !props.detail.twins.is_empty();
+    let is_byzantine = props.detail.is_byzantine();
     html! {
         <section class="equivocation">
             if is_byzantine {

@@ -74,7 +74,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     <span class={classes!("pill", class)} data-testid="node-status">{ t(lang, name) }</span>
                 }
                 <span class="pill danger" hidden={!cluster.is_cut_off(id)}>{ t(lang, key!("node.cut_off")) }</span>
-                <span class="pill danger" hidden={detail.twins.is_empty()}>{ t(lang, key!("stage.equivocates")) }</span>
+                <span class="pill danger" hidden={!detail.is_byzantine()}>{ t(lang, key!("stage.equivocates")) }</span>
             </div>
             if let Some(tally) = &detail.tally {
                 { vote_tally(tally, cluster, lang) }

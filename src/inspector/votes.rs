@@ -5,7 +5,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Requirement;
-use quorate_view::{ClusterView, TallyView};
+use quorate_view::{ClusterView, NodeDetail, TallyView};
 use yew::prelude::*;
 
 pub(crate) fn vote_tally(view: &TallyView, cluster: &ClusterView, lang: Lang) -> Html {
@@ -40,7 +40,7 @@ pub(crate) fn vote_tally(view: &TallyView, cluster: &ClusterView, lang: Lang) ->
 
 fn is_byzantine(cluster: &ClusterView, node: NodeId) -> bool {
     let node = cluster.nodes.get(node.index());
-    node.is_some_and(|node| !node.twins.is_empty())
+    node.is_some_and(NodeDetail::is_byzantine)
 }
 
 /// Returns the CSS class and label for a node's vote, or for the reason that none is expected.

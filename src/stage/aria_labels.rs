@@ -101,7 +101,7 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
         (cluster.is_cut_off(node.id), key!("stage.cut_off")),
         (node.is_refusing, key!("stage.refusing")),
         (node.skew_permille != 0, key!("stage.skewed")),
-        (!node.twins.is_empty(), key!("stage.equivocates")),
+        (node.is_byzantine(), key!("stage.equivocates")),
     ];
     let flags = flags.into_iter().filter(|(applies, _)| *applies);
     parts.extend(flags.map(|(_, key)| t(lang, key).to_owned()));

@@ -4,7 +4,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::key;
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::ClusterView;
+use quorate_view::{ClusterView, NodeDetail};
 
 use crate::geometry::{Point, Rect, point};
 use crate::layout::flow::DiamondSize;
@@ -47,7 +47,7 @@ impl LegendEntry {
 
 /// Explains the marks that a run can show in `layout`, and those of its sequence diagram and timeline.
 pub fn legend(run: &Run, cluster: &ClusterView, layout: LayoutName) -> Vec<LegendSection> {
-    let has_liar = cluster.nodes.iter().any(|node| !node.twins.is_empty());
+    let has_liar = cluster.nodes.iter().any(NodeDetail::is_byzantine);
     let mut sections = stage::legend::sections(run, cluster, layout);
     sections.extend([
         LegendSection {

@@ -156,6 +156,13 @@ pub struct NodeDetail {
     pub twins: Vec<(EndpointSet, NodeViewModel)>,
 }
 
+impl NodeDetail {
+    /// Returns `true` if the node has been made Byzantine, even if it is down.
+    pub fn is_byzantine(&self) -> bool {
+        !self.twins.is_empty()
+    }
+}
+
 /// The display state of a client.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ClientDetail {

@@ -19,7 +19,7 @@ const MAX_MESSAGES_SEARCHED: usize = 400;
 /// Returns, for each honest node, the last value received from every node. Empty if no node is
 /// Byzantine or no message carries a value.
 pub(crate) fn received_values(run: &Run, nodes: &[NodeDetail]) -> Vec<ReceivedValues> {
-    let is_honest = |node: &&NodeDetail| node.twins.is_empty();
+    let is_honest = |node: &&NodeDetail| !node.is_byzantine();
     let honest: Vec<NodeId> = nodes.iter().filter(is_honest).map(|node| node.id).collect();
     if honest.len() == nodes.len() {
         return Vec::new();

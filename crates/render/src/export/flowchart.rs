@@ -146,7 +146,7 @@ impl Graph<'_> {
             _ if !node.standing.is_member() => node.standing.label(),
             NodeStatus::Down => Some(down_label(node).into()),
             NodeStatus::Paused => Some(msg!("stage.paused")),
-            _ if !node.twins.is_empty() => Some(msg!("stage.equivocates")),
+            _ if node.is_byzantine() => Some(msg!("stage.equivocates")),
             _ if node.is_refusing => Some(msg!("stage.refusing")),
             _ if node.is_service => Some(node.view.role.clone()),
             NodeStatus::Up => voter.and_then(|voter| voter.remark.first().cloned()),

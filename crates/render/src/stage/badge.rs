@@ -33,7 +33,7 @@ impl Badge {
         match (node.status, node.view.kind) {
             (NodeStatus::Down, _) => Some(Badge::Down),
             (NodeStatus::Paused, _) => Some(Badge::Paused),
-            _ if !node.twins.is_empty() => Some(Badge::Byzantine),
+            _ if node.is_byzantine() => Some(Badge::Byzantine),
             _ if node.is_refusing => Some(Badge::Refusing),
             _ if node.skew_permille != 0 => Some(Badge::ClockSkew),
             _ if !cluster.shows(Layer::Roles) => None,

@@ -143,7 +143,7 @@ fn nodes(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
             with_badge(key!("legend.node.leader"), at_rest, Badge::Leader),
         ]);
     }
-    let misbehaves = |node: &NodeDetail| node.is_refusing || !node.twins.is_empty();
+    let misbehaves = |node: &NodeDetail| node.is_refusing || node.is_byzantine();
     if cluster.nodes.iter().any(misbehaves) {
         let paint = Paint::line(ColorToken::Danger, 3.0);
         entries.push(outlined(key!("legend.node.misbehaving"), 0.0, paint));

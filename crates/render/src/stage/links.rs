@@ -8,7 +8,7 @@ use quorate_core::i18n::{Lang, format_decimal, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::{key, msg};
 use quorate_sim::action::LinkOverride;
-use quorate_view::{ClusterView, LinkFault};
+use quorate_view::{ClusterView, LinkFault, NodeDetail};
 
 use super::{GroupKind, GroupOwner, ShapeGroup, grid, partitions};
 use crate::geometry::outline::Outline;
@@ -346,7 +346,7 @@ pub(super) fn legend_entries(cluster: &ClusterView) -> Vec<LegendEntry> {
         line(key!("legend.link.degraded"), DEGRADED_PAINT),
         cut,
     ];
-    if cluster.nodes.iter().any(|node| !node.twins.is_empty()) {
+    if cluster.nodes.iter().any(NodeDetail::is_byzantine) {
         entries.push(LegendEntry::new(key!("legend.link.twins"), |picture| {
             for (twin, y) in [-6.0, 6.0].into_iter().enumerate() {
                 let offset = point(0.0, y);

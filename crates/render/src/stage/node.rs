@@ -129,9 +129,7 @@ impl NodePainter<'_> {
         match (node.status, node.view.kind, self.load(node)) {
             _ if !node.standing.is_member() => ColorToken::Inactive,
             (NodeStatus::Paused, ..) => ColorToken::Pending,
-            (NodeStatus::Up, ..) if !node.twins.is_empty() || node.is_refusing => {
-                ColorToken::Danger
-            }
+            (NodeStatus::Up, ..) if node.is_byzantine() || node.is_refusing => ColorToken::Danger,
             (NodeStatus::Up, _, Some(load)) if load.is_saturated() => ColorToken::Danger,
             (NodeStatus::Up, _, Some(_)) | (_, RoleKind::Follower | RoleKind::Voted, _) => {
                 ColorToken::Inactive

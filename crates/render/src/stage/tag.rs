@@ -68,7 +68,7 @@ impl NodePainter<'_> {
         let parts = match node.status {
             NodeStatus::Down => [Some(down_label(node).into()), None],
             NodeStatus::Paused => [Some(msg!("stage.paused")), role],
-            _ if !node.twins.is_empty() => [
+            _ if node.is_byzantine() => [
                 Some(node.labels.role.clone()),
                 Some(msg!("stage.equivocates")),
             ],

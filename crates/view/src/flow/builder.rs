@@ -189,7 +189,7 @@ impl<'a> ChartBuilder<'a> {
         let mut detail = match (node.status, self.vote()) {
             (NodeStatus::Down, _) => vec![msg!("stage.down")],
             (NodeStatus::Paused, _) => vec![msg!("stage.paused")],
-            _ if !node.twins.is_empty() => vec![msg!("stage.equivocates")],
+            _ if node.is_byzantine() => vec![msg!("stage.equivocates")],
             (_, Some((shown, traffic))) => self.rounds_or_term(shown, traffic),
             (_, None) if has_leader && !self.leads(id) => vec![msg!("flow.role.not", role = role)],
             (_, None) if has_leader && self.has_turned_away(id) => {
@@ -299,7 +299,7 @@ impl<'a> ChartBuilder<'a> {
         };
         let collector = self.collector_node();
         // A Byzantine node may have held a vote without reporting it.
-        let is_honest = collector.is_none_or(|node| self.node(node).twins.is_empty());
+        let is_honest = collector.is_none_or(|node| !self.node(node).is_byzantine());
         let lacks_leader =
             self.cluster.has_leader && !collector.is_some_and(|node| self.leads(node));
         is_honest && (lacks_leader || request.is_stuck || request.is_over())

@@ -53,7 +53,7 @@ impl ChartBuilder<'_> {
         }
         let is_byzantine = self
             .collector_node()
-            .is_some_and(|node| !self.node(node).twins.is_empty());
+            .is_some_and(|node| self.node(node).is_byzantine());
         let is_over = self.request().is_some_and(Request::is_over);
         // A sloppy quorum also counts substitutes, which have no edges at rest.
         let nodes = self.cluster.nodes.iter();

@@ -26,7 +26,7 @@ pub struct ToldLies {
 
 /// Returns a remark on the running Byzantine nodes, if there are any.
 pub(super) fn remark(run: &Run, cluster: &ClusterView) -> Option<Remark> {
-    let is_liar = |node: &&NodeDetail| node.status == NodeStatus::Up && !node.twins.is_empty();
+    let is_liar = |node: &&NodeDetail| node.status == NodeStatus::Up && node.is_byzantine();
     let liars: Vec<_> = cluster.nodes.iter().filter(is_liar).collect();
     let several = Remark::Liars(liars.iter().map(|liar| liar.id).collect());
     let liar = match liars[..] {

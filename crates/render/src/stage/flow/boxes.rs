@@ -3,8 +3,8 @@
 use quorate_core::key;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::Counting;
-use quorate_view::ClusterView;
 use quorate_view::flow::Tone;
+use quorate_view::{ClusterView, NodeDetail};
 
 use super::count::hexagon;
 use super::{ChartPainter, fill, text};
@@ -33,7 +33,7 @@ impl ChartPainter<'_> {
             .node
             .map(|node| &self.nodes.cluster.nodes[node.index()]);
         let is_down = node.is_some_and(|node| node.status == NodeStatus::Down);
-        let is_byzantine = node.is_some_and(|node| !node.twins.is_empty());
+        let is_byzantine = node.is_some_and(NodeDetail::is_byzantine);
         let fill = match (is_down, is_byzantine) {
             (true, _) => Fill::Hatched,
             (_, true) => Fill::Pale(ColorToken::Danger),

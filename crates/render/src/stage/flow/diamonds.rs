@@ -75,7 +75,7 @@ impl ChartPainter<'_> {
         let size = self.flow.diamond;
         let width = (size.height * 0.05).clamp(1.0, BORDER_WIDTH);
         let mut paint = fill.paint(ColorToken::Inactive, width);
-        if !node.twins.is_empty() || node.is_refusing {
+        if node.is_byzantine() || node.is_refusing {
             paint = paint.with_stroke(ColorToken::Danger, 1.5 * width);
         }
         let mut shapes = diamond(size.corners(center, 0.0), fill, paint);
@@ -145,7 +145,7 @@ impl ChartPainter<'_> {
             ),
             NodeStatus::Down => (word(down_label(node)), ColorToken::Muted),
             NodeStatus::Paused => (word(key!("stage.paused")), ColorToken::Pending),
-            _ if !node.twins.is_empty() => (word(key!("stage.equivocates")), ColorToken::Danger),
+            _ if node.is_byzantine() => (word(key!("stage.equivocates")), ColorToken::Danger),
             _ if node.is_refusing => (word(key!("stage.refusing")), ColorToken::Danger),
             // A lone node has no box that would give its role.
             _ if !voter.remark.is_empty() && !self.places.is_lone() => {
