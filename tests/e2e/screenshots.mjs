@@ -7,6 +7,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { chromium } from "@playwright/test";
 import {
+  isOnSlide,
   openApp,
   openExample,
   openExamples,
@@ -75,10 +76,7 @@ async function waitForStableText(page) {
 const slideScene = (slide) => async (page, capture) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await openApp(page, `?lecture=quorums&step=${slide}`);
-  const isOnSlide = async () =>
-    parseInt(await page.getByTestId("step-counter").textContent(), 10) === slide &&
-    !(await page.getByTestId("closing").isVisible());
-  for (let frame = 1; await isOnSlide(); frame++) {
+  for (let frame = 1; await isOnSlide(page, slide); frame++) {
     await capture(`frame ${frame}`);
     await press(page, "PageDown");
     await waitForStableLayout(page);

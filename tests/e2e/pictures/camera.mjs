@@ -1,10 +1,29 @@
-// Control of a page's clock, and cropped and annotated screenshots.
+// A browser for recording, control of a page's clock, and cropped and annotated screenshots.
 
+import { chromium } from "@playwright/test";
 import { EXPLORE, openApp } from "../support/app.mjs";
+import { chromiumOptions } from "../support/browsers.mjs";
+import { startServer } from "../support/server.mjs";
 
 const MAX_WAIT_MS = 60_000;
 const WAIT_STEP_MS = 200;
 const ANNOTATION_COLOR = "#c2187a";
+
+/** Serves the app and runs a browser during `record`, which gets a function that opens an empty page. */
+export async function withBrowser(record) {
+  const options = chromiumOptions();
+  // Subpixel antialiasing leaves colored fringes in a picture that is scaled.
+  options.args.push("--disable-lcd-text");
+
+  const server = await startServer();
+  const browser = await chromium.launch(options);
+  try {
+    await record(() => browser.newPage({ baseURL: server.url, locale: "en-GB", serviceWorkers: "block" }));
+  } finally {
+    await browser.close();
+    await server.stop();
+  }
+}
 
 /** Opens the sandbox with a stopped clock, so that a run does not depend on the speed of the machine. */
 export async function openSandbox(page, viewport) {
@@ -35,12 +54,16 @@ export const statusWith = (page, text) => page.getByTestId("status-line").filter
 
 /** Returns a PNG of the smallest rectangle that contains the elements, or of the window if there are none. */
 export async function capture(page, ...locators) {
-  // Neither a hover style nor a focus ring belongs in a picture.
-  await page.mouse.move(0, 0);
-  await page.evaluate(() => document.activeElement.blur());
+  await clearHoverAndFocus(page);
   await finishCssAnimations(page);
   const boxes = await Promise.all(locators.map((locator) => locator.boundingBox()));
   return page.screenshot({ clip: boxes.length > 0 ? enclose(boxes) : undefined });
+}
+
+/** Neither a hover style nor a focus ring belongs in a picture. */
+export async function clearHoverAndFocus(page) {
+  await page.mouse.move(0, 0);
+  await page.evaluate(() => document.activeElement.blur());
 }
 
 /** Playwright's `animations: "disabled"` would also reset the script animation that places the timeline's cursor. */
@@ -53,7 +76,8 @@ const finishCssAnimations = (page) =>
     }
   });
 
-function enclose(boxes) {
+/** Returns the smallest rectangle that contains all `boxes`. */
+export function enclose(boxes) {
   const left = Math.min(...boxes.map((box) => box.x));
   const top = Math.min(...boxes.map((box) => box.y));
   const right = Math.max(...boxes.map((box) => box.x + box.width));

@@ -136,6 +136,11 @@ export async function closeDialog(page) {
   await pending.evaluate(({ closed }) => closed);
 }
 
+/** Returns whether a lecture shows this slide, counted from 1. */
+export const isOnSlide = async (page, slide) =>
+  parseInt(await page.getByTestId("step-counter").textContent(), 10) === slide &&
+  !(await page.getByTestId("closing").isVisible());
+
 // ---- Input ----
 
 /** Presses keys in turn. The shortcuts are defined in crates/session/src/input/keys.rs; a digit selects a node. */
