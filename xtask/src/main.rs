@@ -19,6 +19,7 @@ mod dist;
 mod doc_links;
 mod e2e;
 mod external_content;
+mod film;
 mod mutants;
 mod one_file;
 mod paths;
@@ -69,6 +70,8 @@ enum Task {
     Screenshots(screenshots::Args),
     /// Record the pictures of the guides and the README in docs/pictures
     Pictures(pictures::Args),
+    /// Record filmstrips of the animation in target/xtask/film
+    Film(film::Args),
     /// Count the acknowledged writes that real servers lose in a partition (Linux only)
     RealServers(real_servers::Args),
     /// Install all tools, and put those that Trunk, Cargo and wasm-pack need on the PATH
@@ -98,6 +101,7 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Bench(args) => bench::run(sh, &args)?,
         Task::Screenshots(args) => screenshots::run(sh, &args)?,
         Task::Pictures(args) => pictures::run(sh, &args)?,
+        Task::Film(args) => film::run(sh, &args)?,
         Task::RealServers(args) => real_servers::run(sh, &args)?,
         Task::Setup => setup::run(sh)?,
         Task::InstallChrome => chrome_for_testing::install(sh)?,
