@@ -56,7 +56,7 @@ pub use deadline::Deadline;
 pub use describe::{describe_action, describe_command, endpoint_label};
 pub use forecast::Forecast;
 pub use lint_no_ops::find_no_ops;
-pub use open::{build_protocol, open, protocol_info};
+pub use open::{build_protocol, open, protocol_info, protocol_with_info};
 pub use properties::{PropertyState, first_new_violation};
 pub use quorate_check::fate::{FateRecord, WriteFate, WritePosition};
 pub use quorate_sim::scenario::assertions::PropertyStatus;

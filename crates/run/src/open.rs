@@ -76,13 +76,19 @@ fn validate_override(name: &str, protocol_id: &str) -> Result<(), LocalizedMsg> 
 /// Returns the metadata of a scenario's protocol, including its parameters and rules, without
 /// simulating anything.
 pub fn protocol_info(scenario: &Scenario) -> Result<ProtocolInfo, ParamError> {
+    protocol_with_info(scenario).map(|(_, info)| info)
+}
+
+/// Like [`protocol_info`], but also returns the protocol. The rest of the scenario is not validated.
+pub fn protocol_with_info(scenario: &Scenario) -> Result<(AnyProtocol, ProtocolInfo), ParamError> {
     let mut reader = param_reader(scenario);
-    let info = registry::build(&scenario.protocol, &mut reader)?.info();
-    Ok(ProtocolInfo {
+    let protocol = registry::build(&scenario.protocol, &mut reader)?;
+    let info = ProtocolInfo {
         params: reader.params,
         rules: reader.rules,
-        ..info
-    })
+        ..protocol.info()
+    };
+    Ok((protocol, info))
 }
 
 fn param_reader(scenario: &Scenario) -> ParamReader<'_> {

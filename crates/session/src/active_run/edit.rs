@@ -11,7 +11,7 @@ use quorate_sim::scenario::Scenario;
 
 use super::ActiveRun;
 use super::compare::with_setup;
-use super::setup::SetupChange;
+use super::setup::{SetupChange, with_setup_change};
 use crate::document::RestorePoint;
 use crate::extension::{ExtensionState, Relation};
 use crate::search::CounterexampleReplay;
@@ -77,7 +77,14 @@ impl ActiveRun {
                 let document = *opened;
                 return Ok(Edited { document, notice });
             }
-            Edit::Setup(change) => return self.with_setup_change(&change),
+            Edit::Setup(change) => {
+                let branch = self.run().current_branch_id();
+                let result =
+                    with_setup_change(&self.document, branch, self.selected_side(), &change);
+                let error = result.as_ref().err();
+                self.transient.param_error = error.and_then(|error| error.param.clone());
+                return result.map_err(|error| error.reason);
+            }
             Edit::Compare(second) => {
                 if let Some(setup) = &second {
                     self.check_comparable()?;

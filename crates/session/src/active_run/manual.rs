@@ -4,14 +4,13 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::BranchAction;
 use quorate_view::{ClientDetail, ClusterView};
 
-use crate::{ActiveRun, PointerMode, Selection};
+use crate::{ActiveRun, Document, PointerMode, Selection};
 
 /// The user's action with which a restarted run stays in manual mode.
-pub(super) const MANUAL_START: BranchAction = BranchAction {
+const MANUAL_START: BranchAction = BranchAction {
     timed_action: TimedAction {
         at: Micros::ZERO,
         action: Action::Manual(true),
@@ -20,24 +19,29 @@ pub(super) const MANUAL_START: BranchAction = BranchAction {
     grouped_with_previous: false,
 };
 
+/// Makes a new run start in manual mode if `actions`, those of the old run, have left it on. The old plan
+/// may have turned it on, and the new one may do so by itself.
+pub(super) fn carry_over(actions: &[BranchAction], document: Document) -> Document {
+    let last = actions.iter().rfind(|entry| is_switch(entry));
+    let was_on = last.is_some_and(|entry| entry.timed_action.action == Action::Manual(true));
+    let mut plan = document.scenario.schedule.iter();
+    let is_planned = plan.any(|entry| entry.action == Action::Manual(true));
+    if !was_on || is_planned || document.second.is_some() {
+        return document;
+    }
+    let plan = document.branches[0].schedule.iter();
+    let plan = plan.filter(|entry| !entry.manual);
+    let actions: Vec<_> = [MANUAL_START].iter().chain(plan).copied().collect();
+    let protocol = document.scenario.protocol.clone();
+    document.with_actions(&actions, &protocol)
+}
+
+/// Returns `true` if the user's actions do nothing but turn manual mode on or off.
+pub(super) fn has_only_switched(actions: &[BranchAction]) -> bool {
+    actions.iter().filter(|entry| entry.manual).all(is_switch)
+}
+
 impl ActiveRun {
-    /// Returns `true` if a new run of `scenario` must begin by turning manual mode on, in order to keep it.
-    /// The plan of this run may have turned it on, and that of `scenario` may do so by itself.
-    pub(super) fn carries_manual_mode_into(&self, scenario: &Scenario) -> bool {
-        let last = self.actions().iter().rfind(|entry| is_switch(entry));
-        let mut plan = scenario.schedule.iter();
-        last.is_some_and(|entry| entry.timed_action.action == Action::Manual(true))
-            && plan.all(|entry| entry.action != Action::Manual(true))
-    }
-
-    /// Returns `true` if the user has done nothing in this branch but turn manual mode on or off.
-    pub(super) fn has_only_switched(&self) -> bool {
-        self.actions()
-            .iter()
-            .filter(|entry| entry.manual)
-            .all(is_switch)
-    }
-
     /// Performs the first action of a new run if it turns manual mode on, so that the switch stays on.
     pub(crate) fn resume_manual_mode(&mut self) {
         if self.actions().first() == Some(&MANUAL_START) {

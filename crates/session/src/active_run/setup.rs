@@ -35,16 +35,16 @@ use quorate_protocol_api::definition::MODE_PARAM;
 use quorate_protocol_api::params::{ParamError, ParamValue, Params};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_run::{catalog, protocol_info};
+use quorate_run::any::AnyProtocol;
+use quorate_run::{BranchId, catalog, protocol_info, protocol_with_info};
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
 use quorate_view::cluster_sizes::NODES_PARAM;
 
 use super::compare::with_setup;
 use super::edit::Edited;
-use super::manual::MANUAL_START;
-use super::{ActiveRun, Simulation, sandbox};
-use crate::{Document, Origin};
+use super::{manual, sandbox};
+use crate::{ComparisonSide, Document, Origin};
 
 /// The settings that do not depend on the protocol.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -82,10 +82,68 @@ pub enum SetupChange {
     Protocol(Box<Document>),
 }
 
-/// The result of a [`SetupChange`].
+/// Why a [`SetupChange`] is rejected.
+pub(super) struct SetupError {
+    pub reason: LocalizedMsg,
+    /// The parameter that is at fault, if there is one.
+    pub param: Option<ParamError>,
+}
+
+impl From<LocalizedMsg> for SetupError {
+    fn from(reason: LocalizedMsg) -> SetupError {
+        let param = None;
+        SetupError { reason, param }
+    }
+}
+
+/// Returns the document after a change that is made while `branch` and `side` are selected.
+pub(super) fn with_setup_change(
+    old: &Document,
+    branch: BranchId,
+    side: ComparisonSide,
+    change: &SetupChange,
+) -> Result<Edited, SetupError> {
+    let target = change.target(old, side);
+    let played_before = played_scenario(old, branch, target);
+    let current = match target {
+        ComparisonSide::First => &*old.scenario,
+        ComparisonSide::Second => &played_before,
+    };
+    let (old_protocol, old_info) = protocol_with_info(current).map_err(ParamError::into_message)?;
+    let setup = change.apply(old, side, current, &old_info);
+    let setup = setup.map_err(|error| change.reject(error, &old_info))?;
+
+    let (mut document, branch) = match target {
+        ComparisonSide::First => (change.restart(old, branch, &setup.scenario), BranchId(0)),
+        ComparisonSide::Second => {
+            let mut document = old.clone();
+            document.second = Some(Rc::new(setup.scenario.clone()));
+            (document, branch)
+        }
+    };
+    let played = played_scenario(&document, branch, target);
+    check_chosen_replicas(&played, &setup.protocol)?;
+    if document.second.is_some() {
+        quorate_run::build_protocol(&played_scenario(&document, branch, ComparisonSide::Second))?;
+    }
+
+    let skipped_before = count_actions_without_target(&played_before, old_protocol.size());
+    let skipped = count_actions_without_target(&played, setup.protocol.size());
+    let dropped_branches = old.branches.len() - document.branches.len();
+    let notice = setup.notice(
+        (skipped > skipped_before).then_some(skipped),
+        dropped_branches,
+    );
+    document.displaced_params = (side, setup.displaced_params);
+    Ok(Edited { document, notice })
+}
+
+/// The setup that a [`SetupChange`] leads to.
 struct NewSetup {
     /// The scenario, without the user's actions.
     scenario: Scenario,
+    protocol: AnyProtocol,
+    info: ProtocolInfo,
     /// The names of the settings that have returned to their defaults.
     reset: Vec<TextKey>,
     /// The next value of [`Document::displaced_params`].
@@ -93,28 +151,34 @@ struct NewSetup {
 }
 
 impl SetupChange {
-    /// Returns `true` if the change concerns both sides of a comparison.
-    fn is_shared(&self) -> bool {
-        matches!(self, SetupChange::Reset | SetupChange::Environment(_))
-    }
-
-    pub(crate) fn replays_actions(&self, is_compared: bool) -> bool {
-        match self {
-            SetupChange::Reset => false,
-            SetupChange::Rule { .. } => true,
-            _ => is_compared,
+    /// Returns the setup of `document` that the change applies to while `side` is selected. A change of
+    /// the first one restarts the run.
+    pub(crate) fn target(&self, document: &Document, side: ComparisonSide) -> ComparisonSide {
+        let is_shared = matches!(self, SetupChange::Reset | SetupChange::Environment(_));
+        if is_shared || document.second.is_none() {
+            ComparisonSide::First
+        } else {
+            side
         }
     }
 
-    /// Returns the setup of `current` after this change. `displaced` are its displaced parameters.
+    pub(crate) fn replays_actions(&self, document: &Document) -> bool {
+        match self {
+            SetupChange::Reset => false,
+            SetupChange::Rule { .. } => true,
+            _ => document.second.is_some(),
+        }
+    }
+
+    /// Changes `current`, a scenario of `protocol` that `old` shows while `side` is selected.
     fn apply(
         &self,
-        current: &Simulation,
-        displaced: Params,
-        is_compared: bool,
+        old: &Document,
+        side: ComparisonSide,
+        current: &Scenario,
+        protocol: &ProtocolInfo,
     ) -> Result<NewSetup, ParamError> {
-        let protocol = &current.panels().protocol;
-        let mut wanted = Scenario::clone(current.initial_scenario());
+        let mut wanted = current.clone();
         let mut displaced_params = Params::new();
         let mut scenario = match *self {
             SetupChange::Reset => wanted.clone(),
@@ -126,7 +190,10 @@ impl SetupChange {
                 wanted.clone()
             }
             SetupChange::Param(NODES_PARAM, ref nodes) => {
-                wanted.params.extend(displaced);
+                let (displaced_side, displaced) = &old.displaced_params;
+                if *displaced_side == side {
+                    wanted.params.extend(displaced.clone());
+                }
                 wanted.set_param(NODES_PARAM, nodes.clone());
                 let mut scenario = wanted.clone();
                 displaced_params = remove_conflicts(&mut scenario, |other| other != NODES_PARAM);
@@ -148,66 +215,91 @@ impl SetupChange {
             SetupChange::Protocol(ref sandbox) => {
                 wanted.params.remove(MODE_PARAM);
                 let sandbox = sandbox::with_nodes_of(Scenario::clone(&sandbox.scenario), protocol);
-                if is_compared {
-                    with_setup(&sandbox, &wanted)
-                } else {
-                    sandbox
+                match old.second {
+                    Some(_) => with_setup(&sandbox, &wanted),
+                    None => sandbox,
                 }
             }
         };
-        let new_protocol = protocol_info(&scenario).map_err(|error| ParamError {
-            changed: self.param().filter(|id| *id != error.id).map(str::to_owned),
-            ..error
-        })?;
+        let (new_protocol, info) = protocol_with_info(&scenario)?;
         // A rule that has lost its switch could not be enabled again.
         scenario
             .disabled_rules
-            .retain(|id| offers_rule(&new_protocol, id) || !offers_rule(protocol, id));
-        Ok(NewSetup {
-            reset: lost_settings(protocol, &wanted, &scenario, &new_protocol),
+            .retain(|id| offers_rule(&info, id) || !offers_rule(protocol, id));
+        let mut setup = NewSetup {
             scenario,
+            protocol: new_protocol,
+            info,
+            reset: Vec::new(),
             displaced_params,
-        })
+        };
+        // The settings of an example were not the user's choice.
+        let is_example =
+            matches!(old.origin, Origin::Preset(_)) && !sandbox::is_idle(&old.scenario);
+        if !(is_example && matches!(self, SetupChange::Protocol(_))) {
+            setup.reset = lost_settings(protocol, &wanted, &setup);
+        }
+        Ok(setup)
     }
 
-    fn param(&self) -> Option<&'static str> {
-        match self {
-            SetupChange::Param(id, _) => Some(id),
-            _ => None,
+    /// Returns the document of a new run of `scenario`, with what this change keeps of `branch`.
+    fn restart(&self, old: &Document, branch: BranchId, scenario: &Scenario) -> Document {
+        let document = match self {
+            SetupChange::Reset => old.restarted(),
+            // A sandbox that has been adapted is no longer the preset.
+            SetupChange::Protocol(sandbox) if *scenario == *sandbox.scenario => Document {
+                origin: sandbox.origin.clone(),
+                ..old.variant(scenario.clone())
+            },
+            _ => old.variant(scenario.clone()),
+        };
+        let actions = &old.branches[branch.0 as usize].schedule;
+        let replays_actions = self.replays_actions(old);
+        let document = if replays_actions {
+            document.with_actions(actions, &old.scenario.protocol)
+        } else {
+            document
+        };
+        if replays_actions && !manual::has_only_switched(actions) {
+            document
+        } else {
+            manual::carry_over(actions, document)
         }
     }
 
-    /// Explains why this change of `protocol` was rejected.
-    fn explain(&self, error: &ParamError, protocol: &ProtocolInfo) -> LocalizedMsg {
+    /// Explains why `protocol` cannot have this change.
+    fn reject(&self, mut error: ParamError, protocol: &ProtocolInfo) -> SetupError {
+        let changed = match self {
+            SetupChange::Param(id, _) => Some(*id),
+            _ => None,
+        };
+        error.changed = changed.filter(|id| *id != error.id).map(str::to_owned);
         let mut params = protocol.params.iter();
         let reason = error.reason.clone();
-        match params.find(|param| param.id == error.id && Some(param.id) != self.param()) {
+        let reason = match params.find(|param| param.id == error.id && Some(param.id) != changed) {
             Some(other) => msg!(
                 "error.conflicting_param",
                 other = other.name,
                 reason = reason
             ),
             None => reason,
-        }
+        };
+        let param = Some(error);
+        SetupError { reason, param }
     }
 }
 
 impl NewSetup {
     /// Returns what the user must be told. `skipped` counts the actions without a target, if there are
     /// more of them than before.
-    fn notice(
-        &self,
-        protocol: &ProtocolInfo,
-        skipped: Option<usize>,
-        dropped_branches: usize,
-    ) -> Option<LocalizedMsg> {
+    fn notice(&self, skipped: Option<usize>, dropped_branches: usize) -> Option<LocalizedMsg> {
         let names = self.reset.iter();
         let settings = names
             .map(|name| msg!("toast.setting_name", name = *name))
             .reduce(|first, second| msg!("keys.list", first = first, second = second))
             .map(|settings| msg!("toast.settings_reset", settings = settings));
         let actions = skipped.map(|count| msg!("toast.actions_skipped", count = count as u32));
-        let unused = nodes_in_no_quorum(protocol);
+        let unused = nodes_in_no_quorum(&self.info);
         let unused = (!unused.is_empty()).then(|| msg!("toast.nodes_in_no_quorum", nodes = unused));
         let branches = (dropped_branches > 0)
             .then(|| msg!("toast.branches_dropped", count = dropped_branches as u32));
@@ -216,102 +308,22 @@ impl NewSetup {
     }
 }
 
-impl ActiveRun {
-    /// Returns `true` if the change applies to this run, and not only to the one beside it.
-    pub(crate) fn is_restarted_by(&self, change: &SetupChange) -> bool {
-        change.is_shared() || self.is_focused()
-    }
-
-    pub(super) fn with_setup_change(
-        &mut self,
-        change: &SetupChange,
-    ) -> Result<Edited, LocalizedMsg> {
-        let old = &self.document;
-        let side = self.selected_side();
-        let is_own = self.is_restarted_by(change);
-        let is_compared = old.second.is_some();
-        let current = if is_own {
-            &self.simulation
-        } else {
-            self.focused()
-        };
-        let (displaced_side, displaced) = old.displaced_params.clone();
-        let displaced = Some(displaced).filter(|_| displaced_side == side);
-        let mut setup = match change.apply(current, displaced.unwrap_or_default(), is_compared) {
-            Ok(setup) => setup,
-            Err(error) => {
-                let reason = change.explain(&error, &current.panels().protocol);
-                self.transient.param_error = Some(error);
-                return Err(reason);
-            }
-        };
-        // The settings of an example were not the user's choice.
-        if matches!(
-            (change, &old.origin),
-            (SetupChange::Protocol(_), Origin::Preset(_))
-        ) && !sandbox::is_idle(&old.scenario)
-        {
-            setup.reset.clear();
-        }
-        let mut document = match change {
-            _ if !is_own => Document {
-                second: Some(Rc::new(setup.scenario.clone())),
-                ..old.clone()
-            },
-            SetupChange::Reset => old.restarted(),
-            // A sandbox that has been adapted is no longer the preset.
-            SetupChange::Protocol(sandbox) if setup.scenario == *sandbox.scenario => Document {
-                origin: sandbox.origin.clone(),
-                ..old.variant(setup.scenario.clone())
-            },
-            _ => old.variant(setup.scenario.clone()),
-        };
-        let mut played = setup.scenario.clone();
-        if change.replays_actions(is_compared) {
-            played.schedule = with_setup(&played, &self.run().scenario()).schedule;
-            if is_own {
-                document = document.with_actions(self.actions(), &old.scenario.protocol);
-            }
-        }
-        if self.carries_manual_mode_into(&setup.scenario)
-            && document.second.is_none()
-            && (!change.replays_actions(is_compared) || self.has_only_switched())
-        {
-            let plan = document.branches[0]
-                .schedule
-                .iter()
-                .filter(|entry| !entry.manual);
-            let actions: Vec<_> = [MANUAL_START].iter().chain(plan).copied().collect();
-            document = document.with_actions(&actions, &setup.scenario.protocol);
-        }
-        let nodes = check_chosen_replicas(&played)?;
-        if let Some(second) = &document.second {
-            quorate_run::build_protocol(&with_setup(second, &played))?;
-        }
-        let old_nodes = current.panels().cluster.nodes.len() as u8;
-        let skipped_before = count_actions_without_target(&current.run().scenario(), old_nodes);
-        let skipped = count_actions_without_target(&played, nodes);
-        let protocol = protocol_info(&setup.scenario).map_err(|error| error.reason)?;
-        let skipped = (skipped > skipped_before).then_some(skipped);
-        let dropped_branches = self.document.branches.len() - document.branches.len();
-        let notice = setup.notice(&protocol, skipped, dropped_branches);
-        document.displaced_params = (side, setup.displaced_params);
-        self.transient.param_error = None;
-        Ok(Edited { document, notice })
+/// Returns the scenario that one setup of a document plays on `branch`, with the user's actions.
+fn played_scenario(document: &Document, branch: BranchId, side: ComparisonSide) -> Scenario {
+    let first = document.tree(branch).scenario(branch.0 as usize);
+    match (side, &document.second) {
+        (ComparisonSide::Second, Some(second)) => with_setup(second, &first),
+        _ => first,
     }
 }
 
-/// Checks that the requests of a scenario can have their chosen replicas. Returns its number of nodes.
-fn check_chosen_replicas(scenario: &Scenario) -> Result<u8, LocalizedMsg> {
-    let protocol = quorate_run::build_protocol(&Scenario {
-        schedule: Vec::new(),
-        ..scenario.clone()
-    })?;
+/// Checks that the requests of a scenario can have their chosen replicas.
+fn check_chosen_replicas(scenario: &Scenario, protocol: &AnyProtocol) -> Result<(), LocalizedMsg> {
     for entry in &scenario.schedule {
-        let result = entry.action.validate_replicas(&protocol);
+        let result = entry.action.validate_replicas(protocol);
         result.map_err(|reason| msg!("replicas.conflict", reason = reason))?;
     }
-    Ok(protocol.size())
+    Ok(())
 }
 
 /// Returns the number of actions that name a node or client that does not exist.
@@ -356,14 +368,10 @@ fn offers_rule(protocol: &ProtocolInfo, id: &str) -> bool {
 }
 
 /// Returns the names of the settings that someone has chosen in `wanted`, a scenario of `protocol`,
-/// and that `actual`, a scenario of `new_protocol`, lacks. Those that go away together with their
-/// protocol, or equal their new default, are left out.
-fn lost_settings(
-    protocol: &ProtocolInfo,
-    wanted: &Scenario,
-    actual: &Scenario,
-    new_protocol: &ProtocolInfo,
-) -> Vec<TextKey> {
+/// and that `new` lacks. Those that go away together with their protocol, or equal their new default,
+/// are left out.
+fn lost_settings(protocol: &ProtocolInfo, wanted: &Scenario, new: &NewSetup) -> Vec<TextKey> {
+    let actual = &new.scenario;
     let defaults = [
         sandbox::scenario(protocol.id),
         catalog::default_for_protocol(protocol.id),
@@ -372,14 +380,13 @@ fn lost_settings(
         |differs: &dyn Fn(&Scenario) -> bool| differs(actual) && defaults.iter().all(differs);
     let is_same_protocol = wanted.protocol == actual.protocol;
     // A protocol may derive its size from another parameter, as PBFT does.
-    let new_size = quorate_run::build_protocol(actual).ok();
-    let new_size = new_size.map(|protocol| ParamValue::Number(protocol.size().into()));
+    let new_size = ParamValue::Number(new.protocol.size().into());
     let params = protocol.params.iter().filter(|param| {
         let value = wanted.params.get(param.id);
-        let mut new_params = new_protocol.params.iter();
+        let mut new_params = new.info.params.iter();
         (is_same_protocol || param.id == NODES_PARAM)
             && value.is_some()
-            && (param.id != NODES_PARAM || value != new_size.as_ref())
+            && (param.id != NODES_PARAM || value != Some(&new_size))
             && !new_params.any(|new| new.id == param.id && Some(&new.value) == value)
             && is_lost(&|other| other.params.get(param.id) != value)
     });

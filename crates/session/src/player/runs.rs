@@ -76,8 +76,8 @@ impl Player {
     pub(crate) fn change_setup(&mut self, change: SetupChange) -> Result<(), LocalizedMsg> {
         let old = &self.active_run;
         let notice;
-        if old.is_restarted_by(&change) {
-            let replays_actions = change.replays_actions(old.document().second.is_some());
+        if change.target(old.document(), old.selected_side()) == ComparisonSide::First {
+            let replays_actions = change.replays_actions(old.document());
             let tour = old.tour().filter(|_| matches!(change, SetupChange::Reset));
             notice = self.start_over(Edit::Setup(change), !replays_actions)?;
             self.active_run
