@@ -6,15 +6,16 @@ use quorate_classroom::lecture::state::store::LectureIntent;
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::library::state::LibraryIntent;
 use quorate_classroom::overlap::state::IntersectionIntent;
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_session::share::ShareTab;
+use quorate_session::share::embed::EmbedConfig;
 use quorate_session::{
-    BrowserEffect, Intent, Panel, PendingTool, PresentIntent, Selection, Tool, View,
+    BrowserEffect, Intent, Panel, PendingTool, PointerMode, PresentIntent, Selection, Tool, View,
 };
 use quorate_sim::action::Action;
 
 use super::student::Student as _;
-use super::user::{TestUser, open_with_query};
+use super::user::{Launch, TestUser, launch, open_with_query};
 
 #[track_caller]
 fn assert_bindings(user: &TestUser, bindings: &[(&str, Intent)]) {
@@ -152,6 +153,38 @@ fn any_other_command_cancels_a_slide_number() {
             }
             let index = user.session.scene().position.unwrap().slide_index();
             assert_eq!(index + 1, slide, "{keys:?}");
+        }
+    }
+}
+
+#[test]
+fn page_without_a_toolbar_refuses_every_pointer_mode() {
+    let open_lesson = || open_with_query(&[("lesson", "partitions")]);
+    let open_embedded = || {
+        let captures_keys = false;
+        let embedded = Some(EmbedConfig { captures_keys });
+        Launch {
+            embedded,
+            ..launch()
+        }
+        .open()
+    };
+    let lasso = Intent::Select(Selection::Nodes(NodeSet::all(2)));
+    for open in [open_lesson, open_embedded] {
+        for intents in [
+            vec![Intent::ArmTool(PendingTool::Kill)],
+            vec![Intent::ArmTool(PendingTool::Cut)],
+            vec![Intent::PartitionMode(true)],
+            vec![Intent::PartitionMode(true), lasso.clone()],
+        ] {
+            let mut user = open();
+            for intent in &intents {
+                user.dispatch(intent.clone());
+            }
+            let active = user.session.active_run();
+            assert_eq!(active.pointer(), PointerMode::Select, "{intents:?}");
+            assert_eq!(active.selection(), Selection::Nothing, "{intents:?}");
+            assert!(user.toast_key().is_some(), "{intents:?}");
         }
     }
 }

@@ -221,9 +221,16 @@ fn user_action_count(session: &Session) -> usize {
     entries.filter(|entry| entry.manual).count()
 }
 
-/// Checks that the selected side supports each mode that is on.
+/// Checks that the selected side supports each mode that is on, and that the page shows it.
 fn check_modes_fit(session: &Session) {
     let active = session.active_run();
+    if session.view() == View::Guided || session.embedded().is_some() {
+        assert_eq!(
+            active.pointer(),
+            PointerMode::Select,
+            "no toolbar shows this mode"
+        );
+    }
     let cluster = &active.focused().panels().cluster;
     // A node's own view of the cluster has no shards.
     let may_have_shards =

@@ -26,6 +26,10 @@ impl Player {
     /// Selects an object, or applies the current tool to it. While the user picks nodes, such as one
     /// side of a partition, a node joins or leaves them.
     pub fn select(&mut self, selection: Selection) {
+        // Only a mode has a use for several nodes, and the request for that mode has been refused.
+        if matches!(selection, Selection::Nodes(_)) && !self.has_toolbar() {
+            return;
+        }
         let active = &mut self.active_run;
         let tool = active.pointer().armed();
         let cluster = active.focused().panels().cluster.clone();
@@ -56,27 +60,41 @@ impl Player {
             .push(BrowserEffect::Announce(Announcement::Selection));
     }
 
+    /// Returns `true` if the page has the toolbar, which shows the pointer's mode and ends it.
+    fn has_toolbar(&self) -> bool {
+        self.view != View::Guided && self.embedded().is_none()
+    }
+
     /// Activates a tool, or deactivates it if it is active.
-    pub(crate) fn toggle_tool(&mut self, tool: PendingTool) {
+    pub(crate) fn toggle_tool(&mut self, tool: PendingTool) -> Result<(), LocalizedMsg> {
         let active = &mut self.active_run;
         if active.pointer().armed() == Some(tool) {
             active.disarm();
-        } else if tool == PendingTool::VoteNo && !active.focused().panels().cluster.can_vote_no {
-            self.toasts.error(msg!("rejected.vote_no"));
-        } else if self.view == View::Guided {
-            // The guided view has no toolbar to show that a tool is active.
-            active.disarm();
-            self.toasts.error(msg!("toast.choose_node"));
-        } else {
-            active.arm(tool);
+            return Ok(());
         }
+        if tool == PendingTool::VoteNo && !active.focused().panels().cluster.can_vote_no {
+            return Err(msg!("rejected.vote_no"));
+        }
+        self.enter_mode(PointerMode::Armed(tool))
     }
 
-    /// Enters a mode that picks nodes, or leaves it.
-    pub(crate) fn pick_nodes_for(&mut self, mode: Option<PointerMode>) {
-        self.active_run.pick_nodes_for(mode);
-        // Enter must confirm the nodes, and not press the button again.
-        self.effects.extend(mode.map(|_| BrowserEffect::BlurButton));
+    /// Changes what a click on the stage does. Without a toolbar, the error says what to do instead.
+    pub(crate) fn enter_mode(&mut self, mode: PointerMode) -> Result<(), LocalizedMsg> {
+        if !self.has_toolbar() {
+            return Err(match mode {
+                PointerMode::Partition => msg!("toast.draw_partition"),
+                PointerMode::Armed(PendingTool::Cut) => msg!("toast.choose_link"),
+                _ => msg!("toast.choose_node"),
+            });
+        }
+        if let PointerMode::Armed(tool) = mode {
+            self.active_run.arm(tool);
+        } else {
+            self.active_run.pick_nodes_for(Some(mode));
+            // Enter must confirm the nodes, and not press the button again.
+            self.effects.push(BrowserEffect::BlurButton);
+        }
+        Ok(())
     }
 
     /// Makes a client read, or write a value that has not been written yet.

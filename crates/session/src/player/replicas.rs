@@ -17,20 +17,14 @@ impl ActiveRun {
 }
 
 impl Player {
-    pub(crate) fn choose_replicas(
-        &mut self,
-        draft: Option<RequestDraft>,
-    ) -> Result<(), LocalizedMsg> {
-        if let Some(draft) = draft {
-            self.active_run.replica_choice(draft)?;
-            let command = self.active_run.next_command(draft.kind);
-            for side in self.active_run.simulations() {
-                let choice = side.run().protocol().replica_choice(command);
-                choice.map_err(|reason| msg!("replicas.compared", reason = reason))?;
-            }
+    pub(crate) fn choose_replicas(&mut self, draft: RequestDraft) -> Result<(), LocalizedMsg> {
+        self.active_run.replica_choice(draft)?;
+        let command = self.active_run.next_command(draft.kind);
+        for side in self.active_run.simulations() {
+            let choice = side.run().protocol().replica_choice(command);
+            choice.map_err(|reason| msg!("replicas.compared", reason = reason))?;
         }
-        self.pick_nodes_for(draft.map(PointerMode::Replicas));
-        Ok(())
+        self.enter_mode(PointerMode::Replicas(draft))
     }
 
     /// Sends the drafted request. If the selected nodes are rejected, the user can go on picking.

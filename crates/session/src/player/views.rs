@@ -12,7 +12,6 @@ impl Player {
     pub fn switch_view(&mut self, view: View) {
         self.enter_view(view);
         self.side_panel.reset();
-        self.active_run.cancel_tool();
         if view == View::Present {
             // Pause an unmodified run, so that it does not advance before the presenter is ready.
             if !self.active_run.is_modified() {
@@ -43,7 +42,7 @@ impl Player {
             self.toasts
                 .offer_previous_run(msg!("toast.previous_run_kept"));
         }
-        self.active_run.disarm();
+        self.active_run.cancel_tool();
         self.presentation = Presentation::default();
         self.effects.push(BrowserEffect::ViewChanged);
     }

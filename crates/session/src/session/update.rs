@@ -131,10 +131,11 @@ impl Session {
 
             Intent::ApplyAction(action) => player.apply_actions(&[action]),
             Intent::ApplyActions(actions) => player.apply_actions(&actions),
-            Intent::ArmTool(tool) => player.toggle_tool(tool),
+            Intent::ArmTool(tool) => player.toggle_tool(tool)?,
             Intent::DisarmTool => active.disarm(),
-            Intent::PartitionMode(enabled) => {
-                player.pick_nodes_for(enabled.then_some(PointerMode::Partition));
+            Intent::PartitionMode(true) => player.enter_mode(PointerMode::Partition)?,
+            Intent::PartitionMode(false) | Intent::ChooseReplicas(None) => {
+                active.pick_nodes_for(None);
             }
             Intent::PartitionSelection => {
                 let cluster = &active.focused().panels().cluster;
@@ -143,7 +144,7 @@ impl Session {
             }
             Intent::Write(client) => player.request(client, RequestKind::Write),
             Intent::Read(client) => player.request(client, RequestKind::Read),
-            Intent::ChooseReplicas(draft) => player.choose_replicas(draft)?,
+            Intent::ChooseReplicas(Some(draft)) => player.choose_replicas(draft)?,
             Intent::SendToSelection => player.send_to_selection()?,
             Intent::SelectKey(key) => active.select_key(key),
             Intent::WriteNextValue => {
