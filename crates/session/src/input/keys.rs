@@ -8,7 +8,7 @@ use quorate_sim::action::Action;
 use super::commands;
 use crate::playback::speed::SpeedControl;
 use crate::share::ShareTab;
-use crate::{ActiveRun, Intent, PendingTool, PointerMode, Selection, Tool, View};
+use crate::{ActiveRun, Intent, PendingTool, PointerMode, RequestKind, Selection, Tool, View};
 
 /// A row of the keyboard help dialog: key labels and their description.
 pub type Shortcut = (&'static [&'static str], TextKey);
@@ -101,7 +101,11 @@ pub(crate) fn default_binding(
         "j" => Intent::NextLink { backwards: shift },
         "m" => Intent::NextMessage { backwards: shift },
         "h" => Intent::ApplyActions(active.repairs()),
-        "r" => Intent::WriteNextValue,
+        "r" => match active.pointer().draft().map(|draft| draft.kind) {
+            None => Intent::WriteNextValue,
+            Some(RequestKind::Write) => Intent::SendToSelection,
+            Some(RequestKind::Read) => Intent::ShowError(msg!("replicas.read_first")),
+        },
         "y" => Intent::Layout(active.panels().cluster.next_layout(active.layout())),
         "c" => Intent::OpenTool(Tool::Compare),
         "v" => Intent::OpenTool(Tool::Branches),

@@ -51,9 +51,29 @@ fn escape_and_a_plain_request_end_the_choice() {
     user.press_keys(&["1", "Escape"]);
     assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
     user.dispatch(WRITE_TO);
-    user.press_keys(&["1", "r"]);
+    user.press_keys(&["1"]);
+    user.dispatch(Intent::Write(ClientId(0)));
     assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
     assert!(user.session.active_run().is_modified() && choices(&user).is_empty());
+}
+
+#[test]
+fn write_key_never_ignores_the_chosen_replicas() {
+    let mut user = open_register();
+    user.dispatch(WRITE_TO);
+    user.press_keys(&["1", "3", "r"]);
+    assert_eq!(choices(&user), [[1, 3]]);
+
+    let mut user = open_register();
+    let read = RequestDraft {
+        client: ClientId(0),
+        kind: RequestKind::Read,
+    };
+    user.dispatch(Intent::ChooseReplicas(Some(read)));
+    user.press_keys(&["1", "r"]);
+    let active = user.session.active_run();
+    assert_eq!(active.pointer(), PointerMode::Replicas(read));
+    assert!(!active.is_modified() && user.toast_key().is_some());
 }
 
 #[test]
