@@ -1,5 +1,5 @@
-//! The state machine for pointer gestures on the stage. Press and release is a click. Dragging from
-//! the background draws a line that cuts links, or a lasso that selects nodes.
+//! The state machine for pointer gestures on the stage. A press and a release in the same place are
+//! a click. Dragging from the background draws a line that cuts links, or a lasso that selects nodes.
 
 use gloo::events::EventListener;
 use quorate_core::ids::{Endpoint, NodeSet};
@@ -89,16 +89,24 @@ impl Drag {
         }
     }
 
+    /// Ends the gesture at `p`, where the pointer is over `hovered`.
     pub(crate) fn release(
         &mut self,
+        p: Point,
+        hovered: Option<HitTarget>,
         layout: &StageLayout,
         links: &[(Endpoint, Endpoint)],
     ) -> GestureResult {
         self.escape = None;
         let cut = |line| GestureResult::Cut(cut::cut_effect(layout, links, line));
         match std::mem::take(&mut self.gesture) {
-            Gesture::Idle => GestureResult::Nothing,
-            Gesture::Pressed { target, .. } => GestureResult::Click(target),
+            // A message may have moved away from under the pointer.
+            Gesture::Pressed { origin, target, .. }
+                if hovered == target || origin.distance(p) < DRAG_THRESHOLD =>
+            {
+                GestureResult::Click(target)
+            }
+            Gesture::Idle | Gesture::Pressed { .. } => GestureResult::Nothing,
             Gesture::Cutting { from, to } => cut([from, to]),
             Gesture::Lasso(points) => match (cut::nodes_in_lasso(layout, &points), &points[..]) {
                 // A lasso that encloses no node is treated as a cut.

@@ -104,10 +104,14 @@ impl StageHandlers {
     }
 
     pub(crate) fn release(&self, event: &PointerEvent) {
-        if !event.is_primary() {
+        let Some(p) = self.pointer_position(event).filter(|_| event.is_primary()) else {
             return;
-        }
-        let result = self.drag.borrow_mut().release(&self.layout, &self.links);
+        };
+        let hovered = self.hit_test(p, hit_tolerance(&event.pointer_type()));
+        let result = self
+            .drag
+            .borrow_mut()
+            .release(p, hovered, &self.layout, &self.links);
         self.update_preview();
         match result {
             GestureResult::Nothing | GestureResult::Cut(CutEffect::Nothing) => {}
@@ -134,6 +138,14 @@ impl StageHandlers {
     pub(crate) fn cancel(&self, _: &PointerEvent) {
         self.drag.borrow_mut().cancel();
         self.update_preview();
+    }
+
+    /// Forgets a press whose release the stage will not see. A line that is being drawn has captured the
+    /// pointer, and continues.
+    pub(crate) fn leave(&self, event: &PointerEvent) {
+        if event.is_primary() && !self.drag.borrow().is_drawing() {
+            self.cancel(event);
+        }
     }
 
     /// Handles the synthetic clicks of screen readers, which come without pointer events.

@@ -180,8 +180,8 @@ pub fn StageView(props: &StageViewProps) -> Html {
             data-components={format_components(components)} data-faults={cluster.faults.len().to_string()}
             data-sliding={props.slide.map(|_| "true")} ref={wrapper}
             onpointerdown={pointer(StageHandlers::press)} onpointermove={pointer(StageHandlers::move_to)}
-            onpointerup={pointer(StageHandlers::release)} onpointercancel={pointer(StageHandlers::cancel)} {onclick}
-            {onkeydown}>
+            onpointerup={pointer(StageHandlers::release)} onpointercancel={pointer(StageHandlers::cancel)}
+            onpointerleave={pointer(StageHandlers::leave)} {onclick} {onkeydown}>
             <svg key="ground" class="picture" viewBox={stage_layout.viewport.view_box()}>
                 <ShapeGroups key="links" groups={link_groups} />
                 <path key="selected" class="selected-link" d={stage_layout.links_path(selected_link)} />
