@@ -10,7 +10,7 @@ use std::rc::Rc;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, HtmlElement, KeyboardEvent};
+use web_sys::{Element, Event, HtmlElement, KeyboardEvent, PointerEvent};
 
 use crate::browser::dom;
 
@@ -33,8 +33,11 @@ const TEST_ID_ATTRIBUTE: &str = "data-testid";
 const CLICKABLE_CONTROLS: &str =
     "a, button, summary, [type=checkbox], [type=radio], [type=range], [tabindex='0']:not(textarea)";
 
+/// Selects the elements that give the focus to a field when they are tapped.
+const FIELDS: &str = "input, textarea, label";
+
 impl FocusTracker {
-    pub(super) fn listen(&self) -> [EventListener; 4] {
+    pub(super) fn listen(&self) -> [EventListener; 5] {
         let last = self.last.clone();
         let focus = EventListener::new(&document(), "focusin", move |event| {
             *last.borrow_mut() = element(event).map(|element| LastFocus {
@@ -52,6 +55,18 @@ impl FocusTracker {
                 let mut last = tracker.last.borrow_mut();
                 last.take_if(|last| !last.element.contains(target.as_deref()));
             });
+        // Unlike a mouse, a finger need not move the focus. The field must apply its text before the tap
+        // changes what that text refers to.
+        let tap = EventListener::new_with_options(&document(), "pointerup", capture, |event| {
+            let pointer = event.dyn_ref::<PointerEvent>();
+            let is_on_field = element(event).is_some_and(|target| is_within(&target, FIELDS));
+            if pointer.is_some_and(|pointer| pointer.pointer_type() != "mouse")
+                && !is_on_field
+                && let Some(field) = dom::query::<HtmlElement>("input:focus, textarea:focus")
+            {
+                field.blur().unwrap_or_default();
+            }
+        });
         // The capture phase precedes the control's handler, which may remove it or move the focus.
         let tracker = self.clone();
         let click = EventListener::new_with_options(&document(), "click", capture, move |event| {
@@ -74,7 +89,7 @@ impl FocusTracker {
                 tracker.release(&target, "select");
             }
         });
-        [focus, press, click, key]
+        [focus, press, tap, click, key]
     }
 
     /// Takes the focus from the control around `target`, if there is one that matches `selector`.
@@ -136,6 +151,10 @@ fn focus_enclosing_stage(target: &Element) {
 
 fn element(event: &Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
+}
+
+fn is_within(element: &Element, selector: &str) -> bool {
+    matches!(element.closest(selector), Ok(Some(_)))
 }
 
 fn test_ids(element: &Element) -> Vec<String> {

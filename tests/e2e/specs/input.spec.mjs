@@ -1,6 +1,6 @@
 // Input goes to the target that it was meant for, and is never dropped.
 
-import { clickTool, EXPLORE, expect, nodeCenter, openApp } from "../support/app.mjs";
+import { clickTool, EXPLORE, expect, nodeCenter, openApp, press } from "../support/app.mjs";
 import { test } from "../support/fixtures.mjs";
 
 test("a press on a node has no effect if it is released elsewhere", async ({ page }) => {
@@ -21,4 +21,21 @@ test("a press on a node has no effect if it is released elsewhere", async ({ pag
     await expect(page.getByTestId("request")).toHaveCount(index + 1);
     await expect(page.getByTestId("node-3")).toHaveAttribute("data-status", "up");
   }
+});
+
+test.describe("on a touch screen", () => {
+  test.use({ hasTouch: true });
+
+  test("a typed number applies to the side for which it was typed", async ({ page }) => {
+    await openApp(page, EXPLORE);
+    await press(page, "c");
+    const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
+    await expect(second.getByTestId("node-6")).toBeVisible();
+    await page.getByTestId("cluster-nodes").tap();
+    await page.getByTestId("cluster-nodes").fill("7");
+    await first.getByTestId("node-1").tap();
+    await expect(second.getByTestId("node-7")).toBeVisible();
+    await expect(first.getByTestId("side")).toHaveAttribute("aria-pressed", "true");
+    await expect(page.getByTestId("cluster-nodes")).toHaveValue("5");
+  });
 });
