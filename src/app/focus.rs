@@ -25,6 +25,8 @@ pub(super) struct FocusTracker {
     last: Rc<RefCell<Option<LastFocus>>>,
     /// The pointer has been pressed more recently than a key.
     is_pointer_in_use: Rc<Cell<bool>>,
+    /// The last press of the pointer, or move of the focus, was within the side panel.
+    is_in_panel: Rc<Cell<bool>>,
 }
 
 const TEST_ID_ATTRIBUTE: &str = "data-testid";
@@ -38,9 +40,10 @@ const FIELDS: &str = "input, textarea, label";
 
 impl FocusTracker {
     pub(super) fn listen(&self) -> [EventListener; 5] {
-        let last = self.last.clone();
+        let tracker = self.clone();
         let focus = EventListener::new(&document(), "focusin", move |event| {
-            *last.borrow_mut() = element(event).map(|element| LastFocus {
+            tracker.note_place(event);
+            *tracker.last.borrow_mut() = element(event).map(|element| LastFocus {
                 test_ids: test_ids(&element),
                 element,
             });
@@ -51,6 +54,7 @@ impl FocusTracker {
         let press =
             EventListener::new_with_options(&document(), "pointerdown", capture, move |event| {
                 tracker.is_pointer_in_use.set(true);
+                tracker.note_place(event);
                 let target = element(event);
                 let mut last = tracker.last.borrow_mut();
                 last.take_if(|last| !last.element.contains(target.as_deref()));
@@ -90,6 +94,27 @@ impl FocusTracker {
             }
         });
         [focus, press, tap, click, key]
+    }
+
+    fn note_place(&self, event: &Event) {
+        let is_in_panel = element(event).is_some_and(|target| is_within(&target, ".side-panel"));
+        self.is_in_panel.set(is_in_panel);
+    }
+
+    /// Directs Page Up and Page Down to the side panel if the user is working in it, so that the browser
+    /// scrolls it. Returns `false` if the key is left to the run, which the sequence diagram follows.
+    pub(super) fn scroll_panel(&self, key: &str) -> bool {
+        if !matches!(key, "PageUp" | "PageDown") || !self.is_in_panel.get() {
+            return false;
+        }
+        let selector = ".side-panel:not([data-panel=sequence]) .side-panel-body";
+        let Some(body) = dom::query::<HtmlElement>(selector).filter(|body| is_visible(body)) else {
+            return false;
+        };
+        if !body.contains(document().active_element().as_deref()) {
+            body.focus().unwrap_or_default();
+        }
+        true
     }
 
     /// Takes the focus from the control around `target`, if there is one that matches `selector`.

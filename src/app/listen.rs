@@ -5,7 +5,7 @@ use std::task::{Context, Waker};
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{document, window};
-use quorate_session::{Intent, Modal};
+use quorate_session::{Intent, Modal, View};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, HtmlInputElement, HtmlSelectElement, KeyboardEvent};
 use yew::html::Scope;
@@ -18,6 +18,7 @@ use crate::widgets::dialog;
 pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<EventListener> {
     let key = {
         let scope = scope.clone();
+        let focus = focus.clone();
         EventListener::new_with_options(
             &window(),
             "keydown",
@@ -31,6 +32,11 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
                     return;
                 }
                 let key = event.key();
+                // A clicker must work wherever the presenter has clicked.
+                let view = app.as_deref().map(|app| app.session.view());
+                if view != Some(View::Present) && focus.scroll_panel(&key) {
+                    return;
+                }
                 let shift = event.shift_key();
                 if app.is_some_and(|app| app.session.intent_for_key(&key, shift).is_some()) {
                     event.prevent_default();

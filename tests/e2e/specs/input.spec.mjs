@@ -1,6 +1,6 @@
 // Input goes to the target that it was meant for, and is never dropped.
 
-import { clickTool, EXPLORE, expect, nodeCenter, openApp, press } from "../support/app.mjs";
+import { clickTool, EXPLORE, expect, nodeCenter, openApp, openPaused, openSettings, press, readRun, waitForRun } from "../support/app.mjs";
 import { test } from "../support/fixtures.mjs";
 
 test("a press on a node has no effect if it is released elsewhere", async ({ page }) => {
@@ -21,6 +21,19 @@ test("a press on a node has no effect if it is released elsewhere", async ({ pag
     await expect(page.getByTestId("request")).toHaveCount(index + 1);
     await expect(page.getByTestId("node-3")).toHaveAttribute("data-status", "up");
   }
+});
+
+test("Page Down scrolls the settings, and steps the run after a click on the stage", async ({ page }) => {
+  await openPaused(page);
+  await openSettings(page);
+  const before = await readRun(page);
+  await press(page, "PageDown");
+  await expect.poll(() => page.locator("#panel-body").evaluate((body) => body.scrollTop)).toBeGreaterThan(0);
+  expect((await readRun(page)).step).toBe(before.step);
+
+  await page.getByTestId("stage").click({ position: { x: 5, y: 5 } });
+  await press(page, "PageDown");
+  await waitForRun(page, ({ step }) => step > before.step);
 });
 
 test.describe("on a touch screen", () => {
