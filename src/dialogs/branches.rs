@@ -172,7 +172,8 @@ struct RenameFormProps {
     name: String,
 }
 
-/// The form for a branch's name. Submitting an empty name restores the default.
+/// The form for a branch's name, which also applies when its field loses the focus. An empty name restores
+/// the default.
 ///
 /// Rendering the field resets its text. As a component, it is not rendered again when the rest of the
 /// dialog changes during playback.
@@ -188,20 +189,21 @@ fn RenameForm(props: &RenameFormProps) -> Html {
             field.focus().unwrap_or_default();
         }
     });
-    let onsubmit = {
+    let rename = {
         let field = field.clone();
-        move |event: SubmitEvent| {
-            event.prevent_default();
+        Callback::from(move |()| {
             if let Some(field) = field.cast::<HtmlInputElement>() {
                 context.dispatch(Intent::Branches(BranchIntent::Rename(id, field.value())));
             }
-        }
+        })
     };
+    let onsubmit = rename.reform(|event: SubmitEvent| event.prevent_default());
+    let onchange = rename.reform(|_: Event| ());
     html! {
         <form class="branch-rename-form" {onsubmit}>
             <input type="text" ref={field} maxlength={MAX_BRANCH_NAME_CHARS.to_string()}
                 aria-label={t(lang, key!("branches.name"))} data-testid="branch-name-field" onfocus={select_text}
-                value={props.name.clone()} />
+                value={props.name.clone()} {onchange} />
             <button type="submit" class="small primary" data-testid="branch-save-name">
                 { t(lang, key!("branches.save_name")) }
             </button>

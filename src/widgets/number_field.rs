@@ -1,6 +1,8 @@
 //! A number input with stepper buttons. Out-of-range input shows the valid range and leaves the
 //! value unchanged.
 
+use std::cell::Cell;
+
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use yew::prelude::*;
@@ -51,14 +53,19 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
         number.filter(|number| (min..=max).contains(number))
     };
 
+    // The draft's number, if it is valid. A key can arrive before `draft` has been rendered.
+    let typed = use_memo((), |()| Cell::new(None::<u32>));
+
     let oninput = {
         let draft = draft.setter();
+        let typed = typed.clone();
         let on_invalid = props.on_invalid.clone();
         let change = props.on_change.clone();
         Callback::from(move |event: InputEvent| {
             let text = field_value(&event);
+            let number = parse(&text);
+            typed.set(number);
             if let Some(on_invalid) = &on_invalid {
-                let number = parse(&text);
                 on_invalid.emit(number.is_none());
                 // Report immediately, because the submit button's label shows the value.
                 number.into_iter().for_each(|number| change.emit(number));
@@ -71,7 +78,9 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
         let draft = draft.setter();
         let change = props.on_change.clone();
         let value = props.value;
+        let typed = typed.clone();
         Callback::from(move |event: Event| {
+            typed.set(None);
             if let Some(number) = parse(&field_value(&event)) {
                 draft.set(None);
                 if number != value || is_rounded {
@@ -84,7 +93,9 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     let onblur = {
         let draft = draft.setter();
         let keep_draft = props.on_invalid.is_some();
+        let typed = typed.clone();
         Callback::from(move |_: FocusEvent| {
+            typed.set(None);
             if !keep_draft {
                 draft.set(None);
             }
@@ -94,7 +105,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     let latest = use_mut_ref(|| props.value);
     *latest.borrow_mut() = props.value;
     let force_update = use_force_update();
-    // Stepping discards the draft.
+    // A step starts from the draft if that is valid, and ends it.
     let step = {
         let draft = draft.setter();
         let on_invalid = props.on_invalid.clone();
@@ -106,9 +117,10 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
                 on_invalid.emit(false);
             }
             let value = *latest.borrow();
+            let start = typed.take().unwrap_or(value);
             let target = match direction {
-                Direction::Up => value.saturating_add(amount).min(max),
-                Direction::Down => value.saturating_sub(amount).max(min),
+                Direction::Up => start.saturating_add(amount).min(max),
+                Direction::Down => start.saturating_sub(amount).max(min),
             };
             if (min..=max).contains(&target) && (target != value || is_rounded) {
                 *latest.borrow_mut() = target;

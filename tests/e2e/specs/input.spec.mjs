@@ -36,6 +36,35 @@ test("Page Down scrolls the settings, and steps the run after a click on the sta
   await waitForRun(page, ({ step }) => step > before.step);
 });
 
+test("an arrow key steps from the number that was typed", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  const nodes = page.getByTestId("cluster-nodes");
+  await nodes.fill("8");
+  await nodes.press("ArrowUp");
+  await expect(nodes).toHaveValue("9");
+  await expect(page.getByTestId("node-9")).toBeVisible();
+  await nodes.press("ArrowDown");
+  await expect(nodes).toHaveValue("8");
+});
+
+test("a branch keeps the name that is being typed when its dialog closes", async ({ page }) => {
+  await openPaused(page);
+  const ways = {
+    Escape: () => press(page, "Escape"),
+    Button: () => page.getByTestId("branches-dialog").getByTestId("close-dialog").click(),
+    Back: () => page.goBack(),
+  };
+  await press(page, "v");
+  for (const [name, close] of Object.entries(ways)) {
+    await page.getByTestId("branch-rename").click();
+    await page.getByTestId("branch-name-field").fill(name);
+    await close();
+    await expect(page.getByTestId("branch-0")).toHaveCount(0);
+    await press(page, "v");
+    await expect(page.getByTestId("branch-0").locator(".branch-name b")).toHaveText(name);
+  }
+});
+
 test.describe("on a touch screen", () => {
   test.use({ hasTouch: true });
 
