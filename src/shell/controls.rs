@@ -48,8 +48,8 @@ pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
                 label={context.t(key!("playback.back"))}>
                 { outline_icon(Icon::Back) }
             </Button>
-            <Button id="play" class={classes!("play", play_class)} intent={Intent::TogglePlay} disabled={blocked}
-                hint={context.t(key)}>
+            <Button id="play" class={classes!("play", play_class)} intent={Intent::Play(!playing)}
+                disabled={blocked} hint={context.t(key)}>
                 { outline_icon(icon) }<span>{ context.t(key) }</span>
             </Button>
             <Button id="step-forward" class="quiet square" intent={Intent::StepForward}

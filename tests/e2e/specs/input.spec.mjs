@@ -1,6 +1,6 @@
 // Input goes to the target that it was meant for, and is never dropped.
 
-import { clickTool, EXPLORE, expect, nodeCenter, openApp, openPaused, openSettings, press, readRun, waitForRun } from "../support/app.mjs";
+import { clickTool, EXPLORE, expect, expectPaused, expectPlaying, nodeCenter, openApp, openPaused, openSettings, press, readRun, waitForFrames, waitForRun } from "../support/app.mjs";
 import { test } from "../support/fixtures.mjs";
 
 test("a press on a node has no effect if it is released elsewhere", async ({ page }) => {
@@ -63,6 +63,18 @@ test("a branch keeps the name that is being typed when its dialog closes", async
     await press(page, "v");
     await expect(page.getByTestId("branch-0").locator(".branch-name b")).toHaveText(name);
   }
+});
+
+test("Pause does not restart a run that has stopped since the button was drawn", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await expectPlaying(page);
+  // Nothing is rendered within one task.
+  await page.getByTestId("play").evaluate((button) => {
+    document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "Home", bubbles: true }));
+    button.click();
+  });
+  await waitForFrames(page, 3);
+  await expectPaused(page);
 });
 
 test.describe("on a touch screen", () => {

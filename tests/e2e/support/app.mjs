@@ -237,7 +237,7 @@ export async function expectTimeFrozen(page) {
 }
 
 export async function pause(page) {
-  // Checks and clicks in one task: a run that stops by itself in between would be resumed.
+  // Checks and clicks in one task: if the run stopped by itself in between, the button would say Play.
   await page.getByTestId("play").evaluate((button) => {
     if (document.querySelector("[data-testid=run]").dataset.playing === "true") button.click();
   });

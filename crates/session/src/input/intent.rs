@@ -213,6 +213,8 @@ pub enum Intent {
     ApplyAction(Action),
     /// Applies several actions as one undo step.
     ApplyActions(Vec<Action>),
+    /// For a key. A button sends what its label says, since the run may have stopped by itself after the
+    /// label was drawn.
     TogglePlay,
     /// Starts (`true`) or pauses playback.
     Play(bool),
