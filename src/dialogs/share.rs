@@ -161,7 +161,7 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
                     </p>
                 }
                 if !is_reachable_url(&state.own_page) {
-                    { public_url_field(context, &link) }
+                    { public_url_field(context, &link, state.rejected_public_url.as_ref()) }
                 }
                 <fieldset class="share-choices">
                     <legend>{ t(lang, key!("share.include")) }</legend>
@@ -195,17 +195,24 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
 }
 
 /// Renders a field for the app's public URL, for users whose own copy is unreachable from phones.
-fn public_url_field(context: &AppContext, link: &str) -> Html {
+fn public_url_field(context: &AppContext, link: &str, rejected: Option<&String>) -> Html {
     let current = is_reachable_url(link)
         .then(|| link.split(['?', '#']).next().unwrap_or_default().to_owned());
     let onchange = context
         .on_intent
         .reform(|event: Event| Intent::Share(ShareIntent::SetPublicUrl(field_value(&event))));
     html! {
-        <label class="form-field">{ context.t(key!("share.public_url")) }
-            <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={current}
-                {onchange} />
-        </label>
+        <>
+            <label class="form-field">{ context.t(key!("share.public_url")) }
+                <input type="url" class="share-link" data-testid="share-public" placeholder="https://"
+                    value={rejected.cloned().or(current)} aria-invalid={rejected.map(|_| "true")} {onchange} />
+            </label>
+            if rejected.is_some() {
+                <p class="field-error" role="alert" data-testid="share-public-error">
+                    { context.t(key!("share.public_url_rejected")) }
+                </p>
+            }
+        </>
     }
 }
 

@@ -153,7 +153,8 @@ impl Session {
         match intent {
             ShareIntent::Close => player.modal = Modal::None,
             ShareIntent::SetPublicUrl(url) => {
-                player.urls.set_public(&url, &*player.storage);
+                let is_accepted = player.urls.set_public(&url, &*player.storage);
+                share_state.rejected_public_url = (!is_accepted).then_some(url);
                 share_state.set_public_page(player.urls.public_page_for(&parts));
             }
             _ => share_state.update(intent, &title, &mut player.effects),

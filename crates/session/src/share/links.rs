@@ -47,9 +47,17 @@ impl PageUrls {
         append_query(self.public(), parts.query.as_deref().unwrap_or_default())
     }
 
-    pub(crate) fn set_public(&mut self, input: &str, storage: &dyn Storage) {
-        storage.set(storage::PUBLIC_URL_KEY, input.trim());
-        self.public = parse_public(input);
+    /// Sets the public URL, or forgets it if `input` is blank. Returns `false`, and changes nothing, if
+    /// other devices could not reach it.
+    pub(crate) fn set_public(&mut self, input: &str, storage: &dyn Storage) -> bool {
+        let input = input.trim();
+        let public = parse_public(input);
+        let is_accepted = public.is_some() || input.is_empty();
+        if is_accepted {
+            storage.set(storage::PUBLIC_URL_KEY, input);
+            self.public = public;
+        }
+        is_accepted
     }
 }
 

@@ -51,6 +51,8 @@ pub struct ShareState {
     public_page: String,
     /// The URL the page was loaded from, which may be reachable only from this computer.
     pub own_page: String,
+    /// What the user has entered as the public URL, if other devices could not reach it.
+    pub rejected_public_url: Option<String>,
     /// The encoded run with only the current branch.
     current_branch_only: String,
     /// The current branch lacks some of the author's actions. Only the other branches tell a recipient so.
@@ -106,6 +108,7 @@ impl ShareState {
             fragment,
             public_page: player.urls.public_page_for(parts),
             own_page,
+            rejected_public_url: None,
             current_branch_only,
             omits_planned_actions: planned.count() < active.initial_scenario().schedule.len(),
             branch_count,
@@ -272,6 +275,7 @@ mod tests {
             },
             public_page: String::new(),
             own_page: String::new(),
+            rejected_public_url: None,
             current_branch_only: "A".repeat(single_branch_len),
             omits_planned_actions: false,
             branch_count: 2,

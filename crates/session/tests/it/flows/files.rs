@@ -75,3 +75,21 @@ fn public_url_changes_only_the_page_of_the_shared_link() {
     assert_eq!(state.link(), before.replace(PAGE, public));
     assert!(state.qr_enlarged);
 }
+
+#[test]
+fn unreachable_public_url_is_rejected_and_keeps_the_previous_one() {
+    let mut user = open_explore();
+    user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
+    let public = "https://course.example/";
+    for (typed, is_rejected, page) in [
+        (public, false, public),
+        ("other.example/quorate", true, public),
+        ("http://localhost:8080/", true, public),
+        (" ", false, PAGE),
+    ] {
+        user.dispatch(Intent::Share(ShareIntent::SetPublicUrl(typed.to_owned())));
+        let state = user.session.modal().share_state().unwrap();
+        assert_eq!(state.rejected_public_url.is_some(), is_rejected, "{typed}");
+        assert!(state.link().starts_with(page), "{typed}");
+    }
+}
