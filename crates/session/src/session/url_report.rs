@@ -12,6 +12,7 @@ use super::Session;
 use crate::Player;
 use crate::navigation::location::Location;
 use crate::navigation::{param_name, parse_query, query_parts};
+use crate::share::links::MISPLACED_PARAMS;
 use crate::share::url::UrlFragment;
 
 /// The characters of a part that a report quotes.
@@ -89,7 +90,7 @@ impl Session {
             "step" => Some(key!("url.step")),
             "sandbox" => Some(key!("url.sandbox")),
             "keys" => Some(key!("url.keys")),
-            "lang" | "layout" | "play" => Some(key!("url.in_fragment")),
+            _ if MISPLACED_PARAMS.contains(&name) => Some(key!("url.in_fragment")),
             _ => self.extension.as_ref()?.query_requirement(name),
         }
     }

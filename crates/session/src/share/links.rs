@@ -6,9 +6,13 @@ use crate::navigation::location::LOCATION_PARAMS;
 use crate::navigation::{param_name, query_parts};
 use crate::{Storage, storage};
 
+/// The parameters of a fragment that are easily put in the query by mistake.
+pub(crate) const MISPLACED_PARAMS: [&str; 3] = ["lang", "layout", "play"];
+
 /// The URLs at which this page can be reached.
 pub(crate) struct PageUrls {
-    /// The URL that the page was loaded from, without the parameters that select what is shown.
+    /// The URL that the page was loaded from, without the parameters that select what is shown, and
+    /// without those that it has refused.
     own: String,
     /// A public URL that the user entered because other devices cannot reach `own`.
     public: Option<String>,
@@ -20,9 +24,13 @@ impl PageUrls {
         let public = storage.get(storage::PUBLIC_URL_KEY);
         let public = public.as_deref().and_then(parse_public);
         let path = page.split_once('?').map_or(page, |(path, _)| path);
-        let is_location =
-            |name| LOCATION_PARAMS.contains(&name) || extension_params.contains(&name);
-        let other_params = query_parts(page).filter(|part| !is_location(param_name(part)));
+        let is_embedded = query_parts(page).any(|part| param_name(part) == "embed");
+        let is_dropped = |name| {
+            let is_location = LOCATION_PARAMS.contains(&name) || extension_params.contains(&name);
+            let is_refused = MISPLACED_PARAMS.contains(&name) || (name == "keys" && !is_embedded);
+            is_location || is_refused
+        };
+        let other_params = query_parts(page).filter(|part| !is_dropped(param_name(part)));
         let own = other_params.fold(path.to_owned(), |url, part| append_query(&url, part));
         PageUrls { own, public }
     }

@@ -7,7 +7,7 @@ use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{Intent, Tool};
 
 use super::setup::{kill, open_example, open_explore, tree};
-use super::user::PAGE;
+use super::user::{PAGE, open_with_query};
 
 const SAVE: Intent = Intent::Files(FilesIntent::Save);
 
@@ -91,5 +91,20 @@ fn unreachable_public_url_is_rejected_and_keeps_the_previous_one() {
         let state = user.session.modal().share_state().unwrap();
         assert_eq!(state.rejected_public_url.is_some(), is_rejected, "{typed}");
         assert!(state.link().starts_with(page), "{typed}");
+    }
+}
+
+#[test]
+fn shared_link_keeps_parameters_of_the_host_but_not_refused_ones() {
+    for refused in [
+        ("lang", "zh"),
+        ("layout", "ring"),
+        ("play", "1"),
+        ("keys", "1"),
+    ] {
+        let mut user = open_with_query(&[("course", "6824"), refused]);
+        user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
+        let link = user.session.modal().share_state().unwrap().link();
+        assert!(link.starts_with(&format!("{PAGE}?course=6824#")), "{link}");
     }
 }
