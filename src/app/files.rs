@@ -42,10 +42,8 @@ impl App {
     pub(super) fn files_tab(&self) -> Option<Html> {
         let files = self.session.files();
         let export = self.exporter.current()?;
-        let (_, request) = files.export_request;
         Some(html! {
-            <FilesTab key={request} {export} on_options={self.on_export_options.clone()}
-                error={files.error().cloned()} />
+            <FilesTab {export} error={files.error().cloned()} />
         })
     }
 

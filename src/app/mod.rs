@@ -27,7 +27,6 @@ use gloo::events::EventListener;
 use gloo::render::AnimationFrame;
 use gloo::utils::document;
 use quorate_core::key;
-use quorate_render::export::options::ExportOptions;
 use quorate_session::download::{DownloadIntent, Part};
 use quorate_session::jobs::{JobId, JobOutput, JobResult};
 use quorate_session::navigation::{HistoryEntry, parse_query};
@@ -70,8 +69,6 @@ pub enum Msg {
     StorageChanged,
     /// A command from the parent window, when embedded.
     EmbedCommand(JsValue),
-    /// The options in the export dialog have changed.
-    ExportOptionsChanged(ExportOptions),
     /// Copies a diagram as Mermaid text, and reports whether that succeeded.
     CopyMermaid(MermaidDiagram, Callback<bool>),
     /// Whether the stage shows rings in place of the chosen layout.
@@ -138,7 +135,6 @@ pub struct App {
     /// Keeps the listener of the open file picker alive.
     file_picker: Option<FilePicker>,
     exporter: Exporter,
-    on_export_options: Callback<ExportOptions>,
 
     /// The pending animation frame request. Dropping it cancels the request.
     frame: Option<AnimationFrame>,
@@ -212,7 +208,6 @@ impl Component for App {
             jobs: BTreeMap::new(),
             file_picker: None,
             exporter: Exporter::default(),
-            on_export_options: scope.callback(Msg::ExportOptionsChanged),
             frame: None,
             last_frame_ms: None,
             scope: scope.clone(),
@@ -302,10 +297,6 @@ impl App {
             Msg::FullscreenChanged => {
                 let left_fullscreen = document().fullscreen_element().is_none();
                 left_fullscreen && self.dispatch(Intent::Present(PresentIntent::ShowExitHint))
-            }
-            Msg::ExportOptionsChanged(options) => {
-                self.exporter.set_options(options);
-                true
             }
             Msg::CopyMermaid(diagram, on_done) => {
                 if let Some(tools) = late::tools() {

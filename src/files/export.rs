@@ -59,12 +59,9 @@ impl Export {
     }
 }
 
-/// The user's export options, and the export last rendered from them.
+/// The export that was rendered last.
 #[derive(Default)]
 pub(crate) struct Exporter {
-    options: ExportOptions,
-    /// The counter value of the last request for an export format that was applied to `options`.
-    request: u32,
     /// The export, and the view of the cluster that was current when it was rendered.
     cache: Option<(Rc<Export>, Rc<ClusterView>)>,
 }
@@ -75,35 +72,22 @@ impl Exporter {
         self.cache.as_ref().map(|(export, _)| export.clone())
     }
 
-    pub(crate) fn set_options(&mut self, options: ExportOptions) {
-        self.options = options;
-    }
-
-    /// Frees the rendered export. The options are kept for the next time the dialog opens.
+    /// Frees the rendered export.
     pub(crate) fn clear(&mut self) {
         self.cache = None;
     }
 
     /// Renders the export again if the run or the options have changed.
     pub(crate) fn refresh(&mut self, session: &Session, export_context: ExportContext) {
-        let (format, request) = session.files().export_request;
-        if self.request != request {
-            self.request = request;
-            let end = session
-                .focused_narrator()
-                .animation_captions()
-                .last()
-                .map(|last| last.at);
-            self.options = ExportOptions::for_kind(format, end);
-        }
+        let options = session.files().export_options;
         let cluster = &session.active_run().focused().panels().cluster;
         let is_current = self.cache.as_ref().is_some_and(|(export, rendered)| {
-            export.options == self.options
+            export.options == options
                 && export.export_context == export_context
                 && Rc::ptr_eq(rendered, cluster)
         });
         if !is_current {
-            let export = Export::render(session, self.options, export_context);
+            let export = Export::render(session, options, export_context);
             self.cache = Some((Rc::new(export), cluster.clone()));
         }
     }

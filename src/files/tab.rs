@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_render::export::options::{ExportKind, ExportOptions};
+use quorate_render::export::options::ExportKind;
 use quorate_render::export::svg;
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
@@ -22,7 +22,6 @@ use crate::context::{Button, use_app_context};
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct FilesTabProps {
     pub export: Rc<Export>,
-    pub on_options: Callback<ExportOptions>,
     /// Why the last file was rejected.
     pub error: Option<LocalizedMsg>,
 }
@@ -30,14 +29,18 @@ pub(crate) struct FilesTabProps {
 #[component]
 pub(crate) fn FilesTab(props: &FilesTabProps) -> Html {
     let export = &props.export;
-    let lang = use_app_context().lang;
+    let context = use_app_context();
+    let lang = context.lang;
+    let on_options = context
+        .on_intent
+        .reform(|options| Intent::Files(FilesIntent::SetExportOptions(options)));
     html! {
         <div class="files">
             { open_section(props.error.as_ref(), lang) }
             <div class="files-body">
-                { format_list(lang, export.options, &props.on_options) }
+                { format_list(lang, export.options, &on_options) }
                 <div class="files-output">
-                    { options(lang, export.options, export.span, &props.on_options) }
+                    { options(lang, export.options, export.span, &on_options) }
                     <Output export={export.clone()} />
                 </div>
             </div>

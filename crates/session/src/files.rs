@@ -5,7 +5,7 @@ use std::hash::{DefaultHasher, Hasher as _};
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_render::export::options::{ExportKind, scenario_text};
+use quorate_render::export::options::{ExportKind, ExportOptions, scenario_text};
 use quorate_run::Deadline;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::parse;
@@ -22,6 +22,7 @@ pub const CHECK_TIME_MS: f64 = 100.0;
 pub enum FilesIntent {
     /// Opens the share dialog with this export format selected.
     Export(ExportKind),
+    SetExportOptions(ExportOptions),
     /// Shows the browser's file picker.
     Browse,
     /// The name and the contents of a file that was picked, dropped or fetched.
@@ -30,8 +31,8 @@ pub enum FilesIntent {
     Failed(LocalizedMsg),
     /// Reports that a file drag has entered (`true`) or left the page.
     Dragging(bool),
-    /// Saves the scenario without opening the dialog, unless the file would leave out a side
-    /// or a branch.
+    /// Saves the scenario. If the file would leave out a side or a branch, this first opens the dialog,
+    /// which says so.
     Save,
     /// Reports whether the file with this name was saved.
     Saved(String, bool),
@@ -91,8 +92,8 @@ pub(crate) type FileHashes = BTreeMap<String, u64>;
 
 #[derive(Default)]
 pub struct FileState {
-    /// The export format that was requested last, and a counter that increases with each request.
-    pub export_request: (ExportKind, u32),
+    /// The choices in the Files tab, which outlive the dialog.
+    pub export_options: ExportOptions,
     error: Option<LocalizedMsg>,
     /// A file is being dragged over the page.
     pub is_dragging: bool,
@@ -105,10 +106,6 @@ impl FileState {
     /// Why the last file operation failed.
     pub fn error(&self) -> Option<&LocalizedMsg> {
         self.error.as_ref()
-    }
-
-    pub(crate) fn request_export(&mut self, format: ExportKind) {
-        self.export_request = (format, self.export_request.1 + 1);
     }
 
     pub fn set_error(&mut self, error: Option<LocalizedMsg>) {
@@ -161,11 +158,12 @@ fn hash(bytes: &[u8]) -> u64 {
     hasher.finish()
 }
 
-/// Returns the effect that saves the run as a scenario file.
-pub(crate) fn save_scenario(active: &ActiveRun) -> BrowserEffect {
-    let run = active.run();
+/// Returns the effect that saves the focused run as a scenario file.
+pub(crate) fn save_scenario(active: &ActiveRun, include_expectations: bool) -> BrowserEffect {
+    let run = active.focused().run();
+    let file = active.focused_file().map(Rc::as_ref);
     BrowserEffect::SaveFile {
         name: format!("quorate-{}.json", run.protocol_info().id),
-        text: scenario_text(run, active.file().map(Rc::as_ref), active.layout(), true),
+        text: scenario_text(run, file, active.layout(), include_expectations),
     }
 }

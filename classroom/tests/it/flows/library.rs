@@ -377,7 +377,10 @@ fn sandbox_opens_an_idle_majority_vote() {
 fn mermaid_opens_the_sequence_diagram_export() {
     let user = open_feature("mermaid");
     assert_eq!(user.session.modal().share_tab(), Some(ShareTab::Files));
-    assert_eq!(user.session.files().export_request.0, ExportKind::Sequence);
+    assert_eq!(
+        user.session.files().export_options.kind,
+        ExportKind::Sequence
+    );
 }
 
 #[test]

@@ -33,7 +33,7 @@ use quorate_core::msg;
 use quorate_core::op::{Key, RequestId};
 use quorate_grader::task;
 use quorate_protocol_api::budget::BudgetKind;
-use quorate_render::export::options::ExportKind;
+use quorate_render::export::options::{ExportKind, ExportOptions};
 use quorate_session::download::{DownloadIntent, Part};
 use quorate_session::files::FilesIntent;
 use quorate_session::playback::speed::Speed;
@@ -227,6 +227,7 @@ impl Generator<'_> {
     fn files_intent(&mut self) -> FilesIntent {
         any_variant!(self, FilesIntent {
             2 => Export(*self.pick(&ExportKind::ALL)),
+            1 => SetExportOptions(ExportOptions { include_expectations: self.bool(), ..ExportOptions::for_kind(*self.pick(&ExportKind::ALL), None) }),
             1 => Browse,
             // Generate only invalid files here. Valid files have their own kind of step, so that a
             // failure report shows their path instead of their bytes.

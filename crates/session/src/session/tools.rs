@@ -2,7 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_render::export::options::ExportKind;
+use quorate_render::export::options::{ExportKind, ExportOptions};
 
 use super::Session;
 use crate::extension::{LinkPurpose, Source};
@@ -55,9 +55,14 @@ impl Session {
         let player = &mut self.player;
         match intent {
             FilesIntent::Export(format) => {
-                player.files.request_export(format);
+                let captions = player.focused_narrator().animation_captions();
+                player.files.export_options = ExportOptions {
+                    include_expectations: player.files.export_options.include_expectations,
+                    ..ExportOptions::for_kind(format, captions.last().map(|last| last.at))
+                };
                 self.open_share(ShareTab::Files);
             }
+            FilesIntent::SetExportOptions(options) => player.files.export_options = options,
             FilesIntent::Browse => player.effects.push(BrowserEffect::OpenFilePicker),
             FilesIntent::Read(name, bytes) => {
                 if let Err(error) = self.open_file(&name, &bytes) {
@@ -66,16 +71,7 @@ impl Session {
             }
             FilesIntent::Failed(error) => self.report_file_error(error),
             FilesIntent::Dragging(is_dragging) => player.files.is_dragging = is_dragging,
-            // The dialog says which side and branch the file keeps.
-            FilesIntent::Save
-                if player.active_run.second().is_some()
-                    || player.active_run.panels().branches.len() > 1 =>
-            {
-                self.on_files(FilesIntent::Export(ExportKind::Scenario));
-            }
-            FilesIntent::Save => player
-                .effects
-                .push(files::save_scenario(&player.active_run)),
+            FilesIntent::Save => self.save_scenario(),
             FilesIntent::Saved(name, true) => {
                 let text = msg!("export.saved", name = name);
                 player.toasts.add(ToastKind::Info, text, None);
@@ -89,6 +85,19 @@ impl Session {
             }
             FilesIntent::Copied(false) => player.files.set_error(Some(msg!("export.not_copied"))),
         }
+    }
+
+    fn save_scenario(&mut self) {
+        let active = &self.active_run;
+        let options = self.files.export_options;
+        let is_partial = active.second().is_some() || active.panels().branches.len() > 1;
+        let is_previewed =
+            self.modal.share_tab() == Some(ShareTab::Files) && options.kind == ExportKind::Scenario;
+        if is_partial && !is_previewed {
+            return self.on_files(FilesIntent::Export(ExportKind::Scenario));
+        }
+        let save = files::save_scenario(active, options.include_expectations);
+        self.player.effects.push(save);
     }
 
     fn open_file(&mut self, name: &str, bytes: &[u8]) -> Result<(), LocalizedMsg> {

@@ -1,6 +1,6 @@
 //! Opening and saving scenario files.
 
-use quorate_render::export::options::ExportKind;
+use quorate_render::export::options::{ExportKind, ExportOptions};
 
 use quorate_session::files::FilesIntent;
 use quorate_session::share::{ShareIntent, ShareTab};
@@ -40,6 +40,29 @@ fn saving_one_of_several_branches_opens_the_dialog() {
         user.dispatch(intent);
     }
     assert_eq!(user.session.modal().share_tab(), Some(ShareTab::Files));
+}
+
+#[test]
+fn saving_follows_the_choice_of_assertions_with_any_number_of_branches() {
+    for forks in [vec![], vec![Intent::GoToStart, kill(1)]] {
+        for include_expectations in [true, false] {
+            let mut user = open_explore();
+            user.dispatch(open_file());
+            user.dispatch(kill(0));
+            for intent in &forks {
+                user.dispatch(intent.clone());
+            }
+            user.wait_until_settled("the crash");
+            user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Files)));
+            let options = ExportOptions {
+                include_expectations,
+                ..ExportOptions::for_kind(ExportKind::Scenario, None)
+            };
+            user.dispatch(Intent::Files(FilesIntent::SetExportOptions(options)));
+            let (_, text) = user.download(SAVE);
+            assert_eq!(text.contains("\"expect\""), include_expectations, "{text}");
+        }
+    }
 }
 
 #[test]
