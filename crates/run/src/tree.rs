@@ -185,6 +185,21 @@ impl Run {
         self.advance_to(at);
     }
 
+    /// Seeks to `at`, but stops before the action with this index even if that is due by then. Simulates
+    /// as far as necessary.
+    pub fn seek_before_action(&mut self, index: usize, at: Micros) {
+        self.restore_snapshot(&|cursor| cursor.at <= at && cursor.next_action_index <= index);
+        while self
+            .cursor
+            .next_at(&self.branch().schedule[..index])
+            .is_some_and(|next| next <= at)
+        {
+            self.execute_next();
+        }
+        self.cursor.wait_until(at);
+        self.update_branch_end();
+    }
+
     /// Seeks to an exact position, which may lie between events with the same timestamp.
     pub fn seek_to_position(&mut self, position: RunPosition) {
         self.cursor = self.branch().snapshots[0].clone();

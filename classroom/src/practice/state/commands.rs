@@ -258,6 +258,7 @@ impl Controller<'_> {
                     name,
                     from: consequence.from,
                     until: consequence.until,
+                    kept_actions: expected.schedule.len() - consequence.actions.len(),
                     actions: consequence.actions.clone(),
                     counterexample: None,
                 })))?;

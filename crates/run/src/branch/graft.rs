@@ -21,6 +21,19 @@ impl Run {
         schedule: &[TimedAction],
         name: String,
     ) -> Result<(), LocalizedMsg> {
+        let kept = self.schedule().partition_point(|entry| entry.at <= from);
+        self.graft_after(kept, (from, until), schedule, name)
+    }
+
+    /// Like [`Run::graft`], but keeps only the first `kept` actions. These include all that precede
+    /// `from`, but need not include all of that instant.
+    pub fn graft_after(
+        &mut self,
+        kept: usize,
+        (from, until): (Micros, Micros),
+        schedule: &[TimedAction],
+        name: String,
+    ) -> Result<(), LocalizedMsg> {
         assert!(
             !schedule.is_empty(),
             "the grafted schedule must not be empty"
@@ -30,11 +43,9 @@ impl Run {
             "the grafted schedule must be sorted and must not start before the fork"
         );
         self.ensure_branch_capacity()?;
-        self.advance_to(from);
-        self.seek_to_time(from);
+        self.seek_before_action(kept, from);
         self.fork(ForkCause::Added);
         let start = self.cursor.next_action_index;
-        let step = self.cursor.world.steps();
         let branch = &mut self.branches[self.current];
         branch.name = Some(name.chars().take(MAX_BRANCH_NAME_CHARS).collect());
         branch.schedule.truncate(start);
@@ -43,13 +54,7 @@ impl Run {
         branch.user_actions.extend(grafted.clone());
         branch.undo_groups.push(grafted);
         self.advance_to(until);
-        self.seek_to_time(from);
-        // The new schedule may have actions at exactly `from`. Move the cursor to before those
-        // actions.
-        self.seek_to_step(step);
-        self.cursor.at = self.cursor.at.max(from);
-        // Inapplicable actions take no step, so the seek may have stopped short of some.
-        self.cursor.next_action_index = self.cursor.next_action_index.max(start);
+        self.seek_before_action(start, from);
         Ok(())
     }
 }

@@ -20,6 +20,8 @@ pub enum Seek {
     Branch(BranchId),
     /// Simulates up to this time if necessary. That blocks the page, so the time must be near.
     Simulate(Micros),
+    /// Like [`Seek::Simulate`], but stops before the action with this index.
+    BeforeAction(usize, Micros),
     /// Simulates towards this later time, but gives up after a bounded number of events.
     Approach(Micros),
 }
@@ -35,6 +37,7 @@ impl Seek {
             Seek::PreviousEvent => run.step_back(),
             Seek::Branch(branch) => run.switch_branch(branch),
             Seek::Simulate(time) => run.seek_or_simulate(time),
+            Seek::BeforeAction(index, time) => run.seek_before_action(index, time),
             Seek::Approach(time) => _ = run.advance_bounded(time),
         }
     }

@@ -43,6 +43,8 @@ pub struct NewBranch {
     /// The time of the fork, to which the cursor moves.
     pub from: Micros,
     pub until: Micros,
+    /// The number of actions of the current branch that precede the fork.
+    pub kept_actions: usize,
     pub actions: Vec<TimedAction>,
     /// The counterexample that the actions reproduce, whose steps become the branch's captions.
     pub counterexample: Option<Counterexample>,
@@ -113,9 +115,12 @@ impl ActiveRun {
             }
             Edit::AddBranch(branch) => {
                 let interval = (branch.from, branch.until);
-                self.simulation
-                    .run_mut()
-                    .graft(interval, &branch.actions, branch.name)?;
+                self.simulation.run_mut().graft_after(
+                    branch.kept_actions,
+                    interval,
+                    &branch.actions,
+                    branch.name,
+                )?;
                 if let Some(found) = &branch.counterexample {
                     document.counterexample = CounterexampleReplay::new(self.run(), found);
                 }

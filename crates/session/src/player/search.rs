@@ -87,6 +87,7 @@ impl Player {
             name: render(&msg!("search.branch", property = property), self.lang()),
             from: target.job.start_time,
             until: schedule.until,
+            kept_actions: target.past_action_count(),
             actions: schedule.actions.clone(),
             counterexample: Some(counterexample.clone()),
         })))?;
@@ -111,7 +112,8 @@ impl Player {
         if let Some(branch) = target.find_branch(self.active_run.run()) {
             self.active_run.select_side(self.active_run.own_side());
             self.active_run.seek(Seek::Branch(branch));
-            self.active_run.seek(Seek::Simulate(target.job.start_time));
+            let start = Seek::BeforeAction(target.past_action_count(), target.job.start_time);
+            self.active_run.seek(start);
             return Ok(false);
         }
         let ends_comparison = self.active_run.second().is_some();

@@ -98,10 +98,7 @@ impl SearchController {
     /// Returns `true` if the current branch of `run` is the one being searched.
     pub fn targets(&self, run: &Run) -> bool {
         let target = self.state.target.as_ref();
-        target.is_some_and(|target| {
-            run.scenario()
-                .is_same_until(target.job.start_time, &target.scenario)
-        })
+        target.is_some_and(|target| target.is_reached_by(&run.scenario()))
     }
 
     /// Returns how the search differs from one that would start at the cursor of `run`, if it does.
@@ -109,7 +106,9 @@ impl SearchController {
         let target = self.state.target.as_ref()?;
         if !self.targets(run) {
             Some(SearchMismatch::OtherRun)
-        } else if run.position().at != target.job.start_time {
+        } else if run.position().at != target.job.start_time
+            || run.cursor().next_action_index > target.past_action_count()
+        {
             Some(SearchMismatch::OtherMoment)
         } else {
             (run.schedule() != target.scenario.schedule).then_some(SearchMismatch::OtherPlan)

@@ -99,16 +99,23 @@ impl SearchTarget {
         Ok(target)
     }
 
-    /// Finds a branch of `run` that matches the searched scenario up to the start of the search.
+    /// Returns the number of actions that precede the search. Others may follow at the same instant.
+    pub(crate) fn past_action_count(&self) -> usize {
+        self.scenario.action_count_until(self.job.start_time)
+    }
+
+    /// Returns `true` if a run of `scenario` passes through the state in which the search starts.
+    pub(crate) fn is_reached_by(&self, scenario: &Scenario) -> bool {
+        scenario.passes_through(&self.scenario, self.job.start_time)
+    }
+
+    /// Finds a branch of `run` that passes through the state in which the search starts.
     pub(crate) fn find_branch(&self, run: &Run) -> Option<BranchId> {
         let tree = run.to_tree();
         let preferred = [self.branch.0 as usize, tree.active];
         let mut candidates = preferred.into_iter().chain(0..tree.branches.len());
         let found = candidates.find(|branch| {
-            *branch < tree.branches.len()
-                && tree
-                    .scenario(*branch)
-                    .is_same_until(self.job.start_time, &self.scenario)
+            *branch < tree.branches.len() && self.is_reached_by(&tree.scenario(*branch))
         });
         found.map(|branch| BranchId(branch as u32))
     }

@@ -89,18 +89,21 @@ impl Scenario {
         self.client_count_at(Micros(u64::MAX), nodes)
     }
 
-    /// Returns whether both scenarios produce the same run up to and including `time`.
-    pub fn is_same_until(&self, time: Micros, other: &Scenario) -> bool {
-        let prefix_len = |scenario: &Scenario| {
-            scenario
-                .schedule
-                .partition_point(|timed_action| timed_action.at <= time)
-        };
+    /// Returns the number of actions that are scheduled up to and including `time`.
+    pub fn action_count_until(&self, time: Micros) -> usize {
+        self.schedule.partition_point(|entry| entry.at <= time)
+    }
+
+    /// Returns whether a run of this scenario passes through the state that `other` has at `time`. It may
+    /// have further actions at that instant, after those of `other`.
+    pub fn passes_through(&self, other: &Scenario, time: Micros) -> bool {
+        let shared = &other.schedule[..other.action_count_until(time)];
         let without_schedule = |scenario: &Scenario| Scenario {
             schedule: Vec::new(),
             ..scenario.clone()
         };
-        self.schedule[..prefix_len(self)] == other.schedule[..prefix_len(other)]
+        let later = self.schedule.strip_prefix(shared);
+        later.is_some_and(|later| later.iter().all(|entry| entry.at >= time))
             && without_schedule(self) == without_schedule(other)
     }
 }

@@ -6,6 +6,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_protocol_api::budget::BudgetKind;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_run::search::StopReason;
 use quorate_run::{Deadline, catalog};
 use quorate_session::jobs::JobRunner;
@@ -134,8 +135,7 @@ fn result_is_current_only_at_its_own_moment_and_with_its_own_plan() {
         user.dispatch(intent);
         send(user, SearchIntent::Open);
         assert_eq!(state(user).status, SearchStatus::Finished);
-        let run = user.session.active_run().run();
-        user.session.search().mismatch(run)
+        mismatch(user)
     };
     let go_back = Intent::Search(SearchIntent::GoToSearchedRun);
     let other_moment = Some(SearchMismatch::OtherMoment);
@@ -151,8 +151,45 @@ fn result_is_current_only_at_its_own_moment_and_with_its_own_plan() {
     );
 
     send(&mut user, SearchIntent::Configure);
+    assert_eq!(mismatch(&user), None);
+}
+
+fn mismatch(user: &TestUser) -> Option<SearchMismatch> {
     let run = user.session.active_run().run();
-    assert_eq!(user.session.search().mismatch(run), None);
+    user.session.search().mismatch(run)
+}
+
+#[test]
+fn action_at_the_instant_of_the_search_keeps_its_result() {
+    let mut user = finish_search_without_crashes();
+    send(&mut user, SearchIntent::Close);
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
+    assert_eq!(user.now(), state(&user).start_time());
+    send(&mut user, SearchIntent::Open);
+    assert_eq!(state(&user).status, SearchStatus::Finished);
+    assert_eq!(mismatch(&user), Some(SearchMismatch::OtherMoment));
+
+    send(&mut user, SearchIntent::GoToSearchedRun);
+    assert_eq!(user.node_status(0), NodeStatus::Up);
+    assert_eq!(mismatch(&user), Some(SearchMismatch::OtherPlan));
+}
+
+#[test]
+fn counterexample_forks_before_later_actions_of_the_same_instant() {
+    for actions in [vec![], vec![Action::Kill(NodeId(0))]] {
+        let mut user = start_in_dialog();
+        let searched_run = user.session.active_run().id();
+        SearchWorker::start(&mut user).run(&mut user);
+        user.dispatch(Intent::ApplyActions(actions));
+        let schedule = state(&user).counterexamples[0].schedule.clone().unwrap();
+        for _ in 0..2 {
+            send(&mut user, SearchIntent::Replay(0));
+            user.dispatch(Intent::GoToTime(schedule.until));
+            assert_eq!(user.hash(), schedule.hash);
+            assert_eq!(user.session.active_run().id(), searched_run);
+            assert_eq!(mismatch(&user), Some(SearchMismatch::OtherMoment));
+        }
+    }
 }
 
 #[test]
