@@ -190,7 +190,7 @@ fn action_buttons(state: &SearchState, is_current: bool, lang: Lang) -> Html {
         SearchIntent::Configure,
     );
     // `has_primary` says whether the first button is styled as primary.
-    let (has_primary, buttons) = match &state.status {
+    let (has_primary, mut buttons) = match &state.status {
         SearchStatus::Configuring => (
             true,
             vec![("search-start", key!("search.start"), SearchIntent::Start)],
@@ -202,21 +202,21 @@ fn action_buttons(state: &SearchState, is_current: bool, lang: Lang) -> Html {
         }
         SearchStatus::Paused => (true, vec![resume(key!("search.resume")), stop]),
         SearchStatus::Found => (false, vec![resume(key!("search.keep_searching")), stop]),
-        SearchStatus::Finished if is_current => {
-            (false, vec![retry(key!("search.again")), configure])
-        }
-        SearchStatus::Finished => (true, vec![configure]),
+        SearchStatus::Finished if is_current => (false, vec![retry(key!("search.again"))]),
+        SearchStatus::Finished => (true, Vec::new()),
         SearchStatus::WorkerFailed(error) if error.had_started => (
             true,
-            vec![
-                retry_with_lower_limits(key!("search.failed.lower_limits")),
-                configure,
-            ],
+            vec![retry_with_lower_limits(key!("search.failed.lower_limits"))],
         ),
-        SearchStatus::WorkerFailed(_) => {
-            (true, vec![retry(key!("search.failed.retry")), configure])
-        }
+        SearchStatus::WorkerFailed(_) => (true, vec![retry(key!("search.failed.retry"))]),
     };
+    let has_ended = matches!(
+        state.status,
+        SearchStatus::Finished | SearchStatus::WorkerFailed(_)
+    );
+    if has_ended || !is_current {
+        buttons.push(configure);
+    }
     html! {
         <div class="search-actions">
             for (index, (id, label, intent)) in buttons.into_iter().enumerate() {

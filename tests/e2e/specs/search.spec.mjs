@@ -62,6 +62,14 @@ test("a counterexample is found, played, shared and undone", async ({ page, newU
   await expectRun(recipient, { hash });
   await expectViolated(recipient, "durability");
 
+  // The search waits at its counterexample, and another can start without stopping it.
+  await openModelChecker(page);
+  await expectSearchStatus(page, "found");
+  await expectText(page.locator(".search-origin"), "It is not about the moment on screen");
+  await page.getByTestId("search-configure").click();
+  await expectSearchStatus(page, "configuring");
+  await closeDialog(page);
+
   await clickMenuItem(page, "undo");
   await expectRun(page, { at: 0, hash: start.hash });
   await expect(caption).toHaveCount(0);
