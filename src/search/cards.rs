@@ -43,14 +43,8 @@ fn card(target: &SearchTarget, index: usize, counterexample: &Counterexample, la
             if let Some(start) = library_start {
                 <p data-testid="search-library-start">{ library_note(start, lang) }</p>
             }
-            <p class="muted">
-                { render(&msg!("search.found.steps", count = count, time = time), lang) }
-                if counterexample.is_liveness {
-                    <span>{ " " }{ t(lang, key!("search.found.liveness")) }</span>
-                }
-            </p>
-            if !is_replayable {
-                <p>{ t(lang, key!("search.found.unschedulable")) }</p>
+            for sentence in labels::counterexample_summary(counterexample, time) {
+                <p class="muted">{ render(&sentence, lang) }</p>
             }
             <div class="search-row">
                 if is_replayable {
@@ -59,7 +53,7 @@ fn card(target: &SearchTarget, index: usize, counterexample: &Counterexample, la
                     </Button>
                 }
             </div>
-            <details>
+            <details hidden={count == 0}>
                 <summary>{ render(&msg!("search.found.list", count = count), lang) }</summary>
                 <ol class="search-steps">
                     for (index, step) in counterexample.steps.iter().enumerate() {

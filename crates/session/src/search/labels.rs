@@ -2,6 +2,7 @@
 
 use quorate_check::cluster::budgets::Budgets;
 use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
+use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::PropertyId;
@@ -147,6 +148,22 @@ pub fn violation_name(protocol: &ProtocolInfo, counterexample: &Counterexample) 
         Some(property) => property.with_general_name().name.into(),
         None => property_name(protocol, counterexample.property),
     }
+}
+
+/// Returns the sentences that describe a counterexample whose steps start at `time`.
+pub fn counterexample_summary(counterexample: &Counterexample, time: Micros) -> Vec<LocalizedMsg> {
+    let count = counterexample.steps.len() as u32;
+    if count == 0 && !counterexample.is_liveness {
+        return vec![msg!("search.found.at_start", time = time)];
+    }
+    let mut sentences = vec![msg!("search.found.steps", count = count, time = time)];
+    if counterexample.is_liveness {
+        sentences.push(msg!("search.found.liveness"));
+    }
+    if count > 0 && counterexample.schedule.is_none() {
+        sentences.push(msg!("search.found.unschedulable"));
+    }
+    sentences
 }
 
 pub fn format_properties(protocol: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> String {

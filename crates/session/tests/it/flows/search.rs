@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
-use quorate_core::key;
+use quorate_core::{key, msg};
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::search::StopReason;
@@ -189,6 +189,25 @@ fn counterexample_forks_before_later_actions_of_the_same_instant() {
             assert_eq!(user.session.active_run().id(), searched_run);
             assert_eq!(mismatch(&user), Some(SearchMismatch::OtherMoment));
         }
+    }
+}
+
+#[test]
+fn search_from_a_violated_state_says_that_no_step_is_needed() {
+    for actions in [vec![], vec![Action::Manual(true)]] {
+        let mut user = open_scenario("vote-count-replies-only-leaderless");
+        user.wait_for("the violation", |session| {
+            !session.active_run().is_playing()
+        });
+        user.dispatch(Intent::ApplyActions(actions));
+        send(&mut user, SearchIntent::Open);
+        send(&mut user, SearchIntent::Start);
+        SearchWorker::start(&mut user).run(&mut user);
+        let time = user.now();
+        assert_eq!(
+            labels::counterexample_summary(&state(&user).counterexamples[0], time),
+            [msg!("search.found.at_start", time = time)]
+        );
     }
 }
 
