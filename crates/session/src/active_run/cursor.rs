@@ -8,6 +8,7 @@ use super::{ActiveRun, sandbox};
 /// Where to move the cursor. Unless noted, it stays within what has been simulated.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Seek {
+    /// The position at which the run opens. If it starts in manual mode, that is after the switch.
     Start,
     End,
     Time(Micros),
@@ -49,6 +50,9 @@ impl ActiveRun {
         self.transport.release_hold();
         self.transport.pause();
         seek.apply(self.simulation.run_mut());
+        if seek == Seek::Start {
+            self.resume_manual_mode();
+        }
         self.simulation.update_inspector_time();
         self.follow_subject();
     }

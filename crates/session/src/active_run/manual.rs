@@ -42,7 +42,7 @@ pub(super) fn has_only_switched(actions: &[BranchAction]) -> bool {
 }
 
 impl ActiveRun {
-    /// Performs the first action of a new run if it turns manual mode on, so that the switch stays on.
+    /// At the start of a run, performs its first action if that turns manual mode on, so that the switch stays on.
     pub(crate) fn resume_manual_mode(&mut self) {
         if self.actions().first() == Some(&MANUAL_START) {
             let run = self.simulation.run_mut();

@@ -107,6 +107,18 @@ fn reset_keeps_the_plan_and_the_position_of_the_switch() {
 }
 
 #[test]
+fn rewinding_a_run_that_starts_in_manual_mode_keeps_that_mode() {
+    let mut user = open_manual("vote");
+    user.dispatch(Intent::ResetRun);
+    let start = user.hash();
+    user.dispatch(WRITE);
+    user.wait_until_settled("the request");
+    user.press_keys(&["Home"]);
+    assert!(is_manual(&user));
+    assert_eq!(user.hash(), start);
+}
+
+#[test]
 fn playback_rests_without_a_hold_at_every_speed() {
     for setting in [
         Intent::AutoSpeed(true),
