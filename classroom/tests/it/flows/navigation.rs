@@ -2,6 +2,7 @@
 
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::homework::state::task::TaskIntent;
+use quorate_classroom::landing::state::Page;
 use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lecture::state::store::LectureIntent;
 use quorate_classroom::lesson::state::LearnIntent;
@@ -14,7 +15,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareTab;
 use quorate_session::share::embed::EmbedConfig;
-use quorate_session::{BrowserEffect, Intent, Modal, PendingTool, PointerMode, Tool, View};
+use quorate_session::{BrowserEffect, Intent, Modal, Panel, PendingTool, PointerMode, Tool, View};
 use quorate_sim::action::Action;
 
 use super::student::Student as _;
@@ -348,6 +349,31 @@ fn actions_on_a_presented_sandbox_stay_after_going_back() {
     let hash = user.hash();
     user.go_back();
     assert_shows_killed_node(&user, hash);
+}
+
+#[test]
+fn back_restores_the_side_panel_and_playback() {
+    const WIDE_SCREEN: bool = true;
+    let lesson = StepIndex::from_name("partitions/1").expect("the step is built in");
+    for departure in [
+        Page::Learn.into(),
+        LearnIntent::GoTo(lesson).into(),
+        Intent::View(View::Present),
+    ] {
+        for (panel, is_playing) in [(Some(Panel::Check), true), (None, false)] {
+            let mut user = open_with_query(&[("view", "explore")]);
+            user.dispatch(Intent::Panel(panel));
+            user.dispatch(Intent::Play(is_playing));
+            user.dispatch(departure.clone());
+            user.go_back();
+            let tab = user.session.panel_view(WIDE_SCREEN).map(|view| view.tab);
+            assert_eq!(
+                (tab, user.session.active_run().is_playing()),
+                (panel, is_playing),
+                "{departure:?}"
+            );
+        }
+    }
 }
 
 #[test]

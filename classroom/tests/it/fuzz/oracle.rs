@@ -46,14 +46,16 @@ impl Detour {
         match self {
             // A hold belongs to playback, which finds it again when it resumes. Hints advance with
             // what the user has tried, whichever run is open.
-            Detour::Reload | Detour::Back => &[Part::Hold, Part::Hint],
+            Detour::Back => &[Part::Hold, Part::Hint],
+            Detour::Reload => &[Part::Hold, Part::Hint, Part::Panel],
             // Undo leaves the user's attention where it is.
-            Detour::Undo => &[Part::Hold, Part::Hint, Part::Selection],
+            Detour::Undo => &[Part::Hold, Part::Hint, Part::Selection, Part::Panel],
             // A link has the run and its author's texts, and nothing about the sender's way there.
             Detour::Link => &[
                 Part::Hold,
                 Part::Hint,
                 Part::Selection,
+                Part::Panel,
                 Part::Side,
                 Part::Speed,
                 Part::Narration,

@@ -30,6 +30,8 @@ pub enum Part {
     /// The selected object and key, and the timers that manual mode offers for that object.
     Selection,
     Speed,
+    /// The tab that the user has opened in the side panel.
+    Panel,
     /// The page that covers the run.
     Page,
     /// The section in the top bar, and the links back to a page or a figure.
@@ -114,6 +116,7 @@ fn read_visualizer(session: &Session) -> Screen {
             Part::Selection,
             text((selection, active.selected_key(), timers)),
         ),
+        (Part::Panel, text(session.panel())),
         (Part::Speed, text((speed.speed, speed.automatic))),
     ])
 }

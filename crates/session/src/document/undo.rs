@@ -6,6 +6,7 @@ use std::rc::Rc;
 use serde::{Deserialize, Serialize};
 
 use super::{RestorePoint, RunId};
+use crate::side_panel::SidePanel;
 
 /// The number of edits that can be undone.
 const MAX_UNDO_STEPS: usize = 200;
@@ -25,6 +26,8 @@ pub(crate) struct Bookmark {
     /// `None` after a reload, since the restore points of a whole stack may not fit in storage.
     #[serde(skip)]
     pub undo_stack: Option<UndoStack>,
+    #[serde(skip)]
+    pub side_panel: SidePanel,
 }
 
 impl UndoStack {

@@ -22,7 +22,7 @@ pub(crate) struct RestorePoint {
 }
 
 /// A position among the branches of a document. While that is on screen, its run has the position.
-#[derive(Clone, Copy, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Moment {
     pub branch: BranchId,
     /// `None` stands for the end of the branch.

@@ -95,6 +95,7 @@ impl Player {
         Bookmark {
             point: self.active_run.restore_point().into(),
             undo_stack: Some(self.undo_stack.clone()),
+            side_panel: self.side_panel,
         }
     }
 
@@ -103,7 +104,18 @@ impl Player {
         if let Some(undo_stack) = &bookmark.undo_stack {
             self.undo_stack.clone_from(undo_stack);
         }
+        self.side_panel = bookmark.side_panel;
         Ok(())
+    }
+
+    /// Returns to a bookmark of the run on screen, but keeps what the user has done in that run since.
+    /// Playback is as it was, unless they have moved on.
+    pub(crate) fn resume_at(&mut self, bookmark: &Bookmark) {
+        self.side_panel = bookmark.side_panel;
+        let point = &bookmark.point;
+        if self.active_run.restore_point().moment == point.moment {
+            self.active_run.set_playing(point.transport.is_playing);
+        }
     }
 
     /// Shows a restore point that comes without its history.

@@ -266,8 +266,8 @@ impl Session {
         self.player.files.set_error(None);
     }
 
-    /// Returns to a history entry as the user left it. If they have continued with its run since, only
-    /// the view changes. That does not apply to a step of some content or to a what-if.
+    /// Returns to a history entry as the user left it. If they have continued with its run since, the
+    /// run stays as it is. That does not apply to a step of some content or to a what-if.
     fn return_to(&mut self, visit: &Visit) {
         let Some(bookmark) = &visit.bookmark else {
             return self.open_url(&visit.url);
@@ -279,6 +279,7 @@ impl Session {
         let query = parse_query(&format!("?{}", visit.location.query()));
         self.player.return_to_view(visit.location.view);
         if has_continued {
+            self.player.resume_at(bookmark);
             self.offer_or_report(Source::Revisit(&query));
             self.sync(Event::Updated);
         }
