@@ -76,6 +76,15 @@ fn excursions() -> Vec<Vec<Intent>> {
             Intent::Undo,
         ],
         vec![
+            Intent::OpenPreset("vote-three-nodes"),
+            KILL,
+            Intent::OpenPreset("raft-basic"),
+            KILL,
+            Intent::Undo,
+            Intent::Undo,
+            Intent::Undo,
+        ],
+        vec![
             SlideIntent::StartLecture(None).into(),
             Intent::View(View::Guided),
         ],
@@ -103,6 +112,20 @@ fn explore_returns_to_the_sandbox_as_it_was_left_also_after_a_reload() {
             assert_eq!(user.node_status(1), NodeStatus::Up, "{excursion:?}");
         }
     }
+}
+
+#[test]
+fn undo_in_a_lesson_keeps_later_work_on_the_sandbox() {
+    let mut user = build_sandbox();
+    let lesson = StepIndex::from_name("partitions/1").expect("the step is built in");
+    user.dispatch_learn(LearnIntent::GoTo(lesson));
+    user.dispatch(KILL);
+    user.dispatch(EXPLORE);
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(2))));
+    user.go_back();
+    user.dispatch(Intent::Undo);
+    user.dispatch(EXPLORE);
+    assert_eq!(user.node_status(2), NodeStatus::Down);
 }
 
 #[test]

@@ -14,9 +14,16 @@ const MAX_UNDO_STEPS: usize = 200;
 #[derive(Clone, Default)]
 pub(crate) struct UndoStack {
     /// What was open before each edit, oldest first.
-    done: Vec<Rc<RestorePoint>>,
+    done: Vec<UndoStep>,
     /// What was open before each undo. The next edit clears it.
     undone: Vec<Rc<RestorePoint>>,
+}
+
+#[derive(Clone)]
+pub(crate) struct UndoStep {
+    pub point: Rc<RestorePoint>,
+    /// The user's own sandbox, if that was not the run on screen. The edit may have taken its place.
+    pub own_sandbox: Option<Rc<Bookmark>>,
 }
 
 /// What was open when the user left a place.
@@ -30,8 +37,14 @@ pub(crate) struct Bookmark {
     pub side_panel: SidePanel,
 }
 
+impl Bookmark {
+    pub(crate) fn run(&self) -> RunId {
+        self.point.document.run
+    }
+}
+
 impl UndoStack {
-    pub(crate) fn record(&mut self, before: Rc<RestorePoint>) {
+    pub(crate) fn record(&mut self, before: UndoStep) {
         self.undone.clear();
         if self.done.len() == MAX_UNDO_STEPS {
             self.done.remove(0);
@@ -45,14 +58,15 @@ impl UndoStack {
         let earlier = iter::successors(last, |point| point.before_last_action());
         let earlier: Vec<_> = earlier.take(MAX_UNDO_STEPS).collect();
         for point in earlier.into_iter().rev() {
-            self.record(point);
+            let own_sandbox = None;
+            self.record(UndoStep { point, own_sandbox });
         }
     }
 
     /// Forgets the steps since `run` was opened.
     pub(crate) fn forget_edits_of(&mut self, run: RunId) {
         let mut steps = self.done.iter();
-        let last_kept = steps.rposition(|point| point.document.run != run);
+        let last_kept = steps.rposition(|step| step.point.document.run != run);
         self.done.truncate(last_kept.map_or(0, |index| index + 1));
         self.undone.clear();
     }
@@ -60,25 +74,28 @@ impl UndoStack {
     /// Joins the steps of the open what-if into one, which returns to `presented`.
     pub(crate) fn join_what_if(&mut self, presented: Rc<RestorePoint>) {
         let mut steps = self.done.iter();
-        let start = steps.rposition(|step| step.document.presented.is_none());
-        self.done.truncate(start.unwrap_or_default());
-        self.done.push(presented);
+        let start = steps.rposition(|step| step.point.document.presented.is_none());
+        let first = self.done.drain(start.unwrap_or_default()..).next();
+        self.done.push(UndoStep {
+            point: presented,
+            own_sandbox: first.and_then(|step| step.own_sandbox),
+        });
     }
 
     /// Returns what undo would restore.
-    pub(crate) fn last(&self) -> Option<&RestorePoint> {
-        self.done.last().map(Rc::as_ref)
+    pub(crate) fn last(&self) -> Option<&UndoStep> {
+        self.done.last()
     }
 
-    pub(crate) fn undo(&mut self, current: RestorePoint) -> Option<Rc<RestorePoint>> {
+    pub(crate) fn undo(&mut self, current: RestorePoint) -> Option<UndoStep> {
         let earlier = self.done.pop()?;
         self.undone.push(Rc::new(current));
         Some(earlier)
     }
 
-    pub(crate) fn redo(&mut self, current: RestorePoint) -> Option<Rc<RestorePoint>> {
+    pub(crate) fn redo(&mut self, current: UndoStep) -> Option<Rc<RestorePoint>> {
         let later = self.undone.pop()?;
-        self.done.push(Rc::new(current));
+        self.done.push(current);
         Some(later)
     }
 }

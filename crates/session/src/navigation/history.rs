@@ -30,7 +30,7 @@ pub(crate) struct Visit {
 
 impl Visit {
     pub(crate) fn run(&self) -> Option<RunId> {
-        Some(self.bookmark.as_ref()?.point.document.run)
+        self.bookmark.as_ref().map(Bookmark::run)
     }
 }
 

@@ -16,8 +16,8 @@ impl Player {
     /// Makes an edit, as one undo step. Returns the notice about it, if any. An edit that is refused
     /// changes nothing.
     pub fn edit(&mut self, edit: Edit) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
-        let before = Rc::new(self.active_run.restore_point());
-        let notice = self.apply_edit(edit, &before)?;
+        let before = self.undo_step();
+        let notice = self.apply_edit(edit, &before.point)?;
         self.undo_stack.record(before);
         self.toasts.dismiss_undo_offers();
         Ok(notice)

@@ -54,9 +54,7 @@ pub struct Player {
     /// The runs that were on screen last, oldest first, so that undo and Back need not simulate them.
     recent_runs: Vec<(RunId, Run)>,
     /// The run that the user last explored freely, as they left it.
-    pub(crate) own_sandbox: Option<Bookmark>,
-    /// The last run on screen that was not the user's own, and what `own_sandbox` was at that time.
-    pub(crate) last_foreign_run: Option<(RunId, Option<Bookmark>)>,
+    pub(crate) own_sandbox: Option<Rc<Bookmark>>,
     /// The user has applied actions to the cluster, and the extension has not been told yet.
     pub(crate) has_acted: bool,
 
@@ -94,7 +92,6 @@ impl Player {
             undo_stack: UndoStack::default(),
             recent_runs: Vec::new(),
             own_sandbox: None,
-            last_foreign_run: None,
             has_acted: false,
 
             view: View::Explore,

@@ -11,6 +11,7 @@ use quorate_sim::scenario::file::LayoutName;
 use super::Player;
 use crate::active_run::presets::Presets;
 use crate::active_run::sandbox;
+use crate::document::undo::Bookmark;
 use crate::extension::ScenarioKind;
 use crate::hints::Hint;
 use crate::playback::mode::PlaybackMode;
@@ -86,6 +87,13 @@ impl Player {
     /// they only watch.
     pub(crate) fn shows_own_sandbox(&self) -> bool {
         !self.active_run.constraints().is_borrowed && !self.is_watching_example()
+    }
+
+    /// Returns the user's own sandbox, unless that is on screen.
+    pub(crate) fn own_sandbox_elsewhere(&self) -> Option<Rc<Bookmark>> {
+        self.own_sandbox
+            .clone()
+            .filter(|_| !self.shows_own_sandbox())
     }
 
     /// Returns `true` if the run on screen is an example that the user has neither changed nor taken over.

@@ -8,26 +8,33 @@ use quorate_core::{key, msg};
 
 use super::Player;
 use crate::document::RestorePoint;
-use crate::document::undo::{Bookmark, UndoStack};
+use crate::document::undo::{Bookmark, UndoStack, UndoStep};
 use crate::{Announcement, BrowserEffect, Edit, View};
 
 impl Player {
     pub fn undo(&mut self) -> Result<(), LocalizedMsg> {
         let earlier = self.undo_stack.undo(self.active_run.restore_point());
         let earlier = earlier.ok_or_else(|| msg!("toast.nothing_to_undo"))?;
-        // An edit of an example has made it the user's sandbox. Undo takes that back too.
-        if let Some((run, own_sandbox)) = &self.last_foreign_run
-            && *run == earlier.document.run
-        {
-            self.own_sandbox = own_sandbox.clone();
+        // The edit may have made this run the user's sandbox. Undo takes that back too.
+        let own_run = self.own_sandbox.as_deref().map(Bookmark::run);
+        if own_run == Some(self.active_run.id()) {
+            self.own_sandbox = earlier.own_sandbox;
         }
-        self.step_to(&earlier, key!("playback.undo"))
+        self.step_to(&earlier.point, key!("playback.undo"))
     }
 
     pub fn redo(&mut self) -> Result<(), LocalizedMsg> {
-        let later = self.undo_stack.redo(self.active_run.restore_point());
+        let later = self.undo_stack.redo(self.undo_step());
         let later = later.ok_or_else(|| msg!("toast.nothing_to_redo"))?;
         self.step_to(&later, key!("playback.redo"))
+    }
+
+    /// Returns the step that leads back to the present.
+    pub(super) fn undo_step(&self) -> UndoStep {
+        UndoStep {
+            point: Rc::new(self.active_run.restore_point()),
+            own_sandbox: self.own_sandbox_elsewhere(),
+        }
     }
 
     /// Shows a step of the undo stack. Within a run, playback, the layout and the tool stay as they are.
@@ -66,7 +73,7 @@ impl Player {
     /// Returns `true` if the latest edit has deleted a branch.
     pub fn has_just_deleted_branch(&self) -> bool {
         let current = self.active_run.document();
-        let last = self.undo_stack.last().map(|point| &point.document);
+        let last = self.undo_stack.last().map(|step| &step.point.document);
         last.is_some_and(|it| it.run == current.run && it.branches.len() > current.branches.len())
     }
 

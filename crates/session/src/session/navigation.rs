@@ -1,6 +1,8 @@
 //! Keeps the URL and the browser's history in sync with the session, and handles the Back and
 //! Forward buttons.
 
+use std::rc::Rc;
+
 use quorate_core::i18n::t;
 use quorate_core::key;
 
@@ -98,10 +100,7 @@ impl Session {
         let extension = self.extension.as_ref();
         let session = SavedSession {
             bookmark: self.bookmark(),
-            own_sandbox: self
-                .own_sandbox
-                .clone()
-                .filter(|_| !self.shows_own_sandbox()),
+            own_sandbox: self.own_sandbox_elsewhere(),
             view: self.view,
             speed_control: self.speed_control(),
             history: history.map(History::to_saved),
@@ -169,10 +168,7 @@ impl Session {
         let location = self.location();
         let bookmark = self.bookmark();
         if self.shows_own_sandbox() {
-            self.player.own_sandbox = Some(bookmark.clone());
-        } else {
-            let player = &mut self.player;
-            player.last_foreign_run = Some((player.active_run.id(), player.own_sandbox.clone()));
+            self.player.own_sandbox = Some(Rc::new(bookmark.clone()));
         }
         if let Some(history) = &mut self.browser_history {
             history.update_bookmark(&location, bookmark);

@@ -1,5 +1,7 @@
 //! What survives a reload.
 
+use std::rc::Rc;
+
 use quorate_sim::scenario::parse;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -40,7 +42,7 @@ pub struct SavedState {
 pub(crate) struct SavedSession {
     pub bookmark: Bookmark,
     /// `None` if that is on screen.
-    pub own_sandbox: Option<Bookmark>,
+    pub own_sandbox: Option<Rc<Bookmark>>,
     pub view: View,
     pub speed_control: SpeedControl,
     pub history: Option<History>,
