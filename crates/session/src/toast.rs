@@ -1,8 +1,8 @@
 //! Toast notifications: errors, confirmations and offers to undo.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::{key, msg};
 
 use crate::Intent;
 use crate::active_run::SubjectId;
@@ -25,6 +25,12 @@ pub struct Toast {
     /// Remaining display time. Infinite for a toast that must be closed explicitly.
     pub remaining_ms: f64,
     scope: Scope,
+}
+
+impl Toast {
+    fn offers_undo(&self) -> bool {
+        matches!(self.action, Some((_, Intent::Undo)))
+    }
 }
 
 /// What a toast is about. It does not outlive that.
@@ -86,6 +92,15 @@ impl Toasts {
         self.add(ToastKind::Info, text, undo);
     }
 
+    /// Like [`Toasts::offer_previous_run`], but shares the toast of an offer that is on screen.
+    pub(crate) fn add_to_undo_offer(&mut self, text: LocalizedMsg) {
+        let text = match self.active.pop_if(|toast| toast.offers_undo()) {
+            Some(offer) => msg!("status.sentences", first = text, second = offer.text),
+            None => text,
+        };
+        self.offer_previous_run(text);
+    }
+
     /// Adds an error that stays until the user closes it or opens another run.
     pub fn add_persistent(&mut self, text: LocalizedMsg) {
         self.add(ToastKind::Error, text, None);
@@ -145,8 +160,7 @@ impl Toasts {
     /// Dismisses toasts with an undo button. After another edit or an undo, that button would undo
     /// something else.
     pub(crate) fn dismiss_undo_offers(&mut self) {
-        let offers_undo = |toast: &Toast| matches!(toast.action, Some((_, Intent::Undo)));
-        self.active.retain(|toast| !offers_undo(toast));
+        self.active.retain(|toast| !toast.offers_undo());
     }
 
     /// Advances the timers. Returns `true` if a toast expired.

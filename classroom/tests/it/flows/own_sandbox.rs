@@ -8,6 +8,7 @@ use quorate_classroom::lesson::StepIndex;
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::practice::Topic;
 use quorate_classroom::practice::state::PracticeIntent;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_session::{Intent, View};
@@ -126,6 +127,34 @@ fn undo_in_a_lesson_keeps_later_work_on_the_sandbox() {
     user.dispatch(Intent::Undo);
     user.dispatch(EXPLORE);
     assert_eq!(user.node_status(2), NodeStatus::Down);
+}
+
+#[test]
+fn run_that_replaces_the_sandbox_from_elsewhere_says_so_and_can_be_undone() {
+    let lesson = StepIndex::from_name("partitions/1").expect("the step is built in");
+    let lesson = Intent::from(LearnIntent::GoTo(lesson));
+    let example = Intent::OpenPreset("vote-three-nodes");
+    for intents in [
+        vec![lesson.clone(), Intent::GoHome],
+        vec![lesson, KILL, Intent::GoHome],
+        vec![example.clone(), Intent::GoHome],
+        vec![example.clone(), KILL],
+        vec![example, Intent::OpenSandbox("raft")],
+    ] {
+        let mut user = build_sandbox();
+        let expected = describe(&mut user);
+        for intent in &intents {
+            user.dispatch(intent.clone());
+        }
+        let toast = user.session.toasts().latest().expect("there is a notice");
+        let text = render(&toast.text, Lang::En);
+        assert!(text.contains("replaced your own"), "{intents:?}: {text}");
+        let (_, undo) = toast.action.clone().expect("the notice has a button");
+        user.dispatch(undo);
+        user.dispatch(Intent::DismissHints);
+        user.dispatch(EXPLORE);
+        assert_eq!(describe(&mut user), expected, "{intents:?}");
+    }
 }
 
 #[test]

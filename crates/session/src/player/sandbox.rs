@@ -96,6 +96,22 @@ impl Player {
             .filter(|_| !self.shows_own_sandbox())
     }
 
+    /// Tells the user if their last edit has put the run on screen in the place of `replaced`, a sandbox
+    /// that they have worked on and could not see.
+    pub(crate) fn report_replaced_sandbox(&mut self, replaced: &Bookmark) {
+        let last_step = self.undo_stack.last();
+        let restored = last_step.and_then(|step| step.own_sandbox.as_deref());
+        let mut branches = replaced.point.document.branches.iter();
+        if self.shows_own_sandbox()
+            && self.active_run.id() != replaced.run()
+            && restored.map(Bookmark::run) == Some(replaced.run())
+            && branches.any(|branch| branch.schedule.iter().any(|entry| entry.manual))
+        {
+            self.toasts
+                .add_to_undo_offer(msg!("toast.sandbox_replaced"));
+        }
+    }
+
     /// Returns `true` if the run on screen is an example that the user has neither changed nor taken over.
     pub fn is_watching_example(&self) -> bool {
         let active = &self.active_run;

@@ -30,7 +30,9 @@ impl Player {
             SearchIntent::GoToSearchedRun => {
                 if let Some(target) = self.search.state().target.clone() {
                     self.modal.close(Modal::Search);
-                    self.go_to_searched_run(&target)?;
+                    if let Some(notice) = self.go_to_searched_run(&target)? {
+                        self.toasts.offer_previous_run(notice);
+                    }
                 }
             }
             _ => self.search.control(intent, &mut self.job_ids, effects),
@@ -81,7 +83,7 @@ impl Player {
             return Ok(());
         };
         let target = &target.for_replay(counterexample)?;
-        let has_ended_comparison = self.go_to_searched_run(target)?;
+        let notice = self.go_to_searched_run(target)?;
         let property = labels::violation_name(&target.protocol, counterexample);
         self.edit(Edit::AddBranch(Box::new(NewBranch {
             name: render(&msg!("search.branch", property = property), self.lang()),
@@ -95,11 +97,10 @@ impl Player {
         active.clear_selection();
         active.play();
         self.toasts.clear();
-        if has_ended_comparison {
+        if let Some(notice) = notice {
             // One undo takes back both the run of its own and its new branch.
             self.undo_stack.forget_edits_of(self.active_run.id());
-            self.toasts
-                .offer_previous_run(msg!("compare.ended_for_search"));
+            self.toasts.offer_previous_run(notice);
         }
         self.modal.close(Modal::Search);
         Ok(())
@@ -107,14 +108,17 @@ impl Player {
 
     /// Moves to the position at which the search started. Loads the searched run first, unless it
     /// is a branch of the current run. The second side of a comparison thus becomes a run of its own.
-    /// Returns `true` if that has ended a comparison.
-    fn go_to_searched_run(&mut self, target: &SearchTarget) -> Result<bool, LocalizedMsg> {
+    /// Returns what the user must be told if the run has been replaced.
+    fn go_to_searched_run(
+        &mut self,
+        target: &SearchTarget,
+    ) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
         if let Some(branch) = target.find_branch(self.active_run.run()) {
             self.active_run.select_side(self.active_run.own_side());
             self.active_run.seek(Seek::Branch(branch));
             let start = Seek::BeforeAction(target.past_action_count(), target.job.start_time);
             self.active_run.seek(start);
-            return Ok(false);
+            return Ok(None);
         }
         let ends_comparison = self.active_run.second().is_some();
         let planned = target.actions.iter().filter(|entry| !entry.manual);
@@ -132,11 +136,10 @@ impl Player {
         self.search = search;
         opened?;
         self.active_run.seek(Seek::Approach(target.job.start_time));
-        self.toasts.offer_previous_run(if ends_comparison {
+        Ok(Some(if ends_comparison {
             msg!("compare.ended_for_search")
         } else {
             msg!("search.at_origin")
-        });
-        Ok(ends_comparison)
+        }))
     }
 }

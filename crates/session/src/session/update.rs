@@ -21,7 +21,11 @@ impl Session {
     /// Applies an intent and returns what the browser must do.
     pub fn update(&mut self, intent: Intent) -> Vec<BrowserEffect> {
         self.update_bookmark();
+        let unseen_sandbox = self.own_sandbox_elsewhere();
         self.apply(intent);
+        if let Some(sandbox) = unseen_sandbox {
+            self.player.report_replaced_sandbox(&sandbox);
+        }
         self.take_effects()
     }
 

@@ -60,7 +60,16 @@ fn find_and_play(user: &mut TestUser, name: &str) -> Counterexample {
     let found = search(user, MAX_STATES).unwrap_or_else(|| panic!("{name}: no counterexample"));
     let schedule = found.schedule.as_ref();
     let schedule = schedule.unwrap_or_else(|| panic!("{name}: cannot play {:?}", found.steps));
+    let searched_run = user.session.active_run().id();
     user.dispatch(Intent::Search(SearchIntent::Replay(0)));
+    if user.session.active_run().id() != searched_run {
+        let offer = user.session.toasts().latest().cloned();
+        let offer = offer.and_then(|toast| toast.action);
+        let (_, undo) = offer.unwrap_or_else(|| panic!("{name}: the run is replaced silently"));
+        user.dispatch(undo);
+        assert_eq!(user.session.active_run().id(), searched_run, "{name}");
+        user.dispatch(Intent::Redo);
+    }
     user.dispatch(Intent::GoToTime(schedule.until));
     user.wait_for("the end of the counterexample", |session| {
         session.active_run().run().position().at >= schedule.until
