@@ -109,9 +109,14 @@ fn manual_actions_can_be_undone_after_reopening() {
     run.switch_branch(BranchId(1));
     let mut reopened = reopen_via_link(&run);
     for run in [&mut run, &mut reopened] {
-        assert!(run.undo().is_ok(), "undoes the crash of node 5");
-        assert!(run.undo().is_ok(), "undoes the crash of node 1");
-        assert!(run.undo().is_err(), "nothing is left to undo");
+        let mut branch_count = run.to_tree().branches.len();
+        while run.undo().is_ok() {
+            let before = std::mem::replace(&mut branch_count, run.to_tree().branches.len());
+            assert!(
+                before - branch_count <= 1,
+                "one undo removes several branches"
+            );
+        }
         assert!(cluster_view(run).nodes.iter().all(is_up));
     }
     assert_eq!(reopened.position(), run.position());

@@ -53,7 +53,7 @@ impl RestorePoint {
         &self.document.branches[self.moment.branch.0 as usize].schedule
     }
 
-    /// Returns the restore point from before the user's last action on the current branch.
+    /// Returns the restore point from [one undo step earlier](BranchTree::before_last_action).
     pub(super) fn before_last_action(&self) -> Option<Rc<RestorePoint>> {
         let (tree, cursor) = self.tree().before_last_action()?;
         let mut earlier = self.clone();

@@ -136,56 +136,69 @@ impl BranchTree {
         }
     }
 
-    /// Returns the tree as it was before the last manual action of the active branch, or its last group
-    /// of them, and the position of that action. Branches that depend on the action are left out.
+    /// Returns the tree as it was one undo step earlier, and the position at which that step was made.
+    ///
+    /// The step is the last manual action of the active branch, or its last group of them. If another branch
+    /// depends on that action, the steps of that branch were later, and come first.
     pub fn before_last_action(&self) -> Option<(BranchTree, RunPosition)> {
-        let branch = &self.branches[self.active];
+        self.before_last_action_of(self.active)
+    }
+
+    fn before_last_action_of(&self, active: usize) -> Option<(BranchTree, RunPosition)> {
+        let branch = &self.branches[active];
         let starts_group = |entry: &BranchAction| entry.manual && !entry.grouped_with_previous;
-        let index = branch.schedule.iter().rposition(starts_group)?;
-        let mut tree = self.clone();
-        match branch.fork {
-            Some(fork) if (fork.cause, fork.shared_action_count) == (ForkCause::Added, index) => {
-                tree.active = fork.parent;
-                tree.remove_branches(|other, _| other == self.active);
-                return Some((tree, fork.position));
-            }
-            // Without the action, the branch would no longer fork from its parent.
-            Some(fork) if fork.shared_action_count > index => tree = self.active_branch_only(),
-            _ => {}
-        }
-        let at = branch.schedule[index].timed_action.at;
-        let active = tree.active;
-        tree.remove_branches(|_, fork| {
-            let used = fork.shared_action_count + usize::from(fork.cause == ForkCause::Omitted);
-            fork.parent == active && (used > index || fork.position.at > at)
+        let last = branch.schedule.iter().rposition(starts_group);
+        // The action that has created a branch goes together with that branch.
+        let first_own = branch.fork.map_or(0, |fork| {
+            fork.shared_action_count + usize::from(fork.cause == ForkCause::Added)
         });
-        // An action comes after all events of its instant, so their number need not be known.
-        let step = MAX_STEPS;
-        let position = RunPosition { step, at };
-        let branch = &mut tree.branches[tree.active];
-        let later = branch.schedule.split_off(index).into_iter();
-        branch.schedule.extend(later.filter(|entry| !entry.manual));
-        branch.end = position;
+        let last = last.filter(|index| *index >= first_own);
+        if last.is_none() && branch.fork.is_none() {
+            return None;
+        }
+        let depends_on_step = |fork: ForkPoint| {
+            let used = fork.shared_action_count + usize::from(fork.cause == ForkCause::Omitted);
+            let follows = |index: usize| {
+                used > index || fork.position.at > branch.schedule[index].timed_action.at
+            };
+            fork.parent == active && last.is_none_or(follows)
+        };
+        let mut forks = self.branches.iter().map(|other| other.fork);
+        if let Some(child) = forks.rposition(|fork| fork.is_some_and(depends_on_step)) {
+            return self.before_last_action_of(child);
+        }
+        let mut tree = self.clone();
+        let position = match last {
+            Some(index) => tree.remove_actions(active, index),
+            None => tree.remove_leaf(active)?,
+        };
         Some((tree, position))
     }
 
-    /// Removes the branches for whose index and fork point `is_removed` holds, with their descendants.
-    fn remove_branches(&mut self, is_removed: impl Fn(usize, ForkPoint) -> bool) {
-        let mut new_indices = Vec::new();
-        for (index, mut branch) in std::mem::take(&mut self.branches).into_iter().enumerate() {
-            if let Some(fork) = &mut branch.fork {
-                match new_indices[fork.parent] {
-                    Some(parent) if !is_removed(index, *fork) => fork.parent = parent,
-                    _ => {
-                        new_indices.push(None);
-                        continue;
-                    }
-                }
-            }
-            new_indices.push(Some(self.branches.len()));
-            self.branches.push(branch);
+    /// Removes the manual actions of a branch from `index` on, and activates it. Returns its new end.
+    fn remove_actions(&mut self, branch: usize, index: usize) -> RunPosition {
+        self.active = branch;
+        let branch = &mut self.branches[branch];
+        branch.end = RunPosition {
+            // An action comes after all events of its instant, so their number need not be known.
+            step: MAX_STEPS,
+            at: branch.schedule[index].timed_action.at,
+        };
+        let later = branch.schedule.split_off(index).into_iter();
+        branch.schedule.extend(later.filter(|entry| !entry.manual));
+        branch.end
+    }
+
+    /// Removes a branch that has no children, and activates its parent. Returns the position of the fork,
+    /// or `None` for the trunk, which stays.
+    fn remove_leaf(&mut self, branch: usize) -> Option<RunPosition> {
+        let removed = self.branches[branch].fork?;
+        self.branches.remove(branch);
+        for fork in self.branches.iter_mut().filter_map(|it| it.fork.as_mut()) {
+            fork.parent -= usize::from(fork.parent > branch);
         }
-        self.active = new_indices[self.active].expect("the active branch is kept");
+        self.active = removed.parent;
+        Some(removed.position)
     }
 
     /// Returns whether a scenario can represent the tree: it has one unnamed branch without manual

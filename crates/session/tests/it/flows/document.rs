@@ -140,6 +140,37 @@ fn actions_of_a_link_can_be_undone_and_redone() {
     assert_eq!((schedule(&user).len(), tree(&user).branches.len()), (2, 2));
 }
 
+#[test]
+fn undo_after_a_reload_takes_back_one_step_at_a_time() {
+    let trunk = || Intent::SwitchBranch(BranchId(0));
+    // Both branches fork after the first crash.
+    let forks = vec![
+        kill(0),
+        kill(1),
+        Intent::StepBack,
+        kill(2),
+        trunk(),
+        Intent::StepBack,
+        kill(3),
+        kill(4),
+        trunk(),
+    ];
+    let own_continuation = vec![Intent::OpenPreset("raft-basic"), Intent::LeaveTour, kill(0)];
+    for (intents, branch_counts) in [(forks, &[3, 3, 2, 1, 1][..]), (own_continuation, &[1])] {
+        let mut user = open_explore();
+        for intent in &intents {
+            user.dispatch(intent.clone());
+        }
+        let mut user = user.reload();
+        for count in branch_counts {
+            assert!(user.session.active_run().is_modified(), "{intents:?}");
+            user.dispatch(Intent::Undo);
+            assert_eq!(tree(&user).branches.len(), *count, "{intents:?}");
+        }
+        assert!(!user.session.active_run().is_modified(), "{intents:?}");
+    }
+}
+
 /// Each reading of the clock counts as a millisecond, so one slice has time for some hundred events.
 #[test]
 fn undo_and_back_do_not_simulate_a_long_run_again() {
