@@ -1,6 +1,20 @@
 // Input goes to the target that it was meant for, and is never dropped.
 
-import { clickTool, EXPLORE, expect, expectPaused, expectPlaying, nodeCenter, openApp, openPaused, openSettings, press, readRun, waitForFrames, waitForRun } from "../support/app.mjs";
+import {
+  clickTool,
+  EXPLORE,
+  expect,
+  expectPaused,
+  expectPlaying,
+  nodeCenter,
+  openApp,
+  openPaused,
+  openSettings,
+  press,
+  readRun,
+  waitForFrames,
+  waitForRun,
+} from "../support/app.mjs";
 import { test } from "../support/fixtures.mjs";
 
 test("a press on a node has no effect if it is released elsewhere", async ({ page }) => {
