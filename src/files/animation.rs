@@ -9,7 +9,7 @@ use gloo::utils::document;
 use quorate_core::i18n::{Lang, render, t, with_fallback};
 use quorate_core::ids::Micros;
 use quorate_core::{key, msg};
-use quorate_render::export::animation::{FrameTiming, GifEncoder, schedule_frames};
+use quorate_render::export::gif::{FrameTiming, GifEncoder, schedule_frames};
 use quorate_render::export::options::ExportContext;
 use quorate_render::export::stage::{self, FrameKind};
 use quorate_run::probe::{Diagnosis, ProbeCacheKey, diagnose};

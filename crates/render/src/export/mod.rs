@@ -2,10 +2,10 @@
 //!
 //! Exports are built from the same view models as the page, so the two always agree.
 
-pub mod animation;
 mod csv;
 mod diagram;
 pub mod flowchart;
+pub mod gif;
 mod json;
 pub mod mermaid;
 pub mod options;
