@@ -66,8 +66,12 @@ impl App {
             return Html::default();
         };
         let (text, lang) = with_fallback(session.lang(), &caption.en, &caption.zh);
+        let class = classes!(
+            "stage-caption",
+            session.is_caption_outdated().then_some("outdated")
+        );
         html! {
-            <p class="stage-caption" dir="auto" aria-live="polite" data-testid="caption" lang={lang.tag()}>{ text }</p>
+            <p {class} dir="auto" aria-live="polite" data-testid="caption" lang={lang.tag()}>{ text }</p>
         }
     }
 

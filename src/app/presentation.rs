@@ -70,9 +70,10 @@ impl App {
     /// Renders a caption in place of the status.
     fn presented_caption(&self, caption: &Caption) -> Html {
         let (text, lang) = with_fallback(self.session.lang(), &caption.en, &caption.zh);
+        let class = self.session.is_caption_outdated().then_some("outdated");
         self.presented_text(
             "caption",
-            html! { <span lang={lang.tag()}>{ non_breaking(text) }</span> },
+            html! { <span {class} lang={lang.tag()}>{ non_breaking(text) }</span> },
         )
     }
 

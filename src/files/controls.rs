@@ -66,17 +66,12 @@ pub(crate) fn options(
                 { range_controls(lang, current, span, on_change) }
             }
             if current.kind == ExportKind::Gif {
-                <>
-                    <NumberField id="export-seconds" label={t(lang, key!("export.animation.length"))} min={1} max={30}
-                        value={current.seconds}
-                        on_change={on_change.reform(move |seconds| ExportOptions { seconds, ..current })} />
-                    { switch(
-                        "export-captions",
-                        t(lang, key!("export.animation.narrate")),
-                        current.narrate,
-                        toggle_captions,
-                    ) }
-                </>
+                { switch(
+                    "export-captions",
+                    t(lang, key!("export.animation.narrate")),
+                    current.narrate,
+                    toggle_captions,
+                ) }
             }
             if current.kind == ExportKind::Sequence {
                 { switch(

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_render::geometry::Rect;
 use quorate_render::layout::{Arrangement, StageLayout};
-use quorate_render::stage::{Focus, Foreground, Ripple};
+use quorate_render::stage::{Focus, Foreground};
 use quorate_render::viewport::Viewport;
 use quorate_session::Selection;
 use web_sys::{HtmlCanvasElement, HtmlElement};
@@ -117,25 +117,18 @@ pub(super) fn use_painter(
         let handle = handle.clone();
         move || handle.update_painter(|painter| painter.surface = None)
     });
-    // A ripple would freeze while time stands still.
-    let ripples = if props.paused {
-        Vec::new()
-    } else {
-        Ripple::all(&props.cluster, layout)
-    };
     let options = (
         use_app_context().lang,
         props.selection,
         props.incoming_message,
         props.reduced_motion,
     );
-    let inputs = (handle, layout.clone(), foreground, ripples, options);
-    use_effect_with(inputs, |(handle, layout, foreground, ripples, options)| {
+    let inputs = (handle, layout.clone(), foreground, options);
+    use_effect_with(inputs, |(handle, layout, foreground, options)| {
         let (lang, selection, incoming_message, reduced_motion) = *options;
         handle.update_painter(|painter| {
             painter.layout = Some(layout.clone());
             painter.foreground.clone_from(foreground);
-            painter.ripples.clone_from(ripples);
             (painter.lang, painter.reduced_motion) = (lang, reduced_motion);
             (painter.selected, painter.selected_node) = match selection {
                 Selection::Message(id) => (Some(id), None),

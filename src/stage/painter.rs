@@ -1,4 +1,4 @@
-//! Paints the stage's animated parts: messages in flight, ripples and selection rings.
+//! Paints the stage's animated parts: messages in flight and selection rings.
 
 use std::rc::Rc;
 
@@ -8,7 +8,7 @@ use quorate_render::geometry::Point;
 use quorate_render::geometry::outline::Outline;
 use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Paint};
-use quorate_render::stage::{DrawContext, Foreground, MESSAGE_RADIUS, MessageLayer, Ripple};
+use quorate_render::stage::{DrawContext, Foreground, MESSAGE_RADIUS, MessageLayer};
 use quorate_run::{MessageId, Run};
 
 use crate::browser::canvas::{Palette, Surface};
@@ -17,7 +17,6 @@ use crate::browser::canvas::{Palette, Surface};
 pub(crate) struct StagePainter {
     pub surface: Option<Surface>,
     pub foreground: Foreground,
-    pub ripples: Vec<Ripple>,
     pub layout: Option<Rc<StageLayout>>,
     pub palette: Palette,
     pub selected: Option<MessageId>,
@@ -52,7 +51,6 @@ impl StagePainter {
             foreground: &self.foreground,
             lang: self.lang,
             reduced_motion: self.reduced_motion,
-            ripples: &self.ripples,
             selected_node: self.selected_node,
             selected: self.selected,
         };

@@ -35,10 +35,6 @@ pub(crate) fn draw_group(group: &ShapeGroup) -> Html {
             );
             html! { <g {class} role="img" aria-label={label} data-testid="tally">{ for shapes }</g> }
         }
-        // A new value gets a new element, which restarts its animation.
-        GroupKind::Value => html! {
-            <g><g key={texts.next().unwrap_or_default()} {class}>{ for shapes }</g></g>
-        },
         // Hidden from screen readers, which get the same information as text elsewhere.
         GroupKind::DegradedLink | GroupKind::Edges => {
             html! { <g {class} aria-hidden="true">{ for shapes }</g> }

@@ -52,9 +52,6 @@ pub struct StageViewProps {
     /// Playback is paused, so transitions are shown in their final state.
     #[prop_or_default]
     pub paused: bool,
-    /// Decisions are frequent, so cards and values change without an animation.
-    #[prop_or_default]
-    pub is_under_load: bool,
     /// Puts Write and Read buttons on the clients.
     #[prop_or_default]
     pub requests: Option<ClientRequests>,
@@ -170,8 +167,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let class = classes!(
         "stage",
         props.picks_nodes.then_some("picking"),
-        draft.map(|_| "picking-replicas"),
-        props.is_under_load.then_some("under-load")
+        draft.map(|_| "picking-replicas")
     );
     let components = &cluster.components;
     html! {

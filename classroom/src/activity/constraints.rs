@@ -52,7 +52,7 @@ impl Scene<'_> {
             Activity::Lesson => {
                 let step = self.unresolved_step()?;
                 match self.answer() {
-                    Some(_) => Some(Stop::between(step.question.ask_at, step.question.until)),
+                    Some(_) => Some(Stop::at(step.question.until)),
                     None => step.has_question().then(|| Stop::at(step.question.ask_at)),
                 }
             }

@@ -83,6 +83,16 @@ impl Run {
         self.cursor.position()
     }
 
+    /// Returns the step number of the last event before the cursor.
+    pub fn last_step(&self) -> Option<u64> {
+        self.position().step.checked_sub(1)
+    }
+
+    /// Returns `true` if the schedule has actions after the cursor.
+    pub fn has_actions_ahead(&self) -> bool {
+        self.cursor.next_action_index < self.schedule().len()
+    }
+
     /// Moves the cursor to `at`, simulating further if the branch has not reached that time.
     pub fn seek_or_simulate(&mut self, at: Micros) {
         if at < self.end().at {

@@ -71,11 +71,15 @@ impl Run {
             .local_value(&sim_node.durable, &sim_node.volatile, key)
     }
 
+    /// Returns whether the clients keep sending requests.
+    pub fn is_under_load(&self) -> bool {
+        self.initial_scenario().clients.request_interval.is_some()
+    }
+
     /// Returns whether work takes time and the clients keep sending requests. Such a run is about
     /// throughput, and not about any one request.
     pub fn is_load_test(&self) -> bool {
-        self.protocol.capabilities().has_service_times
-            && self.initial_scenario().clients.request_interval.is_some()
+        self.protocol.capabilities().has_service_times && self.is_under_load()
     }
 
     /// Returns the work done up to the cursor, if work takes time.

@@ -28,7 +28,6 @@ mod cursor;
 mod deadline;
 mod describe;
 pub mod fault_history;
-mod forecast;
 mod lint_no_ops;
 pub mod liveness;
 pub mod lookahead;
@@ -54,7 +53,6 @@ pub use branch::serialize::{RestoredRun, last_common_position, restore_run, star
 pub use cursor::Cursor;
 pub use deadline::Deadline;
 pub use describe::{describe_action, describe_command, endpoint_label};
-pub use forecast::Forecast;
 pub use lint_no_ops::find_no_ops;
 pub use open::{build_protocol, open, protocol_info, protocol_with_info};
 pub use properties::{PropertyState, first_new_violation};

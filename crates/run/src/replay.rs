@@ -199,6 +199,28 @@ impl Run {
         self.advance_within(until, deadline, u64::MAX)
     }
 
+    /// Like [`Run::advance_until`], but also stops right after an event if `interrupts` then returns
+    /// `true`. Further events may be due at the same time.
+    pub fn advance_unless(
+        &mut self,
+        until: Micros,
+        deadline: Deadline,
+        mut interrupts: impl FnMut(&Run) -> bool,
+    ) {
+        let mut step = self.position().step;
+        let mut is_interrupted = false;
+        let is_due = |run: &Run| {
+            let previous_step = std::mem::replace(&mut step, run.position().step);
+            is_interrupted = step > previous_step && interrupts(run);
+            !is_interrupted && run.has_event_due_by(until)
+        };
+        let mut max_events = u64::MAX;
+        if self.execute_while(is_due, deadline, &mut max_events) && !is_interrupted {
+            self.cursor.wait_until(until);
+        }
+        self.update_branch_end();
+    }
+
     fn advance_within(&mut self, until: Micros, deadline: Deadline, mut max_events: u64) -> bool {
         let is_due = |run: &Run| run.has_event_due_by(until);
         let is_done = self.execute_while(is_due, deadline, &mut max_events);
@@ -237,7 +259,7 @@ impl Run {
     /// stopped it first. At least one event is executed even if the deadline has already passed.
     fn execute_while(
         &mut self,
-        is_due: impl Fn(&Run) -> bool,
+        mut is_due: impl FnMut(&Run) -> bool,
         deadline: Deadline,
         events_left: &mut u64,
     ) -> bool {

@@ -15,9 +15,12 @@ use quorate_sim::observer::{Observer, SentMessage, SimEvent};
 use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;
-use crate::forecast::{HORIZON, MAX_EVENTS};
 use crate::{Deadline, Run, WriteFate};
 
+/// How far the search looks ahead.
+const HORIZON: Micros = Micros::from_millis(20_000);
+/// Limit on the events simulated.
+const MAX_EVENTS: u32 = 20_000;
 /// The time in which a request reaches a node and gets a round of votes, on the default network.
 const FIRST_ROUND: Micros = Micros::from_millis(240);
 /// How long after a result its consequences are expected.

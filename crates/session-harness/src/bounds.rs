@@ -67,7 +67,7 @@ pub fn texts(group: &ShapeGroup) -> impl Iterator<Item = (&str, Rect)> {
 
 impl<'a> RenderedStage<'a> {
     pub fn new(run: &Run, cluster: &'a ClusterView, layout: &'a StageLayout, lang: Lang) -> Self {
-        let groups = StageFrame::draw(run, cluster, layout, lang, true).groups;
+        let groups = StageFrame::draw(run, cluster, layout, lang).groups;
         RenderedStage {
             cluster,
             layout,

@@ -333,7 +333,11 @@ impl TestUser {
 
     /// Advances frames until `condition` holds. Returns the real time that this took, in
     /// milliseconds. Panics with `description` after 20,000 frames.
-    pub fn wait_for(&mut self, description: &str, condition: impl Fn(&Session) -> bool) -> f64 {
+    pub fn wait_for(
+        &mut self,
+        description: &str,
+        mut condition: impl FnMut(&Session) -> bool,
+    ) -> f64 {
         for frame in 0..20_000 {
             if condition(&self.session) {
                 return f64::from(frame) * FRAME_MS;
@@ -345,8 +349,22 @@ impl TestUser {
 
     /// Advances frames until playback pauses or the cluster is at rest, and the screen has caught up.
     pub fn wait_until_settled(&mut self, description: &str) {
+        self.watch_until_settled(description, |_, _| {});
+    }
+
+    /// Like [`Self::wait_until_settled`], but calls `on_frame` with each frame and its real time.
+    pub fn watch_until_settled(
+        &mut self,
+        description: &str,
+        mut on_frame: impl FnMut(&Session, f64),
+    ) {
         let start = self.now();
-        self.wait_for(description, |session| has_settled(session, start));
+        let mut real_ms = 0.0;
+        self.wait_for(description, |session| {
+            on_frame(session, real_ms);
+            real_ms += FRAME_MS;
+            has_settled(session, start)
+        });
     }
 
     /// Advances frames for this much real time.

@@ -120,6 +120,21 @@ pub fn cluster_view_showing(
     }
 }
 
+/// Returns only the spotlight of [`cluster_view`].
+pub(crate) fn spotlight_at_cursor(run: &Run) -> Spotlight {
+    let requests: Vec<_> = run.requests().rev().take(RECENT_REQUESTS).collect();
+    let faults = run.cursor().world.network.faults();
+    let assessor = Assessor {
+        run,
+        info: &run.protocol().info(),
+        sides: &sides(run, &faults),
+        faults: &faults,
+        recent: &requests,
+        diagnosis: None,
+    };
+    Spotlight::new(&Tallies::new(run), &assessor, None)
+}
+
 fn grid_width(info: &ProtocolInfo) -> Option<u8> {
     let mut kinds = info
         .intersections
@@ -268,24 +283,25 @@ fn twins(run: &Run, id: NodeId) -> Vec<(EndpointSet, NodeViewModel)> {
 /// cursor, except those that [wait](crate::manual::waiting_broadcasts) in manual mode.
 pub fn in_flight_messages(run: &Run, messages: &mut Vec<InFlightMessage>) {
     messages.clear();
-    let RunPosition { step, at } = run.position();
+    let position @ RunPosition { step, at } = run.position();
     let since = at.saturating_sub(LOSS_FADE_DURATION);
     for (number, message) in run.trace().messages_between(since, at) {
         let end = message.end();
         let lost = match message.status {
-            DeliveryStatus::Lost(lost_at, _) if lost_at <= at => {
+            _ if message.is_on_its_way(position) => {
+                if message.due_after(step).is_none() {
+                    continue;
+                }
+                None
+            }
+            DeliveryStatus::Lost(lost_at, _) if lost_at <= at && message.send_step < step => {
                 Some(1.0 - at.saturating_sub(lost_at).0 as f32 / LOSS_FADE_DURATION.0 as f32)
             }
-            _ if end <= at && message.status != DeliveryStatus::InFlight => continue,
-            _ if message.due_after(step).is_none() => continue,
-            _ => None,
+            _ => continue,
         };
         let queued = message
             .deferred_at
             .is_some_and(|deferred_at| deferred_at <= at);
-        if message.status == DeliveryStatus::InFlight && message.due < at && !queued {
-            continue;
-        }
         let (kind, background) = message_kind(run, message);
         messages.push(InFlightMessage {
             message: MessageId(number),

@@ -23,6 +23,7 @@ pub mod manual;
 mod narration;
 mod node;
 mod node_labels;
+pub mod pace;
 pub mod phases;
 pub mod protocol_choices;
 mod received_values;
@@ -64,7 +65,7 @@ pub use history::{
 pub use layers::{Layer, Layers};
 use load::LoadView;
 use manual::ManualView;
-pub use narration::{NarrationStop, narrate};
+pub use narration::{NarrationStop, is_caption_outdated, narrate};
 pub use node_labels::{NodeLabels, UnappliedWrite, describe_lease};
 use shards::ShardView;
 pub use sides::Side;

@@ -208,7 +208,6 @@ test("an animation is a GIF of the selected interval, and encoding can be cancel
   await page.getByTestId("export-range-between").click();
   await setOption(page, "from", "50");
   await setOption(page, "to", "250");
-  await setOption(page, "seconds", "1");
   const file = await save(page);
   expect(file.name).toBe("quorate-vote-film.gif");
   const gif = await page.evaluate(async (base64) => {
@@ -229,11 +228,12 @@ test("an animation is a GIF of the selected interval, and encoding can be cancel
     for (let offset = 0; offset < first.length; offset += 4) changedPixels += Number(first[offset] !== last[offset]);
     return { frameCount, changedPixels, background: [...first.slice(0, 3)] };
   }, file.bytes.toString("base64"));
-  // Twelve moving frames, and one that holds on the commit of x = 7.
-  expect(gif).toMatchObject({ frameCount: 13, background: [255, 255, 255] });
+  // Four typical hops take four seconds, at 12.5 frames per second.
+  expect(gif.frameCount).toBeGreaterThan(35);
+  expect(gif.frameCount).toBeLessThan(60);
+  expect(gif.background).toEqual([255, 255, 255]);
   expect(gif.changedPixels).toBeGreaterThan(1_000);
 
-  await setOption(page, "seconds", "30");
   await page.getByTestId("save-export").click();
   await expect(page.getByTestId("gif-progress")).toBeVisible();
   await page.getByTestId("gif-cancel").click();

@@ -44,6 +44,13 @@ impl Scene<'_> {
         caption.filter(|_| !self.is_asking()).cloned()
     }
 
+    /// Returns `true` if playback is leaving or has left a stop, whose caption then no longer fits the picture.
+    pub fn is_between_stops(self, presets: &Presets) -> bool {
+        let stops = self.slide_stops(presets);
+        let is_at_stop = stops.iter().any(|stop| stop.at == self.active.now());
+        !stops.is_empty() && (!is_at_stop || self.active.requested_stop().is_some())
+    }
+
     /// Returns the position among the slides of the lecture or lesson, if one is being followed.
     pub fn slide_counter(self) -> Option<StepCounter> {
         let position = self.followed_position()?;

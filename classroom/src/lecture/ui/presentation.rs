@@ -28,6 +28,9 @@ pub(crate) fn slide_text(app: &App) -> Option<Html> {
         .shown_position()
         .filter(|_| session.view() == View::Present)?;
     if let Some(caption) = scene.slide_caption(session.presets()) {
+        if scene.is_between_stops(session.presets()) {
+            return Some(app.presented_text("between-captions", Html::default()));
+        }
         let (text, lang) = with_fallback(session.lang(), &caption.en, &caption.zh);
         let text = html! { <span lang={lang.tag()}>{ inline_markup(text) }</span> };
         return Some(app.presented_text("caption", text));

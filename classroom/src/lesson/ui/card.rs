@@ -40,6 +40,8 @@ pub(crate) struct LessonCardProps {
     pub can_go_back: bool,
     /// The step has captions, and playback waits for the student to continue.
     pub is_resting: bool,
+    /// Playback has moved on from the caption.
+    pub is_between_stops: bool,
     /// What follows the explanation.
     pub conclusion: Option<Html>,
 }
@@ -127,9 +129,10 @@ fn skip_prompt(prompt: TextKey, context: &AppContext) -> Html {
 
 fn caption(caption: &Caption, props: &LessonCardProps, context: &AppContext) -> Html {
     let (text, lang) = with_fallback(context.lang, &caption.en, &caption.zh);
+    let class = classes!("lesson-caption", props.is_between_stops.then_some("gone"));
     html! {
         <>
-            <p class="lesson-caption" aria-live="polite" lang={lang.tag()} data-testid="lesson-caption">
+            <p {class} aria-live="polite" lang={lang.tag()} data-testid="lesson-caption">
                 { inline_markup(text) }
             </p>
             { caption_controls(props, context) }

@@ -27,6 +27,7 @@ pub(crate) fn card(app: &App) -> Html {
                 <LessonCard position={position.clone()}
                     content={scene.card_content()} can_go_back={scene.previous_slide_stop(session.presets()).is_some()}
                     is_resting={scene.has_card_captions() && !session.active_run().is_playing()}
+                    is_between_stops={scene.is_between_stops(session.presets())}
                     conclusion={articles::ui::conclusion(app)} />
                 { lint_warnings(key!("lesson.has_errors"), &position.failed_assertions, session.lang()) }
             }

@@ -26,8 +26,6 @@ pub use turn::{Feedback, FeedbackStatus, Response, Turn};
 
 /// In a round, playback continues this long after a correct step, so that the node's reply is seen.
 const CORRECT_STEP_TAIL: Micros = Micros::from_millis(60);
-/// A consequence has more to follow than a lesson's outcome, so it may play this many times as long.
-const CONSEQUENCE_SLOWDOWN: u64 = 2;
 
 /// A command for "Be a node".
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -172,15 +170,13 @@ impl Practice {
 
     /// Returns the end of the answer's effect, or else the played node's next decision.
     pub(crate) fn stop(&self) -> Option<Stop> {
-        let Some((turn, until)) = self.turn().zip(self.playing_until()) else {
+        let Some(until) = self.playing_until() else {
             return self.next_decision_time().map(|at| Stop {
                 pauses_at_violation: true,
                 ..Stop::at(at)
             });
         };
-        let mut stop = Stop::between(turn.question().decision.at, until);
-        stop.wait.0 /= CONSEQUENCE_SLOWDOWN;
-        Some(stop)
+        Some(Stop::at(until))
     }
 
     /// Reacts to the position of the cursor. Returns `true` if it has reached the played node's next

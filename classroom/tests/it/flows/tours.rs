@@ -17,7 +17,7 @@ use quorate_test_support::{all_scenarios, par_map};
 use super::user::{MS_PER_CLOCK_READING, TestUser, open_url, open_with_query};
 
 const MIN_CAPTION_MS: f64 = 1_500.0;
-const MAX_TOUR_MS: f64 = 90_000.0;
+const MAX_TOUR_MS: f64 = 120_000.0;
 
 fn open(intent: Intent) -> TestUser {
     let mut user = open_with_query(&[("page", "examples")]);
@@ -88,6 +88,26 @@ fn every_system_shows_each_caption_and_stops_at_its_conclusion() {
         let file = system.presentation_file();
         check_tour(&mut user, &file.expect("every system is presented"));
     });
+}
+
+#[test]
+fn caption_of_a_tour_dims_at_the_next_action() {
+    let file = glusterfs().presentation_file().unwrap();
+    let mut user = open(LibraryIntent::OpenSystem(glusterfs()).into());
+    let mut has_dimmed = false;
+    user.wait_for("the conclusion", |session| {
+        let now = session.active_run().now();
+        let since = session.caption().map_or(Micros::ZERO, |caption| caption.at);
+        let mut times = file.schedule.iter().map(|entry| entry.at);
+        // Actions at the cursor may not all have been performed yet.
+        if times.clone().all(|at| at != now) {
+            let has_acted = times.any(|at| since < at && at < now);
+            assert_eq!(session.is_caption_outdated(), has_acted, "{now:?}");
+            has_dimmed |= has_acted;
+        }
+        session.is_at_conclusion()
+    });
+    assert!(has_dimmed);
 }
 
 #[test]

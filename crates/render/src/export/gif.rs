@@ -7,17 +7,9 @@
 use std::borrow::Cow;
 
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
-use quorate_core::ids::Micros;
 
-use super::TimeSpan;
 use crate::picture::{ColorToken, TINT_OPACITY, Theme};
 
-/// Frame duration in centiseconds. Browsers slow down frames shorter than 2 cs.
-const FRAME_CS: u16 = 8;
-/// Duration of a pause at a notable event, long enough to read its caption.
-const PAUSE_CS: u16 = 220;
-/// Duration of the last frame, long enough to read the outcome.
-const LAST_FRAME_CS: u16 = 250;
 /// The palette index that lets the previous frame show through.
 const TRANSPARENT_INDEX: u8 = 255;
 /// The number of intermediate blends between the background and each color token.
@@ -26,40 +18,6 @@ const BLEND_STEPS: u16 = 4;
 const CUBE_LEVELS: u16 = 5;
 /// Bits per color channel in the key of the nearest-color cache.
 const CACHE_KEY_BITS: u32 = 5;
-
-/// The simulated time that a frame shows, and its duration in centiseconds.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct FrameTiming {
-    /// The simulated time that the frame shows.
-    pub at: Micros,
-    pub duration_cs: u16,
-}
-
-/// Schedules evenly spaced frames that play `span` in `seconds`, plus a pause at each of `stops`.
-pub fn schedule_frames(span: TimeSpan, seconds: u32, stops: &[Micros]) -> Vec<FrameTiming> {
-    let last = (seconds * 100 / u32::from(FRAME_CS)).max(2) - 1;
-    let duration = span.to.saturating_sub(span.from).0;
-    let regular_frames = (0..=last).map(|index| FrameTiming {
-        at: span
-            .from
-            .saturating_add(Micros(u64::from(index) * duration / u64::from(last))),
-        duration_cs: FRAME_CS,
-    });
-    let stops_in_span = stops
-        .iter()
-        .filter(|time| (span.from..span.to).contains(time));
-    let pauses = stops_in_span.map(|time| FrameTiming {
-        at: *time,
-        duration_cs: PAUSE_CS,
-    });
-    let mut frames: Vec<FrameTiming> = pauses.chain(regular_frames).collect();
-    frames.sort_by_key(|frame| frame.at);
-    frames.dedup_by_key(|frame| frame.at);
-    if let Some(last) = frames.last_mut() {
-        last.duration_cs = LAST_FRAME_CS;
-    }
-    frames
-}
 
 /// An incremental GIF encoder.
 pub struct GifEncoder {
@@ -257,21 +215,6 @@ mod tests {
         let mut pixels = [0xff, 0xff, 0xff, 0xff].repeat(40 * 30);
         pixels[4 * pixel_index..4 * pixel_index + 4].copy_from_slice(&[0x2f, 0x5b, 0xd7, 0xff]);
         pixels
-    }
-
-    #[test]
-    fn schedule_pauses_at_stops() {
-        let ms = Micros::from_millis;
-        let span = TimeSpan {
-            from: ms(0),
-            to: ms(1_100),
-        };
-        let frames = schedule_frames(span, 1, &[ms(150), ms(1_100), ms(9_000)]);
-        assert!(frames.is_sorted_by(|previous, next| previous.at < next.at));
-        let pauses = frames.iter().filter(|frame| frame.duration_cs > FRAME_CS);
-        let pauses: Vec<Micros> = pauses.map(|frame| frame.at).collect();
-        assert_eq!(pauses, [ms(150), ms(1_100)]);
-        assert_eq!(frames.len(), 13);
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //!
 //! Exports are built from the same view models as the page, so the two always agree.
 
+pub mod animation;
 mod csv;
 mod diagram;
 pub mod flowchart;

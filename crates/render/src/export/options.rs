@@ -149,8 +149,6 @@ pub struct ExportOptions {
     pub to_ms: u32,
     /// Whether heartbeats, retries and elections are summarized instead of drawn as arrows.
     pub collapse_background: bool,
-    /// The length of a GIF, excluding pauses.
-    pub seconds: u32,
     /// Whether a GIF pauses at notable events and shows a caption.
     pub narrate: bool,
     /// Whether a scenario file records the outcome, so that it can be replayed as a test.
@@ -166,7 +164,6 @@ impl Default for ExportOptions {
             from_ms: 0,
             to_ms: 1_000,
             collapse_background: true,
-            seconds: 8,
             narrate: true,
             include_expectations: true,
         }

@@ -41,7 +41,7 @@ pub enum FrameKind<'a> {
     /// An animation frame, with transitions in progress.
     Animated,
     /// An animation frame with a caption below the stage.
-    Captioned(&'a str),
+    Captioned { text: &'a str, is_outdated: bool },
 }
 
 /// Space for two lines of caption.
@@ -66,15 +66,19 @@ pub fn picture(
     let mut picture = Picture::new(WIDTH, HEIGHT + STATUS_HEIGHT, &status.to_plain_text(lang));
     let arrangement = Arrangement::from_layout(layout, cluster.coordinator);
     let mut viewport = STAGE_VIEWPORT;
-    if let FrameKind::Captioned(text) = kind {
+    if let FrameKind::Captioned { text, is_outdated } = kind {
         viewport.height -= CAPTION_HEIGHT;
         let top = point(WIDTH / 2.0, viewport.height + 18.0);
-        let style = TextStyle::new(16.0, Anchor::Middle, ColorToken::Foreground).bold();
+        let style = if is_outdated {
+            TextStyle::new(16.0, Anchor::Middle, ColorToken::Muted)
+        } else {
+            TextStyle::new(16.0, Anchor::Middle, ColorToken::Foreground).bold()
+        };
         picture.wrapped_text(top, text, style, WIDTH - 40.0);
     }
     let stage_layout =
         StageLayout::for_cluster(viewport, arrangement, &cluster, kind == FrameKind::Still);
-    let frame = StageFrame::draw(run, &cluster, &stage_layout, lang, kind == FrameKind::Still);
+    let frame = StageFrame::draw(run, &cluster, &stage_layout, lang);
     picture.shapes.extend(frame.into_shapes());
 
     let clock_position = point(WIDTH - 24.0, HEIGHT + 38.0);

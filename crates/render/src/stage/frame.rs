@@ -4,9 +4,7 @@ use quorate_core::i18n::Lang;
 use quorate_run::Run;
 use quorate_view::ClusterView;
 
-use super::{
-    DrawContext, Focus, Foreground, MessageLayer, NetworkView, Ripple, ShapeGroup, draw_cluster,
-};
+use super::{DrawContext, Focus, Foreground, MessageLayer, NetworkView, ShapeGroup, draw_cluster};
 use crate::layout::StageLayout;
 use crate::picture::Shape;
 
@@ -20,14 +18,8 @@ pub struct StageFrame {
 }
 
 impl StageFrame {
-    /// Draws `cluster` at the run's cursor. A still frame has no ripples.
-    pub fn draw(
-        run: &Run,
-        cluster: &ClusterView,
-        layout: &StageLayout,
-        lang: Lang,
-        is_still: bool,
-    ) -> StageFrame {
+    /// Draws `cluster` at the run's cursor.
+    pub fn draw(run: &Run, cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> StageFrame {
         let mut groups = NetworkView::new(cluster, None).draw(layout, lang);
         let parts = draw_cluster(cluster, layout, Focus::default(), lang).into_iter();
         let (ground, rest): (Vec<_>, Vec<_>) = parts.partition(|group| group.kind.is_ground());
@@ -35,15 +27,9 @@ impl StageFrame {
         let ground_len = groups.len();
         let foreground = Foreground::new(&rest);
         groups.extend(rest);
-        let ripples = if is_still {
-            Vec::new()
-        } else {
-            Ripple::all(cluster, layout)
-        };
         let context = DrawContext {
             layout,
             foreground: &foreground,
-            ripples: &ripples,
             lang,
             reduced_motion: false,
             selected_node: None,

@@ -1,5 +1,5 @@
-//! Draws the objects that move between events: in-flight messages, election timers and the ripple
-//! of a quorum. They pass beneath the nodes, clients and tallies.
+//! Draws the objects that move between events: in-flight messages and election timers. They pass
+//! beneath the nodes, clients and tallies.
 //!
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 //!
@@ -20,7 +20,7 @@ use quorate_view::shards::keys_in_transit;
 use quorate_view::{InFlightMessage, Layer, in_flight_messages};
 
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
-use super::{Foreground, Ripple, countdowns, flow, keys};
+use super::{Foreground, countdowns, flow, keys};
 use crate::geometry::outline::{MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::StageLayout;
@@ -50,9 +50,8 @@ const MAX_SHAPED_MARKERS: usize = 1_500;
 pub struct DrawContext<'a> {
     pub layout: &'a StageLayout,
     pub foreground: &'a Foreground,
-    pub ripples: &'a [Ripple],
     pub lang: Lang,
-    /// Omits message trails and ripples for users who prefer reduced motion.
+    /// Omits message trails for users who prefer reduced motion.
     pub reduced_motion: bool,
     /// The node whose election timer is always shown.
     pub selected_node: Option<NodeId>,
@@ -102,9 +101,6 @@ impl MessageLayer {
         }
         if !context.layout.shows(Layer::Heartbeats) {
             self.messages.retain(|message| !message.background);
-        }
-        for ripple in context.ripples.iter().filter(|_| !context.reduced_motion) {
-            ripple.draw(run.position().at, &mut self.picture);
         }
         if self.only_message.is_none() {
             countdowns::draw(&mut self.picture, run, context);

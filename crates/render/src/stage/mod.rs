@@ -45,7 +45,6 @@ pub use links::NetworkView;
 pub use messages::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 use node::NodePainter;
 pub use node::down_label;
-pub use tallies::Ripple;
 pub use tally_text::tally_text;
 
 /// The object that a shape group belongs to.

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::tally::Requirement;
 use quorate_run::WriteFate;
 use quorate_view::{ClusterView, ShownTally};
@@ -14,12 +14,8 @@ use super::tally_text::{NOT_ASKED_FILL, tally_mark, voter_fill};
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
-use crate::layout::flow::DiamondSize;
-use crate::layout::{Disc, StageLayout, TallyArea};
-use crate::picture::{ColorToken, Paint, Picture};
-
-/// The simulated time that a ripple lasts. Playback slows down for it.
-const RIPPLE_TIME: Micros = Micros::from_millis(16);
+use crate::layout::{StageLayout, TallyArea};
+use crate::picture::{ColorToken, Paint};
 
 /// A tally with a place on the stage.
 pub(super) struct PlacedTally<'a> {
@@ -175,80 +171,4 @@ pub(super) fn draw(
     let mut card = ShapeGroup::new(GroupOwner::Stage, kind);
     card.shapes = mark.shapes(placed.bounds);
     [spokes, card]
-}
-
-/// The rings that spread from a quorum's voters and its card at the moment it is reached.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Ripple {
-    since: Micros,
-    color: ColorToken,
-    voters: Vec<Disc>,
-    /// The size of the voters, if they are diamonds.
-    diamond: Option<DiamondSize>,
-    card: Rect,
-}
-
-impl Ripple {
-    pub(super) fn of_diamonds(
-        since: Micros,
-        color: ColorToken,
-        voters: Vec<Disc>,
-        size: DiamondSize,
-        card: Rect,
-    ) -> Ripple {
-        Ripple {
-            since,
-            color,
-            voters,
-            diamond: Some(size),
-            card,
-        }
-    }
-
-    /// Returns a ripple for each quorum on the stage.
-    pub fn all(cluster: &ClusterView, layout: &StageLayout) -> Vec<Ripple> {
-        if let Some(flow) = &layout.flow {
-            return super::flow::ripples(cluster, layout, flow);
-        }
-        let ripple = |shown: &ShownTally, voters: NodeSet, card| {
-            let Fill::Solid(color) = voter_fill(shown) else {
-                return None;
-            };
-            let voters = voters.iter().filter_map(|node| layout.node(node)).collect();
-            let since = shown.since;
-            Some(Ripple {
-                since,
-                color,
-                voters,
-                diamond: None,
-                card,
-            })
-        };
-        let placed = place(cluster, layout, None).into_iter();
-        placed
-            .filter_map(|placed| ripple(&placed.shown, placed.voters, placed.bounds))
-            .collect()
-    }
-
-    /// Draws the rings at the simulated time `now`, unless they have faded.
-    pub(super) fn draw(&self, now: Micros, picture: &mut Picture) {
-        let remaining = 1.0 - now.saturating_sub(self.since).0 as f64 / RIPPLE_TIME.0 as f64;
-        if remaining <= 0.0 {
-            return;
-        }
-        let spread = 1.0 - remaining * remaining;
-        let paint = |width: f64| Paint::line(self.color, width).with_opacity(0.6 * remaining);
-        for Disc { center, r } in &self.voters {
-            let ring = match self.diamond {
-                Some(size) => {
-                    Outline::Polygon(size.corners(*center, r * (0.1 + 0.6 * spread)).to_vec())
-                }
-                None => Outline::Circle(*center, r * (1.1 + 1.1 * spread)),
-            };
-            picture.draw(ring, paint(r * (0.3 - 0.2 * spread)));
-        }
-        let distance = 3.0 + 22.0 * spread;
-        let ring = Outline::Rect(self.card.inflate(distance), 11.0 + distance);
-        picture.draw(ring, paint(8.0 - 5.0 * spread));
-    }
 }

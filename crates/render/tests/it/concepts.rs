@@ -26,13 +26,7 @@ fn ring(run: &Run, viewport: Viewport) -> StageLayout {
 }
 
 fn frame(run: &Run) -> StageFrame {
-    StageFrame::draw(
-        run,
-        &cluster_view(run),
-        &ring(run, laptop()),
-        Lang::En,
-        true,
-    )
+    StageFrame::draw(run, &cluster_view(run), &ring(run, laptop()), Lang::En)
 }
 
 fn example(id: &str) -> Run {
@@ -276,7 +270,7 @@ fn floating_buttons_cover_no_label_of_a_flowchart() {
         run.advance_to(millis(at));
         let cluster = cluster_view(&run);
         let layout = StageLayout::for_cluster(viewport, Arrangement::Flow, &cluster, true);
-        let groups = StageFrame::draw(&run, &cluster, &layout, Lang::En, true).groups;
+        let groups = StageFrame::draw(&run, &cluster, &layout, Lang::En).groups;
         let shapes = groups.iter().flat_map(|group| &group.shapes);
         let labels: Vec<_> = shapes.filter_map(Shape::text_bounds).collect();
         for client in layout.clients.keys() {

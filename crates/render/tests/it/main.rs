@@ -5,6 +5,7 @@
 
 #![cfg(not(target_arch = "wasm32"))]
 
+mod animation;
 mod blocktree;
 mod busy_diagram;
 mod concepts;

@@ -208,7 +208,7 @@ fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
         let skip_transitions = true;
         let stage_layout =
             StageLayout::for_cluster(STAGE_VIEWPORT, arrangement, &cluster, skip_transitions);
-        let groups = StageFrame::draw(run, &cluster, &stage_layout, Lang::En, true).groups;
+        let groups = StageFrame::draw(run, &cluster, &stage_layout, Lang::En).groups;
         let drawn = DrawnStage {
             cluster: &cluster,
             layout: &stage_layout,

@@ -3,6 +3,7 @@
 //! A step number is the index of a simulator event, counted from the start of the run.
 
 use std::cell::Cell;
+use std::cmp::Ordering;
 
 use quorate_check::history::ClientOperation;
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
@@ -15,6 +16,7 @@ use quorate_sim::observer::{DeliveryStatus, SimEvent};
 use serde::{Deserialize, Serialize};
 
 use super::Trace;
+use crate::RunPosition;
 use crate::any::{AnyProtocol, AnyTimer};
 use crate::liveness::QuorumShortage;
 
@@ -96,6 +98,17 @@ impl RecordedMessage {
             DeliveryStatus::InFlight | DeliveryStatus::Deferred => None,
             DeliveryStatus::Delivered(_) | DeliveryStatus::Lost(..) => Some(self.status_step),
         }
+    }
+
+    /// Returns whether the message has been sent at `position`, and has neither arrived nor been lost.
+    /// Times alone cannot decide this, since events may share one.
+    pub fn is_on_its_way(&self, position: RunPosition) -> bool {
+        let ends_later = match self.end().cmp(&position.at) {
+            Ordering::Less => false,
+            Ordering::Equal => self.end_step().is_none_or(|step| step >= position.step),
+            Ordering::Greater => true,
+        };
+        self.send_step < position.step && ends_later
     }
 
     /// Returns the fraction of its path that the message has covered at `at`, allowing for

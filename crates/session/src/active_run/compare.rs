@@ -56,6 +56,11 @@ impl Comparison {
         self.second.as_mut()
     }
 
+    /// Returns the second run, unless it has yet to catch up with the first.
+    pub(super) fn second_in_step(&mut self) -> Option<&mut Simulation> {
+        self.second.as_mut().filter(|_| !self.is_behind)
+    }
+
     /// Makes the next synchronization derive the second run again.
     pub(super) fn invalidate(&mut self) {
         self.synced_revision = None;
@@ -136,7 +141,7 @@ impl ActiveRun {
     ///
     /// With `pauses_at_violation`, both runs pause at a new violation in the second.
     pub(crate) fn refresh_comparison(&mut self, pauses_at_violation: bool, clock: Clock) -> bool {
-        self.sync_second_time(self.is_playing(), clock);
+        self.sync_second_time(clock);
         let options = PanelOptions {
             chosen_request: None,
             ..self.panel_options()
@@ -161,7 +166,7 @@ impl ActiveRun {
     }
 
     /// Moves the second run to the time of the first.
-    pub(crate) fn sync_second_time(&mut self, is_playing: bool, clock: Clock) {
+    pub(crate) fn sync_second_time(&mut self, clock: Clock) {
         let now = self.now();
         let Comparison {
             second: Some(second),
@@ -171,8 +176,8 @@ impl ActiveRun {
         else {
             return;
         };
-        // The user may have stepped to one of several events at this time.
-        if !is_playing && !*is_behind && second.now() == now {
+        // The user or a dwell may have stopped at one of several events at this time.
+        if !*is_behind && second.now() == now {
             return;
         }
         let deadline = Deadline::after(SYNC_SLICE_MS, clock);

@@ -148,6 +148,7 @@ impl ActiveRun {
     fn continue_after(&mut self, actions: &[Action]) {
         self.follow_fork();
         self.clear_request_choice();
+        self.transport.pace_mut().rest();
         self.transport
             .release_hold_after(actions, self.simulation.panels());
         self.follow_actions(actions);

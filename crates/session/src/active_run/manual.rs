@@ -59,7 +59,7 @@ impl ActiveRun {
         if self.is_asking() {
             return;
         }
-        if self.simulation.has_actions_ahead() {
+        if self.run().has_actions_ahead() {
             self.transport.play_to_rest();
         } else {
             self.transport.play();

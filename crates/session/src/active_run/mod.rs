@@ -312,12 +312,6 @@ impl ActiveRun {
         self.simulation.is_probing()
     }
 
-    /// Returns `true` if clients send requests continuously. Decisions are then too frequent to be
-    /// highlighted.
-    pub fn is_under_load(&self) -> bool {
-        self.document.scenario.clients.request_interval.is_some()
-    }
-
     /// Discards the generated captions, after a download has added a language.
     pub(crate) fn forget_captions(&mut self) {
         self.simulation.forget_captions();

@@ -1,13 +1,14 @@
 //! The commands that start and stop playback, and the steps of a frame.
 
 use quorate_core::ids::Micros;
-use quorate_run::{Deadline, Forecast};
+use quorate_run::Deadline;
+use quorate_sim::scenario::file::LayoutName;
+use quorate_view::pace::{Frame, is_worth_watching};
 
 use super::{ActiveRun, Hold, PanelData};
-use crate::Clock;
 use crate::playback::Stop;
-use crate::playback::pacing::Pacing;
 use crate::playback::tour::Tour;
+use crate::{Clock, Selection};
 
 impl ActiveRun {
     pub fn is_playing(&self) -> bool {
@@ -45,12 +46,7 @@ impl ActiveRun {
         self.transport.release_stop();
     }
 
-    /// Paces playback so that the results in `forecast` appear within a few seconds.
-    pub fn pace_for(&mut self, forecast: &Forecast) {
-        self.transport.set_pacing(Pacing::new(self.now(), forecast));
-    }
-
-    /// Pauses, and forgets where and how fast playback was going.
+    /// Pauses, and forgets where playback was going.
     pub(crate) fn halt(&mut self) {
         self.transport.pause();
         self.transport.forget_plans();
@@ -74,8 +70,9 @@ impl ActiveRun {
         self.transport.set_tour(tour);
     }
 
-    pub(crate) fn pacing(&self) -> &Pacing {
-        self.transport.pacing()
+    /// Returns `true` while playback stands still at a decision.
+    pub fn is_dwelling(&self) -> bool {
+        self.transport.is_dwelling()
     }
 
     /// Returns where playback must pause next.
@@ -99,7 +96,7 @@ impl ActiveRun {
         if !self.run().is_manual() {
             self.transport.release_rest();
         }
-        if self.transport.pauses_at_rest() && !self.has_foreground_traffic() {
+        if self.transport.pauses_at_rest() && !self.is_worth_watching() {
             self.pause();
         }
         if !self.is_playing() {
@@ -112,9 +109,26 @@ impl ActiveRun {
         }
     }
 
-    /// Plays up to `time`. Returns `false` if the deadline has passed first.
-    pub(crate) fn advance_until(&mut self, time: Micros, deadline: Deadline) -> bool {
-        self.simulation.run_mut().advance_until(time, deadline)
+    /// Plays one frame of this run and of the one that it is compared with.
+    pub(crate) fn play_frame(&mut self, frame: Frame) {
+        let counter = match self.selection() {
+            Selection::Node(node) if self.layout() == LayoutName::Chart => Some(node),
+            _ => None,
+        };
+        let (own, other) = if self.is_focused() {
+            (counter, None)
+        } else {
+            (None, counter)
+        };
+        let mut tracks = vec![self.simulation.track(own)];
+        let second = self.comparison.second_in_step();
+        tracks.extend(second.map(|second| second.track(other)));
+        self.transport.pace_mut().advance(&mut tracks, frame);
+    }
+
+    /// Plays up to `time` as fast as possible, or until the deadline.
+    pub(crate) fn advance_until(&mut self, time: Micros, deadline: Deadline) {
+        self.simulation.run_mut().advance_until(time, deadline);
     }
 
     pub(crate) fn update_in_flight(&mut self) {
@@ -141,16 +155,8 @@ impl ActiveRun {
     }
 
     /// Returns `true` if something is moving that the user should see.
-    pub(crate) fn has_foreground_traffic(&self) -> bool {
-        self.simulations().any(|shown| {
-            let mut in_flight = shown.in_flight().iter();
-            let has_messages = if shown.run().is_manual() {
-                // The user has chosen every message, and the cross of a lost one must fade before time rests.
-                shown.run().is_moving() || in_flight.any(|message| message.lost.is_some())
-            } else {
-                in_flight.any(|message| !message.background && message.lost.is_none())
-            };
-            has_messages || shown.panels().cluster.is_animating()
-        })
+    pub(crate) fn is_worth_watching(&self) -> bool {
+        let mut shown = self.simulations();
+        shown.any(|shown| is_worth_watching(shown.run(), &shown.panels().cluster))
     }
 }

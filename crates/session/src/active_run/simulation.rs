@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::RequestId;
 use quorate_protocol_api::params::{ParamKind, ParamValue};
 use quorate_run::probe::Diagnosis;
 use quorate_run::{Run, RunPosition, first_new_violation};
 use quorate_sim::scenario::Scenario;
+use quorate_view::pace::Track;
 use quorate_view::rules::{StepRules, latest_step_rules, message_rules};
 use quorate_view::{InFlightMessage, Layers, in_flight_messages};
 
@@ -96,10 +97,6 @@ impl Simulation {
         self.probe_driver.is_busy(&self.run)
     }
 
-    pub(crate) fn has_actions_ahead(&self) -> bool {
-        self.run.cursor().next_action_index < self.run.schedule().len()
-    }
-
     pub(crate) fn caption_cache(&self) -> &CaptionCache {
         &self.captions
     }
@@ -120,6 +117,14 @@ impl Simulation {
 
     pub(super) fn run_mut(&mut self) -> &mut Run {
         &mut self.run
+    }
+
+    pub(super) fn track(&mut self, counter: Option<NodeId>) -> Track<'_> {
+        Track {
+            run: &mut self.run,
+            cluster: &self.panels.cluster,
+            counter,
+        }
     }
 
     pub(super) fn into_run(self) -> Run {
@@ -152,13 +157,15 @@ impl Simulation {
         let diagnosis = self.probe_driver.poll(&self.run, clock);
         let panels = &self.panels;
         let now = self.now();
+        let changes_with_time =
+            panels.cluster.is_animating() || panels.cluster.spotlight.is_momentary();
         let is_stale = self.run.revision() != panels.revision
             || diagnosis != panels.diagnosis
             || options.hidden != panels.hidden
             || options.hidden_layers != panels.cluster.hidden_layers
             || options.chosen_request != panels.chosen_request
             || now < panels.position.at
-            || (now > panels.position.at && panels.cluster.is_animating());
+            || (now > panels.position.at && changes_with_time);
         is_stale.then(|| self.rebuild_panels(options, diagnosis))
     }
 

@@ -2,7 +2,6 @@
 
 pub mod mode;
 pub mod narration;
-pub(crate) mod pacing;
 pub mod presentation;
 pub(crate) mod probe_driver;
 pub mod speed;
@@ -11,10 +10,10 @@ pub mod tour;
 
 use quorate_core::ids::Micros;
 use quorate_run::Deadline;
-use quorate_view::spotlight::Severity;
+use quorate_view::pace::Frame;
 
 use crate::{ActiveRun, Clock, PanelData, Simulation};
-use speed::{NetworkActivity, Speed, SpeedControl};
+use speed::{Speed, SpeedControl};
 pub use stop::Stop;
 
 /// Interval between updates of the inspector's countdowns.
@@ -25,12 +24,10 @@ const MAX_SPEED_PANEL_INTERVAL_MS: f64 = 100.0;
 /// Time the simulation may take per frame. If it needs more, playback slows down so that the frame
 /// rate does not.
 pub(crate) const FRAME_BUDGET_MS: f64 = 6.0;
-/// Number of steps per frame at maximum speed.
-const MAX_SPEED_STEPS: usize = 8;
-/// Real time within which playback reaches the next caption or the answer to a question.
-const MAX_WAIT_MS: f64 = 7_000.0;
-/// When playback speeds up to reach a caption or an answer, longer frames count as this long.
-const SLOW_FRAME_MS: f64 = 50.0;
+/// The simulated time that one frame covers at maximum speed, if its budget allows.
+const MAX_SPEED_STEP: Micros = Micros::from_millis(480);
+/// Longer frames are clamped, so that a tab returning from the background does not jump ahead.
+const MAX_FRAME_MS: f64 = 100.0;
 /// Real time in which the nodes slide to their places after a partition or a heal.
 const SLIDE_MS: f64 = 550.0;
 
@@ -75,63 +72,38 @@ impl Playback {
         frame_ms: f64,
         clock: Clock,
     ) {
-        let wait_duration = stop.map_or(Micros::ZERO, |stop| stop.wait);
-        let stop = stop.map(|stop| stop.at);
-        let stop = stop.into_iter().chain(active.hold_limit()).min();
-        let min_step =
-            Micros((wait_duration.0 as f64 * frame_ms.min(SLOW_FRAME_MS) / MAX_WAIT_MS) as u64);
-        let factor = active
-            .counterexample()
-            .map_or(1.0, |replay| replay.speed_factor(active.now()));
+        let limits = [
+            stop.map(|stop| stop.at),
+            active.hold_limit(),
+            active.next_caption_at(),
+        ];
+        let limit = limits.into_iter().flatten().min();
         let deadline = Deadline::after(FRAME_BUDGET_MS, clock);
-        let has_foreground_traffic = active.has_foreground_traffic();
-        let has_traffic = active.simulations().any(|run| !run.in_flight().is_empty());
-        let second = active.second();
-        let second_event = second.and_then(|second| second.run().next_event_at());
-        let paced_ms = self.speed_control.paced_frame_ms(frame_ms);
-        let paced_time = active.pacing().min_time(active.now(), paced_ms);
-        let next_caption = active.next_caption_at();
-        let is_manual = is_manual(active);
-
-        for _ in 0..MAX_SPEED_STEPS {
-            let now = active.now();
-            let events = [
-                active.run().next_event_at(),
-                second_event.filter(|at| *at > now),
-            ];
-            let next_event = events.into_iter().flatten().min();
-            let activity = NetworkActivity {
-                now,
-                // Time must reach the stop and the captions even if no events are left.
-                next_event: next_event.or(stop).or(next_caption),
-                has_foreground_traffic,
-                has_traffic,
-                is_manual,
-            };
-            let target = self.speed_control.next_time(frame_ms * factor, activity);
-            let target = target.max(now.saturating_add(min_step));
-            let target = target.max(paced_time);
-            let target = stop.map_or(target, |stop| target.min(stop));
-            let is_reached = active.advance_until(target, deadline);
-            if !is_reached || self.speed_control.speed != Speed::Max || deadline.has_passed() {
-                break;
-            }
+        let SpeedControl { speed, automatic } = self.speed_control;
+        if speed != Speed::Max {
+            let replay = active.counterexample();
+            active.play_frame(Frame {
+                duration_ms: frame_ms.clamp(0.0, MAX_FRAME_MS),
+                speed: speed.factor(),
+                is_automatic: automatic,
+                limit,
+                scripted_step: replay.and_then(|replay| replay.step_duration(active.now())),
+                deadline,
+            });
+        } else if !is_manual(active) || has_more_to_play(active) {
+            let until = active.now().saturating_add(MAX_SPEED_STEP);
+            active.advance_until(limit.map_or(until, |limit| until.min(limit)), deadline);
         }
         active.update_in_flight();
     }
 
     /// Returns `true` if [`Self::advance`] would not move time, and the panels have caught up.
     pub(crate) fn is_at_rest(&self, active: &ActiveRun) -> bool {
-        let has_event = |shown: &Simulation| shown.run().next_event_at().is_some();
-        let has_more_to_play = active.simulations().any(has_event)
-            || active.next_stop().is_some()
-            || active.next_caption_at().is_some()
-            || active.pacing().covers(active.now())
-            || active.may_hold()
-            || active.has_foreground_traffic();
+        let SpeedControl { speed, automatic } = self.speed_control;
+        let skips_idle_time = is_manual(active) || automatic && speed != Speed::Max;
         let is_shown = active.panels().revision == active.run().revision()
             && active.inspector_time() == active.now();
-        !has_more_to_play && is_shown && self.speed_control.rests_without_events(is_manual(active))
+        skips_idle_time && is_shown && !has_more_to_play(active) && !active.may_hold()
     }
 
     /// Returns `true` if the panels may be updated again.
@@ -157,29 +129,15 @@ impl Playback {
         }
         is_due
     }
+}
 
-    /// Starts a short period of slow motion if something was decided since `before`.
-    pub(crate) fn highlight_decision(&mut self, active: &ActiveRun, before: &PanelData) {
-        let panels = active.panels();
-        let status_changed = panels.status.lines.iter().any(|line| {
-            let severity = line.severity();
-            !matches!(severity, Severity::Neutral | Severity::Pending)
-                && before
-                    .status
-                    .lines
-                    .iter()
-                    .all(|line| line.severity() != severity)
-        });
-        let mut quorums = panels.cluster.spotlight.tallies.iter();
-        let decided =
-            quorums.any(|quorum| quorum.tally.is_decision() && quorum.since > before.position.at);
-        if (decided || status_changed)
-            && !active.is_under_load()
-            && self.speed_control.speed <= Speed::One
-        {
-            self.speed_control.start_slow_motion();
-        }
-    }
+fn has_more_to_play(active: &ActiveRun) -> bool {
+    let has_event = |shown: &Simulation| shown.run().next_event_at().is_some();
+    active.simulations().any(has_event)
+        || active.next_stop().is_some()
+        || active.next_caption_at().is_some()
+        || active.is_dwelling()
+        || active.is_worth_watching()
 }
 
 fn is_manual(active: &ActiveRun) -> bool {

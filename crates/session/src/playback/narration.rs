@@ -168,20 +168,11 @@ impl<'a> Narrator<'a> {
     /// Returns the current caption. Only those of a scenario file appear outside the projector view.
     pub(crate) fn caption(self, view: View) -> Option<Caption> {
         let active = self.active;
-        let mut now = active.now();
-        if view != View::Present && active.has_left_tour() {
-            return None;
-        }
-        if active.file_captions().is_empty() {
-            if view != View::Present {
-                return None;
-            }
-            // A generated caption is timed slightly after its event, so that the event's animation
-            // has ended.
-            now = now.saturating_add(ANIMATION_DURATION);
-        }
-        let captions = self.captions();
-        captions.iter().rfind(|caption| caption.at <= now).cloned()
+        let is_shown =
+            view == View::Present || !active.has_left_tour() && !active.file_captions().is_empty();
+        let captions = is_shown.then(|| self.captions())?;
+        let current = captions.iter().rfind(|caption| caption.at <= active.now());
+        current.cloned()
     }
 
     /// Returns the position among the stops of the run.

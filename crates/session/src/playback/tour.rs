@@ -8,19 +8,12 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_run::BranchId;
 use quorate_sim::scenario::file::Caption;
+use quorate_view::pace::reading_ms;
 use serde::{Deserialize, Serialize};
 
 use super::Stop;
 use super::speed::Speed;
 use crate::{ActiveRun, Edit, Player, Seek, View};
-
-/// Real time to read one byte of UTF-8. A Chinese character has three, and says about as much as
-/// three letters.
-const READING_MS_PER_BYTE: f64 = 35.0;
-const MIN_READING_MS: f64 = 1_500.0;
-const MAX_READING_MS: f64 = 5_000.0;
-/// Speedup of a long wait while at most heartbeats are in flight.
-const QUIET_FACTOR: f64 = 4.0;
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub struct Tour {
@@ -113,23 +106,9 @@ impl Player {
         self.active_run.play();
     }
 
-    /// Returns the next caption, notable event or conclusion, which one frame must not pass.
+    /// Returns the conclusion, which playback must not pass.
     pub(crate) fn tour_stop(&self) -> Option<Stop> {
-        let end = self.tour()?.end;
-        let now = self.active_run.now();
-        let events = self.narrator().generated();
-        let captions = self.active_run.file_captions().iter().chain(&*events);
-        let times = captions.map(|caption| caption.at);
-        let from = times.clone().filter(|at| *at <= now).max();
-        let to = times.filter(|at| *at > now).fold(end, Micros::min);
-
-        let mut stop = Stop::between(from.unwrap_or_default(), to);
-        let mut in_flight = self.active_run.in_flight().iter();
-        let is_quiet = in_flight.all(|message| message.background || message.lost.is_some());
-        let factor = if is_quiet { QUIET_FACTOR } else { 1.0 };
-        let factor = self.speed_control().paced_frame_ms(factor);
-        stop.wait = Micros((stop.wait.0 as f64 * factor) as u64);
-        Some(stop)
+        Some(Stop::at(self.tour()?.end))
     }
 
     /// Plays one frame of a tour. Returns `true` if the user has left it.
@@ -164,12 +143,9 @@ impl Player {
         let now = self.active_run.now();
         let mut captions = self.active_run.file_captions().iter();
         match captions.rfind(|caption| caption.at == now) {
-            Some(Caption { en, zh, .. }) => {
-                let (text, _) = with_fallback(self.lang(), en, zh);
-                (text.len() as f64 * READING_MS_PER_BYTE).clamp(MIN_READING_MS, MAX_READING_MS)
-            }
+            Some(Caption { en, zh, .. }) => reading_ms(with_fallback(self.lang(), en, zh).0),
             // The description stays on screen, so the run need not wait until it has been read.
-            None if now == Micros::ZERO => MIN_READING_MS,
+            None if now == Micros::ZERO => reading_ms(""),
             None => 0.0,
         }
     }

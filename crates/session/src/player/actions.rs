@@ -5,7 +5,6 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::Protocol as _;
-use quorate_run::Deadline;
 use quorate_sim::action::Action;
 
 use super::Player;
@@ -17,10 +16,6 @@ use crate::{
     Announcement, BrowserEffect, Edit, Intent, PendingTool, PointerMode, RequestKind, Selection,
     ToastKind, View,
 };
-
-/// The real time allowed for simulating ahead after an action. It is short because it delays the
-/// response to the click.
-const FORECAST_BUDGET_MS: f64 = 40.0;
 
 impl Player {
     /// Selects an object, or applies the current tool to it. While the user picks nodes, such as one
@@ -192,13 +187,6 @@ impl Player {
         if starts_playback && !active.is_asking() {
             active.play();
         }
-        // Under continuous load, there is no single result to wait for.
-        if !active.is_under_load() {
-            let forecast = active
-                .run()
-                .forecast(Deadline::after(FORECAST_BUDGET_MS, self.clock));
-            active.pace_for(&forecast);
-        }
     }
 
     /// Performs actions, and returns the notice about them, if any. On a prepared run, a presenter's
@@ -230,7 +218,7 @@ impl Player {
             return None;
         };
         // The action has made a second run start again.
-        self.active_run.sync_second_time(false, self.clock);
+        self.active_run.sync_second_time(self.clock);
         let run = self.active_run.focused().run();
         let tolerated = run.protocol().capabilities().max_byzantine;
         let liars = run

@@ -55,8 +55,7 @@ impl Player {
         if self.reduced_motion() {
             return self.jump_to(time);
         }
-        self.active_run
-            .play_to(Stop::between(self.active_run.now(), time));
+        self.active_run.play_to(Stop::at(time));
     }
 
     pub fn jump_to(&mut self, time: Micros) {

@@ -42,7 +42,7 @@ impl Player {
             self.toasts.tie_latest_to(active.subject_id());
             has_changed = true;
         }
-        active.sync_second_time(true, self.clock);
+        active.sync_second_time(self.clock);
         has_changed || active.next_caption_at() != next_caption
     }
 
@@ -126,7 +126,6 @@ impl Player {
         }
         if self.active_run.panels().position.step > before.position.step {
             self.active_run.follow_requests(&before.cluster);
-            self.playback.highlight_decision(&self.active_run, &before);
             if pauses_at_violation && self.active_run.pause_at_violation(&before) {
                 self.active_run.refresh_comparison(false, self.clock);
             }

@@ -139,6 +139,12 @@ impl Player {
         })
     }
 
+    /// Returns `true` if the caption is about an earlier picture, since there has been another action.
+    pub fn is_caption_outdated(&self) -> bool {
+        let caption = self.narrator().caption(self.view);
+        caption.is_some_and(|it| quorate_view::is_caption_outdated(self.active_run.run(), it.at))
+    }
+
     /// Returns `true` if nobody has prepared words for the run as it is now. A presentation then
     /// shows the status instead of captions, and does not count steps.
     pub fn is_live_demo(&self) -> bool {
@@ -162,7 +168,7 @@ impl Player {
             self.view == View::Explore
                 && self.waits_for_user()
                 && active.is_default_sandbox()
-                && !active.simulation().has_actions_ahead()
+                && !active.run().has_actions_ahead()
                 && !active.can_return_to_present()
         })
     }

@@ -53,7 +53,7 @@ impl Player {
         let active = &self.active_run;
         let may_hold = match active.mode() {
             PlaybackMode::Sandbox => active.constraints().leaves_user_free(),
-            PlaybackMode::WhatIf => !active.is_under_load(),
+            PlaybackMode::WhatIf => !active.run().is_under_load(),
             PlaybackMode::Counterexample | PlaybackMode::Prepared => false,
         };
         may_hold

@@ -11,8 +11,7 @@ use quorate_sim::action::Action;
 use quorate_view::{EventKind, EventSummary, retained_event};
 use serde::{Deserialize, Serialize};
 
-/// Playback is scaled so that the shortest step of the counterexample takes as long to watch as
-/// this much simulated time would take at normal speed.
+/// The shortest step of a counterexample is played like one hop. This is its duration at a speed factor of 1.
 const TARGET_STEP_DURATION: Micros = Micros::from_millis(50);
 const MIN_SPEED_FACTOR: f64 = 0.004;
 const MAX_SPEED_FACTOR: f64 = 2.0;
@@ -105,11 +104,10 @@ impl CounterexampleReplay {
         self.symptom.as_ref().filter(|symptom| symptom.at <= at)
     }
 
-    /// Returns the factor for the playback speed, which is 1 after the last step.
-    pub(crate) fn speed_factor(&self, at: Micros) -> f64 {
-        match self.captions.last() {
-            Some((last, _)) if at < *last => self.speed_factor,
-            _ => 1.0,
-        }
+    /// Returns the simulated time that playback takes for one hop, or `None` after the last step.
+    pub(crate) fn step_duration(&self, at: Micros) -> Option<Micros> {
+        let (last, _) = self.captions.last()?;
+        let duration = TARGET_STEP_DURATION.0 as f64 * self.speed_factor;
+        (at < *last).then_some(Micros(duration as u64))
     }
 }

@@ -15,6 +15,7 @@ use quorate_run::liveness::request_liveness;
 use quorate_run::record::{MarkerEvent, TraceMarker};
 use quorate_run::{PropertyStatus, Run, WriteFate, describe_action, endpoint_label};
 use quorate_sim::action::Action;
+use quorate_sim::observer::SimEvent;
 
 use super::GROUPING_WINDOW;
 use crate::history::message_detail;
@@ -103,11 +104,19 @@ fn stuck_requests(run: &mut Run) -> Vec<TimedHighlight> {
             let caption = msg!("narration.stalled", client = client, command = command);
             let highlight = Highlight::Other(caption);
             if highlights.iter().all(|known| known.highlight != highlight) {
+                let at = last_arrival(run, request.invoked_at, at).unwrap_or(at);
                 highlights.push(TimedHighlight { at, highlight });
             }
         }
     }
     highlights
+}
+
+/// Returns the time at which the last message in `from..=to` arrived.
+fn last_arrival(run: &Run, from: Micros, to: Micros) -> Option<Micros> {
+    let events = run.trace().events_between(from, to).map(|(_, event)| event);
+    let arrivals = events.filter(|event| matches!(event.kind, SimEvent::Arrived(_)));
+    arrivals.last().map(|event| event.at)
 }
 
 /// Returns the highlight for a trace marker, if any. Every node reports each decision, and only

@@ -83,11 +83,12 @@ pub fn narrate(
         groups.truncate(MAX_STOPS);
         groups.push(HighlightGroup { at, highlights });
     }
+    let has_blocks = !run.trace().blocks.mined.is_empty();
     let mut groups = groups.into_iter().peekable();
     let mut stops = Vec::new();
     while let Some(group) = groups.next() {
         let next_at = groups.peek().map_or(until, |next| next.at);
-        stops.push(group.into_stop(next_at));
+        stops.push(group.into_stop(next_at, has_blocks));
     }
     if stops.last().is_none_or(|last| last.at < until) {
         let captions = vec![msg!("narration.end")];
@@ -97,6 +98,12 @@ pub fn narrate(
         });
     }
     stops
+}
+
+/// Returns `true` if an action has changed the picture since a caption appeared at `since`.
+pub fn is_caption_outdated(run: &Run, since: Micros) -> bool {
+    let performed = &run.schedule()[..run.cursor().next_action_index];
+    performed.last().is_some_and(|action| action.at > since)
 }
 
 fn highlight_groups(run: &mut Run) -> Vec<HighlightGroup> {
@@ -153,18 +160,18 @@ impl HighlightGroup {
         }
     }
 
-    /// Places the stop after the effects have become visible, but before `next_at`.
-    fn into_stop(self, next_at: Micros) -> NarrationStop {
-        // A block needs time to reach the other nodes.
-        let has_block = self
-            .highlights
-            .iter()
-            .any(|highlight| matches!(highlight, Highlight::BlockMined(_)));
-        let settled = self.at.saturating_add(if has_block {
+    /// Places the stop at its last event. In a block tree, whose changes are animated, it comes after
+    /// their end, but before `next_at`.
+    fn into_stop(self, next_at: Micros, has_blocks: bool) -> NarrationStop {
+        let mut highlights = self.highlights.iter();
+        let delay = if highlights.any(|highlight| matches!(highlight, Highlight::BlockMined(_))) {
             BLOCK_PROPAGATION_TIME
-        } else {
+        } else if has_blocks {
             ANIMATION_DURATION
-        });
+        } else {
+            Micros::ZERO
+        };
+        let settled = self.at.saturating_add(delay);
         NarrationStop {
             at: settled.min(next_at.saturating_sub(Micros(1))).max(self.at),
             captions: self

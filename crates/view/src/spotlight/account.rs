@@ -12,7 +12,7 @@ use quorate_run::probe::Diagnosis;
 use quorate_run::{FateRecord, RequestState, Run, WriteFate, WritePosition};
 
 use super::tally::is_same_vote;
-use super::{Caveat, Commit, DiscardCause, RequestProgress, ShownTally, caveat};
+use super::{Caveat, Commit, DiscardCause, RequestProgress, ShownTally, caveat, first_round};
 
 /// Everything that the screen says about a request.
 #[derive(Clone, PartialEq, Debug)]
@@ -26,26 +26,67 @@ pub struct RequestAccount {
     /// Present if neither its client nor the nodes on its side know the outcome of a write. The
     /// screen then does not tell it either.
     pub doubt: Option<Doubt>,
+    /// It will be blocked, but the stage has yet to show that, so its liveness does not say so.
+    pub is_outcome_withheld: bool,
     /// Its most advanced attempt.
     pub(super) tally: Option<TallyView>,
 }
 
 impl RequestAccount {
-    pub(crate) fn new(
+    /// Returns the account of a request that says all that can be foreseen.
+    pub(crate) fn foreseen(
+        run: &Run,
+        state: RequestState,
+        diagnosis: Option<&Diagnosis>,
+    ) -> RequestAccount {
+        let liveness = request_liveness(run, &state, diagnosis);
+        RequestAccount::new(run, state, liveness, run.tally_for(state.id))
+    }
+
+    /// Returns the account of a request that agrees with the tallies that are `shown`.
+    pub(super) fn as_shown(
         run: &Run,
         state: RequestState,
         shown: &[ShownTally],
         diagnosis: Option<&Diagnosis>,
     ) -> RequestAccount {
+        let tally = quoted_tally(run, &state, shown);
+        let mut liveness = request_liveness(run, &state, diagnosis);
+        let is_outcome_withheld =
+            liveness.is_stuck() && first_round::is_under_way(run, &state, tally.as_ref());
+        if is_outcome_withheld {
+            liveness = RequestLiveness::Proceeding;
+        }
+        quote_shown_attempt(&mut liveness, shown, &run.components());
+        let mut account = RequestAccount::new(run, state, liveness, tally);
+        account.is_outcome_withheld = is_outcome_withheld;
+        let is_reply_awaited = !state.command.is_write()
+            && account.progress == RequestProgress::Waiting { node: None };
+        // At the event that completes a phase, the stage has not turned to the next one yet. The count of a
+        // read stays until the reply arrives.
+        if let (RequestProgress::Sent | RequestProgress::Waiting { .. }, Some(view)) =
+            (&account.progress, &account.tally)
+            && view.tally.outcome.is_success()
+            && (run.last_step() == Some(view.step) || is_reply_awaited)
+        {
+            account.progress = RequestProgress::Voting(view.clone());
+        }
+        account
+    }
+
+    fn new(
+        run: &Run,
+        state: RequestState,
+        liveness: RequestLiveness,
+        tally: Option<TallyView>,
+    ) -> RequestAccount {
         let components = run.components();
         let component = run.side_of(&state, &components);
-        let mut liveness = request_liveness(run, &state, diagnosis);
-        quote_shown_attempt(&mut liveness, shown, &components);
         let facts = Facts {
             run,
             state: &state,
             side: components[component],
-            tally: quoted_tally(run, &state, shown),
+            tally,
             liveness: &liveness,
         };
         RequestAccount {
@@ -53,6 +94,7 @@ impl RequestAccount {
             component,
             progress: facts.progress(),
             doubt: facts.doubt(),
+            is_outcome_withheld: false,
             tally: facts.tally,
             liveness,
             caveat: caveat::of_request(run, &state),

@@ -141,8 +141,47 @@ impl<'a> SideTallies<'a> {
             .or(Some(best))
     }
 
-    /// Returns the internal vote that is under way, or else the last one that ended.
+    /// Returns the count that the last event has won, until time moves on. That is an internal vote, or one
+    /// for the `request` in focus. If the event has won several, it is the last.
+    pub(super) fn just_won(&self, request: Option<RequestId>) -> Option<&'a TallyRecord> {
+        let run = self.run;
+        let is_now = run.position().at == run.cursor().world.now() && !run.is_manual();
+        let step = run.last_step().filter(|_| is_now)?;
+        run.trace().tallies.at_step(step).find(|record| {
+            let tally = &record.tally;
+            let is_followed = || match tally.request {
+                Some(id) if request == Some(id) => {
+                    let count = self.of_request(id);
+                    count.is_some_and(|count| count.tally.collector == tally.collector)
+                }
+                Some(_) => false,
+                None => !is_noop(record) && self.internal.iter().any(|it| it.step == step),
+            };
+            tally.outcome.is_success()
+                && !matches!(tally.subject, Subject::Replies { .. })
+                && is_followed()
+        })
+    }
+
+    /// Returns the internal vote to show. A new leader's no-op only completes its election, and takes
+    /// the place of that only if it cannot commit, or waits for the user in manual mode.
     pub(super) fn internal_vote(&self) -> Option<&'a TallyRecord> {
+        let vote = self.latest_internal_vote()?;
+        if !is_noop(vote)
+            || self.has_failed(vote)
+            || self.run.is_manual() && vote.tally.outcome.is_open()
+        {
+            return Some(vote);
+        }
+        let mut records = self.internal.iter().copied();
+        let earlier = records.find(|it| it.tally.outcome.is_success() && !is_noop(it));
+        let is_over = vote.tally.outcome.is_success();
+        let election = earlier.filter(|it| is_over || it.tally.collector == vote.tally.collector);
+        election.or(Some(vote))
+    }
+
+    /// Returns the internal vote that is under way, or else the last one that ended.
+    pub(super) fn latest_internal_vote(&self) -> Option<&'a TallyRecord> {
         let records = &self.internal;
         // The calls of a program neither win nor fail, so the latest one stands for them.
         if let Subject::Replies { .. } = records.first()?.tally.subject {
@@ -168,12 +207,7 @@ impl<'a> SideTallies<'a> {
             )
         };
         let unfinished = self.steadiest(later, |votes| votes.into_iter().max_by_key(rank));
-        // The no-op of a new leader only completes its election.
-        let is_noop = |record: &&TallyRecord| record.tally.subject.command() == Some(Command::Noop);
-        let mut successes = records.iter().copied().filter(is_success);
-        unfinished
-            .or_else(|| successes.find(|record| !is_noop(record)))
-            .or(last_success)
+        unfinished.or(last_success)
     }
 
     /// Returns whether all votes are in, and too few nodes can be reached for a quorum.
@@ -337,6 +371,10 @@ fn internal_attempts<'a>(tallies: &Tallies<'a>, nodes: NodeSet) -> Vec<&'a Tally
         .collect();
     records.sort_by_key(|record| Reverse(record.step));
     records
+}
+
+fn is_noop(record: &TallyRecord) -> bool {
+    record.tally.subject.command() == Some(Command::Noop)
 }
 
 /// Returns the node that first proposed a request's command to the others.

@@ -10,6 +10,7 @@ mod account;
 mod caveat;
 mod choice;
 mod condition;
+pub(crate) mod first_round;
 mod progress;
 mod quorum;
 mod scene;
@@ -46,6 +47,8 @@ pub struct Spotlight {
     pub requests: Vec<RequestAccount>,
     /// At most two for each side: that of its topic, and then a rival or an election under way.
     pub tallies: Vec<ShownTally>,
+    /// A vote that no client asked for and that can still succeed, whether or not a side shows it.
+    pub(crate) ongoing_vote: Option<TallyView>,
     /// What qualifies the last result of a client, for the clients that have such a result.
     pub caveats: Vec<(ClientId, Caveat)>,
     /// The votes that a decision takes now. There are several sizes if nodes disagree about the
@@ -65,11 +68,11 @@ impl Spotlight {
         let run = tallies.run;
         let diagnosis = assessor.diagnosis;
         let chosen = chosen.and_then(|id| run.request(id));
-        let (scenes, mut shown) = build_scenes(tallies, assessor, chosen);
+        let (scenes, mut shown, ongoing_vote) = build_scenes(tallies, assessor, chosen);
         let requests: Vec<RequestAccount> = scenes
             .iter()
             .filter_map(|scene| run.request(scene.request()?))
-            .map(|state| RequestAccount::new(run, state, &shown, diagnosis))
+            .map(|state| RequestAccount::as_shown(run, state, &shown, diagnosis))
             .collect();
         for tally in &mut shown {
             tally.adopt(&requests);
@@ -79,6 +82,7 @@ impl Spotlight {
             requests,
             quorum_sizes: quorum::sizes(run, &shown),
             tallies: shown,
+            ongoing_vote,
             caveats: caveat::of_all_clients(run),
             diagnosis: diagnosis.cloned(),
         }
@@ -130,18 +134,23 @@ impl Spotlight {
         tallies.find(|shown| shown.tally.request.is_none() && is_under_way(shown))
     }
 
+    /// Returns `true` if the spotlight changes as soon as time moves on, even without an event.
+    pub fn is_momentary(&self) -> bool {
+        self.scenes.iter().any(|scene| scene.is_momentary)
+    }
+
     pub fn caveat(&self, client: ClientId) -> Option<Caveat> {
         let found = self.caveats.iter().find(|(owner, _)| *owner == client);
         found.map(|(_, caveat)| *caveat)
     }
 }
 
-/// Returns the scene of each side, and the tallies of all of them.
+/// Returns the scene of each side, the tallies of all of them, and the [`Spotlight::ongoing_vote`].
 fn build_scenes(
     tallies: &Tallies,
     assessor: &Assessor,
     chosen: Option<RequestState>,
-) -> (Vec<Scene>, Vec<ShownTally>) {
+) -> (Vec<Scene>, Vec<ShownTally>, Option<TallyView>) {
     let run = tallies.run;
     let sides = assessor.sides;
     let lost = run.newly_lost_write();
@@ -150,6 +159,7 @@ fn build_scenes(
     let is_count_shared = assessor.info.counting == Some(Counting::EveryNode);
     let mut scenes = Vec::new();
     let mut all_shown = Vec::new();
+    let mut ongoing_vote = None;
     for (index, side) in sides.iter().enumerate() {
         let is_here = |request: &RequestState| {
             sides.len() == 1 || is_on_side(run, request, &attempts, sides, side)
@@ -161,6 +171,8 @@ fn build_scenes(
             requests: recent.iter().copied().filter(is_here).collect(),
             running: side.nodes.intersection(run.running_nodes()),
         };
+        let vote = builder.tallies.latest_internal_vote();
+        ongoing_vote = ongoing_vote.or(vote.map(|vote| tallies.view(vote)).filter(is_under_way));
         let (scene, shown) = builder.build(chosen.filter(is_here));
         scenes.push(scene);
         all_shown.extend(shown.into_iter().map(|shown| ShownTally {
@@ -168,7 +180,7 @@ fn build_scenes(
             ..shown
         }));
     }
-    (scenes, all_shown)
+    (scenes, all_shown, ongoing_vote)
 }
 
 /// A request belongs to the sides that have counted for it, or else to the one that handles it.

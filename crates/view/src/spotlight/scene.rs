@@ -4,16 +4,17 @@
 //! has blocked or unblocked, or the election that it has caused, and otherwise its present condition.
 //! No fault or repair displaces a lost write, a conflict or a violated guarantee. All other requests
 //! are left to the [row](crate::request_row). In manual mode, every delivery and timeout is an action,
-//! so a side shows the tally that has changed last.
+//! so a side shows the tally that has changed last. Otherwise, the event that wins a count shows that count,
+//! even if it also opens the next.
 
-use quorate_core::ids::NodeSet;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocol_api::tally::Subject;
+use quorate_protocol_api::tally::{Subject, TallyOutcome};
 use quorate_run::record::TallyRecord;
 use quorate_run::{RequestState, Run, WriteFate};
 
 use super::choice::SideTallies;
-use super::{Caveat, Condition, ShownTally, SideAvailability, caveat};
+use super::{Caveat, Condition, ShownTally, SideAvailability, TallyVerdict, caveat};
 use crate::request_row::MAX_LISTED_REQUESTS;
 
 /// What one side of the network shows.
@@ -22,6 +23,10 @@ pub struct Scene {
     pub topic: Topic,
     /// Present once there has been a fault, if the protocol's quorums are known.
     pub condition: Option<Condition>,
+    /// The side shows a count that the last event has won, and turns to the next one when time moves on.
+    pub is_momentary: bool,
+    /// The node that has won the election that the side shows, while it still leads.
+    pub winner: Option<NodeId>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -66,6 +71,18 @@ impl<'a> SceneBuilder<'a> {
     /// Returns the scene and its tallies, the most important first.
     pub(super) fn build(&self, chosen: Option<RequestState>) -> (Scene, Vec<ShownTally>) {
         let request = self.current_request();
+        if let Some(record) = self.just_won(request).filter(|_| chosen.is_none()) {
+            let topic = record
+                .tally
+                .request
+                .map_or(Topic::Vote, |id| Topic::Request {
+                    id,
+                    is_counted: true,
+                });
+            let records = [record].into_iter().chain(self.tallies.rival(record));
+            let shown = records.map(|record| self.tallies.show(record)).collect();
+            return self.scene(topic, shown, true);
+        }
         let vote = self.tallies.internal_vote();
         let (request, leading_vote) = match self.clicked_tally() {
             Some(record) => match record.tally.request {
@@ -95,8 +112,36 @@ impl<'a> SceneBuilder<'a> {
         let shown = records
             .into_iter()
             .map(|record| self.tallies.show(self.tallies.deciding_tally(record)));
-        let condition = self.condition;
-        (Scene { topic, condition }, shown.collect())
+        self.scene(topic, shown.collect(), false)
+    }
+
+    fn scene(
+        &self,
+        topic: Topic,
+        shown: Vec<ShownTally>,
+        is_momentary: bool,
+    ) -> (Scene, Vec<ShownTally>) {
+        let election = shown
+            .first()
+            .filter(|shown| topic == Topic::Vote && shown.verdict == TallyVerdict::Elected);
+        let winner = election.map(|shown| shown.tally.collector);
+        let scene = Scene {
+            topic,
+            condition: self.condition,
+            is_momentary,
+            winner: winner.filter(|node| self.run.newest_leader_among(self.running) == Some(*node)),
+        };
+        (scene, shown)
+    }
+
+    /// Returns the count that the last event has won, if the next one would otherwise hide it at once.
+    /// Nothing follows a commit, and nothing displaces a request that has gone wrong.
+    fn just_won(&self, request: Option<&RequestState>) -> Option<&'a TallyRecord> {
+        let record = self.tallies.just_won(request.map(|request| request.id))?;
+        let is_final =
+            record.tally.request.is_some() && record.tally.outcome == TallyOutcome::Committed;
+        let has_gone_wrong = request.is_some_and(|request| self.is_anomaly(request));
+        (!is_final && !has_gone_wrong).then_some(record)
     }
 
     /// In manual mode, returns the tally that has changed last, unless there has been a request, a

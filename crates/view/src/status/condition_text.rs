@@ -1,5 +1,6 @@
 //! Words the condition of a side as a line of the status.
 
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
 use super::Vocabulary;
@@ -8,6 +9,17 @@ use crate::spotlight::{Condition, SideAvailability};
 
 pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary) -> Wording {
     let role = vocabulary.leader;
+    let headline = match (condition.availability, condition.verdict(role)) {
+        (SideAvailability::Recovered(_) | SideAvailability::Violated(_), Some(verdict)) => {
+            return (sentence(condition.title()), sentence(verdict));
+        }
+        (_, verdict) => verdict.unwrap_or_else(|| msg!("status.degraded")),
+    };
+    (sentence(headline), describe_census(condition))
+}
+
+/// Says how many of a side's nodes are up.
+pub(super) fn describe_census(condition: &Condition) -> LocalizedMsg {
     let nodes = condition.running;
     let count = nodes.len();
     let total = if condition.has_non_voters {
@@ -15,7 +27,6 @@ pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary)
     } else {
         msg!("status.reachable.nodes", count = condition.voters)
     };
-    let sentence = |text| msg!("status.phase", name = text);
     let mut census = match (condition.is_partitioned, nodes.is_empty()) {
         (true, true) if condition.has_non_voters => msg!("status.census.side_no_voter"),
         (true, true) => msg!("status.census.side_down"),
@@ -43,12 +54,9 @@ pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary)
             count = condition.cut_links
         );
     }
-    let (headline, body) = match (condition.availability, condition.verdict(role)) {
-        (SideAvailability::Recovered(_) | SideAvailability::Violated(_), Some(verdict)) => {
-            (condition.title(), verdict)
-        }
-        (_, Some(verdict)) => (verdict, census),
-        (_, None) => (msg!("status.degraded"), census),
-    };
-    (sentence(headline), sentence(body))
+    sentence(census)
+}
+
+fn sentence(text: LocalizedMsg) -> LocalizedMsg {
+    msg!("status.phase", name = text)
 }

@@ -117,6 +117,7 @@ fn scene_line(
         Topic::Request { id, .. } => {
             let request = spotlight.account(id)?;
             let says_little = match request.progress {
+                _ if request.is_outcome_withheld => false,
                 RequestProgress::Sent
                 | RequestProgress::Held(_)
                 | RequestProgress::Waiting { .. } => cluster.sides.len() == 1,
@@ -131,9 +132,13 @@ fn scene_line(
                 .cloned();
             obstruction.or_else(|| Some(request_line(request)))
         }
+        Topic::Vote if let Some((winner, condition)) = scene.winner.zip(scene.condition) => {
+            Some(StatusLine::Elected { winner, condition })
+        }
         Topic::Vote
             if let Some(vote) = spotlight.first_tally(side)
-                && matches!(vote.verdict, TallyVerdict::Counting | TallyVerdict::Stored) =>
+                && (matches!(vote.verdict, TallyVerdict::Counting | TallyVerdict::Stored)
+                    || scene.is_momentary && vote.verdict == TallyVerdict::Reached) =>
         {
             Some(StatusLine::Vote(vote.view.clone()))
         }
@@ -318,6 +323,10 @@ pub(super) fn advice(
     properties: &[PropertyState],
 ) -> Option<Advice> {
     let diagnosis = cluster.spotlight.diagnosis.as_ref()?;
+    let mut shown = cluster.spotlight.requests.iter();
+    if shown.any(|request| request.is_outcome_withheld) {
+        return None;
+    }
     // No repair helps a request for which the client chose too few replicas.
     let mut obstacles = cluster
         .spotlight

@@ -19,7 +19,8 @@ pub(super) fn derive(run: &Run, cluster: &ClusterView, is_violated: bool) -> Sta
     if is_violated {
         return StatusKind::Violated;
     }
-    let obstruction = obstruction(run, cluster);
+    let ongoing_vote = cluster.spotlight.ongoing_vote.clone().map(StatusLine::Vote);
+    let obstruction = obstruction(run, cluster).or(ongoing_vote);
     let of_cluster = obstruction.as_ref().map(|line| match line {
         StatusLine::AllDown | StatusLine::Unavailable => StatusKind::Blocked,
         _ => StatusKind::Working,
@@ -28,7 +29,7 @@ pub(super) fn derive(run: &Run, cluster: &ClusterView, is_violated: bool) -> Sta
         return of_cluster.unwrap_or(StatusKind::Working);
     }
     let diagnosis = cluster.spotlight.diagnosis.as_ref();
-    let account = |state| RequestAccount::new(run, state, &[], diagnosis);
+    let account = |state| RequestAccount::foreseen(run, state, diagnosis);
     let requests: Vec<_> = run.reported_requests().into_iter().map(account).collect();
     let Some(request) = requests.iter().min_by_key(|request| rank(request)) else {
         let outage = lost_keys(cluster).map(|_| StatusKind::Blocked);

@@ -75,6 +75,11 @@ pub enum StatusLine {
     },
     /// The state of one side after the last fault or repair.
     Condition(Condition),
+    /// The same, if the side has elected a leader since.
+    Elected {
+        winner: NodeId,
+        condition: Condition,
+    },
     /// There are three or more sides, and none of them has a quorum.
     NoQuorumAnywhere,
     /// No node is running.
@@ -267,7 +272,9 @@ impl Status {
         let is_telling = self.lines.iter().any(|line| {
             matches!(
                 line,
-                StatusLine::Condition(_) | StatusLine::Request { doubt: Some(_), .. }
+                StatusLine::Condition(_)
+                    | StatusLine::Elected { .. }
+                    | StatusLine::Request { doubt: Some(_), .. }
             )
         });
         if is_asked || is_telling || self.severity() >= Severity::Failure {
@@ -330,7 +337,9 @@ impl StatusLine {
             | StatusLine::NoLeader
             | StatusLine::Vote(_)
             | StatusLine::Dissent(_) => Severity::Pending,
-            StatusLine::Condition(condition) => condition.severity(),
+            StatusLine::Condition(condition) | StatusLine::Elected { condition, .. } => {
+                condition.severity()
+            }
             StatusLine::Request { progress, .. } => progress.severity(),
             StatusLine::Violated { .. } => Severity::Violation,
         }

@@ -8,7 +8,7 @@ use quorate_protocol_api::tally::{Count, TallyOutcome};
 use quorate_protocol_api::view_model::TallyView;
 
 use super::brief_text::describe_briefly;
-use super::condition_text::describe_condition;
+use super::condition_text::{describe_census, describe_condition};
 use super::load_text::{describe_load, describe_outage};
 use super::reason_text::describe_doubt;
 use super::request_text::describe_progress;
@@ -145,6 +145,10 @@ pub(super) fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wordi
             msg!("status.idle.with_leader", node = *node, role = role),
         ),
         StatusLine::Condition(condition) => describe_condition(condition, vocabulary),
+        StatusLine::Elected { winner, condition } => (
+            msg!("status.idle.with_leader", node = *winner, role = role),
+            describe_census(condition),
+        ),
         StatusLine::NoQuorumAnywhere => (msg!("status.blocked"), msg!("status.no_side")),
         StatusLine::AllDown => (msg!("status.blocked"), msg!("status.all_down")),
         StatusLine::Unavailable => (msg!("status.blocked"), msg!("status.unavailable")),

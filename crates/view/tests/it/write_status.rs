@@ -143,19 +143,18 @@ fn read_is_reported_and_called_stale_if_it_has_missed_a_write() {
 }
 
 #[test]
-fn blocked_write_does_not_count_its_votes_while_they_arrive() {
+fn blocked_write_is_not_announced_before_its_votes_have_arrived() {
     let mut run = cluster(VOTE, 7);
     cut_off_leader(&mut run, 3);
     write(&mut run, B, 3);
+    let mut is_announced = false;
     for _ in 0..60 {
         wait(&mut run, 5);
-        let status = status(&run, &cluster_view(&run), &[]);
-        let text = status.to_plain_text(Lang::En);
-        assert!(
-            text.contains("only 3 nodes") || text.contains("only 3 of 7"),
-            "{text}"
-        );
+        let text = status(&run, &cluster_view(&run), &[]).to_plain_text(Lang::En);
+        is_announced = text.contains("Blocked");
+        assert_eq!(is_announced, text.contains("3 of 7 votes"), "{text}");
     }
+    assert!(is_announced);
 }
 
 #[test]
@@ -218,7 +217,7 @@ fn refusal_or_a_missing_leader_is_explained() {
 fn healing_is_advised_only_while_it_rescues_the_write() {
     for (setup, nodes, minority) in [(("raft", &[][..]), 5, 2), (("kafka_isr", &[][..]), 3, 1)] {
         let mut was_advised = Vec::new();
-        for millis in [200, 2_900, 10_000] {
+        for millis in [400, 2_900, 10_000] {
             let mut run = cluster(setup, nodes);
             cut_off_leader(&mut run, minority);
             write(&mut run, B, 2);

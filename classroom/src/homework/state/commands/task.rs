@@ -2,7 +2,6 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_grader::task::CheckVerdict;
-use quorate_run::Forecast;
 use quorate_session::BrowserEffect;
 use quorate_session::jobs::JobId;
 use quorate_session::playback::Stop;
@@ -120,11 +119,6 @@ impl Controller<'_> {
             self.player.active_run.pause();
             self.player.replay_to(replay.at);
         } else {
-            let forecast = Forecast {
-                results: vec![replay.at],
-                end: Some(replay.at),
-            };
-            self.player.active_run.pace_for(&forecast);
             self.player.active_run.play_to(Stop::at(replay.at));
         }
         Ok(())

@@ -11,13 +11,12 @@ mod steps;
 pub(super) mod text;
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::NodeSet;
-use quorate_view::flow::{Chart, ChartFocus, Tone};
-use quorate_view::{ClusterView, ShownTally};
+use quorate_view::ShownTally;
+use quorate_view::flow::{Chart, Tone};
 
 use super::marks::Fill;
 use super::node::NodePainter;
-use super::{Ripple, ShapeGroup, client};
+use super::{ShapeGroup, client};
 use crate::layout::StageLayout;
 use crate::layout::flow::{ChartLayout, FlowLayout};
 use crate::picture::ColorToken;
@@ -78,31 +77,6 @@ pub(super) fn draw(nodes: &NodePainter, flow: &FlowLayout) -> Vec<ShapeGroup> {
         groups.extend(diamond.unwrap_or_else(|| nodes.draw(node, Fill::Empty)));
     }
     groups
-}
-
-/// Returns the rings that spread from the deciding voters and the result of each chart
-/// that has reached its quorum.
-pub(super) fn ripples(
-    cluster: &ClusterView,
-    layout: &StageLayout,
-    flow: &FlowLayout,
-) -> Vec<Ripple> {
-    let of_chart = |places: &ChartLayout| {
-        let chart = cluster.chart(places.side, ChartFocus::default())?;
-        let (shown, Fill::Solid(color)) = (chart.count.tally()?, fill(chart.count.tone)) else {
-            return None;
-        };
-        let voters: NodeSet = shown.tally.counted_voters().intersection(places.nodes);
-        let discs = voters.iter().filter_map(|node| layout.node(node)).collect();
-        Some(Ripple::of_diamonds(
-            shown.since,
-            color,
-            discs,
-            flow.diamond,
-            places.result,
-        ))
-    };
-    flow.charts.iter().filter_map(of_chart).collect()
 }
 
 /// Returns the fill of a box or diamond.

@@ -18,7 +18,6 @@ use quorate_view::status::Advice;
 
 use super::Transport;
 use crate::playback::FRAME_BUDGET_MS;
-use crate::playback::pacing::Pacing;
 use crate::{Clock, PanelData, Simulation};
 
 /// A pause that lasts until the user acts or resumes playback.
@@ -136,7 +135,7 @@ impl Transport {
             HoldState::Clear => HoldState::Clear,
             // A clicker has stops of its own.
             _ if self.requested_stop().is_some() => HoldState::Unplanned,
-            HoldState::Unplanned | HoldState::Disabled if !simulation.has_actions_ahead() => {
+            HoldState::Unplanned | HoldState::Disabled if !simulation.run().has_actions_ahead() => {
                 start_search(simulation.run(), now, clock)
             }
             HoldState::Searching(search) => continue_search(search, clock),
@@ -164,10 +163,7 @@ impl Transport {
         let now = run.position().at;
         self.hold_plan.unfinished_repair = None;
         match standstill.timeouts.last() {
-            Some(&(_, last)) if last > now => {
-                self.pacing = Pacing::waiting(now, last);
-                start_search(run, last, clock)
-            }
+            Some(&(_, last)) if last > now => start_search(run, last, clock),
             _ => HoldState::Clear,
         }
     }

@@ -6,10 +6,10 @@
 mod hold;
 
 use quorate_core::ids::Micros;
+use quorate_view::pace::Pace;
 use serde::{Deserialize, Serialize};
 
 use crate::playback::Stop;
-use crate::playback::pacing::Pacing;
 use crate::playback::tour::Tour;
 pub use hold::Hold;
 use hold::HoldPlan;
@@ -17,8 +17,7 @@ use hold::HoldPlan;
 #[derive(Default)]
 pub(super) struct Transport {
     motion: Motion,
-    /// Lower bounds on the speed, so that the result of the user's last action appears soon.
-    pacing: Pacing,
+    pace: Pace,
     hold_plan: HoldPlan,
     /// Set in a prepared run that has a conclusion.
     tour: Option<Tour>,
@@ -71,6 +70,7 @@ impl Transport {
 
     pub(super) fn pause(&mut self) {
         self.motion = Motion::Paused;
+        self.pace.rest();
     }
 
     pub(super) fn requested_stop(&self) -> Option<Stop> {
@@ -107,12 +107,12 @@ impl Transport {
         }
     }
 
-    pub(super) fn pacing(&self) -> &Pacing {
-        &self.pacing
+    pub(super) fn is_dwelling(&self) -> bool {
+        self.pace.is_dwelling()
     }
 
-    pub(super) fn set_pacing(&mut self, pacing: Pacing) {
-        self.pacing = pacing;
+    pub(super) fn pace_mut(&mut self) -> &mut Pace {
+        &mut self.pace
     }
 
     pub(super) fn tour(&self) -> Option<Tour> {
@@ -123,11 +123,11 @@ impl Transport {
         self.tour = tour;
     }
 
-    /// Forgets all that was planned for one course of events: the stop, the pacing and the hold.
+    /// Forgets all that was planned for one course of events: the stop, the pace and the hold.
     pub(super) fn forget_plans(&mut self) {
         self.release_stop();
         self.release_rest();
-        self.pacing = Pacing::default();
+        self.pace = Pace::default();
         self.hold_plan = HoldPlan::default();
     }
 

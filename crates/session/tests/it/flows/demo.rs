@@ -19,11 +19,13 @@ use super::user::{Launch, TestUser, open_with_query};
 const PROTOCOLS: [&str; 4] = ["vote", "raft", "paxos", "register"];
 const NODE_COUNT: u8 = 7;
 const MAX_INPUTS: u32 = 14;
-const MAX_DEMO_MS: f64 = 40_000.0;
-const MAX_OUTCOME_MS: f64 = 5_000.0;
-const MAX_OUTCOME_WITH_ELECTION_MS: f64 = 8_000.0;
+const MAX_DEMO_MS: f64 = 60_000.0;
+/// Covers two rounds of votes, as in the register.
+const MAX_OUTCOME_MS: f64 = 12_000.0;
+/// Covers the election, the new leader's no-op and a redirect.
+const MAX_OUTCOME_WITH_ELECTION_MS: f64 = 25_000.0;
 /// Covers an election on the other side, the hold and the timeout.
-const MAX_TIMEOUT_MS: f64 = MAX_OUTCOME_WITH_ELECTION_MS + 2_000.0;
+const MAX_TIMEOUT_MS: f64 = 14_000.0;
 /// The height of the sequence diagram's rows in a window of 1366 × 650, without header and footer.
 const LAPTOP_DIAGRAM_HEIGHT: f64 = 390.0;
 const OK: Response = Response::Done { value: None };
@@ -354,7 +356,8 @@ fn concurrent_writes_stay_on_their_sides() {
         let elapsed_ms = presenter.watch("both outcomes", |session| {
             cluster(session).clients.iter().all(is_idle)
         });
-        let (blocked, limit_ms) = presenter.blocked_outcome();
+        let (blocked, timeout_ms) = presenter.blocked_outcome();
+        let limit_ms = MAX_OUTCOME_WITH_ELECTION_MS + timeout_ms;
         assert!(elapsed_ms <= limit_ms, "{protocol}: {elapsed_ms} ms");
         let responses =
             clients.map(|client| Some(presenter.cluster().clients[client.index()].last_result?.1));

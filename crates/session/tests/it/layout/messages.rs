@@ -25,7 +25,7 @@ fn watch_labels(demo: &mut Demo, area: DrawingArea) -> BTreeSet<String> {
         demo.wait(3);
         let cluster = cluster_view(&demo.run);
         let layout = area.layout(&cluster, LayoutName::Ring);
-        let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En, true);
+        let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En);
         in_flight_messages(&demo.run, &mut in_flight);
         in_flight.retain(|message| !message.background);
         for shape in &frame.moving.picture.shapes {
@@ -103,7 +103,7 @@ fn votes_are_amber_in_a_large_cluster_too() {
         demo.wait(5);
         let cluster = cluster_view(&demo.run);
         let layout = LAPTOP.layout(&cluster, LayoutName::Ring);
-        let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En, true);
+        let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En);
         colors.extend(
             frame
                 .moving

@@ -93,7 +93,7 @@ fn messages_do_not_cross_the_crack() {
     let mut furthest = 0.0;
     for _ in 0..300 {
         demo.wait(1);
-        let frame = StageFrame::draw(&demo.run, &cluster_view(&demo.run), &layout, Lang::En, true);
+        let frame = StageFrame::draw(&demo.run, &cluster_view(&demo.run), &layout, Lang::En);
         let positions = frame.moving.positions.iter();
         furthest = positions
             .map(|(_, position)| position.x)

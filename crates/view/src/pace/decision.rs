@@ -1,0 +1,65 @@
+//! Recognizes the event that decides a count on the stage.
+
+use quorate_core::ids::NodeId;
+use quorate_core::op::RequestId;
+use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome};
+use quorate_run::Run;
+
+use crate::ShownTally;
+use crate::cluster::spotlight_at_cursor;
+use crate::spotlight::TallyVerdict;
+
+#[derive(Clone, Copy)]
+pub(super) enum Decision {
+    Won,
+    /// The count for this request, or else an election, can no longer succeed.
+    Lost(Option<RequestId>),
+}
+
+impl Decision {
+    /// Returns what the last event has decided. Where every node counts, only the count on the stage
+    /// matters, which is that of `counter` if it has one.
+    pub(super) fn at_cursor(run: &Run, counter: Option<NodeId>) -> Option<Decision> {
+        let step = run.last_step().filter(|_| !run.is_manual())?;
+        let history = &run.trace().tallies;
+        // Few events decide anything, and the spotlight is too expensive for the others.
+        let mut changed = history.at_step(step).map(|record| &record.tally);
+        if !changed.any(may_be_decided) && history.stalls_at(step).next().is_none() {
+            return None;
+        }
+        let spotlight = spotlight_at_cursor(run);
+        spotlight.tallies.iter().find_map(|shown| {
+            let chosen = counter.and_then(|node| shown.as_counted_by(node));
+            Decision::of(run, chosen.as_ref().unwrap_or(shown), step)
+        })
+    }
+
+    fn of(run: &Run, shown: &ShownTally, step: u64) -> Option<Decision> {
+        let tally = &shown.tally;
+        // A program does not say how many replies it needs.
+        if matches!(tally.subject, Subject::Replies { .. }) {
+            return None;
+        }
+        if tally.outcome.is_success() {
+            return (shown.step == step).then_some(Decision::Won);
+        }
+        let mut stalls = run.trace().tallies.stalls_at(step);
+        let has_just_ended = stalls.any(|stalled| stalled.is_same_attempt(tally))
+            || shown.step == step && may_be_decided(tally);
+        let is_lost = matches!(
+            shown.verdict,
+            TallyVerdict::NoQuorum
+                | TallyVerdict::Rejected
+                | TallyVerdict::Outvoted
+                | TallyVerdict::InDoubt
+        );
+        (has_just_ended && is_lost).then_some(Decision::Lost(tally.request))
+    }
+}
+
+/// Returns whether the votes themselves may have settled a count, as opposed to a timeout or a crash.
+fn may_be_decided(tally: &Tally) -> bool {
+    tally.outcome.is_success()
+        || tally.outcome == TallyOutcome::Rejected
+        || tally.outcome.is_open() && tally.is_outvoted()
+}

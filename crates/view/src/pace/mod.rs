@@ -1,0 +1,294 @@
+//! How fast a run is played, on the page and in exported animations.
+//!
+//! While a message that the stage follows is in flight, a typical hop takes a second. When a count on
+//! the stage is won or lost, playback *dwells*: it stands still at the deciding event. Anything else is a
+//! *wait*, which is fast-forwarded, and the faster the longer it lasts. Traffic that goes on and on without
+//! a decision gradually becomes a wait too.
+
+mod decision;
+mod traffic;
+
+use quorate_core::ids::{Micros, NodeId};
+use quorate_core::op::RequestId;
+use quorate_run::{Deadline, Run};
+use quorate_sim::observer::SimEvent;
+
+use crate::ClusterView;
+use decision::Decision;
+use traffic::Traffic;
+pub(crate) use traffic::is_slow;
+
+/// The real time that a typical hop takes at normal speed.
+const HOP_MS: f64 = 1_000.0;
+/// The real time for which playback stands still at a decision.
+const DWELL_MS: f64 = 1_200.0;
+/// There is no dwell at this speed or more.
+const DWELL_SPEED_LIMIT: f64 = 4.0;
+
+/// The speedup with which a wait begins.
+const MIN_WAIT_SPEEDUP: f64 = 4.0;
+/// The real time in which the speedup of a wait grows by a factor of e.
+const WAIT_GROWTH_MS: f64 = 330.0;
+/// The real time for which messages are followed after an action or a decision. Continuous load gets none.
+const PATIENCE_MS: f64 = 12_000.0;
+/// The real time in which playback then gets faster by a factor of e.
+const HURRY_GROWTH_MS: f64 = 1_400.0;
+const MAX_SPEEDUP: f64 = 4_096.0;
+
+/// Real time to read one byte of UTF-8, for 200 words a minute. A Chinese character has three bytes, and
+/// says about as much as three letters.
+const READING_MS_PER_BYTE: f64 = 50.0;
+const MIN_READING_MS: f64 = 1_500.0;
+
+/// The state that playback keeps between frames. It starts afresh whenever other code moves the cursor.
+#[derive(Clone, Debug)]
+pub struct Pace {
+    /// The first run's change counter after the last frame.
+    revision: u64,
+    /// The real time that is left of the dwell.
+    dwell_ms: f64,
+    wait_speedup: f64,
+    /// The real time for which messages have been followed since the last action or decision.
+    followed_ms: f64,
+    /// The speedup of traffic that has exhausted the [patience](PATIENCE_MS).
+    hurry: f64,
+    /// The requests whose counts were lost since the last action. `None` stands for the elections.
+    losses: Vec<Option<RequestId>>,
+}
+
+/// A cluster that is being played. A comparison has two, whose cursors are at the same time.
+pub struct Track<'a> {
+    pub run: &'a mut Run,
+    /// A recent view of the run.
+    pub cluster: &'a ClusterView,
+    /// Where every node counts, the node whose count the user has put on the stage.
+    pub counter: Option<NodeId>,
+}
+
+/// The conditions under which one frame is played.
+#[derive(Clone, Copy)]
+pub struct Frame {
+    pub duration_ms: f64,
+    /// The speed that the user has chosen, as a multiple of the normal one.
+    pub speed: f64,
+    /// Without this, there are no dwells, and only manual mode has waits.
+    pub is_automatic: bool,
+    /// The time that playback is heading for, and must not pass.
+    pub limit: Option<Micros>,
+    /// Takes the place of the typical hop while a counterexample delivers the messages.
+    pub scripted_step: Option<Micros>,
+    /// When to stop simulating. Playback then slows down, so that the frame rate does not.
+    pub deadline: Deadline,
+}
+
+/// Why a frame ends early, from the least to the most important.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Interruption {
+    /// There is a message to follow, or no event left to wait for.
+    EndOfWait,
+    Action,
+    Decision,
+}
+
+impl Default for Pace {
+    fn default() -> Pace {
+        Pace {
+            revision: 0,
+            dwell_ms: 0.0,
+            wait_speedup: MIN_WAIT_SPEEDUP,
+            followed_ms: 0.0,
+            hurry: 1.0,
+            losses: Vec::new(),
+        }
+    }
+}
+
+impl Pace {
+    /// Plays one frame.
+    pub fn advance(&mut self, tracks: &mut [Track], frame: Frame) {
+        if tracks[0].run.revision() != self.revision {
+            *self = Pace::default();
+        }
+        if self.is_dwelling() {
+            self.dwell_ms -= frame.duration_ms * frame.speed.max(1.0);
+        } else if let Some(leg) = self.plan(tracks, frame) {
+            self.play(tracks, frame, leg);
+        }
+        self.revision = tracks[0].run.revision();
+    }
+
+    pub fn is_dwelling(&self) -> bool {
+        self.dwell_ms > 0.0
+    }
+
+    /// Ends the dwell, and returns the real time that it would still have taken.
+    pub fn end_dwell(&mut self) -> f64 {
+        std::mem::take(&mut self.dwell_ms).max(0.0)
+    }
+
+    /// Notes a pause, after which playback continues at once and at its normal speed.
+    pub fn rest(&mut self) {
+        *self = Pace {
+            revision: self.revision,
+            losses: std::mem::take(&mut self.losses),
+            ..Pace::default()
+        };
+    }
+
+    /// Returns how far the frame should go, or `None` if time stands still.
+    fn plan(&mut self, tracks: &[Track], frame: Frame) -> Option<Leg> {
+        let now = tracks[0].run.position().at;
+        if frame.limit.is_some_and(|limit| limit <= now) {
+            return Some(Leg::to(now));
+        }
+        let traffic = || {
+            let tracks = tracks.iter();
+            tracks.map(|track| Traffic::new(track.run, track.cluster, frame.scripted_step))
+        };
+        let is_adaptive = frame.is_automatic || tracks.iter().all(|track| track.run.is_manual());
+        let is_wait = is_adaptive && !traffic().any(|traffic| traffic.is_worth_watching());
+        let has_event = tracks.iter().any(|it| it.run.next_event_at().is_some());
+        if is_wait && !has_event && frame.limit.is_none() {
+            return None;
+        }
+
+        let is_awaited = frame.limit.is_some() || traffic().any(|traffic| traffic.awaits_result());
+        let real_ms = frame.duration_ms * frame.speed;
+        if is_wait && (is_awaited || !traffic().any(|traffic| traffic.has_heartbeats())) {
+            self.wait_speedup = grown(self.wait_speedup, real_ms / WAIT_GROWTH_MS);
+        } else {
+            self.wait_speedup = MIN_WAIT_SPEEDUP;
+        }
+        if !is_awaited || !frame.is_automatic {
+            self.hurry = 1.0;
+        } else if !is_wait {
+            self.followed_ms += real_ms;
+            if self.followed_ms > PATIENCE_MS || tracks[0].run.is_under_load() {
+                self.hurry = grown(self.hurry, real_ms / HURRY_GROWTH_MS);
+            }
+        }
+
+        let speedup = self.hurry * if is_wait { self.wait_speedup } else { 1.0 };
+        let hop = traffic().map(|traffic| traffic.hop).max()?;
+        let step = hop.0 as f64 * real_ms / HOP_MS * speedup.min(MAX_SPEEDUP);
+        let until = now.saturating_add(Micros(step.ceil() as u64));
+        Some(Leg {
+            until: frame.limit.map_or(until, |limit| until.min(limit)),
+            is_wait,
+            is_aimless: !is_awaited,
+        })
+    }
+
+    fn play(&mut self, tracks: &mut [Track], frame: Frame, leg: Leg) {
+        let revisions = |tracks: &[Track]| tracks.iter().map(|it| it.run.revision()).sum::<u64>();
+        let revisions_before = revisions(tracks);
+        let interruption = loop {
+            // Neither of two clusters may pass an event that interrupts the other.
+            let events = tracks.iter().filter_map(|track| track.run.next_event_at());
+            let until = match tracks.len() {
+                1 => leg.until,
+                _ => events.fold(leg.until, Micros::min),
+            };
+            let mut interruption = None;
+            for track in tracks.iter_mut() {
+                interruption =
+                    interruption.max(self.play_track(track, frame, Leg { until, ..leg }));
+            }
+            if interruption.is_some() || until == leg.until || frame.deadline.has_passed() {
+                break interruption;
+            }
+        };
+        if interruption >= Some(Interruption::Action) {
+            self.rest();
+        }
+        if interruption == Some(Interruption::Decision) {
+            self.dwell_ms = DWELL_MS;
+        }
+        // Periodic timers must not make an idle cluster ever faster.
+        if leg.is_aimless && revisions(tracks) != revisions_before {
+            self.wait_speedup = MIN_WAIT_SPEEDUP;
+        }
+    }
+
+    fn play_track(&mut self, track: &mut Track, frame: Frame, leg: Leg) -> Option<Interruption> {
+        let may_dwell =
+            frame.is_automatic && frame.speed < DWELL_SPEED_LIMIT && !track.run.is_under_load();
+        let (cluster, counter) = (track.cluster, track.counter);
+        let mut interruption = None;
+        track.run.advance_unless(leg.until, frame.deadline, |run| {
+            let is_action = is_after_action(run);
+            if is_action {
+                self.losses.clear();
+            }
+            // A stop includes all events of its time, however it is reached.
+            let now = run.position().at;
+            if frame.limit == Some(now) && run.next_event_at() == Some(now) {
+                return false;
+            }
+            let traffic = Traffic::new(run, cluster, frame.scripted_step);
+            let ends_wait = || {
+                run.next_event_at().is_none() && frame.limit.is_none() || traffic.has_just_started()
+            };
+            interruption = if may_dwell && self.is_news(Decision::at_cursor(run, counter), &traffic)
+            {
+                Some(Interruption::Decision)
+            } else if is_action && frame.is_automatic {
+                Some(Interruption::Action)
+            } else {
+                (leg.is_wait && ends_wait()).then_some(Interruption::EndOfWait)
+            };
+            interruption.is_some()
+        });
+        interruption
+    }
+
+    /// Returns `true` for a decision other than a repeated loss.
+    fn is_news(&mut self, decision: Option<Decision>, traffic: &Traffic) -> bool {
+        match decision {
+            Some(Decision::Won) => true,
+            Some(Decision::Lost(request)) if !self.losses.contains(&request) => {
+                self.losses.push(request);
+                !traffic.has_just_retried()
+            }
+            Some(Decision::Lost(_)) | None => false,
+        }
+    }
+}
+
+/// The simulated time that one frame sets out to cover.
+#[derive(Clone, Copy)]
+struct Leg {
+    until: Micros,
+    is_wait: bool,
+    /// Nothing in particular is expected to happen.
+    is_aimless: bool,
+}
+
+impl Leg {
+    fn to(until: Micros) -> Leg {
+        Leg {
+            until,
+            is_wait: false,
+            is_aimless: false,
+        }
+    }
+}
+
+/// Returns `true` if something moves that the stage follows.
+pub fn is_worth_watching(run: &Run, cluster: &ClusterView) -> bool {
+    Traffic::new(run, cluster, None).is_worth_watching()
+}
+
+/// Returns the real time for which playback rests so that `text` can be read.
+pub fn reading_ms(text: &str) -> f64 {
+    (text.len() as f64 * READING_MS_PER_BYTE).max(MIN_READING_MS)
+}
+
+fn grown(speedup: f64, growth: f64) -> f64 {
+    (speedup * (1.0 + growth)).min(MAX_SPEEDUP)
+}
+
+fn is_after_action(run: &Run) -> bool {
+    let event = run.last_step().and_then(|step| run.trace().event(step));
+    event.is_some_and(|event| matches!(event.kind, SimEvent::Action(_)))
+}

@@ -1,0 +1,214 @@
+//! Tells the messages that the stage follows from those that are only waited for.
+
+use quorate_core::ids::{Endpoint, Micros, NodeId};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_run::Run;
+use quorate_run::record::RecordedMessage;
+use quorate_sim::delay::{Delay, MAX_DELAY};
+use quorate_sim::manual::DELIVERY_TIME;
+use quorate_sim::observer::SimEvent;
+
+use crate::cluster::{MAX_MESSAGES_SEARCHED, first_message_of, message_kind};
+use crate::spotlight::first_round::ancestors;
+use crate::spotlight::{Scene, SideAvailability};
+use crate::{ClusterView, in_flight_messages};
+
+/// A message that takes more than this many typical hops is waited for.
+const MAX_FOLLOWED_HOPS: u64 = 3;
+/// How long after a fault or a repair the cluster is expected to recover.
+const RECOVERY_TIME: Micros = Micros::from_millis(10_000);
+
+/// The messages in flight at a run's cursor.
+pub(super) struct Traffic<'a> {
+    run: &'a Run,
+    cluster: &'a ClusterView,
+    /// The simulated time that counts as a typical hop.
+    pub hop: Micros,
+    /// Actions deliver the messages, so their delays mean nothing.
+    is_scripted: bool,
+}
+
+impl<'a> Traffic<'a> {
+    pub(super) fn new(
+        run: &'a Run,
+        cluster: &'a ClusterView,
+        scripted_step: Option<Micros>,
+    ) -> Traffic<'a> {
+        Traffic {
+            run,
+            cluster,
+            hop: scripted_step.unwrap_or_else(|| typical_hop(run)),
+            is_scripted: scripted_step.is_some()
+                || awaits_deliveries(run) && run.has_actions_ahead(),
+        }
+    }
+
+    /// Returns `true` if something moves that the stage follows.
+    pub(super) fn is_worth_watching(&self) -> bool {
+        if self.cluster.is_animating() {
+            return true;
+        }
+        if !self.run.is_manual() {
+            let mut in_flight = self.in_flight();
+            return in_flight.any(|message| self.is_followed(message));
+        }
+        // The user has chosen every message, and the cross of a lost one must fade before time rests.
+        let mut drawn = Vec::new();
+        in_flight_messages(self.run, &mut drawn);
+        self.run.is_moving() || drawn.iter().any(|message| message.lost.is_some())
+    }
+
+    /// Returns `true` if the last event has sent a message that the stage follows.
+    pub(super) fn has_just_started(&self) -> bool {
+        let run = self.run;
+        let Some(step) = run.last_step() else {
+            return false;
+        };
+        (first_message_of(run, step)..run.messages_sent()).any(|number| {
+            let message = run.trace().message(number);
+            message.is_some_and(|message| self.is_followed(message))
+        })
+    }
+
+    /// Returns `true` if the last event is the arrival of a retry that changes nothing.
+    pub(super) fn has_just_retried(&self) -> bool {
+        let trace = self.run.trace();
+        let event = self.run.last_step().and_then(|step| trace.event(step));
+        let Some(&SimEvent::Arrived(number)) = event.map(|event| &event.kind) else {
+            return false;
+        };
+        let message = trace.message(number);
+        message.is_some_and(|message| self.is_futile(message))
+    }
+
+    pub(super) fn has_heartbeats(&self) -> bool {
+        let mut in_flight = self.in_flight();
+        in_flight.any(|message| message_kind(self.run, message).1)
+    }
+
+    /// Returns `true` if there is something to wait for: a planned action, an answer or a recovery.
+    pub(super) fn awaits_result(&self) -> bool {
+        let run = self.run;
+        if run.is_under_load() {
+            return false;
+        }
+        let mut clients = run.cursor().world.clients.iter();
+        let mut scenes = self.cluster.spotlight.scenes.iter();
+        run.has_actions_ahead()
+            || clients.any(|sim_client| sim_client.client.pending.is_some())
+            || scenes.any(|scene| self.is_recovering(scene))
+    }
+
+    fn is_recovering(&self, scene: &Scene) -> bool {
+        let Some(condition) = scene.condition.filter(|it| !it.is_blocked()) else {
+            return false;
+        };
+        let changed_at = self.run.cursor().monitor.last_action_applied_at;
+        let is_incomplete = match condition.availability {
+            SideAvailability::Recovered(spread) => {
+                spread.is_some_and(|it| it.holders < it.replicas)
+            }
+            _ => self.cluster.has_leader && condition.leader.is_none(),
+        };
+        is_incomplete && self.run.position().at < changed_at.saturating_add(RECOVERY_TIME)
+    }
+
+    fn in_flight(&self) -> impl Iterator<Item = &'a RecordedMessage> + use<'a> {
+        let now = self.run.position();
+        let messages = self.run.trace().messages_between(now.at, now.at);
+        messages.map(|(_, message)| message).filter(move |message| {
+            let is_queued = message.deferred_at.is_some_and(|at| at <= now.at);
+            message.is_on_its_way(now) && !is_queued
+        })
+    }
+
+    fn is_followed(&self, message: &RecordedMessage) -> bool {
+        let (_, is_background) = message_kind(self.run, message);
+        if is_background || self.is_scripted {
+            return !is_background;
+        }
+        !self.is_futile(message) && !is_slow(self.run, message)
+    }
+
+    /// Returns `true` for a retry that changes nothing.
+    fn is_futile(&self, message: &RecordedMessage) -> bool {
+        self.is_hopeless(message) && self.is_repeated(message)
+    }
+
+    /// Returns `true` if a message will not arrive, or its side cannot act on it.
+    fn is_hopeless(&self, message: &RecordedMessage) -> bool {
+        let (from, to) = (message.key.from, message.key.to);
+        let nodes = &self.run.cursor().world.nodes;
+        let is_down = |node: NodeId| nodes[node.index()].status != NodeStatus::Up;
+        if message.lost_on_send || to.node().is_some_and(is_down) {
+            return true;
+        }
+        let spotlight = &self.cluster.spotlight;
+        let side = self.side_of(message);
+        let Some(scene) = side.and_then(|side| spotlight.scenes.get(side)) else {
+            return false;
+        };
+        let is_client = |end| matches!(end, Endpoint::Client(_));
+        let request = scene.request().and_then(|id| spotlight.account(id));
+        request.is_some_and(|request| request.liveness.is_stuck())
+            || scene.condition.is_some_and(|condition| {
+                let lacks_leader = condition.availability == SideAvailability::NoLeader;
+                condition.is_blocked() || lacks_leader && (is_client(from) || is_client(to))
+            })
+    }
+
+    /// Returns `true` if a message belongs to a round that its side has tried before, since the last fault or
+    /// repair. The first round of the last request is always new.
+    fn is_repeated(&self, message: &RecordedMessage) -> bool {
+        let run = self.run;
+        let first = ancestors(run, message).last().unwrap_or(message);
+        let last_request = run.requests().next_back();
+        if last_request.is_some_and(|request| request.invoke_step == first.send_step) {
+            return false;
+        }
+        let last_change = run.cursor().faults.last_change;
+        let since = first_message_of(run, last_change.map_or(0, |change| change.step));
+        let earlier = (since..first_message_of(run, first.send_step)).rev();
+        let mut earlier = earlier
+            .take(MAX_MESSAGES_SEARCHED)
+            .filter_map(|number| run.trace().message(number));
+        earlier.any(|other| {
+            message_kind(run, other) == message_kind(run, first)
+                && self.side_of(other) == self.side_of(first)
+        })
+    }
+
+    /// Returns the side of a message's sender, or of its receiver if a client has sent it.
+    fn side_of(&self, message: &RecordedMessage) -> Option<usize> {
+        let node = message.key.from.node().or(message.key.to.node())?;
+        let mut sides = self.cluster.sides.iter();
+        sides.position(|side| side.nodes.contains(node))
+    }
+}
+
+/// Returns `true` if a message takes so long that playback waits for it instead of following it.
+pub(crate) fn is_slow(run: &Run, message: &RecordedMessage) -> bool {
+    let step = run.position().step;
+    let rescheduled = message.reschedules.iter().rfind(|it| it.step < step);
+    let since = rescheduled.map_or(message.sent_at, |change| change.at);
+    let limit = since.saturating_add(Micros(typical_hop(run).0 * MAX_FOLLOWED_HOPS));
+    message.due_after(step).is_none_or(|due| due > limit)
+}
+
+fn typical_hop(run: &Run) -> Micros {
+    let typical = run.initial_scenario().network.delay.typical();
+    if run.is_manual() || awaits_deliveries(run) {
+        DELIVERY_TIME
+    } else if run.is_under_load() {
+        // Such a run is about many requests, which a fast network must not make slow to watch.
+        typical.max(Delay::default().typical())
+    } else {
+        typical.max(Micros(1))
+    }
+}
+
+/// Returns `true` for the network of a counterexample, on which a message arrives only when an action
+/// delivers it.
+fn awaits_deliveries(run: &Run) -> bool {
+    run.initial_scenario().network.delay == Delay::Fixed(MAX_DELAY)
+}
