@@ -4,6 +4,7 @@
 
 pub mod bounds;
 pub mod browser_history;
+pub mod film;
 mod flow_bounds;
 pub mod problems;
 pub mod screen;

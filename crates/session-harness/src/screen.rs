@@ -93,6 +93,17 @@ impl ScreenReader {
     }
 }
 
+/// Returns the words of the counts on the stage, and those of the status lines.
+pub(crate) fn verdicts(session: &Session) -> (String, String) {
+    let mut parts = stage(session, LAPTOP, session.is_user_in_control());
+    parts.extend(status_bar(session));
+    let text = |wanted: &str| {
+        let part = parts.iter().find(|(name, _)| *name == wanted);
+        part.map_or_else(String::new, |(_, items)| items.join(" | "))
+    };
+    (text("count"), text("status"))
+}
+
 fn format_screen(parts: Vec<Part>, sequence_rows: Vec<String>) -> String {
     let mut text: String = parts.into_iter().map(format_part).collect();
     for (index, row) in sequence_rows.into_iter().enumerate() {

@@ -12,6 +12,7 @@ mod idle;
 mod manual_mode;
 mod modes;
 mod one_click_search;
+mod pace;
 mod replay;
 mod rewind;
 mod rules_tab;

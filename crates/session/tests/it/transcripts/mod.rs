@@ -7,6 +7,7 @@ mod details;
 use std::fs;
 
 use expect_test::expect_file;
+use quorate_session_harness::film::Film;
 use quorate_session_harness::screen::ScreenReader;
 use quorate_session_harness::user::open_with_query;
 use quorate_test_support::{list_repo_dir, par_map};
@@ -30,12 +31,17 @@ fn replay(transcript: &str) -> Result<String, String> {
                 .map_err(|error| format!("line {number}: {error}"))?;
             continue;
         }
-        for action in line.split(", ") {
+        let watched = line.strip_prefix("watch ");
+        for action in watched.unwrap_or(line).split(", ") {
             match action {
                 "phone" => reader.is_phone = true,
                 _ => actions::perform(&mut user, action)
                     .map_err(|error| format!("line {number}: {error}"))?,
             }
+        }
+        if watched.is_some() {
+            output += &Film::record(&mut user).transcript();
+            continue;
         }
         user.wait_until_settled(line);
         output += &reader.read(&user.session);
@@ -68,6 +74,11 @@ fn hints_match_their_transcripts() {
 #[test]
 fn cases_match_their_transcripts() {
     check_folder("cases");
+}
+
+#[test]
+fn pace_matches_its_transcripts() {
+    check_folder("pace");
 }
 
 #[test]
