@@ -7,7 +7,8 @@
 //! `model_checker` is an explicit-state model checker that searches all executions within given
 //! bounds for a counterexample. `cluster` turns any protocol into a model for it, and `models`
 //! contains reference models that validate it. The monitor and the model checker share the
-//! definitions in `predicates`, `acceptances`, `leader_logs` and `totality`.
+//! definitions in `predicates`, `acceptances`, `leader_logs` and `totality`. `progress` defines when a
+//! protocol owes progress, and so when it can violate liveness.
 //!
 //! # Example
 //!
@@ -37,4 +38,5 @@ pub mod model_checker;
 pub mod models;
 pub mod monitor;
 pub mod predicates;
+pub mod progress;
 pub mod totality;

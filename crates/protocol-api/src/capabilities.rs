@@ -10,6 +10,9 @@ use quorate_core::op::Response;
 pub struct Capabilities {
     /// The number of Byzantine nodes that the protocol tolerates.
     pub max_byzantine: u8,
+    /// Whether a connected quorum makes progress even if other nodes can send to it, without being fully
+    /// connected to it. In many protocols, such a node can prevent or keep repeating an election.
+    pub tolerates_partial_partitions: bool,
     /// The number of matching replies that a client needs before it accepts a response.
     pub replies_needed: u8,
     /// Whether a rejected request is certain never to take effect, even if the client sent it
@@ -53,6 +56,7 @@ impl Default for Capabilities {
     fn default() -> Self {
         Capabilities {
             max_byzantine: 0,
+            tolerates_partial_partitions: false,
             replies_needed: 1,
             rejection_is_final: true,
             timed_out_write: Response::Indeterminate,

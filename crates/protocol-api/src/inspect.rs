@@ -12,7 +12,6 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 
-use crate::doubt::KeyReport;
 use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
 use crate::placement::{Access, KeyPlacement};
 use crate::tally::Tally;
@@ -77,11 +76,6 @@ pub trait Inspect: Protocol {
 
     /// Describes the promise by which the node refuses lower-numbered proposals, if it has made one.
     fn promise(&self, _durable: &Self::Durable) -> Option<LocalizedMsg> {
-        None
-    }
-
-    /// Returns what the node would tell a reader of `key`, if a write can be [in doubt](crate::doubt).
-    fn key_report(&self, _durable: &Self::Durable, _key: Key) -> Option<KeyReport> {
         None
     }
 

@@ -57,6 +57,7 @@ use quorate_core::msg;
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
 
 pub use capabilities::Capabilities;
+use doubt::KeyReport;
 use fact::Fact;
 pub use property::{InvariantViolation, Property, PropertyId, PropertyKind, UnknownPropertyError};
 use replica_choice::ReplicaChoice;
@@ -198,6 +199,11 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         false
     }
 
+    /// Returns what the node would tell a reader of `key`, if a write can be [in doubt](doubt).
+    fn key_report(&self, _durable: &Self::Durable, _key: Key) -> Option<KeyReport> {
+        None
+    }
+
     /// Returns how `durable` violates an invariant of this protocol, if it does.
     fn invariant_violation(&self, _durable: &Self::Durable) -> Option<InvariantViolation> {
         None
@@ -231,6 +237,18 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
     /// Returns whether `group` can serve every request if its nodes are up and mutually connected.
     fn can_serve(&self, group: NodeSet) -> bool {
         group.len() >= quorum::majority(self.size())
+    }
+
+    /// Like [`Protocol::can_serve`], but for one command, and in the configuration that `node` uses now,
+    /// even if that is not committed. The protocol owes progress only if all nodes of a group agree.
+    fn is_quorum_at(
+        &self,
+        _node: NodeId,
+        _durable: &Self::Durable,
+        group: NodeSet,
+        _command: Command,
+    ) -> bool {
+        self.can_serve(group)
     }
 }
 

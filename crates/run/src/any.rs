@@ -220,6 +220,13 @@ macro_rules! any_protocol {
                 }
             }
 
+            fn key_report(&self, durable: &AnyDurable, key: Key) -> Option<KeyReport> {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.key_report(durable, key),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
             fn invariant_violation(&self, durable: &AnyDurable) -> Option<InvariantViolation> {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => {
@@ -239,6 +246,21 @@ macro_rules! any_protocol {
 
             fn can_serve(&self, group: NodeSet) -> bool {
                 match self { $(Self::$name(protocol) => protocol.can_serve(group)),* }
+            }
+
+            fn is_quorum_at(
+                &self,
+                node: NodeId,
+                durable: &AnyDurable,
+                group: NodeSet,
+                command: Command,
+            ) -> bool {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => {
+                        protocol.is_quorum_at(node, durable, group, command)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
             }
 
             fn replica_choice(&self, command: Command) -> Result<ReplicaChoice, LocalizedMsg> {
@@ -389,13 +411,6 @@ macro_rules! any_protocol {
                         AnyDurable::$name(durable),
                         AnyVolatile::$name(volatile),
                     ) => protocol.describe_node(me, durable, volatile),)*
-                    _ => unreachable!("{SAME_PROTOCOL}"),
-                }
-            }
-
-            fn key_report(&self, durable: &AnyDurable, key: Key) -> Option<KeyReport> {
-                match (self, durable) {
-                    $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.key_report(durable, key),)*
                     _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }

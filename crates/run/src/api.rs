@@ -157,7 +157,7 @@ impl Run {
     /// Starts a probe, which diagnoses the cluster's availability by simulating copies of the state
     /// at the cursor.
     pub fn probe(&self) -> Probe {
-        Probe::new(&self.cursor, self.probe_cache_key())
+        Probe::new(self, self.probe_cache_key())
     }
 
     /// Returns a key that changes whenever a new probe could give a different result.

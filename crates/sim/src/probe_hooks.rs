@@ -12,8 +12,11 @@ use crate::client::RetryPolicy;
 use crate::observer::{LossReason, NoopObserver, Observer};
 use crate::world::World;
 
-/// The longest client timeout in a probe, if writes can be retried.
+/// The longest client timeout in a probe, if writes can be retried and the network is fast.
 const MAX_RETRY_TIMEOUT: Micros = Micros::from_millis(500);
+/// On a slow network, a probe leaves a client this many message delays. Earlier retries would compete
+/// with the attempts before them.
+const DELAYS_PER_ATTEMPT: u64 = 6;
 /// The shortest client timeout in a probe, if writes cannot be retried.
 const MIN_GIVE_UP_TIMEOUT: Micros = Micros::from_millis(5_000);
 
@@ -39,7 +42,10 @@ impl<P: Protocol> World<P> {
         };
         let response_time = self.protocol.capabilities().max_response_time;
         self.client_settings.timeout = if self.protocol.is_retryable(write) {
-            self.client_settings.timeout.min(MAX_RETRY_TIMEOUT)
+            let attempt = Micros(self.network.typical_delay().0 * DELAYS_PER_ATTEMPT);
+            self.client_settings
+                .timeout
+                .min(MAX_RETRY_TIMEOUT.max(attempt))
         } else if response_time > Micros::ZERO {
             response_time.max(MIN_GIVE_UP_TIMEOUT)
         } else {

@@ -6,10 +6,11 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Command, RequestId, Response};
+use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::{MessageBody, Protocol};
 
 use super::history_vars::HistoryEvent;
+use crate::progress::Demand;
 
 /// The workload and behavior of all clients in a model.
 pub trait ClientModel: Clone + Eq + Hash + Debug + 'static {
@@ -38,9 +39,10 @@ pub trait ClientModel: Clone + Eq + Hash + Debug + 'static {
     /// Returns whether the client has an outstanding request.
     fn is_waiting(&self, client: &Self::Client) -> bool;
 
-    /// Returns the outstanding command and its replicas, if the client has chosen them.
-    fn chosen_replicas(&self, _client: &Self::Client) -> Option<(Command, NodeSet)> {
-        None
+    /// Returns what the outstanding request asks for, if there is one. By default, it is taken to need
+    /// the quorum of a write.
+    fn demand(&self, client: &Self::Client) -> Option<Demand> {
+        self.is_waiting(client).then(|| Demand::write(Key(0)))
     }
 
     /// Handles a timeout of the outstanding request. The predicate tells whether a command is safe

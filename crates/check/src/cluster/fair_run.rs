@@ -1,14 +1,14 @@
 //! A minimal discrete-event simulation of a fair, fault-free execution, on which `liveness`
 //! evaluates its properties.
 //!
-//! An execution is *fair* if every message is delivered promptly and every timer fires on time. A
-//! *livelock* is detected when the same state keeps recurring, apart from counters such as terms.
+//! An execution is *fair* if every message is delivered promptly and every timer fires on time.
+//! Nothing is repaired: crashed and paused nodes take no steps, and cut links stay cut. A *livelock*
+//! is detected when the same state keeps recurring, apart from counters such as terms.
 
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_protocol_api::host::Host;
-use quorate_protocol_api::replica_choice::are_enough;
 use quorate_protocol_api::{
     Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
 };
@@ -16,15 +16,20 @@ use quorate_sim::rng::{KeyedRng, RngPurpose, sample_duration};
 
 use super::clients::{ClientModel, ClientOutput, Reply};
 use super::history_vars::HistoryEvent;
+use super::liveness::conditions_of;
 use super::local::{LocalState, NodeLocalState};
 use super::{Cluster, Envelope};
 use crate::model_checker::abstraction;
 use crate::model_checker::fingerprint::Fingerprint;
 use crate::predicates::{Membership, divergent_replicas};
+use crate::progress::{Conditions, Demand, Exemption};
 use crate::totality::partial_deliveries;
 
 /// The shortest simulated duration.
 const MIN_HORIZON: Micros = Micros::from_millis(60_000);
+
+/// An execution lasts long enough for a client to try every node this many times.
+const CLIENT_ROUNDS: u64 = 2;
 
 /// An execution lasts at least this many times as long as its longest timer.
 const HORIZON_FACTOR: u64 = 20;
@@ -48,16 +53,19 @@ const MAX_LATE_ELECTIONS: usize = 2;
 /// The outcome of a fair execution.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct FairOutcome {
-    /// Every request was answered.
-    pub answered: bool,
+    /// For each request that is outstanding at the end, why it is owed no response, if it is not.
+    pub unanswered: Vec<Option<Exemption>>,
+    /// A client gave up on a request that it may not retry.
+    pub has_unretried_request: bool,
+    /// Some nodes have a quorum at the end, which a membership change can prevent.
+    pub has_quorum: bool,
     /// All running members store the same values at the end, or have delivered the
     /// same broadcasts.
     pub converged: bool,
-    /// The latest committed configuration at the end.
-    pub membership: Option<Membership>,
     /// The execution has reached its limit of events, and so shows nothing.
     pub is_unfinished: bool,
-    /// The time at which the execution is given up. It grows with the timers that nodes set.
+    /// The time at which the execution is given up. It grows with the timers that nodes set, and with
+    /// each new request.
     horizon: Micros,
     /// The times at which a leader was elected.
     pub elections: Vec<Micros>,
@@ -77,7 +85,7 @@ impl FairOutcome {
 /// The condition that ends a fair execution early.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum StopCondition {
-    /// No request is outstanding.
+    /// No request that has a quorum is outstanding.
     Answered,
     /// A leader has been elected.
     Elected,
@@ -99,8 +107,12 @@ struct FairRun<'a, P: Protocol, C: ClientModel> {
     protocol: &'a P,
     clients: &'a C,
     cut_links: Vec<(NodeId, NodeId)>,
-    /// The running nodes that can all reach each other.
-    connected: NodeSet,
+    /// The running Byzantine nodes, which take no steps here.
+    silenced: NodeSet,
+    /// The latest committed configuration.
+    membership: Option<Membership>,
+    /// Whether a request that has a quorum was outstanding after the last step of a client.
+    awaits_response: bool,
     /// The state of each node, followed by the state of each client.
     actor_states: Vec<LocalState<P, C>>,
     now: Micros,
@@ -126,21 +138,25 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         let mut actor_states: Vec<LocalState<P, C>> = (0..self.cache.actor_count())
             .map(|actor| self.local(actor).clone())
             .collect();
+        let Conditions {
+            running,
+            paused,
+            byzantine,
+            ..
+        } = self.conditions();
         // Progress must not depend on Byzantine nodes, so stop them and discard their messages.
-        let mut byzantine_nodes = Vec::new();
-        for (node, local) in (0..).map(NodeId).zip(&mut actor_states) {
-            if let LocalState::Node(local) = local
-                && local.twin_count() > 1
-            {
+        for node in paused.union(byzantine).iter() {
+            if let LocalState::Node(local) = &mut actor_states[node.index()] {
                 local.running = None;
-                byzantine_nodes.push(Endpoint::Node(node));
             }
         }
         let mut fair_run = FairRun {
             protocol: &self.cache.protocol,
             clients: &self.cache.clients,
             cut_links: self.fault_states.resolve(self.current.faults).cuts.clone(),
-            connected: self.connected_nodes(),
+            membership: self.histories.resolve(self.current.history).membership,
+            silenced: byzantine.intersection(running),
+            awaits_response: false,
             now: Micros::ZERO,
             queue: BTreeMap::new(),
             last_seq: 0,
@@ -148,16 +164,12 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             client_timeout_seqs: vec![0; actor_states.len() - node_count],
             initial_clocks: self.cache.start_clocks.clone(),
             rng_counter: 0,
-            outcome: FairOutcome {
-                membership: self.membership(),
-                horizon: MIN_HORIZON,
-                ..FairOutcome::default()
-            },
+            outcome: FairOutcome::default(),
             actor_states,
         };
         for &(id, count) in &self.current.in_flight {
             let envelope = self.cache.envelopes.resolve(id);
-            if byzantine_nodes.contains(&envelope.from) {
+            if matches!(envelope.from, Endpoint::Node(from) if byzantine.contains(from)) {
                 continue;
             }
             for _ in 0..count {
@@ -166,22 +178,21 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         }
         fair_run.start(self.cache.tick);
         fair_run.run(stop_condition);
-        fair_run.outcome.converged = fair_run.replicas_agree();
-        fair_run.outcome
+        fair_run.finish()
     }
 }
 
 impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
-    /// Resumes paused nodes, restarts all timers and starts the clients. Crashed nodes stay down.
+    /// Restarts all timers and starts the clients.
     fn start(&mut self, tick: Option<Micros>) {
+        self.allow_time_for_request();
         for node in (0..self.protocol.size()).map(NodeId) {
-            let LocalState::Node(local) = &mut self.actor_states[node.index()] else {
+            let LocalState::Node(local) = &self.actor_states[node.index()] else {
                 unreachable!("nodes come first")
             };
-            let Some(running) = &mut local.running else {
+            let Some(running) = &local.running else {
                 continue;
             };
-            running.paused = false;
             if let Some(tick) = tick {
                 self.initial_clocks[node.index()] = Micros(tick.0 * u64::from(running.clock));
             }
@@ -197,9 +208,8 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
     fn run(&mut self, stop_condition: StopCondition) {
         let mut abstract_states: Vec<(Fingerprint, Micros)> = Vec::new();
         for _ in 0..MAX_EVENTS {
-            self.outcome.answered = !self.has_pending_requests();
             let should_stop = match stop_condition {
-                StopCondition::Answered => self.outcome.answered,
+                StopCondition::Answered => !self.awaits_response,
                 StopCondition::Elected => !self.outcome.elections.is_empty(),
                 StopCondition::Converged => self.now > WARM_UP && self.replicas_agree(),
                 StopCondition::Never => false,
@@ -229,8 +239,28 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
         self.outcome.is_unfinished = true;
     }
 
+    fn finish(self) -> FairOutcome {
+        let conditions = self.conditions();
+        let exemptions = self.demands().map(|demand| conditions.exemption(demand));
+        FairOutcome {
+            unanswered: exemptions.collect(),
+            has_quorum: !conditions.nodes_with_quorum().is_empty(),
+            converged: self.replicas_agree(),
+            ..self.outcome
+        }
+    }
+
+    /// Moves the horizon far enough for a request that is issued now.
+    fn allow_time_for_request(&mut self) {
+        let attempts = CLIENT_ROUNDS * u64::from(self.protocol.size());
+        let wait = MIN_HORIZON
+            .max(Micros(CLIENT_TIMEOUT.0 * attempts))
+            .max(self.protocol.capabilities().max_response_time);
+        self.outcome.horizon = self.outcome.horizon.max(self.now.saturating_add(wait));
+    }
+
     fn replicas_agree(&self) -> bool {
-        let membership = self.outcome.membership;
+        let membership = self.membership;
         let actor_states = (0u8..).map(NodeId).zip(&self.actor_states);
         let members =
             actor_states.filter(|(id, _)| membership.is_none_or(|known| known.is_member(*id)));
@@ -262,25 +292,18 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
         abstraction::fingerprint(&(&self.actor_states, pending.collect::<Vec<_>>()))
     }
 
-    fn has_pending_requests(&self) -> bool {
-        self.actor_states.iter().any(|local| match local {
-            LocalState::Client(client) => {
-                self.clients.is_waiting(client) && !self.lacks_chosen_replicas(client)
-                    || self.clients.can_invoke(client)
-            }
-            LocalState::Node(_) => false,
-        })
+    fn conditions(&self) -> Conditions<'_, P> {
+        let mut conditions =
+            conditions_of(self.protocol, self.actor_states.iter(), &self.cut_links);
+        conditions.running = conditions.running.union(self.silenced);
+        conditions
     }
 
-    /// Returns whether too few of the replicas that a client has chosen can answer its request.
-    fn lacks_chosen_replicas(&self, client: &C::Client) -> bool {
-        let chosen = self.clients.chosen_replicas(client);
-        chosen.is_some_and(|(command, replicas)| {
-            !are_enough(
-                self.protocol,
-                command,
-                replicas.intersection(self.connected),
-            )
+    /// Returns what the outstanding requests ask for.
+    fn demands(&self) -> impl Iterator<Item = Demand> {
+        self.actor_states.iter().filter_map(|local| match local {
+            LocalState::Client(client) => self.clients.demand(client),
+            LocalState::Node(_) => None,
         })
     }
 
@@ -388,6 +411,9 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
             Some((from, reply)) => self.clients.on_response(client, from, reply, &mut output),
             None if self.clients.is_waiting(client) && !is_first_step => {
                 let is_retryable = |command| self.protocol.is_retryable(command);
+                let demand = self.clients.demand(client);
+                self.outcome.has_unretried_request |=
+                    demand.is_some_and(|demand| !is_retryable(demand.command));
                 self.clients.retry(client, is_retryable, &mut output);
             }
             None => {}
@@ -395,6 +421,12 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
         if self.clients.can_invoke(client) {
             self.clients.invoke(client, &mut output);
         }
+        if !output.events.is_empty() {
+            self.allow_time_for_request();
+        }
+        let conditions = self.conditions();
+        let awaits_response = self.demands().any(|it| conditions.has_quorum_for(it));
+        self.awaits_response = awaits_response;
         if reply.is_none() || !output.requests.is_empty() {
             let time = self.now.saturating_add(CLIENT_TIMEOUT);
             self.client_timeout_seqs[me.index()] =
@@ -431,11 +463,13 @@ impl<P: Protocol, C: ClientModel> Host<P> for FairRunHost<'_, '_, P, C> {
     }
 
     fn on_event(&mut self, event: ProtocolEvent) {
-        let outcome = &mut self.fair_run.outcome;
+        let fair_run = &mut *self.fair_run;
         match HistoryEvent::from_protocol_event(self.me, event) {
-            Some(HistoryEvent::LeaderElected { .. }) => outcome.elections.push(self.fair_run.now),
-            Some(HistoryEvent::Reconfigured(new)) if new.supersedes(outcome.membership) => {
-                outcome.membership = Some(new);
+            Some(HistoryEvent::LeaderElected { .. }) => {
+                fair_run.outcome.elections.push(fair_run.now);
+            }
+            Some(HistoryEvent::Reconfigured(new)) if new.supersedes(fair_run.membership) => {
+                fair_run.membership = Some(new);
             }
             _ => {}
         }

@@ -5,7 +5,7 @@
 //! would go on. Liveness is therefore checked on one fault-free, timed execution from the state:
 //! every message takes the same short delay, timers fire on time (randomized if the protocol asks
 //! for it), and clients retry. A cluster that makes no progress under these conditions is
-//! deadlocked or livelocked.
+//! deadlocked or livelocked. That is a violation if it [owes progress](crate::progress) at the end.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::Protocol;
@@ -14,37 +14,34 @@ use super::Cluster;
 use super::clients::ClientModel;
 use super::fair_run::{FairOutcome, StopCondition};
 use super::local::LocalState;
-use crate::predicates::Membership;
-use crate::totality::has_enough_correct_nodes;
+use crate::progress::{Conditions, Exemption};
+
+/// Why liveness was taken to hold in some state, although its fair execution did not show that.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum LivenessGap {
+    /// The execution reached its limit of events.
+    LongExecution,
+    /// A client gave up on a request that it may not retry.
+    UnretriedRequest,
+    /// See [`Exemption::TooManyFaulty`].
+    TooManyFaulty,
+    /// See [`Exemption::PartialPartition`].
+    PartialPartition,
+    /// See [`Exemption::InDoubt`].
+    InDoubt,
+}
 
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
-    /// Returns whether every request is eventually answered.
-    pub(super) fn is_eventually_answered(&self) -> bool {
-        self.fair_run_with_quorum(StopCondition::Answered)
-            .is_none_or(|outcome| outcome.answered)
-    }
-
-    /// Returns whether all running replicas eventually agree. Vacuously true while a link is cut.
-    pub(super) fn converges(&self) -> bool {
-        if self.cache.protocol.capabilities().has_totality {
-            return self.has_totality();
-        }
+    /// Returns what decides whether the state that was last passed to `Model::load` owes progress.
+    pub fn conditions(&self) -> Conditions<'_, P> {
+        let locals = (0..self.cache.protocol.size()).map(|node| self.local(node));
         let cuts = &self.fault_states.resolve(self.current.faults).cuts;
-        !cuts.is_empty()
-            || self
-                .fair_run_with_quorum(StopCondition::Converged)
-                .is_none_or(|outcome| outcome.converged)
+        conditions_of(&self.cache.protocol, locals, cuts)
     }
 
-    /// Returns whether each broadcast is eventually delivered by all correct nodes or by none.
-    /// Vacuously true if too many nodes are faulty, or a link between two correct ones is cut.
-    fn has_totality(&self) -> bool {
-        let correct = self.correct_nodes();
-        !has_enough_correct_nodes(&self.cache.protocol, correct)
-            || self.connected_nodes() != correct
-            || self
-                .finished_fair_run(StopCondition::Converged)
-                .is_none_or(|outcome| outcome.converged)
+    /// Returns the gaps in the liveness checks so far.
+    pub fn liveness_gaps(&self) -> Vec<LivenessGap> {
+        self.liveness_gaps.borrow().iter().copied().collect()
     }
 
     /// Returns the period of the livelock that leaves a request unanswered, or `None` if the
@@ -54,10 +51,33 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             .livelock_period
     }
 
-    /// Returns whether leadership eventually stabilizes.
+    /// Returns whether every request that is owed a response eventually gets one.
+    pub(super) fn is_eventually_answered(&self) -> bool {
+        let Some(outcome) = self.finished_fair_run(StopCondition::Answered) else {
+            return true;
+        };
+        if outcome.has_unretried_request {
+            self.note_gap(LivenessGap::UnretriedRequest);
+        }
+        let mut exemptions = outcome.unanswered.into_iter();
+        exemptions.all(|exemption| self.is_excused(exemption))
+    }
+
+    /// Returns whether the replicas eventually agree, or need not. For a broadcast, that is totality.
+    pub(super) fn converges(&self) -> bool {
+        self.is_excused(self.conditions().convergence_exemption())
+            || self
+                .finished_fair_run(StopCondition::Converged)
+                .is_none_or(|outcome| outcome.converged)
+    }
+
+    /// Returns whether leadership eventually stabilizes. This property and the next one ask whether a
+    /// protocol can be disturbed, so a partial partition does not excuse it.
     pub(super) fn has_stable_leader(&self) -> bool {
-        self.fair_run_with_quorum(StopCondition::Never)
-            .is_none_or(|outcome| outcome.has_stable_leader())
+        self.conditions().nodes_with_quorum().is_empty()
+            || self
+                .finished_fair_run(StopCondition::Never)
+                .is_none_or(|outcome| !outcome.has_quorum || outcome.has_stable_leader())
     }
 
     /// Returns whether an active leader that is connected to a quorum stays in office.
@@ -65,25 +85,10 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         let Some(leader) = self.histories.resolve(self.current.history).active_leader else {
             return true;
         };
-        !self.connected_nodes().contains(leader)
+        !self.conditions().nodes_with_quorum().contains(leader)
             || self
-                .fair_run_with_quorum(StopCondition::Elected)
-                .is_none_or(|outcome| outcome.elections.is_empty())
-    }
-
-    /// Simulates a fair execution. Returns `None` if no quorum is connected at its start or, after
-    /// a membership change, at its end. The liveness properties then hold vacuously.
-    fn fair_run_with_quorum(&self, stop_condition: StopCondition) -> Option<FairOutcome> {
-        let group = self.connected_nodes();
-        let has_quorum = |membership: Option<Membership>| match membership {
-            Some(membership) => membership.is_quorum(group),
-            None => self.cache.protocol.can_serve(group),
-        };
-        if !has_quorum(self.membership()) {
-            return None;
-        }
-        let outcome = self.finished_fair_run(stop_condition)?;
-        has_quorum(outcome.membership).then_some(outcome)
+                .finished_fair_run(StopCondition::Elected)
+                .is_none_or(|outcome| !outcome.has_quorum || outcome.elections.is_empty())
     }
 
     /// Simulates a fair execution. Returns `None`, and takes note of that, if it reaches its limit of
@@ -91,51 +96,68 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     fn finished_fair_run(&self, stop_condition: StopCondition) -> Option<FairOutcome> {
         let outcome = self.simulate_fair_run(stop_condition);
         if outcome.is_unfinished {
-            self.has_undecided_liveness.set(true);
+            self.note_gap(LivenessGap::LongExecution);
             return None;
         }
         Some(outcome)
     }
 
-    /// Returns whether liveness was taken to hold in some state only because its fair execution was too
-    /// long to simulate.
-    pub fn has_undecided_liveness(&self) -> bool {
-        self.has_undecided_liveness.get()
+    /// Returns whether there is an exemption, and notes it if the property's description does not
+    /// already imply it.
+    fn is_excused(&self, exemption: Option<Exemption>) -> bool {
+        match exemption {
+            None => return false,
+            Some(Exemption::TooManyFaulty) => self.note_gap(LivenessGap::TooManyFaulty),
+            Some(Exemption::PartialPartition(_)) => self.note_gap(LivenessGap::PartialPartition),
+            Some(Exemption::InDoubt) => self.note_gap(LivenessGap::InDoubt),
+            Some(
+                Exemption::NoQuorum
+                | Exemption::Refusals
+                | Exemption::TooFewChosen
+                | Exemption::Unreachable(_)
+                | Exemption::Unrepaired,
+            ) => {}
+        }
+        true
     }
 
-    /// Returns the latest committed configuration, if the protocol has reported one.
-    pub(super) fn membership(&self) -> Option<Membership> {
-        self.histories.resolve(self.current.history).membership
+    fn note_gap(&self, gap: LivenessGap) {
+        self.liveness_gaps.borrow_mut().insert(gap);
     }
+}
 
-    /// Returns the nodes that are neither crashed nor Byzantine.
-    fn correct_nodes(&self) -> NodeSet {
-        let nodes = (0..self.cache.protocol.size()).map(NodeId);
-        let is_honest_and_running = |node: &NodeId| match self.local(node.0) {
-            LocalState::Node(state) => state.running.is_some() && state.twin_count() == 1,
-            LocalState::Client(_) => false,
+/// Returns the conditions in a model whose actors have the states `locals`, starting with the nodes.
+pub(super) fn conditions_of<'a, P: Protocol, C: ClientModel>(
+    protocol: &'a P,
+    locals: impl Iterator<Item = &'a LocalState<P, C>>,
+    cuts: &[(NodeId, NodeId)],
+) -> Conditions<'a, P> {
+    let mut conditions = Conditions {
+        protocol,
+        durables: Vec::new(),
+        running: NodeSet::EMPTY,
+        paused: NodeSet::EMPTY,
+        byzantine: NodeSet::EMPTY,
+        receivers: vec![NodeSet::all(protocol.size()); protocol.size().into()],
+    };
+    for (id, local) in (0..).map(NodeId).zip(locals) {
+        let LocalState::Node(node) = local else {
+            break;
         };
-        nodes.filter(is_honest_and_running).collect()
-    }
-
-    /// Returns a fully connected set of running, honest nodes, found by greedily removing the node
-    /// with the most cut links.
-    pub(super) fn connected_nodes(&self) -> NodeSet {
-        let mut group = self.correct_nodes();
-        let cuts = &self.fault_states.resolve(self.current.faults).cuts;
-        loop {
-            let cuts_of = |node: &NodeId| {
-                let is_in_group = |(a, b): &&(NodeId, NodeId)| {
-                    group.contains(*a) && group.contains(*b) && (a == node || b == node)
-                };
-                cuts.iter().filter(is_in_group).count()
-            };
-            match group.iter().max_by_key(cuts_of) {
-                Some(most_isolated) if cuts_of(&most_isolated) > 0 => {
-                    group = group.without(most_isolated);
-                }
-                _ => return group,
+        conditions.durables.push(&node.durable);
+        if let Some(running) = &node.running {
+            if running.paused {
+                conditions.paused.insert(id);
+            } else {
+                conditions.running.insert(id);
             }
         }
+        if node.twin_count() > 1 {
+            conditions.byzantine.insert(id);
+        }
     }
+    for &(from, to) in cuts {
+        conditions.receivers[from.index()].remove(to);
+    }
+    conditions
 }

@@ -34,7 +34,8 @@ pub mod schedule;
 pub mod scripted_clients;
 mod transition_cache;
 
-use std::cell::Cell;
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
 use quorate_core::op::AdminCommand;
@@ -48,6 +49,7 @@ use budgets::{Budgets, FaultState};
 use clients::ClientModel;
 use global_state::{GlobalState, insert_message};
 use history_vars::HistoryVars;
+pub use liveness::LivenessGap;
 use local::LocalState;
 use properties::{HistoryResults, TrackedHistory, is_supported};
 use transition_cache::TransitionCache;
@@ -124,8 +126,7 @@ pub struct Cluster<P: Protocol, C: ClientModel> {
     current: GlobalState,
     /// A bit for each budget that has suppressed a transition.
     exhausted_budgets: u32,
-    /// A fair execution has reached its limit of events without an outcome.
-    has_undecided_liveness: Cell<bool>,
+    liveness_gaps: RefCell<BTreeSet<LivenessGap>>,
     /// A custom initial state. By default, all actors have just started.
     initial_state: Option<GlobalState>,
     /// Nothing but a fault or a timeout can happen in the state that was expanded last. Unlike the
@@ -163,7 +164,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             fault_states: Interner::default(),
             current: GlobalState::default(),
             exhausted_budgets: 0,
-            has_undecided_liveness: Cell::new(false),
+            liveness_gaps: RefCell::default(),
             initial_state: None,
             is_quiescent: false,
             withholding_node: None,

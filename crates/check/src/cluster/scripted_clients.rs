@@ -9,6 +9,7 @@ use quorate_core::op::{Command, Response};
 use quorate_sim::client::{Client, ClientAction, QueuedRequest};
 
 use super::clients::{ClientModel, ClientOutput, Reply, SentRequest};
+use crate::progress::Demand;
 
 /// Clients that each issue a fixed sequence of requests.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -137,9 +138,11 @@ impl ClientModel for ScriptedClients {
         client.pending.is_some()
     }
 
-    fn chosen_replicas(&self, client: &Client) -> Option<(Command, NodeSet)> {
-        let pending = client.pending?;
-        Some((pending.command, pending.replicas?))
+    fn demand(&self, client: &Client) -> Option<Demand> {
+        client.pending.map(|pending| Demand {
+            replicas: pending.replicas,
+            ..Demand::new(pending.command)
+        })
     }
 
     fn retry(

@@ -12,12 +12,15 @@ const SLOTS_PER_CHUNK: Slot = 512;
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct SlotArchive<T> {
     chunks: BoundedMap<Rc<[Option<T>]>>,
+    /// A chunk has been evicted. Slots that are far apart, such as hashes, take one chunk each.
+    pub has_overflowed: bool,
 }
 
 impl<T> Default for SlotArchive<T> {
     fn default() -> SlotArchive<T> {
         SlotArchive {
             chunks: BoundedMap::default(),
+            has_overflowed: false,
         }
     }
 }
@@ -30,8 +33,8 @@ impl<T: Copy> SlotArchive<T> {
     pub(super) fn set(&mut self, slot: Slot, value: Option<T>) {
         let index = slot / SLOTS_PER_CHUNK;
         if self.chunks.get(index).is_none() {
-            self.chunks
-                .insert(index, vec![None; SLOTS_PER_CHUNK as usize].into());
+            let chunk = vec![None; SLOTS_PER_CHUNK as usize].into();
+            self.has_overflowed |= self.chunks.insert(index, chunk).is_some();
         }
         if let Some(chunk) = self.chunks.get_mut(index) {
             Rc::make_mut(chunk)[(slot % SLOTS_PER_CHUNK) as usize] = value;

@@ -63,7 +63,7 @@ pub struct Monitor {
     pub terms_with_leader: u64,
     membership: Option<Membership>,
     /// A node has installed a snapshot, and so has applied slots without reporting their values.
-    has_seen_snapshot: bool,
+    pub has_seen_snapshot: bool,
     /// The number of slots decided so far.
     pub commits: u64,
     /// How many of those slots hold a write.
@@ -196,6 +196,11 @@ impl Monitor {
         let violations = self.violations.iter();
         let of_property = violations.filter(|violation| violation.kind.property() == property);
         of_property.min_by_key(|violation| violation.kind.is_added_check())
+    }
+
+    /// Returns whether some decisions have been forgotten, so that later ones are not compared with them.
+    pub fn has_forgotten_decisions(&self) -> bool {
+        self.archive.has_overflowed
     }
 
     /// Keeps a violation if it is the first of its check.

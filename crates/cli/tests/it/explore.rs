@@ -344,17 +344,18 @@ fn search_names_what_it_omits() {
     ] {
         let file = search_case(case);
         let args = [&*file, "--budget", budget, "--states", "500"];
-        assert_eq!(
-            explore(&args).json()["omitted"],
-            json!([omission]),
-            "{case}"
+        let omitted = explore(&args).json()["omitted"].take();
+        assert!(
+            omitted.as_array().unwrap().contains(&json!(omission)),
+            "{case}: {omitted}"
         );
         quorate(&["explore"])
             .args(args)
             .assert()
             .stdout(contains(text));
     }
-    let plain = explore(&[&search_case("byz-AC"), "--states", "500"]);
+    let options = ["--states", "500", "--property", "agreement"];
+    let plain = explore(&[&[&*search_case("byz-AC")], &options[..]].concat());
     assert_eq!(plain.json()["omitted"], json!([]));
 }
 
@@ -364,5 +365,8 @@ fn fair_execution_that_reaches_its_limit_is_no_counterexample() {
     let options = ["--livelocks", "--property", "termination", "--states", "1"];
     let report = explore(&[&[&*file], &options[..]].concat()).json();
     assert_eq!(report["findings"], json!([]));
-    assert_eq!(report["omitted"], json!(["long_executions"]));
+    assert_eq!(
+        report["omitted"],
+        json!(["long_executions", "crash_losses"])
+    );
 }

@@ -221,12 +221,15 @@ forward! {
         fn replica_choice(command: Command) -> Result<ReplicaChoice, LocalizedMsg>;
         fn deliveries(durable: &DynValue => get) -> Vec<(Slot, Command)>;
         fn is_refusing(durable: &DynValue => get) -> bool;
+        fn key_report(durable: &DynValue => get, key: Key) -> Option<KeyReport>;
         fn invariant_violation(durable: &DynValue => get) -> Option<InvariantViolation>;
         fn quorum_disjoint_from(holders: NodeSet) -> Option<NodeSet>;
         fn is_recovering(durable: &DynValue => get) -> bool;
         fn is_chosen_by(acceptors: NodeSet) -> bool;
         fn initial_voters() -> NodeSet;
         fn can_serve(group: NodeSet) -> bool;
+        fn is_quorum_at(node: NodeId, durable: &DynValue => get, group: NodeSet, command: Command)
+            -> bool;
     }
     with {
         type Durable = DynValue;
@@ -275,7 +278,6 @@ forward! {
         fn voted_for(durable: &DynValue => get) -> Option<NodeId>;
         fn lease(me: NodeId, durable: &DynValue => get, volatile: &DynValue => get) -> Option<Lease>;
         fn log_view(durable: &DynValue => get, volatile: &DynValue => get) -> Option<LogView>;
-        fn key_report(durable: &DynValue => get, key: Key) -> Option<KeyReport>;
         fn undecided_vote(durable: &DynValue => get) -> Option<(LogCommand, LocalizedMsg)>;
         fn promise(durable: &DynValue => get) -> Option<LocalizedMsg>;
         fn chain_view<'a>(me: NodeId, durable: &'a DynValue => get, volatile: &'a DynValue => get)

@@ -179,6 +179,7 @@ impl Protocol for Bracha {
         Capabilities {
             max_byzantine: self.f,
             has_totality: true,
+            tolerates_partial_partitions: true,
             ..Capabilities::default()
         }
     }

@@ -132,6 +132,7 @@ impl Protocol for FencedLock {
         let turns = u64::from(self.workers) * u64::from(MAX_CLIENTS);
         Capabilities {
             max_response_time: Micros(turns * MAX_TURN_TIME.0),
+            tolerates_partial_partitions: true,
             ..Capabilities::default()
         }
     }

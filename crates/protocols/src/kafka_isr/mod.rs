@@ -328,6 +328,14 @@ impl Protocol for KafkaIsr {
         let replicas = group.without(self.controller());
         replicas != group && replicas.len() >= self.min_insync_replicas.max(1)
     }
+
+    /// The controller elects only a member of the ISR.
+    fn is_quorum_at(&self, node: NodeId, durable: &Durable, group: NodeSet, _: Command) -> bool {
+        let lacks_candidate = node == self.controller()
+            && !self.defects.unclean_election
+            && durable.leader_and_isr.isr.intersection(group).is_empty();
+        self.can_serve(group) && !lacks_candidate
+    }
 }
 
 impl StepContext<'_, KafkaIsr> {

@@ -270,6 +270,7 @@ impl Protocol for Pbft {
                 self.f + 1
             },
             max_response_time: self.slow_recovery_time(),
+            tolerates_partial_partitions: true,
             ..Capabilities::default()
         }
     }

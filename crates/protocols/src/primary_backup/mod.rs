@@ -304,6 +304,8 @@ impl Protocol for PrimaryBackup {
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             rejection_is_final: false,
+            // A write may wait for the acknowledgments of one primary, and then of its successor.
+            max_response_time: Micros(2 * self.ack_timeout.unwrap_or_default().0),
             ..Capabilities::default()
         }
     }

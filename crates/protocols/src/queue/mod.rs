@@ -20,8 +20,8 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::writes::{Deduplication, LocateWrites, WriteStorage};
 use quorate_protocol_api::{
-    Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot,
-    SlotContent, State, TimerDuration,
+    Capabilities, Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent,
+    Slot, SlotContent, State, TimerDuration,
 };
 
 use crate::StepContext;
@@ -136,6 +136,13 @@ impl Protocol for WorkQueue {
 
     fn size(&self) -> u8 {
         self.consumers + 2
+    }
+
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            tolerates_partial_partitions: true,
+            ..Capabilities::default()
+        }
     }
 
     fn properties(&self) -> Vec<Property> {

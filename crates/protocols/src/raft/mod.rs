@@ -205,6 +205,7 @@ impl Protocol for Raft {
         Capabilities {
             // Only lease reads depend on clocks.
             time_unit: (self.0.read_mode == ReadMode::Lease).then(|| self.0.lease_unit()),
+            tolerates_partial_partitions: self.0.pre_vote && self.0.check_quorum,
             ..Capabilities::default()
         }
     }
@@ -293,6 +294,10 @@ impl Protocol for Raft {
 
     fn can_serve(&self, group: NodeSet) -> bool {
         Membership::initial(&self.0).is_quorum(group)
+    }
+
+    fn is_quorum_at(&self, _: NodeId, durable: &Durable, group: NodeSet, _: Command) -> bool {
+        durable.log.members().is_quorum(group)
     }
 
     fn local_value(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {

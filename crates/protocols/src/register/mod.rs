@@ -53,6 +53,7 @@ use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::replica_choice::ReplicaChoice;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
@@ -211,6 +212,7 @@ impl Protocol for Register {
             has_seeded_choices: self.selection != ReplicaSelection::All,
             has_service_times: self.service_time > Micros::ZERO,
             is_sharded: self.placement == Placement::Ring && self.replicas < self.nodes,
+            tolerates_partial_partitions: true,
             ..Capabilities::default()
         }
     }
@@ -344,6 +346,13 @@ impl Protocol for Register {
             quorum,
             is_write: command.is_write(),
         })
+    }
+
+    fn is_quorum_at(&self, _: NodeId, _: &Durable, group: NodeSet, command: Command) -> bool {
+        match command.key().and_then(|key| self.key_access(group, key)) {
+            Some(access) => access.allows(command),
+            None => self.can_serve(group),
+        }
     }
 
     /// Returns whether `group` contains a read quorum and a write quorum for every key, both before

@@ -1,7 +1,7 @@
 //! The one answer to what a side of the network can do with a key, and why not.
 //!
 //! It counts the running nodes of the side, as if they could all reach each other. The condition of a
-//! side, the obstacles of requests and the liveness properties all start from it.
+//! side and the obstacles of requests start from it.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};

@@ -4,7 +4,6 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::doubt::KeyReports;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::{Protocol, SlotContent};
 
 use crate::probe::{CombinedRepair, Remedy, Repair};

@@ -8,6 +8,7 @@ mod access;
 mod count;
 mod doubt;
 mod keys;
+mod owed;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -185,7 +186,7 @@ impl<'a> Situation<'a> {
             diagnosis.remedy().is_some() || probed.is_some_and(|it| it.rescue.is_some());
         let world = &self.run.cursor.world;
         let mut nodes = world.nodes.iter();
-        let may_be_cut_off = !world.network.is_healthy()
+        let may_be_cut_off = world.network.drops_messages()
             || nodes.any(|node| node.status == NodeStatus::Paused)
             || self.run.doubt_about(request).is_some();
         (diagnosis.blocked || has_repair || may_be_cut_off).then_some(true)

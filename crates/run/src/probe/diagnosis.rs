@@ -14,9 +14,10 @@ use crate::WriteFate;
 /// Whether the cluster is available, which repairs would help, and which failures it tolerates.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
 pub struct Diagnosis {
-    /// The protocol accepts no writes or the run has ended, so there is nothing to diagnose.
+    /// There is no result: the protocol accepts no writes, the run has ended, or requests go unanswered
+    /// without a fault to blame.
     pub not_applicable: bool,
-    /// The cluster answers no requests.
+    /// The cluster answers no requests, and either owes no progress or needs a repair.
     pub blocked: bool,
     /// The cluster is available, but the oldest request is stuck because its client cannot reach a
     /// node that could answer it.
@@ -131,6 +132,13 @@ pub struct CombinedRepair {
 }
 
 impl Diagnosis {
+    pub(super) fn not_applicable() -> Diagnosis {
+        Diagnosis {
+            not_applicable: true,
+            ..Diagnosis::default()
+        }
+    }
+
     pub fn probed_request(&self, request: RequestId) -> Option<&ProbedRequest> {
         self.probed_requests
             .iter()

@@ -27,8 +27,9 @@ use std::cell::OnceCell;
 
 use quorate_check::fate::FateTracker;
 use quorate_check::monitor::Monitor;
+use quorate_check::progress::{Conditions, Demand, Exemption};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::RequestId;
+use quorate_core::op::{Key, RequestId};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::RoleKind;
@@ -36,7 +37,7 @@ use quorate_sim::action::Action;
 use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;
-use crate::{BranchId, Cursor, Run};
+use crate::{BranchId, Run};
 use connectivity::Connectivity;
 pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, ProbedRequest, Remedy, Repair};
 pub use probed_request::PendingOutcome;
@@ -122,6 +123,10 @@ pub struct Probe {
     connectivity: Connectivity,
     monitor: Monitor,
     fates: FateTracker,
+    /// Why the cluster owes no response to a new write, for the key that is furthest from getting one.
+    exemption: Option<Exemption>,
+    /// The least time that a continuation without faults or repairs gets for a response.
+    patience: Micros,
     /// The client with the oldest pending request.
     oldest_client: Option<ClientId>,
     /// See [`Diagnosis::last_answered`].
@@ -140,7 +145,17 @@ pub struct Probe {
 }
 
 impl Probe {
-    pub(crate) fn new(cursor: &Cursor, key: ProbeCacheKey) -> Probe {
+    pub(crate) fn new(run: &Run, key: ProbeCacheKey) -> Probe {
+        let cursor = &run.cursor;
+        let conditions = Conditions::of(&cursor.world);
+        let writes = (0..Key::COUNT).map(Key).map(Demand::write);
+        let exemption = writes.filter_map(|it| conditions.exemption(it)).min();
+        // A cluster that has a quorum may only be slow, so it gets as long as liveness allows.
+        let patience = if exemption.is_none_or(Exemption::is_limit_of_protocol) {
+            run.liveness_timeout()
+        } else {
+            Micros::ZERO
+        };
         // A repair would happen at the cursor, which may lie after the last event.
         let mut world = cursor.world.clone();
         world.advance_to(cursor.at);
@@ -149,6 +164,8 @@ impl Probe {
             world,
             monitor: cursor.monitor.clone(),
             fates: cursor.fates.clone(),
+            exemption,
+            patience,
             oldest_client: key.oldest_pending.map(|id| id.client),
             last_answered: None,
             pending_outcomes: key.pending_outcomes.into_iter().flatten().collect(),
@@ -172,10 +189,7 @@ impl Probe {
             || self.world.has_message_storm()
             || self.world.is_manual()
         {
-            return Ok(Diagnosis {
-                not_applicable: true,
-                ..Diagnosis::default()
-            });
+            return Ok(Diagnosis::not_applicable());
         }
         // A response may already be in flight although the cluster can serve no further requests.
         if let Some(client) = self.oldest_client
@@ -208,6 +222,10 @@ impl Probe {
                 None => {}
             }
             diagnosis.blocker = self.find_blocker()?;
+        }
+        // Without an obstacle or a repair that helps, the continuation may only have been unlucky.
+        if diagnosis.blocked && self.exemption.is_none() && diagnosis.remedy().is_none() {
+            return Ok(Diagnosis::not_applicable());
         }
         for request in self.pending_outcomes.clone() {
             diagnosis.probed_requests.push(self.probe_request(request)?);
@@ -322,7 +340,12 @@ impl Probe {
         if let Some((_, answered)) = self.results.iter().find(|(cached, _)| *cached == what_if) {
             return Ok(*answered);
         }
-        let start = || Rollout::new(&what_if, &self.world, &self.monitor);
+        let min_timeout = if what_if.actions.is_empty() {
+            self.patience
+        } else {
+            Micros::ZERO
+        };
+        let start = || Rollout::new(&what_if, &self.world, &self.monitor, min_timeout);
         let mut rollout = self.suspended.take().unwrap_or_else(start);
         let answered = rollout.run(&mut self.budget, &self.monitor);
         match answered {

@@ -101,6 +101,9 @@ pub(crate) struct Rollout {
     deadline: Micros,
     /// The time allowed for each request.
     timeout: Micros,
+    /// If the existing request is abandoned by this time, a new one may take its place. The extra time for a
+    /// slow cluster must not let a stuck client pass as answered.
+    replace_by: Micros,
     /// The number of events simulated so far.
     events: u64,
 }
@@ -125,6 +128,7 @@ impl Rollout {
         what_if: &WhatIf,
         initial: &World<AnyProtocol>,
         monitor: &Monitor,
+        min_timeout: Micros,
     ) -> Rollout {
         let mut world = initial.clone();
         world.prepare_clients_for_probe();
@@ -136,6 +140,8 @@ impl Rollout {
             timeout,
             mut detection,
         } = TimeScale::of(initial, &world);
+        let replace_by = world.now().saturating_add(timeout);
+        let timeout = timeout.max(min_timeout);
         let capabilities = world.protocol.capabilities();
         if capabilities.has_service_times {
             // A request that times out in a queue has not shown that a quorum is lost, so let the
@@ -152,6 +158,7 @@ impl Rollout {
             is_reading_back: false,
             outcome_unknown: false,
             timeout,
+            replace_by,
             events: 0,
             world,
         };
@@ -216,12 +223,13 @@ impl Rollout {
     fn on_response(&mut self, response: Response, monitor: &Monitor) -> Option<bool> {
         let is_done = matches!(response, Response::Done { .. } | Response::Swapped { .. });
         let Some(key) = self.keys.last().copied() else {
-            if !is_done {
-                // The existing request was abandoned, but a new one might succeed.
-                self.client = self.world.add_client();
-                self.start_client(self.all_nodes(), monitor);
+            if is_done || self.world.now() > self.replace_by {
+                return Some(is_done);
             }
-            return is_done.then_some(true);
+            // The existing request was abandoned, but a new one might succeed.
+            self.client = self.world.add_client();
+            self.start_client(self.all_nodes(), monitor);
+            return None;
         };
         match response {
             // Every contact would be outvoted alike.

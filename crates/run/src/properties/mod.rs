@@ -4,26 +4,22 @@
 //! step numbers count them from the start.
 
 mod lost_write;
+mod progress;
 pub(crate) mod timeout;
 mod totality;
 pub mod violations;
 
 use quorate_check::consistency::{Consistency, MAX_SEQUENTIAL_OPERATIONS};
-use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Response;
-use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{PropertyInfo, UnsafeSetting};
 use quorate_protocol_api::{PropertyId, Protocol};
 
-use crate::cursor::Cursor;
-use crate::liveness::{Obstacle, RequestLiveness, request_liveness};
-use crate::probe::connectivity::Connectivity;
 use crate::tree::Run;
 use crate::{PropertyStatus, RunPosition};
-use violations::{describe_anomaly, describe_value, describe_violation};
+use violations::{describe_anomaly, describe_violation};
 
 /// The status of a property at the cursor.
 #[derive(Clone, PartialEq, Debug)]
@@ -147,6 +143,10 @@ impl Run {
                 None => (status, reason),
             },
             _ => (status, reason),
+        };
+        let reason = match (property.id, violated_at) {
+            (PropertyId::Agreement, None) => self.with_limits_of_agreement(reason),
+            _ => reason,
         };
         let violation = monitor.violation(property.id);
         let property = match violated_at {
@@ -299,194 +299,16 @@ impl Run {
         }
     }
 
-    /// Names two replicas that have different values, if there are any.
-    fn describe_divergence(&self) -> Option<LocalizedMsg> {
-        let Cursor { world, monitor, .. } = &self.cursor;
-        let (key, node_a, node_b) = monitor.find_divergence(world)?;
-        let describe = |node: NodeId| {
-            let sim_node = &world.nodes[node.index()];
-            let (durable, volatile) = (&sim_node.durable, &sim_node.volatile);
-            describe_value(key, self.protocol.local_value(durable, volatile, key))
-        };
-        let (value_a, value_b) = (describe(node_a), describe(node_b));
-        Some(msg!(
-            "property.diverged",
-            node = node_a,
-            value = value_a,
-            other_node = node_b,
-            other_value = value_b
-        ))
-    }
-
-    /// Checks that the replicas agree within a deadline after the last response or fault. The
-    /// deadline applies only while all nodes and links are healthy and no request is pending.
-    fn convergence_status(&self) -> Evaluation {
-        let Cursor { world, monitor, .. } = &self.cursor;
-        let Some(reason) = self.describe_divergence() else {
-            return (PropertyStatus::Holds, msg!("property.converged"), None);
-        };
-        let all_up = world
-            .nodes
-            .iter()
-            .all(|sim_node| sim_node.status == NodeStatus::Up);
-        let has_pending = world
-            .clients
-            .iter()
-            .any(|sim_client| sim_client.client.pending.is_some());
-        if !all_up || has_pending || !world.network.is_healthy() {
-            return (PropertyStatus::Pending, reason, None);
+    /// Adds to the `reason` of `agreement` which decisions the monitor could not compare.
+    fn with_limits_of_agreement(&self, mut reason: LocalizedMsg) -> LocalizedMsg {
+        let monitor = &self.cursor.monitor;
+        if monitor.has_forgotten_decisions() {
+            reason = msg!("property.forgotten_decisions", reason = reason);
         }
-        let operations = self.branch().trace.operations.iter();
-        let answered = operations.filter_map(|operation| Some(operation.answered?.0));
-        let quiet_since = answered.filter(|at| *at <= self.cursor.at).max();
-        let quiet_since = quiet_since.unwrap_or_default().max(monitor.settled_at);
-        let at = quiet_since.saturating_add(self.liveness_timeout());
-        if at <= self.cursor.at {
-            self.missed_deadline(reason, at)
-        } else {
-            (PropertyStatus::Pending, reason, None)
+        if monitor.has_seen_snapshot {
+            reason = msg!("property.uncompared_snapshot", reason = reason);
         }
-    }
-
-    /// Judges a liveness deadline that passed at `at`. It proves nothing if progress can be delayed
-    /// for any time: in manual mode, by random losses, or by too many Byzantine nodes.
-    fn missed_deadline(&self, reason: LocalizedMsg, at: Micros) -> Evaluation {
-        if self.is_manual() {
-            return (PropertyStatus::Pending, reason, None);
-        }
-        if self.cursor.world.network.loses_messages_at_random() {
-            let reason = msg!("property.lossy", reason = reason);
-            return (PropertyStatus::Pending, reason, None);
-        }
-        let max_byzantine = self.protocol.capabilities().max_byzantine;
-        if self.cursor.world.byzantine_nodes().len() > max_byzantine {
-            let reason = msg!("property.delayed_by_byzantine", reason = reason);
-            return (PropertyStatus::Pending, reason, None);
-        }
-        let position = RunPosition { step: 0, at };
-        (PropertyStatus::Violated, reason, Some(position))
-    }
-
-    /// Returns the liveness deadline, measured from the last fault. It grows with the client
-    /// timeout, the network's delay, the slowest link and the number of nodes that a client may have to
-    /// try.
-    pub(crate) fn liveness_timeout(&self) -> Micros {
-        const MIN_ATTEMPTS: u64 = 20;
-        let attempts = MIN_ATTEMPTS.max(2 * u64::from(self.protocol.size()));
-        let delay = self.scenario.network.delay.typical();
-        let attempt = self.scenario.clients.timeout.max(delay);
-        let timeout = self.protocol.info().response_deadline;
-        let timeout = timeout.max(Micros(attempt.0 * attempts));
-        let links = self.cursor.world.network.faults().into_iter();
-        let slow_percents = links.filter_map(|link| link.degradation.slow_percent);
-        let slowest = slow_percents.fold(100, u32::max);
-        Micros(timeout.0.saturating_mul(slowest.into()) / 100)
-    }
-
-    /// Returns whether there are elections, and a running node that reaches others without hearing
-    /// any of them.
-    fn can_disrupt_elections(&self) -> bool {
-        let links = Connectivity::of(&self.cursor.world);
-        let can_only_send =
-            |node| links.neighborhood(node).len() == 1 && links.receivers(node).len() > 1;
-        self.protocol.info().has_leader && links.running.iter().any(can_only_send)
-    }
-
-    fn response_status(&self) -> Evaluation {
-        let world = &self.cursor.world;
-        let waiting = world
-            .clients
-            .iter()
-            .filter_map(|sim_client| sim_client.client.pending);
-        let pending = waiting.count() as u32;
-        if pending == 0 {
-            return match self.cursor.timeout_with_quorum {
-                Some(timeout) => (
-                    PropertyStatus::NotGuaranteed,
-                    msg!("property.timed_out", command = timeout.command),
-                    Some(timeout.position),
-                ),
-                None => (PropertyStatus::Holds, msg!("property.none_pending"), None),
-            };
-        }
-        let first_stage = self.first_stage();
-        let oldest = self
-            .oldest_pending_request()
-            .and_then(|id| self.request(id));
-        let liveness = oldest.map(|request| request_liveness(self, &request, Some(&first_stage)));
-        if let Some(RequestLiveness::Stuck(obstacle)) = liveness {
-            let reason = match first_stage.blocker {
-                Some(blocker) => msg!(
-                    "property.blocked_by_node",
-                    count = pending,
-                    reason = blocker.describe()
-                ),
-                None => describe_obstacle(obstacle.as_ref(), pending),
-            };
-            return (PropertyStatus::Blocked, reason, None);
-        }
-        if world.is_manual() {
-            let reason = msg!("property.pending_manual", count = pending);
-            return (PropertyStatus::Pending, reason, None);
-        }
-        let timeout = self.liveness_timeout();
-        let operations = self.branch().trace.operations.iter();
-        let mut unanswered = operations.filter(|operation| {
-            operation.invoked_at <= self.cursor.at
-                && operation
-                    .answered
-                    .is_none_or(|(answered_at, _)| answered_at > self.cursor.at)
-        });
-        let stable_since = self.cursor.monitor.settled_at;
-        // The violation dates from the deadline of the oldest overdue request.
-        let due = |invoked_at: Micros| invoked_at.max(stable_since).saturating_add(timeout);
-        let overdue = unanswered.find(|operation| due(operation.invoked_at) <= self.cursor.at);
-        match overdue {
-            Some(_) if self.can_disrupt_elections() => (
-                PropertyStatus::NotGuaranteed,
-                msg!("property.disrupted", count = pending),
-                None,
-            ),
-            Some(operation) => {
-                let reason = msg!(
-                    "property.overdue",
-                    command = operation.command,
-                    duration = timeout
-                );
-                self.missed_deadline(reason, due(operation.invoked_at))
-            }
-            None => (
-                PropertyStatus::Pending,
-                msg!("property.pending_requests", count = pending),
-                None,
-            ),
-        }
-    }
-}
-
-/// Says why `count` requests are pending, given the obstacle of the oldest.
-fn describe_obstacle(obstacle: Option<&Obstacle>, count: u32) -> LocalizedMsg {
-    match obstacle {
-        Some(Obstacle::TooFewVotes(view)) if !view.tally.refusers().is_empty() => {
-            msg!("property.too_few_yes", count = count)
-        }
-        Some(Obstacle::Rejected(_)) => msg!("property.too_few_yes", count = count),
-        Some(Obstacle::TooFewVotes(view)) if !view.tally.not_asked.is_empty() => {
-            msg!("property.too_few_chosen", count = count)
-        }
-        Some(Obstacle::TooFewChosen { .. }) => msg!("property.too_few_chosen", count = count),
-        Some(
-            Obstacle::TooFewVotes(_)
-            | Obstacle::TooFewNodes(_)
-            | Obstacle::NoWriteBack(_)
-            | Obstacle::Unconfirmed(_),
-        ) => msg!("property.no_quorum", count = count),
-        Some(Obstacle::Undelivered(node)) => {
-            msg!("property.undelivered", count = count, node = *node)
-        }
-        Some(Obstacle::NoLeader) => msg!("property.no_leader", count = count),
-        Some(Obstacle::InDoubt(_)) => msg!("property.in_doubt", count = count),
-        None => msg!("property.needs_repair", count = count),
+        reason
     }
 }
 

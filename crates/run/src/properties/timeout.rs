@@ -4,11 +4,8 @@
 //! assumes retries, but the run then no longer shows that every request gets a reply.
 
 use quorate_check::monitor::MonitorEvent;
-use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::op::{Command, Response};
-use quorate_protocol_api::replica_choice::are_enough;
 
-use crate::probe::connectivity::Connectivity;
 use crate::record::{Operation, RecordedEvent, Trace};
 use crate::{Cursor, RunPosition};
 
@@ -47,23 +44,8 @@ impl Cursor {
             step: self.world.steps(),
             at: self.world.now(),
         };
-        self.reaches_quorum(id.client, command, replicas)
+        self.conditions()
+            .has_quorum_for(self.demand(id.client, command, replicas))
             .then_some(TimeoutWithQuorum { command, position })
-    }
-
-    /// Returns whether a client is connected to a node that reaches a quorum of honest nodes, and enough
-    /// of the replicas that the client has `chosen`.
-    fn reaches_quorum(&self, client: ClientId, command: Command, chosen: Option<NodeSet>) -> bool {
-        let world = &self.world;
-        let links = Connectivity::of(world);
-        let honest = links.running.difference(world.byzantine_nodes());
-        let serving = links.nodes_with_quorum(honest, |group| {
-            let lacks_chosen = chosen.is_some_and(|chosen| {
-                !are_enough(&*world.protocol, command, group.intersection(chosen))
-            });
-            !lacks_chosen && self.has_quorum_for(group, command)
-        });
-        let reachable = world.nodes_reachable_from(client);
-        !serving.intersection(reachable).is_empty()
     }
 }

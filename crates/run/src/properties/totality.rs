@@ -50,8 +50,9 @@ impl Run {
             return (status, reason, None);
         }
         let deadline = quiet_since.saturating_add(self.liveness_timeout());
-        if deadline <= self.cursor.at && self.are_up_and_connected(correct) {
-            self.missed_deadline(reason, deadline)
+        if deadline <= self.cursor.at {
+            let exemption = self.cursor.conditions().convergence_exemption();
+            self.missed_deadline(reason, deadline, exemption)
         } else {
             (PropertyStatus::Pending, reason, None)
         }
@@ -95,14 +96,5 @@ impl Run {
             _ => false,
         });
         delivery.map_or(stable_since, |marker| marker.at)
-    }
-
-    fn are_up_and_connected(&self, nodes: NodeSet) -> bool {
-        let world = &self.cursor.world;
-        let reachable = world.network.reachable_sets();
-        nodes.iter().all(|node| {
-            world.nodes[node.index()].status == NodeStatus::Up
-                && nodes.difference(reachable[node.index()]).is_empty()
-        })
     }
 }

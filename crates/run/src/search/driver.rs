@@ -80,6 +80,10 @@ impl CounterexampleSearch {
         let case_reports = cases.iter().map(case_report).collect();
         cases.extend(library_cases(&job)?);
         let pending = passes(&job, &info, &cases);
+        let checked: Vec<PropertyId> = pending
+            .iter()
+            .flat_map(|pass| pass.properties.clone())
+            .collect();
         let ignored = actions_after(&scenario, job.start_time).filter(|entry| {
             !is_workload(entry) && !matches!(entry.action, Action::PlaceClient { .. })
         });
@@ -91,7 +95,7 @@ impl CounterexampleSearch {
                 exhausted_budgets: Vec::new(),
                 unchecked: unchecked_properties(&info, &pending),
                 unexercised: Vec::new(),
-                omissions: Omission::of(&protocol, job.budgets),
+                omissions: Omission::of(&scenario, &protocol, job.budgets, &checked),
                 ignored_actions: ignored.count() as u32,
                 missed: Vec::new(),
             },
@@ -354,9 +358,10 @@ impl ActivePass {
                 coverage.exhausted_budgets.push(kind);
             }
         }
-        let omission = Omission::LongExecutions;
-        if model.has_undecided_liveness() && !coverage.omissions.contains(&omission) {
-            coverage.omissions.push(omission);
+        for omission in model.liveness_gaps().into_iter().map(Omission::from) {
+            if !coverage.omissions.contains(&omission) {
+                coverage.omissions.push(omission);
+            }
         }
         for id in model.unexercised_properties() {
             if !coverage.unexercised.contains(&id) {

@@ -17,6 +17,7 @@ mod model_checker;
 mod monitor;
 mod oracle;
 mod outcomes;
+mod owed_progress;
 mod paper_verdicts;
 mod probability;
 mod probe_accuracy;

@@ -290,6 +290,17 @@ impl Network {
         self.overrides.is_empty() && self.cut.is_empty()
     }
 
+    /// Returns whether a link is cut or has been made lossy. A link that is only slow does not count.
+    pub fn drops_messages(&self) -> bool {
+        let mut links = self.degraded_links();
+        !self.cut.is_empty() || links.any(|link| link.settings.loss_permille > Some(0))
+    }
+
+    /// Returns the delay of a message on a link that has the default settings.
+    pub(crate) fn typical_delay(&self) -> Micros {
+        self.settings.delay.typical()
+    }
+
     /// Returns the number of directed links that are cut.
     pub fn cut_count(&self) -> u32 {
         self.cut.len()

@@ -5,6 +5,7 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::key;
+use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
@@ -39,6 +40,13 @@ fn liveness(run: &Run) -> PropertyState {
     let mut properties = run.properties().into_iter();
     let found = properties.find(|state| state.property.id == PropertyId::RequestsAnswered);
     found.expect("every protocol has this property")
+}
+
+/// Returns whether `reason` names the node in the way, possibly followed by what is not guaranteed.
+fn blames_node(reason: &LocalizedMsg) -> bool {
+    let mut parts = reason.args.iter();
+    reason.key == key!("property.blocked_by_node")
+        || parts.any(|(_, part)| matches!(part, MsgArg::Message(part) if blames_node(part)))
 }
 
 fn submit_write(run: &mut Run, value: u32) {
@@ -107,11 +115,7 @@ fn send_only_leader_blocks_progress() {
             advance_secs(&mut run, 1);
             let state = liveness(&run);
             assert_eq!(state.status, PropertyStatus::Blocked, "{name}, {second} s");
-            assert_eq!(
-                state.reason.key,
-                key!("property.blocked_by_node"),
-                "{name}, {second} s"
-            );
+            assert!(blames_node(&state.reason), "{name}, {second} s");
         }
         let diagnosis = diagnose(&run);
         let blocker = diagnosis
@@ -169,7 +173,7 @@ fn pre_vote_keeps_send_only_leader_in_place() {
     cut(&mut run, leader, others[0]);
     submit_write(&mut run, 2);
     advance_secs(&mut run, 60);
-    assert_eq!(liveness(&run).reason.key, key!("property.blocked_by_node"));
+    assert!(blames_node(&liveness(&run).reason));
 }
 
 /// With CheckQuorum, a leader that receives no replies from a majority steps down.
@@ -218,11 +222,7 @@ fn hub_connected_to_leader_does_not_take_over() {
         for second in 0..60 {
             advance_secs(&mut run, 1);
             let state = liveness(&run);
-            assert_eq!(
-                state.reason.key,
-                key!("property.blocked_by_node"),
-                "{name}, {second} s"
-            );
+            assert!(blames_node(&state.reason), "{name}, {second} s");
         }
     }
 }
@@ -273,7 +273,7 @@ fn minority_leader_can_block_pre_vote() {
     }
     submit_write(&mut run, 2);
     advance_secs(&mut run, 60);
-    assert_eq!(liveness(&run).reason.key, key!("property.blocked_by_node"));
+    assert!(blames_node(&liveness(&run).reason));
     let diagnosis = diagnose(&run);
     assert_eq!(diagnosis.blocker.map(|blocker| blocker.node), Some(leader));
     assert!(diagnosis.repairs.contains(&Repair::Kill(leader)));

@@ -105,9 +105,8 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         search::check_healing_cluster(model, args, DEFAULT_SCENARIO_STATES, &DisplayLabels)?;
     let model = checker.model();
     report.unchecked = unchecked_properties(model.protocol(), &model.properties());
-    report
-        .omissions
-        .extend(Omission::of(model.protocol(), budgets));
+    let omissions = Omission::of(&scenario, model.protocol(), budgets, &model.properties());
+    report.omissions.extend(omissions);
     let requests = model.clients().scripts.iter().map(Vec::len).sum();
     report.scope = Some(Scope::new(&report, &scenario, args.from, Some(requests)));
     let replays = save::replay_all(&mut checker, &scenario, args.from);

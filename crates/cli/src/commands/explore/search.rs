@@ -40,9 +40,8 @@ pub fn check_cluster<P: Protocol, C: ClientModel>(
         limits: model.budgets(),
         exhausted: model.exhausted_budgets().map(|kind| kind.name()).collect(),
     });
-    if model.has_undecided_liveness() {
-        report.omissions.push(Omission::LongExecutions);
-    }
+    let gaps = model.liveness_gaps().into_iter();
+    report.omissions = gaps.map(Omission::from).collect();
     report.unexercised = model.unexercised_properties();
     let is_violated = |id: &_| report.violations.iter().any(|found| found.property == *id);
     report.unexercised.retain(|id| !is_violated(id));
@@ -75,6 +74,8 @@ pub fn check_healing_cluster<P: Protocol, C: ClientModel>(
     report
         .unexercised
         .retain(|id| second.unexercised.contains(id));
+    second.omissions.retain(|it| !report.omissions.contains(it));
+    report.omissions.append(&mut second.omissions);
     report.with_cuts = Some(Box::new(second));
     Ok((report, checker))
 }

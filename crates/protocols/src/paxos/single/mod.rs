@@ -155,6 +155,7 @@ impl Protocol for SinglePaxos {
         Capabilities {
             has_learners: true,
             compares_only_commands: true,
+            tolerates_partial_partitions: true,
             ..Capabilities::default()
         }
     }

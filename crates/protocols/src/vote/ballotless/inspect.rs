@@ -3,8 +3,7 @@
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, Key, LogCommand};
-use quorate_protocol_api::doubt::KeyReport;
+use quorate_core::op::{Command, LogCommand};
 use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{ProtocolInfo, RoleKind};
@@ -23,10 +22,6 @@ impl Inspect for BallotlessVote {
     fn undecided_vote(&self, vote_log: &Durable) -> Option<(LogCommand, LocalizedMsg)> {
         let entry = undecided_entry(vote_log)?;
         Some((entry, msg!("value.command", command = entry.command)))
-    }
-
-    fn key_report(&self, vote_log: &Durable, key: Key) -> Option<KeyReport> {
-        (!self.broadcasts_votes()).then(|| self.report(vote_log, key))
     }
 
     fn describe_node(&self, _: NodeId, vote_log: &Durable, volatile: &Volatile) -> NodeReport {

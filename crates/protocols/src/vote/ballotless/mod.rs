@@ -249,7 +249,10 @@ impl Protocol for BallotlessVote {
     }
 
     fn capabilities(&self) -> Capabilities {
-        super::capabilities()
+        Capabilities {
+            tolerates_partial_partitions: true,
+            ..super::capabilities()
+        }
     }
 
     fn properties(&self) -> Vec<Property> {
@@ -339,6 +342,10 @@ impl Protocol for BallotlessVote {
 
     fn is_refusing(&self, durable: &Durable) -> bool {
         durable.is_refusing
+    }
+
+    fn key_report(&self, vote_log: &Durable, key: Key) -> Option<KeyReport> {
+        (!self.broadcasts_votes()).then(|| self.report(vote_log, key))
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {

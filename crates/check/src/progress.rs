@@ -1,0 +1,235 @@
+//! The definition of when a protocol owes progress, which the run and the model checker share.
+//!
+//! A protocol owes a response if there is a *group* of running, honest nodes that all reach each
+//! other, and to which no [`Exemption`] applies. Only then can a missing response violate liveness.
+//! `docs/protocols.md` has the same definition for users.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::{Command, Key};
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::doubt::KeyReports;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::replica_choice::are_enough;
+use quorate_sim::world::World;
+
+use crate::totality::has_enough_correct_nodes;
+
+/// Why a protocol owes no progress. A group with a later exemption is closer to owing it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Exemption {
+    /// The group is no quorum in the configuration that one of its nodes uses.
+    NoQuorum,
+    /// The group is no quorum without its nodes that vote no.
+    Refusals,
+    /// The group has too few of the replicas that the client has chosen.
+    TooFewChosen,
+    /// The client cannot reach this node, to which the others may redirect it.
+    Unreachable(NodeId),
+    /// A node is Byzantine, and more nodes are outside the group than the protocol tolerates.
+    TooManyFaulty,
+    /// This node is outside the group but can send to it, which the protocol does not tolerate.
+    PartialPartition(NodeId),
+    /// A read depends on a write that is [in doubt](quorate_protocol_api::doubt).
+    InDoubt,
+    /// Replicas need not converge until every fault is repaired.
+    Unrepaired,
+}
+
+impl Exemption {
+    /// Returns whether a quorum of honest nodes is in reach, so that another protocol could respond.
+    pub fn is_limit_of_protocol(self) -> bool {
+        matches!(self, Exemption::PartialPartition(_) | Exemption::InDoubt)
+    }
+}
+
+/// What a client asks of the cluster.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Demand {
+    pub command: Command,
+    /// The replicas that the client has chosen, if it has.
+    pub replicas: Option<NodeSet>,
+    /// The nodes that the client cannot reach.
+    pub unreachable: NodeSet,
+}
+
+impl Demand {
+    /// Creates the demand of a client that reaches every node and chooses no replicas.
+    pub fn new(command: Command) -> Demand {
+        Demand {
+            command,
+            replicas: None,
+            unreachable: NodeSet::EMPTY,
+        }
+    }
+
+    pub fn write(key: Key) -> Demand {
+        Demand::new(Command::Write { key, value: 0 })
+    }
+}
+
+/// The part of a cluster's state that decides whether it owes progress.
+pub struct Conditions<'a, P: Protocol> {
+    pub(crate) protocol: &'a P,
+    /// The durable state of each node.
+    pub(crate) durables: Vec<&'a P::Durable>,
+    /// The nodes that are neither crashed nor paused.
+    pub(crate) running: NodeSet,
+    pub(crate) paused: NodeSet,
+    pub(crate) byzantine: NodeSet,
+    /// For each node, the nodes that it can send to, including itself.
+    pub(crate) receivers: Vec<NodeSet>,
+}
+
+impl<'a, P: Protocol> Conditions<'a, P> {
+    pub fn of(world: &'a World<P>) -> Conditions<'a, P> {
+        let with_status = |status| {
+            let nodes = NodeSet::all(world.protocol.size()).iter();
+            nodes
+                .filter(|node| world.nodes[node.index()].status == status)
+                .collect()
+        };
+        Conditions {
+            protocol: &world.protocol,
+            durables: world.nodes.iter().map(|node| &node.durable).collect(),
+            running: with_status(NodeStatus::Up),
+            paused: with_status(NodeStatus::Paused),
+            byzantine: world.byzantine_nodes(),
+            receivers: world.network.reachable_sets(),
+        }
+    }
+
+    /// Returns why the protocol owes no response to `demand`, or `None` if it owes one.
+    pub fn exemption(&self, demand: Demand) -> Option<Exemption> {
+        let mut closest = Exemption::NoQuorum;
+        for group in self.groups() {
+            closest = closest.max(self.exemption_of(group, demand)?);
+        }
+        Some(closest)
+    }
+
+    /// Returns whether the protocol owes a response to `demand`, or would but for one of its limits.
+    pub fn has_quorum_for(&self, demand: Demand) -> bool {
+        self.exemption(demand)
+            .is_none_or(Exemption::is_limit_of_protocol)
+    }
+
+    /// Returns why the replicas need not converge, or `None` if they must. Totality, which is the
+    /// convergence of a broadcast, needs no repair of the nodes that the protocol tolerates as faulty.
+    pub fn convergence_exemption(&self) -> Option<Exemption> {
+        if self.protocol.capabilities().has_totality {
+            let correct = self.running.union(self.paused).difference(self.byzantine);
+            if !has_enough_correct_nodes(self.protocol, correct) {
+                return Some(Exemption::TooManyFaulty);
+            }
+            return (!self.are_up_and_connected(correct)).then_some(Exemption::Unrepaired);
+        }
+        if !self.are_up_and_connected(NodeSet::all(self.protocol.size())) {
+            return Some(Exemption::Unrepaired);
+        }
+        self.exemption(Demand::write(Key(0)))
+    }
+
+    /// Returns the nodes of the groups that have a quorum for a write.
+    pub(crate) fn nodes_with_quorum(&self) -> NodeSet {
+        let has_quorum = |group: &NodeSet| {
+            self.exemption_of(*group, Demand::write(Key(0)))
+                .is_none_or(Exemption::is_limit_of_protocol)
+        };
+        let groups = self.groups().into_iter().filter(has_quorum);
+        groups.fold(NodeSet::EMPTY, NodeSet::union)
+    }
+
+    /// Returns one maximal group around each running, honest node. Finding all of them is NP-hard, and
+    /// missing one can only excuse a protocol.
+    fn groups(&self) -> Vec<NodeSet> {
+        let honest = self.running.difference(self.byzantine);
+        if self.are_up_and_connected(honest) {
+            return Vec::from_iter((!honest.is_empty()).then_some(honest));
+        }
+        let mut groups = Vec::new();
+        for first in honest.iter() {
+            let mut group = self.neighbors(first, honest);
+            for node in group.iter() {
+                if group.contains(node) {
+                    group = self.neighbors(node, group);
+                }
+            }
+            if !groups.contains(&group) {
+                groups.push(group);
+            }
+        }
+        groups
+    }
+
+    fn exemption_of(&self, group: NodeSet, demand: Demand) -> Option<Exemption> {
+        let protocol = self.protocol;
+        let capabilities = protocol.capabilities();
+        let is_quorum = |voters: NodeSet| {
+            let mut members = group.iter();
+            members
+                .all(|node| protocol.is_quorum_at(node, self.durable(node), voters, demand.command))
+        };
+
+        // A Byzantine node may vote, so a group that depends on it does not lack a quorum.
+        let is_linked = |node: &NodeId| self.neighbors(*node, group) == group;
+        let byzantine = self.byzantine.intersection(self.running);
+        let voters = group.union(byzantine.iter().filter(is_linked).collect());
+        if !is_quorum(voters) {
+            return Some(Exemption::NoQuorum);
+        }
+        let is_willing = |node: &NodeId| !protocol.is_refusing(self.durable(*node));
+        let willing: NodeSet = voters.iter().filter(is_willing).collect();
+        if willing != voters && !is_quorum(willing) {
+            return Some(Exemption::Refusals);
+        }
+        if let Some(chosen) = demand.replicas
+            && !are_enough(protocol, demand.command, chosen.intersection(voters))
+        {
+            return Some(Exemption::TooFewChosen);
+        }
+
+        // These are the members, and any other running nodes that they hear from.
+        let is_heard = |node: &NodeId| !self.receivers[node.index()].intersection(group).is_empty();
+        let heard: NodeSet = self.running.iter().filter(is_heard).collect();
+        let mut unreachable = heard.intersection(demand.unreachable).iter();
+        if let Some(node) = unreachable.find(|node| protocol.accepts_requests(*node)) {
+            return Some(Exemption::Unreachable(node));
+        }
+        if !self.byzantine.is_empty() && !has_enough_correct_nodes(protocol, group) {
+            return Some(Exemption::TooManyFaulty);
+        }
+        if let Some(outsider) = heard.difference(voters).iter().next()
+            && !capabilities.tolerates_partial_partitions
+        {
+            return Some(Exemption::PartialPartition(outsider));
+        }
+        self.is_in_doubt(group, demand.command)
+            .then_some(Exemption::InDoubt)
+    }
+
+    fn is_in_doubt(&self, group: NodeSet, command: Command) -> bool {
+        let Command::Read { key } = command else {
+            return false;
+        };
+        let report = |node| Some((node, self.protocol.key_report(self.durable(node), key)?));
+        let reports: Option<_> = group.iter().map(report).collect();
+        reports.is_some_and(|reports| KeyReports(reports).write_in_doubt(self.protocol).is_some())
+    }
+
+    fn are_up_and_connected(&self, nodes: NodeSet) -> bool {
+        nodes.iter().all(|node| {
+            self.running.contains(node) && nodes.difference(self.receivers[node.index()]).is_empty()
+        })
+    }
+
+    /// Returns the `candidates` that have a link to `node` in both directions.
+    fn neighbors(&self, node: NodeId, candidates: NodeSet) -> NodeSet {
+        let receivers = self.receivers[node.index()].intersection(candidates);
+        let can_reply = |other: &NodeId| self.receivers[other.index()].contains(node);
+        receivers.iter().filter(can_reply).collect()
+    }
+
+    fn durable(&self, node: NodeId) -> &'a P::Durable {
+        self.durables[node.index()]
+    }
+}
