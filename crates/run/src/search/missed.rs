@@ -12,7 +12,9 @@ use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::{PropertyId, PropertyKind, Protocol as _};
 use quorate_sim::action::Action;
 use quorate_sim::client::RetryPolicy;
-use quorate_sim::observer::{NoopObserver, Observer, SentMessage, SimEvent};
+use quorate_sim::observer::{
+    DeliveryStatus, LossReason, NoopObserver, Observer, SentMessage, SimEvent,
+};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
@@ -164,6 +166,9 @@ struct Usage {
     queued: Vec<RequestId>,
     /// The clients that will not retry their pending request, unlike in a search.
     not_retrying: Vec<ClientId>,
+    /// The messages that crashed nodes have missed since the last restart. A search keeps them in flight,
+    /// which makes a difference once a node restarts.
+    lost_in_crashes: u32,
 }
 
 impl Usage {
@@ -221,7 +226,10 @@ impl Usage {
     ) {
         match action {
             Action::Kill(_) => self.count(BudgetKind::Kill),
-            Action::Restart(_) => self.count(BudgetKind::Restart),
+            Action::Restart(_) => {
+                self.count(BudgetKind::Restart);
+                self.steps[BudgetKind::Drop as usize] += std::mem::take(&mut self.lost_in_crashes);
+            }
             Action::LoseDisk(_) => self.count(BudgetKind::LoseDisk),
             Action::Pause(_) => self.count(BudgetKind::Pause),
             Action::Skew { .. } => self.count(BudgetKind::Skew),
@@ -340,6 +348,12 @@ impl Observer<AnyProtocol> for Usage {
                 }
             }
             SimEvent::Started | SimEvent::Arrived(_) | SimEvent::Action(_) => {}
+        }
+    }
+
+    fn on_delivery_status(&mut self, _: u32, status: DeliveryStatus) {
+        if let DeliveryStatus::Lost(_, LossReason::ReceiverDown) = status {
+            self.lost_in_crashes += 1;
         }
     }
 
