@@ -83,6 +83,26 @@ impl Run {
         self.cursor.fates.fate(&self.cursor.world, id)
     }
 
+    /// Returns whether a read has returned the value of a write, and no other request has written it. In
+    /// a register, that can happen to a write that never commits.
+    pub fn was_read(&self, id: RequestId) -> bool {
+        let Some(write @ Command::Write { key, value }) = self.operation(id).map(|it| it.command)
+        else {
+            return false;
+        };
+        let steps = self.cursor.world.steps();
+        let operations = || {
+            let all = self.branch().trace.operations.iter();
+            all.filter(|it| it.is_invoked_by(steps))
+        };
+        let returns_value = |read: &Operation| {
+            let response = read.answered_by(steps).map(|(_, response)| response);
+            read.command == Command::Read { key }
+                && response == Some(Response::Done { value: Some(value) })
+        };
+        operations().any(returns_value) && operations().all(|it| it.id == id || it.command != write)
+    }
+
     /// Returns the write that was lost most recently, among those that are lost at the cursor.
     pub fn last_lost_write(&self) -> Option<RequestId> {
         self.cursor.fates.last_lost(&self.cursor.world)

@@ -141,6 +141,9 @@ struct Operation {
 struct WriteResult {
     /// Null for a Python program.
     fate: Option<WriteFate>,
+    /// The write is discarded, but a read returned its value before that.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    was_read: bool,
 }
 
 #[derive(Serialize)]
@@ -170,6 +173,7 @@ impl Report {
                 number: operation.number,
             };
             let fate = run.fate(id).map(|write| write.fate);
+            let was_read = fate == Some(WriteFate::Discarded) && run.was_read(id);
             Operation {
                 client: operation.client.letter(),
                 number: operation.number,
@@ -178,7 +182,10 @@ impl Report {
                 returned_at_us: operation.answered.map(|(at, _)| at.0),
                 outcome,
                 value,
-                write: operation.command.is_write().then_some(WriteResult { fate }),
+                write: operation
+                    .command
+                    .is_write()
+                    .then_some(WriteResult { fate, was_read }),
             }
         });
         let reached_captions = captions
@@ -249,6 +256,9 @@ impl Operation {
         write!(out, ": {}", self.outcome)?;
         if let Some(value) = self.value {
             write!(out, " {value}")?;
+        }
+        if self.write.as_ref().is_some_and(|write| write.was_read) {
+            write!(out, " (never committed, but a read returned its value)")?;
         }
         writeln!(out)
     }
