@@ -19,3 +19,4 @@ mod stable_formats;
 mod support;
 mod sweep;
 mod usage;
+mod verdict_limits;
