@@ -197,7 +197,7 @@ impl App {
                 has_conversation={self.offers_manual_mode() && side == active.selected_side()}
                 has_action_bar={self.parent.is_some()} selected_key={active.selected_key()}
                 has_tool={active.pointer().armed().is_some()} played_node={chrome.played_node}
-                incoming_message={chrome.incoming_message} slide={session.node_motion()} paused={!active.is_playing()}
+                incoming_message={chrome.incoming_message} fade={session.stage_fade()} paused={!active.is_playing()}
                 reduced_motion={session.reduced_motion()}
                 overlay={self.slot(Slot::StageOverlay, Html::default())} />
         }

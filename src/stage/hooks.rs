@@ -18,8 +18,7 @@ use crate::context::use_app_context;
 /// The assumed size of the stage before it is measured: that of a first visit on a small laptop.
 const DEFAULT_SIZE: (f64, f64) = (888.0, 431.0);
 
-/// Returns the layout for a stage of the given size in pixels. During a slide, it is on the way from
-/// the last layout at rest.
+/// Returns the layout for a stage of the given size in pixels.
 #[hook]
 pub(super) fn use_layout(
     props: &StageViewProps,
@@ -68,14 +67,7 @@ pub(super) fn use_layout(
             on_fallback.emit(*is_fallback);
         }
     });
-    let at_rest = use_mut_ref(|| layout.clone());
-    match props.slide {
-        Some(progress) => Rc::new(layout.sliding_from(&at_rest.borrow(), progress)),
-        None => {
-            at_rest.replace(layout.clone());
-            layout
-        }
-    }
+    layout
 }
 
 /// Returns the reference for an element that lies over the drawing. Its bounds and font size are in

@@ -12,6 +12,7 @@ pub(crate) mod compare;
 mod conversation;
 mod endpoint_button;
 mod endpoints;
+mod fade;
 mod gesture;
 pub mod handle;
 mod handlers;

@@ -20,6 +20,7 @@ use super::action_bar::ActionBar;
 use super::client_buttons::{ClientButtons, ClientRequests};
 use super::conversation::Conversation;
 use super::endpoints::use_endpoint_buttons;
+use super::fade::use_fade;
 use super::gesture::Drag;
 use super::handle::StageHandle;
 use super::handlers::StageHandlers;
@@ -45,9 +46,9 @@ pub struct StageViewProps {
     /// The kill or cut tool is armed.
     #[prop_or_default]
     pub has_tool: bool,
-    /// The progress from 0 to 1 while the nodes slide to new places.
+    /// The progress from 0 to 1 while the picture of the former sides fades out.
     #[prop_or_default]
-    pub slide: Option<f64>,
+    pub fade: Option<f64>,
     pub reduced_motion: bool,
     /// Playback is paused, so transitions are shown in their final state.
     #[prop_or_default]
@@ -106,11 +107,16 @@ pub fn StageView(props: &StageViewProps) -> Html {
         (stage_layout.clone(), network),
         |(stage_layout, network)| network.visible_links(stage_layout),
     );
-    let groups = draw_cluster(cluster, &stage_layout, focus, lang);
+    let groups = Rc::new(draw_cluster(cluster, &stage_layout, focus, lang));
+    let former_picture = use_fade(
+        props.fade,
+        stage_layout.viewport,
+        [link_groups.clone(), groups.clone()],
+    );
     use_painter(props, &canvas, &stage_layout, Foreground::new(&groups));
     let targets = match &cluster.manual {
-        Some(manual) if props.has_conversation && props.slide.is_none() => {
-            let drawn = link_groups.iter().chain(&groups);
+        Some(manual) if props.has_conversation && props.fade.is_none() => {
+            let drawn = link_groups.iter().chain(groups.iter());
             conversation::targets(manual, selected_node, &stage_layout, drawn, lang)
         }
         _ => Vec::new(),
@@ -174,7 +180,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
         <div {class} role="group"
             aria-label={render(&label, lang)} data-testid="stage" tabindex="-1"
             data-components={format_components(components)} data-faults={cluster.faults.len().to_string()}
-            data-sliding={props.slide.map(|_| "true")} ref={wrapper}
+            data-fading={props.fade.map(|_| "true")} ref={wrapper}
             onpointerdown={pointer(StageHandlers::press)} onpointermove={pointer(StageHandlers::move_to)}
             onpointerup={pointer(StageHandlers::release)} onpointercancel={pointer(StageHandlers::cancel)}
             onpointerleave={pointer(StageHandlers::leave)} {onclick} {onkeydown}>
@@ -191,6 +197,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
                 <path key="affected" class="preview-affected" ref={affected} />
                 <path key="line" class="preview-line" ref={line} />
             </svg>
+            <key="former">{ former_picture }</>
             <key="controls">{ controls(props, &stage_layout, selected_node) }</>
             <key="conversation">
                 if !targets.is_empty() {

@@ -190,7 +190,7 @@ async fn partition_and_both_verdicts_stay_in_view() {
         ("vote", "committed"),
     ] {
         choose("cluster-protocol", |list| list.set_value(protocol)).await;
-        find("stage[data-faults='0']:not([data-sliding])").await;
+        find("stage[data-faults='0']:not([data-fading])").await;
         set_max_speed().await;
         write('A', 1, "ok").await;
         click("tool-partition").await;

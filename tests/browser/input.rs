@@ -112,9 +112,9 @@ pub async fn write_and_time_out(client: char, value: u32) {
     find_text(&format!("client-{client}"), "failed").await;
 }
 
-/// Waits until the nodes have stopped sliding, so that their positions can be measured.
+/// Waits until the picture of the former sides has faded out.
 pub async fn resting_stage() -> Stage {
-    Stage(find("stage:not([data-sliding])").await)
+    Stage(find("stage:not([data-fading])").await)
 }
 
 pub async fn click_node(number: u8) {

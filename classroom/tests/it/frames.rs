@@ -57,7 +57,7 @@ pub fn visit_step(user: &mut TestUser, mut on_frame: impl FnMut(&Session, &str))
 fn settle(user: &mut TestUser) {
     user.wait_for("the screen to settle", |session| {
         let active = session.active_run();
-        !active.is_replaying() && !active.is_probing() && session.node_motion().is_none()
+        !active.is_replaying() && !active.is_probing() && session.stage_fade().is_none()
     });
 }
 

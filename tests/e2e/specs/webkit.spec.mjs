@@ -32,7 +32,7 @@ async function playDemo(page, url, screenshotPath) {
   await expectText("status-body", "x = 1 got 4 of 7");
 
   for (const testId of ["tool-partition", "node-5", "node-6", "node-7", "partition-confirm"]) await click(testId);
-  // The buttons move while the sides slide apart, and simulated time stands still until they stop.
+  // The buttons are hidden while the stage fades to the new sides, and simulated time stands still.
   const readTime = () => page.evaluate(() => document.querySelector("[data-testid=run]").dataset.timeUs);
   await expect.poll(readTime).not.toBe(await readTime());
   await click("write-A");

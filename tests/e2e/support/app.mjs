@@ -169,7 +169,7 @@ export async function submitField(page, testId, value) {
 
 /** Returns the center of a node in viewport coordinates, once it has stopped sliding. */
 export async function nodeCenter(page, node) {
-  await expect(page.locator(".stage[data-sliding]")).toHaveCount(0);
+  await expect(page.locator(".stage[data-fading]")).toHaveCount(0);
   const box = await page.getByTestId(`node-${node}`).locator(".ring").boundingBox();
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
 }

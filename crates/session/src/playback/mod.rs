@@ -28,39 +28,39 @@ pub(crate) const FRAME_BUDGET_MS: f64 = 6.0;
 const MAX_SPEED_STEP: Micros = Micros::from_millis(480);
 /// Longer frames are clamped, so that a tab returning from the background does not jump ahead.
 const MAX_FRAME_MS: f64 = 100.0;
-/// Real time in which the nodes slide to their places after a partition or a heal.
-const SLIDE_MS: f64 = 550.0;
+/// Real time in which the old picture fades into the new one after a partition or a heal.
+const FADE_MS: f64 = 550.0;
 
 #[derive(Default)]
 pub(crate) struct Playback {
     pub speed_control: SpeedControl,
     /// When the panels were last updated.
     refreshed_at_ms: f64,
-    /// The progress of the slide from 0 to 1, while there is one.
-    pub slide: Option<f64>,
+    /// The progress of the fade from 0 to 1, while there is one.
+    pub fade: Option<f64>,
 }
 
 impl Playback {
-    /// Starts a slide if the sides of a partition have changed since `before`. There is none when
+    /// Starts a fade if the sides of a partition have changed since `before`. There is none when
     /// rewinding, at maximum speed or in a block tree, which has its own transitions.
-    pub(crate) fn start_slide(&mut self, active: &ActiveRun, before: &PanelData) {
+    pub(crate) fn start_fade(&mut self, active: &ActiveRun, before: &PanelData) {
         let PanelData {
             cluster, position, ..
         } = active.panels();
         if cluster.sides != before.cluster.sides {
-            let slides = position.step > before.position.step
+            let fades = position.step > before.position.step
                 && cluster.blocktree.is_none()
                 && self.speed_control.speed != Speed::Max;
-            self.slide = slides.then_some(0.0);
+            self.fade = fades.then_some(0.0);
         }
     }
 
-    /// Advances the slide. Returns `true` if there was one, during which time must stand still.
-    pub(crate) fn advance_slide(&mut self, frame_ms: f64) -> bool {
-        let Some(progress) = self.slide else {
+    /// Advances the fade. Returns `true` if there was one, during which time must stand still.
+    pub(crate) fn advance_fade(&mut self, frame_ms: f64) -> bool {
+        let Some(progress) = self.fade else {
             return false;
         };
-        self.slide = Some(progress + frame_ms / SLIDE_MS).filter(|progress| *progress < 1.0);
+        self.fade = Some(progress + frame_ms / FADE_MS).filter(|progress| *progress < 1.0);
         true
     }
 

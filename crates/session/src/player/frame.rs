@@ -11,7 +11,7 @@ impl Player {
         if self.active_run.is_replaying() {
             return self.resume_replay() || has_changed;
         }
-        if self.playback.advance_slide(frame_ms) {
+        if self.playback.advance_fade(frame_ms) {
             return true;
         }
         self.active_run
@@ -48,7 +48,7 @@ impl Player {
 
     /// Ends a frame by updating the panel data, if that is due. Returns `true` if anything changed.
     pub(crate) fn refresh_if_due(&mut self) -> bool {
-        if self.active_run.is_replaying() || self.node_motion().is_some() {
+        if self.active_run.is_replaying() || self.stage_fade().is_some() {
             return false;
         }
         if !self.active_run.is_playing() {
@@ -67,16 +67,16 @@ impl Player {
             .tick_inspector_clock(&mut self.active_run, now_ms)
     }
 
-    /// Returns the progress from 0 to 1 while the nodes slide apart or together.
-    pub fn node_motion(&self) -> Option<f64> {
-        self.playback.slide
+    /// Returns the progress from 0 to 1 while the stage fades to other sides.
+    pub fn stage_fade(&self) -> Option<f64> {
+        self.playback.fade
     }
 
     /// Returns `true` if another frame is needed even without input.
     pub fn is_busy(&self) -> bool {
         let active = &self.active_run;
         self.is_advancing()
-            || self.node_motion().is_some()
+            || self.stage_fade().is_some()
             || active.is_replaying()
             || active.is_second_behind()
             || self.is_probing()
@@ -122,7 +122,7 @@ impl Player {
             return second_changed || has_paused;
         };
         if !self.reduced_motion() {
-            self.playback.start_slide(&self.active_run, &before);
+            self.playback.start_fade(&self.active_run, &before);
         }
         if self.active_run.panels().position.step > before.position.step {
             self.active_run.follow_requests(&before.cluster);

@@ -201,24 +201,24 @@ fn model_checker_starts_from_a_run_with_an_added_client() {
 }
 
 #[test]
-fn time_stands_still_while_the_nodes_slide() {
+fn time_stands_still_while_the_stage_fades() {
     let mut user = open_explore();
     user.dispatch(Intent::Write(CLIENT_A));
     for action in [Action::Isolate(NodeId(4)), Action::HealAll] {
         user.dispatch(Intent::ApplyAction(action));
         let start = user.now();
-        let duration_ms = user.wait_for("the slide", |session| session.node_motion().is_none());
-        assert!(duration_ms > 0.0, "{action:?} starts a slide");
+        let duration_ms = user.wait_for("the fade", |session| session.stage_fade().is_none());
+        assert!(duration_ms > 0.0, "{action:?} starts a fade");
         assert_eq!(user.now(), start);
         user.wait_for("playback", |session| {
             session.active_run().run().position().at > start
         });
     }
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(4))));
-    assert_eq!(user.session.node_motion(), None, "a crash moves nothing");
+    assert_eq!(user.session.stage_fade(), None, "a crash moves nothing");
     user.session.set_reduced_motion(true);
     user.dispatch(Intent::ApplyAction(Action::Isolate(NodeId(3))));
-    assert_eq!(user.session.node_motion(), None, "the nodes jump");
+    assert_eq!(user.session.stage_fade(), None, "the nodes jump");
 }
 
 #[test]
