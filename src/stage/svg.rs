@@ -36,7 +36,7 @@ pub(crate) fn draw_group(group: &ShapeGroup) -> Html {
             html! { <g {class} role="img" aria-label={label} data-testid="tally">{ for shapes }</g> }
         }
         // Hidden from screen readers, which get the same information as text elsewhere.
-        GroupKind::DegradedLink | GroupKind::Edges => {
+        GroupKind::DegradedLink | GroupKind::Edges | GroupKind::Seats => {
             html! { <g {class} aria-hidden="true">{ for shapes }</g> }
         }
         _ => html! { <g {class}>{ for shapes }</g> },

@@ -101,7 +101,8 @@ async fn cached_layout_follows_the_request_on_the_chart() {
         })
         .await;
     }
-    assert_eq!(cluster_view(&run).chart_client(0), Some(ClientId(0)));
+    let routing = cluster_view(&run).chart_routing(0, ChartFocus::default());
+    assert_eq!(routing.and_then(|it| it.client), Some(ClientId(0)));
     stage.destroy();
     root.remove();
 }

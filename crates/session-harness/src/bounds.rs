@@ -215,27 +215,25 @@ impl<'a> RenderedStage<'a> {
             else {
                 continue;
             };
-            let side = |node: NodeId| self.layout.side_of(node.into());
-            let mut tallies = self
-                .cluster
-                .spotlight
-                .tallies
-                .iter()
-                .map(|shown| &shown.tally);
-            let is_solid = paint.fill == paint.stroke;
-            let is_justified = tallies.any(|tally| {
-                let is_grayed_out =
-                    tally.not_asked.contains(node) && paint.fill == ColorToken::InactiveSoft;
-                is_grayed_out
-                    || tally.yes.contains(node)
-                        && side(tally.collector) == side(node)
-                        && tally.outcome.is_success() == is_solid
-            });
+            let labels = &self.cluster.nodes[node.index()].labels;
+            let mut tallies = self.cluster.spotlight.tallies.iter();
+            let is_justified = match paint.fill {
+                ColorToken::Vote => labels.is_undecided(),
+                ColorToken::InactiveSoft => tallies.any(|it| it.tally.not_asked.contains(node)),
+                ColorToken::Accent => {
+                    tallies.any(|it| it.tally.collector == node && it.tally.outcome.is_success())
+                }
+                ColorToken::Success | ColorToken::SuccessSoft => {
+                    !labels.is_undecided()
+                        && tallies.any(|it| it.tally.is_decision() || it.is_write_committed())
+                }
+                _ => false,
+            };
             let load = self.cluster.load.as_ref();
             let is_saturated = load.is_some_and(|load| load.nodes[node.index()].is_saturated());
             let is_filled = ![ColorToken::Panel, ColorToken::Background].contains(&paint.fill);
             if is_filled && !is_justified && !is_saturated {
-                problems.push(format!("{node:?} is marked as a voter"));
+                problems.push(format!("{node:?} has a color for no reason"));
             }
         }
     }

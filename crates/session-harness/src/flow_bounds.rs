@@ -17,6 +17,8 @@ struct Mark {
     owner: GroupOwner,
     /// The corners of a convex polygon.
     corners: Vec<Point>,
+    /// A label on a plate, which is meant to lie across edges.
+    has_plate: bool,
 }
 
 /// Returns a description of each problem.
@@ -46,7 +48,7 @@ pub fn problems(layout: &StageLayout, flow: &FlowLayout, groups: &[ShapeGroup]) 
     for (node, edge) in edges(layout, flow) {
         let others = marks
             .iter()
-            .filter(|mark| node.is_none_or(|node| mark.owner != node.into()));
+            .filter(|mark| !mark.has_plate && node.is_none_or(|node| mark.owner != node.into()));
         for mark in others.filter(|mark| {
             edge.segments()
                 .any(|(a, b)| overlap(&[a, b], &mark.corners))
@@ -63,19 +65,24 @@ fn marks(group: &ShapeGroup) -> Vec<Mark> {
         name,
         owner: group.owner,
         corners,
+        has_plate: false,
     };
     match group.kind {
         GroupKind::EdgeLabels | GroupKind::Tag => texts(group)
-            .map(|(text, bounds)| mark(format!("“{text}”"), corners(bounds)))
+            .map(|(text, bounds)| Mark {
+                has_plate: outlines(group).any(|plate| overlap(&plate, &corners(bounds))),
+                ..mark(format!("“{text}”"), corners(bounds))
+            })
             .collect(),
+        GroupKind::Seats => {
+            let hexagon = outlines(group).take(1);
+            Vec::from_iter(hexagon.map(|corners| mark("the count".to_owned(), corners)))
+        }
         GroupKind::Body
         | GroupKind::Note
         | GroupKind::Summary
         | GroupKind::Steps
-        | GroupKind::Collector
-        | GroupKind::EmptyCount
-        | GroupKind::Tally
-        | GroupKind::Quorum => {
+        | GroupKind::Collector => {
             let name = match group.owner {
                 GroupOwner::Endpoint(endpoint) => {
                     format!("the {:?} of {}", group.kind, endpoint.short_label())
@@ -115,12 +122,17 @@ fn text_problems(group: &ShapeGroup) -> Vec<String> {
     );
     let is_node = group.kind == GroupKind::Body
         && matches!(group.owner, GroupOwner::Endpoint(Endpoint::Node(_)));
-    // The seats of a count have one character or a number.
-    let is_words = |text: &str| is_node || text != "×" && text.parse::<u8>().is_err();
+    let is_count = matches!(
+        group.kind,
+        GroupKind::EmptyCount | GroupKind::Tally | GroupKind::Quorum
+    );
+    if is_count && texts.len() != 2 {
+        problems.push("the count lacks its numbers or its result".to_owned());
+    }
     for outline in outlines(group).filter(|_| is_box || is_node) {
         if !texts
             .iter()
-            .any(|(text, bounds)| is_words(text) && overlap(&outline, &corners(*bounds)))
+            .any(|(_, bounds)| overlap(&outline, &corners(*bounds)))
         {
             problems.push(format!("a {:?} has no text", group.kind));
         }
@@ -138,16 +150,13 @@ fn edges(layout: &StageLayout, flow: &FlowLayout) -> Vec<(Option<NodeId>, Route)
     let mut edges = Vec::new();
     for chart in &flow.charts {
         let clients = chart.ports.iter();
-        let clients =
-            clients.flat_map(|port| [chart.request_edge(port), flow.reply_edge(chart, port)]);
-        let cut_off = (layout.sides.len() > 1).then(|| chart.cut_off_edge());
-        let others = chart.frame_edges().into_iter().flatten().chain(cut_off);
-        let unowned = clients.chain(others).chain([chart.result_edge()]);
-        edges.extend(unowned.map(|edge| (None, edge)));
+        let clients = clients.flat_map(|port| [chart.request_edge(port), chart.reply_edge(port)]);
+        let others = chart.frame_edges().into_iter().flatten();
+        let unowned = clients.chain(others).chain(chart.cut_off_edges());
+        edges.extend(unowned.map(|edge| (None, edge.into())));
         for node in chart.nodes.iter().filter(|_| chart.frame.is_none()) {
-            let ask = (!chart.is_lone()).then(|| layout.ask_edge(chart, node));
-            let own = ask.into_iter().chain([layout.vote_edge(chart, node)]);
-            edges.extend(own.map(|edge| (Some(node), edge)));
+            let own = [layout.ask_edge(chart, node), layout.vote_edge(chart, node)];
+            edges.extend(own.map(|edge| (Some(node), edge.into())));
         }
     }
     edges

@@ -143,7 +143,7 @@ fn stage(session: &Session, area: DrawingArea, has_unused_clients: bool) -> Vec<
         };
         let text = words.join(", ");
         match (group.kind, group.owner) {
-            (GroupKind::Steps, _) => {}
+            (GroupKind::Steps | GroupKind::Seats, _) => {}
             (GroupKind::Collector, _) => collectors.push(text),
             // The words in between name the seats.
             (GroupKind::EmptyCount | GroupKind::Tally | GroupKind::Quorum, _) => {
@@ -210,8 +210,9 @@ fn voter_above(layout: &StageLayout, bounds: Rect) -> Option<NodeId> {
     layout.flow.as_ref()?.charts.iter().find_map(|chart| {
         chart.nodes.iter().find(|node| {
             let center = layout.nodes[node.index()].center;
-            (center.y..chart.count.y).contains(&bounds.y)
-                && (bounds.x - center.x).abs() < MAX_LABEL_OFFSET
+            let note = layout.labels[node.index()].note;
+            note.is_some_and(|note| (0.0..MAX_LABEL_OFFSET).contains(&(bounds.y - note.bottom())))
+                && (bounds.center().x - center.x).abs() < 1.0
         })
     })
 }

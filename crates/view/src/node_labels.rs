@@ -3,7 +3,7 @@
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, Key, LogCommand};
+use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Subject;
@@ -13,7 +13,7 @@ use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run, WriteFate};
 
 use crate::node::shows_key;
-use crate::spotlight::{Spotlight, TallyVerdict};
+use crate::spotlight::Spotlight;
 
 /// The labels of one node.
 #[derive(Clone, PartialEq, Debug)]
@@ -36,15 +36,18 @@ pub struct NodeLabels {
 /// A write that a node has stored without applying it.
 #[derive(Clone, PartialEq, Debug)]
 pub enum UnappliedWrite {
-    /// The node does not know yet whether it will take effect.
+    /// The node has yet to learn its outcome, whatever the other nodes know.
     Undecided(LocalizedMsg),
-    /// It is committed, but the node has not learned of that.
-    Committed(LocalizedMsg),
     /// It was discarded or lost after the last action, or the screen is about it.
     Lost(Command),
 }
 
 impl NodeLabels {
+    /// Returns whether the node holds a value whose outcome it has yet to learn.
+    pub fn is_undecided(&self) -> bool {
+        matches!(self.write, Some(UnappliedWrite::Undecided(_)))
+    }
+
     /// Returns what every node shows, whatever its role.
     pub fn details(&self) -> impl Iterator<Item = &LocalizedMsg> {
         self.term.iter().chain(&self.promise)
@@ -64,7 +67,6 @@ impl UnappliedWrite {
             UnappliedWrite::Undecided(value) => {
                 Some(msg!("stage.undecided", value = value.clone()))
             }
-            UnappliedWrite::Committed(value) => Some(msg!("stage.stored", value = value.clone())),
             UnappliedWrite::Lost(_) => None,
         }
     }
@@ -168,65 +170,14 @@ impl NodeLabeler<'_> {
             let mut commands = slots.filter_map(|slot| Some(log.get(slot)?.command));
             commands.find(|command| command.is_write())
         });
-        let (request, label) = match uncommitted.filter(|command| !self.has_applied(node, *command))
-        {
-            Some(command) => {
-                // Several requests may write the same value, each with a fate of its own.
-                let requests = self.requests.iter().filter(|it| it.command == command);
-                let request = requests.min_by_key(|it| {
-                    it.fate
-                        .is_none_or(|write| !write.peak_holders.contains(node))
-                });
-                (request.copied(), msg!("value.command", command = command))
-            }
+        let label = match uncommitted.filter(|command| !self.has_applied(node, *command)) {
+            Some(command) => msg!("value.command", command = command),
             None => {
                 let durable = &run.cursor().world.nodes[node.index()].durable;
-                let (value, label) = run.protocol().undecided_vote(durable)?;
-                if self.is_cut_off_from_result(node, value) {
-                    return Some(UnappliedWrite::Undecided(label));
-                }
-                let choice = run.cursor().monitor.unlearned_choice();
-                if choice.is_some_and(|(_, chosen)| chosen == value) {
-                    return Some(UnappliedWrite::Committed(label));
-                }
-                (value.request.and_then(|id| run.request(id)), label)
+                run.protocol().undecided_vote(durable)?.1
             }
         };
-        let request = request.filter(|request| !self.hides_outcome(node, request));
-        if request.is_some_and(|request| request.write_fate() == Some(WriteFate::Committed)) {
-            return Some(UnappliedWrite::Committed(label));
-        }
-        let is_discarded = request.is_some_and(|request| self.is_called_discarded(&request));
-        // In manual mode, the user needs to see what a node holds, even if it can never take effect.
-        (!is_discarded || run.is_manual()).then_some(UnappliedWrite::Undecided(label))
-    }
-
-    /// Returns whether only the proposer of a write knows its result, and `voter` cannot ask it.
-    fn is_cut_off_from_result(&self, voter: NodeId, write: LogCommand) -> bool {
-        let run = self.run;
-        let world = &self.run.cursor().world;
-        let durable = &world.nodes[voter.index()].durable;
-        let report = write
-            .command
-            .key()
-            .and_then(|key| run.protocol().key_report(durable, key));
-        let can_ask = |node: NodeId| {
-            run.running_nodes().contains(node)
-                && world.network.is_connected(voter.into(), node.into())
-        };
-        let mut votes = report.into_iter().flat_map(|report| report.open_votes);
-        votes.any(|vote| {
-            vote.log_command == write && vote.proposer != voter && !can_ask(vote.proposer)
-        })
-    }
-
-    /// Returns whether a write is discarded and no card gives another verdict, such as "no majority".
-    fn is_called_discarded(&self, request: &RequestState) -> bool {
-        let mut cards = self.spotlight.tallies.iter();
-        let has_other_verdict = cards.any(|shown| {
-            shown.tally.request == Some(request.id) && shown.verdict != TallyVerdict::Discarded
-        });
-        request.write_fate() == Some(WriteFate::Discarded) && !has_other_verdict
+        Some(UnappliedWrite::Undecided(label))
     }
 
     /// Returns the write for [`UnappliedWrite::Lost`], among those that the node has stored.

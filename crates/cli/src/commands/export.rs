@@ -120,7 +120,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         theme: args.theme.unwrap_or(Theme::Light),
         layout: args.layout.or(file.layout).unwrap_or_default(),
         collapse_background: !args.all_messages,
-        pending_quiz_at: None,
+        ..RenderOptions::up_to_cursor(&run, lang)
     };
     let text = export(&run, args.format, options);
     match out_file {

@@ -14,11 +14,9 @@ use crate::stage::down_label;
 use crate::stage::flow::{color, fill, yes_color};
 use crate::stage::marks::Fill;
 
-/// With more voters than this, only the first edge of a broadcast has a label.
-const MAX_LABELED_EDGES: usize = 7;
-
 const ARROW: &str = "-->";
 const DOTTED: &str = "-.->";
+const SAME_NODE: &str = "---";
 const LOST: &str = "--x";
 
 /// Returns the charts of all sides as one graph, or `None` if the protocol has no flowchart.
@@ -74,24 +72,22 @@ impl Graph<'_> {
             // Mermaid would turn a subgraph on its side.
             self.statements.push("direction TB".to_owned());
         }
-        let [count, result] = ["count", "result"].map(|row| format!("{row}{number}"));
-        let collector = chart
-            .lone_node()
-            .map_or_else(|| format!("collector{number}"), node_id);
+        let [collector, count] = ["collector", "count"].map(|row| format!("{row}{number}"));
         for client in &cluster.sides[side].clients {
             if !cluster.clients[client.index()].is_unused {
                 self.add_client(*client);
             }
         }
-        if chart.lone_node().is_none() {
-            self.add_collector(&collector, chart);
-        }
-        self.add_client_edges(side, chart, &collector, &result);
-        for (index, voter) in chart.voters.iter().enumerate() {
+        self.add_collector(&collector, chart);
+        self.add_client_edges(side, chart, &collector);
+        // Each group of edges has its label once.
+        let mut labels = [
+            chart.broadcast.last(),
+            chart.answers.first().filter(|_| chart.answers.len() == 1),
+        ];
+        for voter in &chart.voters {
             self.add_node(&cluster.nodes[voter.node.index()], Some(voter));
-            let is_labeled = index == 0 || chart.voters.len() <= MAX_LABELED_EDGES;
-            let label = chart.broadcast.last().filter(|_| is_labeled);
-            self.add_voter_edges(chart, voter, [&collector, &count], label);
+            self.add_voter_edges(chart, voter, [&collector, &count], &mut labels);
         }
         if chart.cut_off > 0 {
             let id = format!("cutOff{number}");
@@ -103,17 +99,13 @@ impl Graph<'_> {
             .count
             .is_one_of_many
             .then(|| msg!("flow.everyone_counts"));
-        let lines = chart.count.text.first().into_iter().chain(&everyone);
-        self.add_box(&count, ["{{", "}}"], lines, Fill::Empty);
-        let tone = chart.result.tone;
-        self.add_box(&result, ["[", "]"], chart.result.text.first(), fill(tone));
-        let is_settled = !matches!(tone, Tone::Neutral | Tone::Open);
-        self.add_edge(
-            [&count, &result],
-            ARROW,
-            None,
-            is_settled.then(|| color(tone)),
-        );
+        let lines = [
+            chart.result.text.first(),
+            chart.count.text.first(),
+            everyone.as_ref(),
+        ];
+        let lines = lines.into_iter().flatten();
+        self.add_box(&count, ["{{", "}}"], lines, fill(chart.result.tone));
         if is_partitioned {
             self.statements.push("end".to_owned());
             self.statements
@@ -152,7 +144,7 @@ impl Graph<'_> {
             NodeStatus::Up => voter.and_then(|voter| voter.remark.first().cloned()),
         };
         let pending = node.labels.write.as_ref().and_then(UnappliedWrite::label);
-        let fill = match voter.filter(|voter| voter.takes_part()) {
+        let fill = match voter.filter(|voter| voter.takes_part() || voter.tone != Tone::Neutral) {
             _ if !node.standing.is_member() => Fill::Absent,
             _ if node.status == NodeStatus::Down => Fill::Hatched,
             Some(voter) => fill(voter.tone),
@@ -167,7 +159,7 @@ impl Graph<'_> {
         self.add_box(&node_id(node.id), ["{", "}"], lines.iter().flatten(), fill);
     }
 
-    fn add_client_edges(&mut self, side: usize, chart: &Chart, collector: &str, result: &str) {
+    fn add_client_edges(&mut self, side: usize, chart: &Chart, collector: &str) {
         let cluster = self.cluster;
         let clients = cluster.clients.iter().filter(|client| !client.is_unused);
         for client in clients.map(|client| client.id) {
@@ -191,7 +183,7 @@ impl Graph<'_> {
                 let plain = msg!("phase.answer");
                 let label = request.reply_label.first().unwrap_or(&plain);
                 let color = color(request.reply_tone);
-                self.add_passage([result, &id], request.reply, Some(label), color);
+                self.add_passage([recipient, &id], request.reply, Some(label), color);
             }
         }
     }
@@ -201,22 +193,26 @@ impl Graph<'_> {
         chart: &Chart,
         voter: &Voter,
         [collector, count]: [&str; 2],
-        label: Option<&LocalizedMsg>,
+        [ask_label, answer_label]: &mut [Option<&LocalizedMsg>; 2],
     ) {
         let id = node_id(voter.node);
-        let is_cut = |from: Option<NodeId>, to: Option<NodeId>| {
-            let mut faults = self.cluster.faults.iter();
-            from.zip(to).is_some_and(|(from, to)| {
-                faults.any(|fault| fault.cut && (fault.from, fault.to) == (from.into(), to.into()))
-            })
-        };
         let hub = chart.collector.node;
+        if hub == Some(voter.node) {
+            let label = msg!("flow.same_node");
+            self.add_edge([collector, &id], SAME_NODE, Some(&label), None);
+            if voter.vote.is_some() {
+                self.add_edge([&id, count], SAME_NODE, voter.vote_label.first(), None);
+            }
+            return;
+        }
+        let is_cut = |link: Option<(NodeId, NodeId)>| {
+            link.is_some_and(|(from, to)| self.cluster.is_cut(from.into(), to.into()))
+        };
         let node = Some(voter.node);
-        let (is_ask_cut, is_vote_cut) = (is_cut(hub, node), is_cut(node, hub));
-        if let Some(ask) = voter.ask.filter(|_| chart.lone_node().is_none()) {
+        let (is_ask_cut, is_vote_cut) = (is_cut(hub.zip(node)), is_cut(node.zip(hub)));
+        if let Some(ask) = voter.ask {
             let passage = if is_ask_cut { Passage::Lost } else { ask };
-            let label =
-                label.filter(|_| !matches!(ask, Passage::Unused | Passage::Moot) && hub != node);
+            let label = ask_label.take_if(|_| !matches!(ask, Passage::Unused | Passage::Moot));
             self.add_passage([collector, &id], passage, label, ColorToken::Accent);
         }
         let Some(vote) = voter.vote else {
@@ -230,7 +226,9 @@ impl Graph<'_> {
             Vote::NotCalled => (ARROW, None),
             Vote::Late | Vote::Missing => (DOTTED, None),
         };
-        self.add_edge([&id, count], line, voter.vote_label.first(), color);
+        let label = voter.vote_label.first();
+        let label = label.or_else(|| answer_label.take_if(|_| vote == Vote::Yes));
+        self.add_edge([&id, count], line, label, color);
     }
 
     fn add_passage(
@@ -319,7 +317,7 @@ fn class(fill: Fill) -> (&'static str, String) {
         Fill::Solid(_) => "reached",
         Fill::Pale(ColorToken::Accent) => "idle",
         Fill::Pale(ColorToken::Pending) => "pending",
-        Fill::Pale(ColorToken::Success) => "stored",
+        Fill::Pale(ColorToken::Success) => "learned",
         Fill::Pale(ColorToken::Danger) => "failed",
         Fill::Pale(_) => "unused",
     };

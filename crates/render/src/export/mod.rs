@@ -70,6 +70,8 @@ pub struct RenderOptions {
     pub collapse_background: bool,
     /// The time at which an unanswered quiz question is asked. The export then hides the answer.
     pub pending_quiz_at: Option<Micros>,
+    /// Whose count the flowchart shows.
+    pub focus: ChartFocus,
 }
 
 impl RenderOptions {
@@ -86,6 +88,7 @@ impl RenderOptions {
             layout: LayoutName::default(),
             collapse_background: true,
             pending_quiz_at: None,
+            focus: ChartFocus::default(),
         }
     }
 }
@@ -107,7 +110,7 @@ pub fn export(run: &Run, format: ExportFormat, options: RenderOptions) -> String
             if options.pending_quiz_at.is_some() {
                 cluster.spotlight.conceal_conditions();
             }
-            let chart = flowchart::flowchart(&cluster, ChartFocus::default(), lang);
+            let chart = flowchart::flowchart(&cluster, options.focus, lang);
             chart.unwrap_or_else(|| mermaid::phase_flowchart(run, lang))
         }
         ExportFormat::Json => json::run_json(run, span, lang),

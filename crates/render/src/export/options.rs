@@ -7,6 +7,7 @@ use quorate_run::Run;
 use quorate_sim::scenario::assertions::Assertions;
 use quorate_sim::scenario::file::{Expectations, LayoutName, ScenarioFile};
 use quorate_view::expect::check_assertions_at;
+use quorate_view::flow::ChartFocus;
 use quorate_view::retained_event;
 
 use super::{ExportFormat, RenderOptions, TimeSpan, export, export_picture};
@@ -195,6 +196,7 @@ pub struct ExportContext {
     pub lang: Lang,
     pub theme: Theme,
     pub layout: LayoutName,
+    pub focus: ChartFocus,
     /// The range visible in the timeline.
     pub window: TimeWindow,
     /// The time at which an unanswered quiz question is asked.
@@ -253,6 +255,7 @@ impl ExportOptions {
             lang: context.lang,
             theme: context.theme,
             layout: context.layout,
+            focus: context.focus,
             collapse_background: self.collapse_background,
             pending_quiz_at: context.pending_quiz_at,
         }

@@ -1,5 +1,6 @@
 //! 2D geometry primitives. The y axis points down, so angles increase clockwise.
 
+pub mod cubic;
 pub mod outline;
 pub mod route;
 

@@ -4,11 +4,7 @@ use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_run::MessageId;
 
 use crate::geometry::Point;
-use crate::geometry::route::Route;
 use crate::layout::{Disc, StageLayout};
-
-/// Added to the distance from a link for each unit of its length, to break ties.
-const LENGTH_PENALTY: f64 = 1e-6;
 
 /// A selectable object on the stage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -94,9 +90,8 @@ fn node_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTa
     let nodes = (0..).map(NodeId).zip(&layout.nodes);
     let nodes = nodes.map(|(node, disc)| (node, distance(node, disc)));
     let charts = layout.flow.iter().flat_map(|flow| &flow.charts);
-    let charts = charts.filter(|chart| !chart.is_lone());
-    let boxes =
-        charts.filter_map(|chart| Some((chart.collector_node?, chart.collector.distance(pointer))));
+    let boxes = charts
+        .filter_map(|chart| Some((chart.routing.collector?, chart.collector.distance(pointer))));
     // The edges between a flowchart's boxes are short, and must stay within reach.
     let tolerance = match &layout.flow {
         Some(flow) if flow.diamond.has_labels => tolerance.min(HitTolerance::MOUSE.body),
@@ -120,11 +115,9 @@ fn link_at(
     pointer: Point,
     tolerance: f64,
 ) -> Option<HitTarget> {
-    // Where edges share a stretch, it belongs to the shortest.
-    let distance = |route: Route| route.distance(pointer) + LENGTH_PENALTY * route.length();
     let candidates = links.iter().flat_map(|&(a, b)| {
         let routes = layout.link_routes(a, b).into_iter();
-        routes.map(move |route| ((a, b), distance(route)))
+        routes.map(move |route| ((a, b), route.distance(pointer)))
     });
     nearest(candidates, tolerance).map(|(a, b)| HitTarget::Link(a, b))
 }

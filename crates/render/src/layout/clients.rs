@@ -186,12 +186,10 @@ impl StageLayout {
         places.is_some_and(|(card, buttons)| card.overlaps(buttons))
     }
 
-    /// Returns whether a client's floating buttons cover part of `area` while they are shown.
-    pub(crate) fn do_buttons_cover(&self, client: ClientId, area: Rect) -> bool {
-        self.viewport.has_floating_buttons
-            && self
-                .floating_buttons(client)
-                .is_some_and(|buttons| buttons.overlaps(area))
+    /// Returns the area that a client's buttons cover while they are shown, if they float.
+    pub(crate) fn shown_floating_buttons(&self, client: ClientId) -> Option<Rect> {
+        self.floating_buttons(client)
+            .filter(|_| self.viewport.has_floating_buttons)
     }
 
     /// Returns a place next to a card where its buttons cover nothing that can be clicked, or else the

@@ -45,7 +45,7 @@ impl StageLayout {
     /// Returns the lines with which a link is drawn. In the flowchart, it can have two.
     pub(crate) fn link_routes(&self, a: Endpoint, b: Endpoint) -> Vec<Route> {
         match &self.flow {
-            Some(flow) => self.link_edges(flow, a, b),
+            Some(flow) => Vec::from_iter(self.link_edges(flow, a, b).into_iter().map(Route::from)),
             None => Vec::from_iter(self.link(a, b).map(Route::from)),
         }
     }

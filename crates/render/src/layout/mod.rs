@@ -32,6 +32,7 @@ use flow::FlowLayout;
 use grid::Grid;
 use logs::LogGrid;
 pub use places::{LabelPlaces, TALLY_HEIGHT, TallyArea};
+pub(crate) use places::{MAX_SEAT_WIDTH, seat_places};
 
 /// The space at the edges of the stage.
 const MARGIN: f64 = 8.0;
@@ -210,40 +211,6 @@ impl StageLayout {
             self.place_regions();
             self
         })
-    }
-
-    /// Returns the layout while the nodes slide here from `earlier`, at a `progress` from 0 to 1.
-    /// Old cracks close and new ones open. Tallies have no place until the nodes have arrived.
-    pub fn sliding_from(&self, earlier: &StageLayout, progress: f64) -> StageLayout {
-        let mut layout = self.clone();
-        if self.sides == earlier.sides || self.block_tree.is_some() {
-            return layout;
-        }
-        let t = progress * progress * (3.0 - 2.0 * progress);
-        let places = layout.nodes.iter_mut().zip(&mut layout.labels);
-        for ((disc, labels), from) in places.zip(&earlier.nodes) {
-            let center = from.center.lerp(disc.center, t);
-            *labels = labels.moved_by(center - disc.center);
-            let r = from.r + (disc.r - from.r) * t;
-            *disc = Disc { center, r };
-        }
-        for (id, card) in &mut layout.clients {
-            let from = earlier.clients.get(id).unwrap_or(card).center();
-            *card = Rect::from_center(from.lerp(card.center(), t), card.w, card.h);
-        }
-        let shortened = |[from, to]: &[Point; 2], t: f64| [*from, from.lerp(*to, t)];
-        let closing = earlier.cracks.iter().map(|crack| shortened(crack, 1.0 - t));
-        let opening = self.cracks.iter().map(|crack| shortened(crack, t));
-        layout.cracks = closing.chain(opening).collect();
-        layout.shaded.clear();
-        layout.datacenters.clear();
-        layout.grids.clear();
-        layout.tally_areas.clear();
-        layout.summaries.clear();
-        if let Some(flow) = &mut layout.flow {
-            flow.is_sliding = true;
-        }
-        layout
     }
 
     pub fn node(&self, node: NodeId) -> Option<Disc> {

@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeSet;
 
 use super::{Disc, GAP};
-use crate::geometry::{Point, Rect, point};
+use crate::geometry::{Rect, point};
 
 pub(super) const LABEL_HEIGHT: f64 = 19.0;
 /// How far a label overlaps the edge of its node.
@@ -15,6 +15,16 @@ pub(super) const MIN_LABEL_WIDTH: f64 = 76.0;
 pub const TALLY_HEIGHT: f64 = 108.0;
 pub(super) const MIN_TALLY_WIDTH: f64 = 180.0;
 const MAX_TALLY_WIDTH: f64 = 340.0;
+/// The width of a seat, with the gap to the next one.
+pub(crate) const MAX_SEAT_WIDTH: f64 = 36.0;
+
+/// Returns the places of `count` seats in a row, centered in `area`.
+pub(crate) fn seat_places(area: Rect, count: usize) -> Vec<Rect> {
+    let unit = (area.w / count as f64).min(MAX_SEAT_WIDTH);
+    let gap = (unit * 0.2).min(5.0);
+    let place = |index| area.cell_in_row(index, count, unit - gap, gap);
+    (0..count).map(place).collect()
+}
 
 /// The places of a node's labels. They depend only on the positions of the nodes, so a label never
 /// moves because another one has appeared.
@@ -71,14 +81,6 @@ impl LabelPlaces {
     pub(super) fn are_usable(self) -> bool {
         let is_wide = |place: Option<Rect>| place.is_some_and(|rect| rect.w >= MIN_LABEL_WIDTH);
         is_wide(self.tag) && is_wide(self.note)
-    }
-
-    pub(super) fn moved_by(self, offset: Point) -> LabelPlaces {
-        let shift = |rect: Rect| Rect::from_center(rect.center() + offset, rect.w, rect.h);
-        LabelPlaces {
-            tag: self.tag.map(shift),
-            note: self.note.map(shift),
-        }
     }
 }
 

@@ -108,7 +108,7 @@ impl Placer<'_> {
             return Some(in_row(center));
         };
         let mut charts = layout.flow.iter().flat_map(|flow| &flow.charts);
-        if let Some(chart) = charts.find(|chart| chart.collector_node == Some(node)) {
+        if let Some(chart) = charts.find(|chart| chart.routing.collector == Some(node)) {
             return Some(in_row(chart.collector.center()));
         }
         if layout.log_grid.is_some() {
@@ -121,8 +121,7 @@ impl Placer<'_> {
         Some(Place::new(outside, 160.0, 100.0))
     }
 
-    /// In Flow and Logs, links share their way. There, a message stays in the column or the row of the
-    /// node at its other end.
+    /// In Flow and Logs, a message stays in the column or the row of the node at its other end.
     fn message(
         &mut self,
         key: MessageKey,

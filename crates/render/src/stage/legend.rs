@@ -14,7 +14,10 @@ use super::marks::{
     Fill, NodeForm, NodeMark, Seat, SeatRow, centered_text, chip_paint, seat_shapes,
 };
 use super::node::Label;
-use super::{Badge, MESSAGE_RADIUS, blocktree, countdowns, flow, links, logs, markers, partitions};
+use super::tally_text::{NOT_ASKED_FILL, UNREACHABLE};
+use super::{
+    Badge, MESSAGE_RADIUS, blocktree, countdowns, flow, links, logs, markers, partitions, tallies,
+};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
 use crate::layout::Disc;
@@ -45,8 +48,7 @@ pub(crate) fn sections(run: &Run, cluster: &ClusterView, layout: LayoutName) -> 
     let sections = [
         (key!("legend.nodes"), nodes),
         (key!("legend.flowchart"), when(is_chart, boxes)),
-        (key!("legend.steps"), when(is_chart, flow::step_legend)),
-        (key!("legend.count"), count(cluster)),
+        (key!("legend.count"), count(cluster, is_chart)),
         (
             key!("legend.logs"),
             when(is_logs, || logs::legend_entries(cluster)),
@@ -55,7 +57,7 @@ pub(crate) fn sections(run: &Run, cluster: &ClusterView, layout: LayoutName) -> 
             key!("legend.blocks"),
             when(cluster.blocktree.is_some(), blocktree::legend_entries),
         ),
-        (key!("legend.messages"), messages()),
+        (key!("legend.messages"), messages(is_chart)),
         (key!("legend.links"), links),
     ];
     let sections = sections
@@ -133,9 +135,10 @@ fn nodes(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
             entry(key!("legend.node.decided"), body(flow::fill(Tone::Decided))),
         ]);
     }
-    if is_chart {
-        let unaware = body(flow::fill(Tone::DecidedElsewhere));
-        entries.push(entry(key!("legend.node.decided_elsewhere"), unaware));
+    if cluster.flow.is_some() && !is_chart {
+        let halo = tallies::halo(NODE, ColorToken::Accent);
+        let shapes = [halo].into_iter().chain(body(at_rest));
+        entries.push(entry(key!("legend.node.counted"), shapes));
     }
     if cluster.has_leader {
         entries.extend([
@@ -192,11 +195,12 @@ fn notes(run: &Run, cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
     let mut entries = Vec::new();
     if cluster.has_read_quorums {
         entries.push(entry(key!("legend.version"), text("(v2.1)")));
-    } else if cluster.flow.is_some() {
-        entries.extend([
-            chip(key!("legend.undecided"), "x = 7?", ColorToken::Pending),
-            chip(key!("legend.stored"), "x = 7", ColorToken::Success),
-        ]);
+    } else if cluster.flow.is_some() && !is_chart {
+        entries.push(chip(
+            key!("legend.undecided"),
+            "x = 7?",
+            ColorToken::Pending,
+        ));
     }
     if run.protocol().capabilities().has_learners {
         entries.push(entry(key!("legend.proposal_number"), text("(1,4)")));
@@ -223,63 +227,42 @@ fn chip(meaning: TextKey, text: &str, color: ColorToken) -> LegendEntry {
     entry(meaning, shapes.into_iter().flatten())
 }
 
-fn count(cluster: &ClusterView) -> Vec<LegendEntry> {
+fn count(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
     if cluster.flow.is_none() {
         return Vec::new();
     }
-    let empty = Seat {
-        name: String::new(),
-        weight: 1,
-        fill: Fill::Empty,
-        is_struck: false,
-        is_missing: false,
+    let row = |meaning, row| {
+        let area = Rect::from_center(CENTER, BOUNDS.w, 22.0);
+        entry(meaning, seat_shapes(&row, area, ColorToken::Pending))
     };
-    let seats = |meaning, seats, threshold| {
-        let row = SeatRow {
-            name: String::new(),
-            seats,
-            threshold,
-            threshold_label: String::new(),
-            grid_columns: None,
-        };
-        let area = Rect::from_center(CENTER, BOUNDS.w, 24.0);
-        entry(meaning, seat_shapes(&[row], area, ColorToken::Pending))
+    let seat = |meaning, seat| row(meaning, SeatRow::new(vec![seat], None));
+    let missing = Seat {
+        is_missing: true,
+        ..Seat::named("", Fill::Empty)
     };
-    let seat = |meaning, seat| seats(meaning, vec![seat], None);
-    let named = |name: &str, fill| Seat {
-        name: name.to_owned(),
-        fill,
-        ..empty.clone()
+    let no = Seat {
+        is_struck: true,
+        ..Seat::named("2", Fill::Pale(ColorToken::Danger))
     };
-    vec![
-        seats(key!("legend.seats"), vec![empty.clone(); 3], Some(2)),
+    let mut entries = vec![
+        row(key!("legend.seats"), SeatRow::empty(2, 3)),
         seat(
             key!("legend.seat.yes"),
-            named("2", Fill::Pale(ColorToken::Pending)),
+            Seat::named("2", Fill::Pale(ColorToken::Pending)),
         ),
-        seat(
-            key!("legend.seat.missing"),
-            Seat {
-                is_missing: true,
-                ..empty.clone()
-            },
-        ),
-        seat(
-            key!("legend.seat.no"),
-            Seat {
-                is_struck: true,
-                ..named("2", Fill::Pale(ColorToken::Danger))
-            },
-        ),
-        seat(key!("legend.seat.down"), named("", Fill::Hatched)),
+        seat(key!("legend.seat.missing"), missing),
+        seat(key!("legend.seat.no"), no),
+        seat(key!("legend.seat.down"), Seat::named("", Fill::Hatched)),
         seat(
             key!("legend.seat.cut_off"),
-            named("×", Fill::Pale(ColorToken::Inactive)),
+            Seat::named(UNREACHABLE, NOT_ASKED_FILL),
         ),
-    ]
+    ];
+    entries.extend(is_chart.then(|| seat(key!("legend.seat.late"), flow::late_seat(NodeId(1)))));
+    entries
 }
 
-fn messages() -> Vec<LegendEntry> {
+fn messages(is_chart: bool) -> Vec<LegendEntry> {
     let kinds = [
         (MessageKind::Request, key!("legend.message.request")),
         (MessageKind::Proposal, key!("legend.message.proposal")),
@@ -299,5 +282,11 @@ fn messages() -> Vec<LegendEntry> {
     let lost = LegendEntry::new(key!("legend.message.lost"), |picture| {
         markers::draw_lost(picture, CENTER, 1.0);
     });
-    markers.chain([lost]).collect()
+    let mut entries = if is_chart {
+        flow::message_legend()
+    } else {
+        markers.collect()
+    };
+    entries.push(lost);
+    entries
 }

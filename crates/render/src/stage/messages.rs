@@ -9,10 +9,10 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::ids::{Endpoint, NodeId};
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::Key;
+use quorate_core::localized::{LocalizedMsg, MsgArg};
+use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::SemanticColor;
 use quorate_run::{MessageId, Run};
@@ -74,11 +74,13 @@ pub struct MessageLayer {
 }
 
 #[derive(Default)]
-struct CachedLabel {
+pub(super) struct CachedLabel {
     /// The message that the text was rendered from.
     source: Option<LocalizedMsg>,
-    text: String,
+    pub text: String,
     width: f64,
+    /// The write that the label names, and its text.
+    pub write: Option<(Command, String)>,
 }
 
 /// A message with its path and current position.
@@ -113,8 +115,13 @@ impl MessageLayer {
             self.messages.retain(|message| is_ring && !message.queued);
         }
         if let Some(flow) = &context.layout.flow {
+            let has_labels = flow.diamond.has_labels;
+            if has_labels {
+                self.refresh_labels(&run.labels(), context.lang);
+            }
+            let labels = has_labels.then_some(&self.labels[..]);
             self.positions =
-                flow::messages::draw(&mut self.picture, run, &self.messages, flow, context);
+                flow::messages::draw(&mut self.picture, run, &self.messages, labels, context);
             return;
         }
         let mut paths = BTreeMap::new();
@@ -225,6 +232,7 @@ impl MessageLayer {
                     source: Some(source.clone()),
                     width: text_width(&text, LABEL_FONT_SIZE) + 8.0,
                     text,
+                    write: named_write(source).map(|write| (write, format_command(write, lang))),
                 };
             }
         }
@@ -295,6 +303,15 @@ impl MessageLayer {
             );
         }
     }
+}
+
+/// Returns the write among the arguments of a label.
+fn named_write(label: &LocalizedMsg) -> Option<Command> {
+    label.args.iter().find_map(|(_, arg)| match arg {
+        MsgArg::Command(command) => command.is_write().then_some(*command),
+        MsgArg::Message(inner) => named_write(inner),
+        _ => None,
+    })
 }
 
 /// Removes the messages that hand keys over, and returns their keys and positions.

@@ -28,6 +28,7 @@ pub mod partitions;
 mod tag;
 mod tallies;
 mod tally_text;
+mod tokens;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
@@ -90,9 +91,11 @@ pub enum GroupKind {
     Steps,
     /// The box of the node that collects votes in a flowchart.
     Collector,
-    /// The count and the result of a flowchart that has no tally.
+    /// The hexagon of a flowchart's count, with its seats.
+    Seats,
+    /// The words in that hexagon, if there is no tally.
     EmptyCount,
-    /// The lines from a tally's collector to its voters.
+    /// The lines from a tally's collector to its voters, and the halos of a quorum.
     Spokes,
     /// The card of a tally that has not reached its quorum.
     Tally,
@@ -147,6 +150,8 @@ impl GroupKind {
         matches!(
             self,
             GroupKind::Edges
+                | GroupKind::EdgeLabels
+                | GroupKind::Seats
                 | GroupKind::Spokes
                 | GroupKind::Log
                 | GroupKind::LogGrid
@@ -171,6 +176,7 @@ impl GroupKind {
             GroupKind::EdgeLabels => "flow-labels",
             GroupKind::Steps => "flow-steps",
             GroupKind::Collector => "flow-collector",
+            GroupKind::Seats => "flow-seats",
             GroupKind::EmptyCount => "flow-count",
             GroupKind::Spokes => "spokes",
             GroupKind::Tally => "tally",
@@ -294,6 +300,6 @@ pub fn draw_cluster(
         client::draw(client, cluster.spotlight.caveat(client.id), layout, lang)
     }));
     let nodes = cluster.nodes.iter();
-    groups.extend(nodes.flat_map(|node| painter.draw(node, tallies::node_fill(&placed, node.id))));
+    groups.extend(nodes.flat_map(|node| painter.draw(node, tallies::node_fill(&placed, node))));
     groups
 }

@@ -10,6 +10,7 @@ use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
+use quorate_view::flow::Wordings;
 use quorate_view::load::NodeLoadView;
 use quorate_view::{ClusterView, Layer, NodeDetail, Standing, UnappliedWrite};
 
@@ -146,20 +147,10 @@ impl NodePainter<'_> {
         place: Rect,
         value: Option<&str>,
     ) -> Option<ShapeGroup> {
-        let remarks = node
-            .labels
-            .vote
-            .iter()
-            .filter(|_| self.cluster.shows(Layer::Votes))
-            .cloned();
-        let mut remarks = remarks.chain(self.cluster.replica_note(node));
-        let remark = remarks.find_map(|remark| {
-            let text = render(&remark, self.lang);
-            self.draw_plain_note(node, place, &text, ColorToken::Foreground)
-        });
+        let remark = self.draw_remark(node, place, self.cluster.replica_note(node));
         // The cells of a log already show what the node has stored.
         let is_shown_by_cell = |write: &UnappliedWrite| match write {
-            UnappliedWrite::Undecided(_) | UnappliedWrite::Committed(_) => true,
+            UnappliedWrite::Undecided(_) => true,
             UnappliedWrite::Lost(command) => {
                 let mut entries = node.view.log.iter().flat_map(|log| &log.entries);
                 entries.any(|entry| entry.command == *command)
@@ -168,6 +159,21 @@ impl NodePainter<'_> {
         let is_in_log = self.layout.log_grid.is_some()
             && node.labels.write.as_ref().is_some_and(is_shown_by_cell);
         remark.or_else(|| self.draw_note(node, place, value).filter(|_| !is_in_log))
+    }
+
+    /// Draws whom the node has voted for, or else the first of `others` that fits.
+    pub(super) fn draw_remark(
+        &self,
+        node: &NodeDetail,
+        place: Rect,
+        others: Wordings,
+    ) -> Option<ShapeGroup> {
+        let vote = node.labels.vote.iter();
+        let vote = vote.filter(|_| self.cluster.shows(Layer::Votes)).cloned();
+        vote.chain(others).find_map(|remark| {
+            let text = render(&remark, self.lang);
+            self.draw_plain_note(node, place, &text, ColorToken::Foreground)
+        })
     }
 
     /// Draws the write that the node has not applied, or else the protocol's own caption.
@@ -191,14 +197,11 @@ impl NodePainter<'_> {
             .filter(|_| !self.cluster.has_read_quorums || self.cluster.shows(Layer::Versions))
             .map(|caption| render(caption, self.lang));
         match &node.labels.write {
-            Some(write @ (UnappliedWrite::Undecided(_) | UnappliedWrite::Committed(_))) => {
+            Some(write @ UnappliedWrite::Undecided(_)) => {
                 let text = render(&write.label()?, self.lang);
                 // What precedes a colon, such as the ballot of a value in Paxos, may not fit.
                 let short = text.rsplit([':', '：']).next()?.trim_start().to_owned();
-                let color = match write {
-                    UnappliedWrite::Committed(_) => ColorToken::Success,
-                    _ => ColorToken::Pending,
-                };
+                let color = ColorToken::Pending;
                 Some(fit(vec![text, short])?.draw(group, chip_paint(color), color))
             }
             Some(UnappliedWrite::Lost(command)) => {
@@ -224,7 +227,7 @@ impl NodePainter<'_> {
         }
     }
 
-    fn draw_plain_note(
+    pub(super) fn draw_plain_note(
         &self,
         node: &NodeDetail,
         place: Rect,

@@ -1,4 +1,4 @@
-//! Puts tallies in their places, and marks their voters with fills and spokes.
+//! Puts tallies in their places, and marks their voters with spokes and halos.
 
 use std::borrow::Cow;
 
@@ -6,7 +6,8 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::tally::Requirement;
 use quorate_run::WriteFate;
-use quorate_view::{ClusterView, ShownTally};
+use quorate_view::flow::{Tone, node_tone};
+use quorate_view::{ClusterView, NodeDetail, ShownTally};
 
 use super::cards::CardPlaces;
 use super::marks::Fill;
@@ -14,8 +15,8 @@ use super::tally_text::{NOT_ASKED_FILL, tally_mark, voter_fill};
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
-use crate::layout::{StageLayout, TallyArea};
-use crate::picture::{ColorToken, Paint};
+use crate::layout::{Disc, StageLayout, TallyArea};
+use crate::picture::{ColorToken, Paint, Shape};
 
 /// A tally with a place on the stage.
 pub(super) struct PlacedTally<'a> {
@@ -123,16 +124,24 @@ fn present_voters(shown: &ShownTally, cluster: &ClusterView) -> NodeSet {
     voters.intersection(side.unwrap_or_default())
 }
 
-/// Returns the fill of a node: that of the newest tally in which it is marked.
-pub(super) fn node_fill(placed: &[PlacedTally], node: NodeId) -> Fill {
-    let tallies = placed.iter().filter(|placed| placed.voters.contains(node));
-    let newest = tallies.max_by_key(|placed| placed.shown.step);
-    let is_left_out = |placed: &PlacedTally| placed.shown.tally.not_asked.contains(node);
-    match newest {
-        Some(placed) => voter_fill(&placed.shown),
-        None if placed.iter().any(is_left_out) => NOT_ASKED_FILL,
-        None => Fill::Empty,
+/// Returns the fill of a node, which says what it knows about the newest tally that concerns it.
+pub(super) fn node_fill(placed: &[PlacedTally], node: &NodeDetail) -> Fill {
+    let current = placed.iter().filter(|placed| !placed.voters.is_empty());
+    let tones = current.map(|placed| (placed.shown.step, node_tone(node, Some(&placed.shown))));
+    let tones = tones.filter(|(_, tone)| *tone != Tone::Neutral);
+    let newest = tones.max_by_key(|(step, _)| *step);
+    let is_left_out = |placed: &PlacedTally| placed.shown.tally.not_asked.contains(node.id);
+    match newest.map_or_else(|| node_tone(node, None), |(_, tone)| tone) {
+        Tone::Neutral if placed.iter().any(is_left_out) => NOT_ASKED_FILL,
+        Tone::Neutral => Fill::Empty,
+        tone => super::flow::fill(tone),
     }
+}
+
+/// Returns the mark behind a node whose answer is part of a quorum.
+pub(super) fn halo(Disc { center, r }: Disc, color: ColorToken) -> Shape {
+    let outline = Outline::Circle(center, r + (0.16 * r).clamp(1.5, 5.0));
+    Shape::Path(outline, Paint::fill(color))
 }
 
 pub(super) fn draw(
@@ -162,6 +171,11 @@ pub(super) fn draw(
         } else {
             spokes.draw(path, Paint::line(color, 4.0));
         }
+    }
+    // The nodes themselves do not know whose answers were counted.
+    if let Fill::Solid(color) = voter_fill(&placed.shown) {
+        let discs = placed.voters.iter().filter_map(|node| layout.node(node));
+        spokes.shapes.extend(discs.map(|disc| halo(disc, color)));
     }
     let mark = tally_mark(&placed.shown, cluster, lang);
     let kind = match mark.verdict_fill {

@@ -6,6 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::{Count, JointKind, Requirement, Subject, Tally};
+use quorate_view::flow::seating;
 use quorate_view::spotlight::TallyVerdict;
 use quorate_view::{ClusterView, QuorumState, ShownTally, TallyView};
 
@@ -14,6 +15,9 @@ use crate::picture::ColorToken;
 
 /// The fill of a replica that the client has not chosen, and of its seat.
 pub(super) const NOT_ASKED_FILL: Fill = Fill::Pale(ColorToken::Inactive);
+
+/// The name of a seat whose voter cannot be reached.
+pub(super) const UNREACHABLE: &str = "×";
 
 /// Names and counts a tally, such as "Votes for x = 3: 2 of 5".
 pub fn tally_text(view: &TallyView, lang: Lang) -> String {
@@ -77,13 +81,13 @@ pub(super) fn verdict_fill(shown: &ShownTally) -> Fill {
             voter_fill(shown)
         }
         TallyVerdict::DecidedLater => Fill::Pale(ColorToken::Success),
-        TallyVerdict::Unsupported { .. } | TallyVerdict::Stored | TallyVerdict::Abandoned => {
-            Fill::Pale(ColorToken::Pending)
-        }
+        TallyVerdict::Unsupported { .. }
+        | TallyVerdict::Stored
+        | TallyVerdict::InDoubt
+        | TallyVerdict::Abandoned => Fill::Pale(ColorToken::Pending),
         TallyVerdict::NoQuorum
         | TallyVerdict::Rejected
         | TallyVerdict::Outvoted
-        | TallyVerdict::InDoubt
         | TallyVerdict::Discarded
         | TallyVerdict::Lost
         | TallyVerdict::Conflict { .. } => Fill::Pale(ColorToken::Danger),
@@ -140,21 +144,21 @@ fn rows(shown: &ShownTally, cluster: &ClusterView, lang: Lang) -> Vec<SeatRow> {
     }
 }
 
-/// Votes fill the seats from the left, in the order of their arrival. If it matters which nodes
-/// vote, each has a fixed seat instead.
-pub(super) fn row(shown: &ShownTally, count: Count, cluster: &ClusterView, lang: Lang) -> SeatRow {
+fn row(shown: &ShownTally, count: Count, cluster: &ClusterView, lang: Lang) -> SeatRow {
+    row_of(shown, count, &seating(shown, count, &[]), cluster, lang)
+}
+
+/// Returns the seats of `voters`, which are in the order of their [`seating`].
+pub(super) fn row_of(
+    shown: &ShownTally,
+    count: Count,
+    voters: &[NodeId],
+    cluster: &ClusterView,
+    lang: Lang,
+) -> SeatRow {
     let tally = &shown.tally;
     if let Some(row) = grid_line_row(shown, cluster, lang) {
         return row;
-    }
-    let mut voters: Vec<NodeId> = tally.voters.iter().collect();
-    if tally.quorum_sets().is_none() {
-        let arrival = |node: NodeId| shown.arrivals.iter().position(|voter| *voter == node);
-        voters.retain(|node| count.voters.contains(*node));
-        voters.sort_by_cached_key(|&node| {
-            let group = [tally.yes, shown.possible, tally.no].map(|set| !set.contains(node));
-            (group, arrival(node))
-        });
     }
     let closest_quorum = tally.closest_quorum();
     let mut votes = 0;
@@ -173,7 +177,7 @@ pub(super) fn row(shown: &ShownTally, count: Count, cluster: &ClusterView, lang:
         .map(|count| threshold_label(shown, count.to_string()));
     SeatRow {
         name: String::new(),
-        seats: voters.into_iter().map(&mut seat).collect(),
+        seats: voters.iter().copied().map(&mut seat).collect(),
         threshold: count.required,
         threshold_label: label.map_or_else(String::new, |label| render(&label, lang)),
         grid_columns: None,
@@ -218,7 +222,7 @@ fn seat(shown: &ShownTally, node: NodeId, cluster: &ClusterView) -> Seat {
             _ if tally.not_asked.contains(node) => (NOT_ASKED_FILL, ""),
             NodeStatus::Down => (Fill::Hatched, ""),
             NodeStatus::Paused => (NOT_ASKED_FILL, ""),
-            NodeStatus::Up => (NOT_ASKED_FILL, "×"),
+            NodeStatus::Up => (NOT_ASKED_FILL, UNREACHABLE),
         };
         return Seat {
             name: name.to_owned(),

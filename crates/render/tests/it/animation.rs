@@ -13,6 +13,7 @@ use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{Caption, LayoutName};
 use quorate_test_support::millis;
+use quorate_view::flow::ChartFocus;
 
 const HOP: Micros = Micros::from_millis(10);
 
@@ -27,6 +28,7 @@ fn one_write() -> Scenario {
 
 fn frames(scenario: &Scenario, to: Micros, captions: &[Caption]) -> Vec<AnimationFrame> {
     let context = ExportContext {
+        focus: ChartFocus::default(),
         lang: Lang::En,
         theme: Theme::Light,
         layout: LayoutName::Ring,

@@ -274,15 +274,31 @@ fn flowchart_has_every_node_with_its_color_and_lost_edges() {
     assert_eq!(lines[0], "graph TB");
     for expected in [
         r#"n2{"Node 2<br>x = 7"}"#,
-        r#"count1{{"Node 1 got 3 of 5 votes, needed 3"}}"#,
+        r#"count1{{"x = 7 is committed<br>Node 1 got 3 of 5 votes, needed 3"}}"#,
         r#"clientA -->|"write x = 7"| collector1"#,
-        r#"collector1 --x|"Propose x = 7"| n5"#,
+        r#"collector1 -->|"ok"| clientA"#,
+        r#"collector1 ---|"same node"| n1"#,
+        r#"collector1 -->|"Propose x = 7"| n2"#,
+        "collector1 --x n5",
+        r#"n2 -->|"Yes"| count1"#,
         "n3 --> count1",
-        "class n1,n2,n3,result1 decided",
+        "class n1,n2,n3,count1 decided",
         "class n4,n5 down",
     ] {
         assert!(lines.contains(&expected), "{expected} is not in {text}");
     }
+}
+
+#[test]
+fn flowchart_shows_the_count_of_the_selected_node() {
+    let run = run_until(&catalog::default_for_protocol("pbft"), 1_000);
+    let selected = Some(NodeId(2));
+    let options = RenderOptions {
+        focus: quorate_view::flow::ChartFocus { selected },
+        ..default_options(&run)
+    };
+    let text = export(&run, ExportFormat::Flowchart, options);
+    assert!(text.contains("As seen by node 3"), "{text}");
 }
 
 #[test]

@@ -11,9 +11,7 @@ use quorate_run::probe::Diagnosis;
 use quorate_run::{BranchId, BranchSummary, ClientOp, PropertyState, Run, RunPosition};
 use quorate_view::spotlight::Spotlight;
 use quorate_view::status::{Status, status};
-use quorate_view::{
-    ClusterView, Layers, NodeLabels, Side, Standing, UnappliedWrite, cluster_view_showing,
-};
+use quorate_view::{ClusterView, Layers, NodeLabels, Side, Standing, cluster_view_showing};
 
 use crate::Hidden;
 
@@ -98,12 +96,9 @@ impl PanelData {
         let cluster = Rc::make_mut(&mut self.cluster);
         for node in &mut cluster.nodes {
             node.tally = None;
-            node.labels.write = match node.labels.write.take() {
-                Some(UnappliedWrite::Undecided(value) | UnappliedWrite::Committed(value)) => {
-                    Some(UnappliedWrite::Undecided(value))
-                }
-                Some(UnappliedWrite::Lost(_)) | None => None,
-            };
+            if !node.labels.is_undecided() {
+                node.labels.write = None;
+            }
             if node.id != viewpoint {
                 node.status = NodeStatus::Up;
                 node.skew_permille = 0;

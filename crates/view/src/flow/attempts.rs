@@ -57,7 +57,9 @@ impl Attempt {
                 let vote = vote().filter(|(shown, traffic)| waits_for(run, &state, shown, traffic));
                 (vote, Some(state))
             }
-            Topic::Request { .. } | Topic::Vote => {
+            // In Paxos, the count may be for the value of another request.
+            Topic::Request { id, .. } => (Some(vote()?), run.request(id)),
+            Topic::Vote => {
                 let (shown, traffic) = vote()?;
                 let state = shown.tally.request.and_then(|id| run.request(id));
                 (Some((shown, traffic)), state)

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::Response;
+use quorate_core::op::{Command, Response};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, RoleKind};
@@ -14,6 +14,7 @@ use super::attempts::{Attempt, Request};
 use super::traffic::VoteTraffic;
 use super::voters::may_vote;
 use super::{Chart, ChartFocus, Collector, FlowView, Passage, RequestEdges, Tone, Wordings, text};
+use crate::node::describe_response;
 use crate::spotlight::{Scene, ShownTally, TallyVerdict};
 use crate::{ClusterView, Layer, NodeDetail};
 
@@ -21,6 +22,7 @@ pub(super) struct ChartBuilder<'a> {
     pub cluster: &'a ClusterView,
     pub flow: &'a FlowView,
     side: usize,
+    focus: ChartFocus,
     nodes: NodeSet,
     /// `None` at rest.
     pub attempt: Option<Cow<'a, Attempt>>,
@@ -45,17 +47,13 @@ impl<'a> ChartBuilder<'a> {
             cluster,
             flow,
             side,
+            focus,
             nodes,
             attempt: flow.shown(side).map(as_selected),
         })
     }
 
     pub(super) fn build(&self) -> Chart {
-        let members = self.cluster.nodes.iter().filter(|node| may_vote(node));
-        let members = || members.map(|node| node.id).collect();
-        let voters: NodeSet = self
-            .tally()
-            .map_or_else(members, |shown| shown.tally.voters);
         Chart {
             is_at_rest: self.attempt.is_none(),
             request: self.request().map(|request| self.request_edges(request)),
@@ -63,16 +61,33 @@ impl<'a> ChartBuilder<'a> {
             broadcast: self.vote().map_or_else(Vec::new, |(shown, traffic)| {
                 text::broadcast(&shown.tally, traffic)
             }),
+            announcement: self.vote().and_then(|(_, traffic)| {
+                let announcement = traffic.announcement.clone();
+                announcement.filter(|_| traffic.announcement != traffic.question)
+            }),
+            answers: self
+                .vote()
+                .map_or_else(Vec::new, |(_, traffic)| traffic.answers.clone()),
             voters: self
                 .nodes
                 .iter()
                 .map(|node| self.voter(self.node(node)))
                 .collect(),
-            cut_off: voters.difference(self.nodes).len(),
+            cut_off: self.cut_off().len(),
             count: self.count(),
             result: self.result(),
             steps: self.steps(),
         }
+    }
+
+    /// Returns the voters that are on other sides.
+    pub(super) fn cut_off(&self) -> NodeSet {
+        let members = self.cluster.nodes.iter().filter(|node| may_vote(node));
+        let members = || members.map(|node| node.id).collect();
+        let voters: NodeSet = self
+            .tally()
+            .map_or_else(members, |shown| shown.tally.voters);
+        voters.difference(self.nodes)
     }
 
     pub(super) fn scene(&self) -> &Scene {
@@ -110,7 +125,7 @@ impl<'a> ChartBuilder<'a> {
         let collector = self.tally().map(|shown| shown.tally.collector);
         let presumed = || {
             self.cluster
-                .presumed_collector(self.side)
+                .presumed_collector(self.side, self.focus)
                 .filter(|_| self.attempt.is_none())
         };
         collector
@@ -136,6 +151,8 @@ impl<'a> ChartBuilder<'a> {
         let needs_leader = self.tally().is_some_and(|shown| {
             waits_for_election && !matches!(shown.verdict, TallyVerdict::Unsupported { .. })
         });
+        // The request may have gone to a node that has been deposed, or is about to be.
+        let has_leader = self.nodes.iter().any(|node| self.leads(node));
         let is_counted = tally.is_some_and(|tally| tally.request.is_some());
         let (reply, reply_label, reply_tone) = match (traffic.response, traffic.deferral) {
             (None, Some((node, deferral))) => {
@@ -143,16 +160,22 @@ impl<'a> ChartBuilder<'a> {
                 (Passage::Delivered, label, Tone::Pending)
             }
             (response, _) => {
-                let label = text::replies_needed(self.flow.replies_needed);
+                let mut label = text::replies_needed(self.flow.replies_needed);
+                let delivered = response.filter(|_| traffic.reply == Passage::Delivered);
+                if let Some(response) = delivered.filter(|_| label.is_empty()) {
+                    label.push(describe_response(response, Some(request.state.command)).label);
+                }
                 (traffic.reply, label, reply_tone(response))
             }
         };
         RequestEdges {
             client: request.state.id.client,
-            label: if needs_leader {
-                text::waiting_request(plain, via, self.cluster.leader_name)
-            } else {
-                text::forwarded_request(plain, via)
+            label: match via {
+                _ if needs_leader && !has_leader => {
+                    text::waiting_request(plain, via, self.cluster.leader_name)
+                }
+                Some(node) if waits_for_election => text::request_elsewhere(plain, node),
+                _ => text::forwarded_request(plain, via),
             },
             request: if is_counted {
                 Passage::Delivered
@@ -190,6 +213,10 @@ impl<'a> ChartBuilder<'a> {
             (NodeStatus::Down, _) => vec![msg!("stage.down")],
             (NodeStatus::Paused, _) => vec![msg!("stage.paused")],
             _ if node.is_byzantine() => vec![msg!("stage.equivocates")],
+            _ if let Some(command) = self.adopted_command() => vec![
+                msg!("flow.adopted", command = command),
+                msg!("flow.adopted.short", command = command),
+            ],
             (_, Some((shown, traffic))) => self.rounds_or_term(shown, traffic),
             (_, None) if has_leader && !self.leads(id) => vec![msg!("flow.role.not", role = role)],
             (_, None) if has_leader && self.has_turned_away(id) => {
@@ -219,6 +246,14 @@ impl<'a> ChartBuilder<'a> {
             detail,
             is_vacant: false,
         }
+    }
+
+    /// Returns the value of another request, which the collector has had to propose instead of its own.
+    fn adopted_command(&self) -> Option<Command> {
+        let tally = &self.tally()?.tally;
+        let own = self.request()?.state.id;
+        let is_adopted = tally.request.is_some_and(|id| id != own);
+        tally.subject.command().filter(|_| is_adopted)
     }
 
     /// Says for how long the collector has its role, which would otherwise look like leadership.

@@ -16,19 +16,23 @@ pub struct Chart {
     /// `None` at rest, and for a vote that no client waits for.
     pub request: Option<RequestEdges>,
     pub collector: Collector,
-    /// Names the messages that the collector has sent to the voters.
+    /// Names the message with which the collector has asked the voters.
     pub broadcast: Wordings,
+    /// The label of the message with which it has told them the result.
+    pub announcement: Option<LocalizedMsg>,
+    /// The labels of the voters' answers: one if all are the same, and otherwise two of them.
+    pub answers: Vec<LocalizedMsg>,
     /// One entry for each node on the side, in order.
     pub voters: Vec<Voter>,
     /// The number of voters that are on other sides.
     pub cut_off: u8,
     pub count: CountBox,
-    pub result: ResultBox,
+    pub result: CountResult,
     /// One entry for each of [`FlowView::steps`](super::FlowView::steps).
     pub steps: Vec<StepState>,
 }
 
-/// The edge from a client to the collector, and the one from the result back to the client.
+/// The edge from a client to the collector, and the one back.
 #[derive(Clone, PartialEq, Debug)]
 pub struct RequestEdges {
     pub client: ClientId,
@@ -38,7 +42,7 @@ pub struct RequestEdges {
     /// client to the collector.
     pub other_recipient: Option<NodeId>,
     pub reply: Passage,
-    /// Quotes a reply that only defers the request, or else says how many replies the client waits for.
+    /// Quotes the reply that the client has got, or says how many it waits for.
     pub reply_label: Wordings,
     pub reply_tone: Tone,
 }
@@ -78,7 +82,7 @@ pub struct Voter {
     /// The words beside that edge.
     pub vote_label: Wordings,
     pub tone: Tone,
-    /// Takes the place of the node's role, such as "own vote" or "not asked".
+    /// Takes the place of the node's role, such as "not asked".
     pub remark: Wordings,
 }
 
@@ -103,13 +107,13 @@ pub enum Tone {
     Neutral,
     /// The outcome is still open.
     Open,
-    /// A vote that has not decided anything, or an attempt whose outcome is unknown.
+    /// A value or an attempt whose outcome is unknown.
     Pending,
     /// A quorum for something other than a value, such as an election.
     Reached,
     Decided,
-    /// A vote for a value that is committed, although the voter or its count does not know that.
-    DecidedElsewhere,
+    /// A node that has learned of a decision in which its vote did not count.
+    Learned,
     Failed,
 }
 
@@ -117,7 +121,6 @@ pub enum Tone {
 pub struct CountBox {
     pub text: Wordings,
     pub seats: Seats,
-    pub tone: Tone,
     /// The count is one of many, because every node keeps its own.
     pub is_one_of_many: bool,
 }
@@ -130,11 +133,16 @@ pub enum Seats {
         required: u8,
         total: u8,
     },
-    Counted(Box<ShownTally>),
+    Counted {
+        shown: Box<ShownTally>,
+        /// The nodes whose vote is [`Vote::Late`], in the order of its arrival.
+        late: Vec<NodeId>,
+    },
 }
 
+/// What the count amounts to, which also gives it its color.
 #[derive(Clone, PartialEq, Debug)]
-pub struct ResultBox {
+pub struct CountResult {
     pub text: Wordings,
     pub tone: Tone,
 }
@@ -160,16 +168,6 @@ impl From<Severity> for Tone {
     }
 }
 
-impl Chart {
-    /// Returns the only node of a side that has just one. It needs no second box as the collector.
-    pub fn lone_node(&self) -> Option<NodeId> {
-        match &self.voters[..] {
-            [only] => Some(only.node),
-            _ => None,
-        }
-    }
-}
-
 impl Voter {
     pub fn takes_part(&self) -> bool {
         self.ask.is_some() || self.vote.is_some()
@@ -179,7 +177,7 @@ impl Voter {
 impl CountBox {
     pub fn tally(&self) -> Option<&ShownTally> {
         match &self.seats {
-            Seats::Counted(shown) => Some(shown),
+            Seats::Counted { shown, .. } => Some(shown),
             Seats::None | Seats::Empty { .. } => None,
         }
     }

@@ -1,5 +1,5 @@
-//! The flowchart of one attempt: a client, the node that collects votes, the voters, the count and
-//! the result.
+//! The flowchart of one attempt: a client, the node that collects votes, the voters, and the
+//! count with its result.
 //!
 //! A [`FlowView`] has the attempts of the [`Spotlight`], each with what has passed over its edges
 //! (`attempts`, `traffic`). [`ClusterView::chart`] turns the one that a side shows into a [`Chart`]
@@ -10,6 +10,8 @@ mod builder;
 mod chart;
 mod links;
 mod result;
+mod routing;
+mod seating;
 mod steps;
 mod text;
 mod threshold;
@@ -17,22 +19,24 @@ mod traffic;
 mod voters;
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::ids::NodeId;
 use quorate_core::key;
-use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
-use quorate_protocol_api::{MessageBody, Protocol as _};
-use quorate_run::{MessageId, Run};
+use quorate_run::Run;
 
 use crate::ClusterView;
 use crate::spotlight::Spotlight;
 use attempts::Attempt;
 use builder::ChartBuilder;
 pub use chart::{
-    Chart, Collector, CountBox, Passage, RequestEdges, ResultBox, Seats, StepState, Tone, Vote,
+    Chart, Collector, CountBox, CountResult, Passage, RequestEdges, Seats, StepState, Tone, Vote,
     Voter, Wordings,
 };
+pub use routing::{Routing, message_phase};
+pub use seating::seating;
 use threshold::Threshold;
+pub use voters::node_tone;
 
 /// What the flowcharts of a cluster are built from.
 #[derive(Clone, PartialEq, Debug)]
@@ -55,7 +59,7 @@ pub struct FlowView {
 /// What the user wants to see in the charts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ChartFocus {
-    /// Where every node counts, this node's count is shown.
+    /// Where every node counts, this node's count is shown. Without a leader, it gets the next request.
     pub selected: Option<NodeId>,
 }
 
@@ -91,31 +95,6 @@ impl ClusterView {
     /// Returns the flowchart of a side, or `None` if the protocol has none.
     pub fn chart(&self, side: usize, focus: ChartFocus) -> Option<Chart> {
         Some(ChartBuilder::new(self, side, focus)?.build())
-    }
-
-    /// Returns the node in the collector's box of [`ClusterView::chart`].
-    pub fn chart_collector(&self, side: usize, focus: ChartFocus) -> Option<NodeId> {
-        ChartBuilder::new(self, side, focus)?.collector_node()
-    }
-
-    /// Returns the client whose request a chart shows.
-    pub fn chart_client(&self, side: usize) -> Option<ClientId> {
-        let request = self.flow.as_ref()?.shown(side)?.request.as_ref()?;
-        Some(request.state.id.client)
-    }
-
-    /// Returns the last phase of a chart's attempt whose round is over, if it has several rounds.
-    pub fn chart_past_phase(&self, side: usize) -> Option<usize> {
-        let (_, traffic) = self.flow.as_ref()?.shown(side)?.vote.as_ref()?;
-        traffic.earlier_rounds.last().map(|round| round.phase)
-    }
-}
-
-/// Returns the phase to which a message between two nodes belongs.
-pub fn message_phase(run: &Run, message: MessageId) -> Option<usize> {
-    match &run.trace().message(message.0)?.body {
-        MessageBody::Protocol(body) => run.protocol().describe_message(body).phase,
-        MessageBody::Request { .. } | MessageBody::Response { .. } => None,
     }
 }
 

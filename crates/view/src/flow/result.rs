@@ -1,34 +1,36 @@
-//! The last two rows of a chart: the count and the result.
+//! The last row of a chart: the count and its result.
 
 use quorate_core::i18n::format_assignment;
 use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Response};
-use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::WriteFate;
 
 use super::attempts::Request;
 use super::builder::ChartBuilder;
-use super::{CountBox, ResultBox, Seats, Tone, Wordings, text};
+use super::{CountBox, CountResult, Seats, Tone, Wordings, text};
 use crate::spotlight::{Condition, ShownTally, TallyVerdict};
 
 /// Returns the color of a tally's result. A program does not say what its replies amount to.
 pub(super) fn tone(shown: &ShownTally) -> Tone {
     match shown.verdict {
+        _ if shown.tally.outcome == TallyOutcome::InDoubt => Tone::Pending,
         TallyVerdict::Counting => Tone::Open,
         _ if matches!(shown.tally.subject, Subject::Replies { .. }) => Tone::Neutral,
         TallyVerdict::Committed if shown.tally.is_decision() => Tone::Decided,
         TallyVerdict::Committed | TallyVerdict::Reached | TallyVerdict::Elected => Tone::Reached,
         TallyVerdict::DecidedLater | TallyVerdict::NotSwapped => Tone::Neutral,
-        TallyVerdict::Stored | TallyVerdict::Abandoned | TallyVerdict::Unsupported { .. } => {
-            Tone::Pending
-        }
+        TallyVerdict::Stored
+        | TallyVerdict::InDoubt
+        | TallyVerdict::Abandoned
+        | TallyVerdict::Unsupported { .. } => Tone::Pending,
         TallyVerdict::NoQuorum
         | TallyVerdict::Rejected
         | TallyVerdict::Outvoted
-        | TallyVerdict::InDoubt
         | TallyVerdict::Discarded
         | TallyVerdict::Lost
         | TallyVerdict::Conflict { .. } => Tone::Failed,
@@ -46,8 +48,10 @@ impl ChartBuilder<'_> {
         if let Some(shown) = self.tally() {
             return CountBox {
                 text: text::count(shown, self.cluster.has_read_quorums),
-                seats: Seats::Counted(Box::new(shown.clone())),
-                tone: tone(shown),
+                seats: Seats::Counted {
+                    shown: Box::new(shown.clone()),
+                    late: self.late_voters(),
+                },
                 is_one_of_many,
             };
         }
@@ -89,12 +93,11 @@ impl ChartBuilder<'_> {
         CountBox {
             text,
             seats,
-            tone: Tone::Neutral,
             is_one_of_many: is_one_of_many && !self.is_without_vote(),
         }
     }
 
-    pub(super) fn result(&self) -> ResultBox {
+    pub(super) fn result(&self) -> CountResult {
         let request = self.request();
         let (text, tone) = match (self.vote(), request) {
             (_, Some(request)) if request.is_stale_read => {
@@ -110,11 +113,24 @@ impl ChartBuilder<'_> {
                 self.describe_condition(condition),
                 condition.severity().into(),
             ),
+            // The votes may all be waiting at the collector.
+            (Some((shown, _)), _) if self.is_count_suspended(shown) => {
+                let paused = msg!("flow.result.paused", node = shown.tally.collector);
+                (vec![paused, msg!("stage.paused")], Tone::Pending)
+            }
             (Some((shown, _)), _) => (self.verdict(shown, request), tone(shown)),
             (None, Some(request)) => self.uncounted_result(request),
             (None, None) => (vec![msg!("flow.result.none_yet")], Tone::Open),
         };
-        ResultBox { text, tone }
+        CountResult { text, tone }
+    }
+
+    fn is_count_suspended(&self, shown: &ShownTally) -> bool {
+        matches!(
+            shown.verdict,
+            TallyVerdict::Counting | TallyVerdict::NoQuorum
+        ) && shown.tally.outcome.is_open()
+            && self.node(shown.tally.collector).status == NodeStatus::Paused
     }
 
     fn describe_condition(&self, condition: &Condition) -> Wordings {
@@ -183,7 +199,15 @@ impl ChartBuilder<'_> {
                 .chain([short])
                 .collect()
         };
+        let in_doubt = || {
+            vec![
+                msg!("flow.result.in_doubt"),
+                msg!("flow.result.in_doubt.short"),
+                msg!("stage.verdict.in_doubt"),
+            ]
+        };
         match shown.verdict {
+            _ if tally.outcome == TallyOutcome::InDoubt => in_doubt(),
             TallyVerdict::Counting => self.open_count(shown),
             TallyVerdict::Conflict { with } => about(
                 &|command| {
@@ -251,9 +275,7 @@ impl ChartBuilder<'_> {
                 &|command| msg!("flow.result.outvoted", command = command),
                 msg!("stage.verdict.outvoted"),
             ),
-            TallyVerdict::InDoubt => {
-                vec![msg!("flow.result.in_doubt"), msg!("stage.verdict.in_doubt")]
-            }
+            TallyVerdict::InDoubt => in_doubt(),
             TallyVerdict::Abandoned => vec![
                 msg!("flow.result.abandoned", node = node),
                 msg!("stage.verdict.abandoned"),

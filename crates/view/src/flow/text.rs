@@ -118,7 +118,7 @@ fn unit(subject: Subject) -> TextKey {
     }
 }
 
-/// Marks the collector's own diamond.
+/// Labels the collector's own vote.
 pub(super) fn own_vote(subject: Subject) -> Wordings {
     let full = match subject {
         Subject::Value {
@@ -167,7 +167,7 @@ pub(super) fn rounds(tally: &Tally, earlier: &[Tally], steps: &[TextKey]) -> Wor
     [true, false].into_iter().filter_map(list).collect()
 }
 
-/// Names the collector's question, and the announcement that has followed it.
+/// Names the collector's question.
 pub(super) fn broadcast(tally: &Tally, traffic: &VoteTraffic) -> Wordings {
     match (tally.subject, &traffic.question) {
         // A register uses the same two messages for reads and for writes.
@@ -185,10 +185,7 @@ pub(super) fn broadcast(tally: &Tally, traffic: &VoteTraffic) -> Wordings {
             question,
         ];
     }
-    let both = traffic.question.clone().zip(traffic.announcement.clone());
-    let both = both.filter(|(first, second)| first != second);
-    let both = both.map(|(first, second)| msg!("flow.then", first = first, second = second));
-    both.into_iter().chain(traffic.question.clone()).collect()
+    Vec::from_iter(traffic.question.clone())
 }
 
 /// Names a request, which was sent to `via` if that is not the collector.
@@ -205,21 +202,30 @@ pub(super) fn waiting_request(
     role: TextKey,
 ) -> Wordings {
     match recipient {
-        Some(node) => vec![
-            msg!(
+        Some(node) => {
+            let mut wordings = request_elsewhere(request.clone(), node);
+            let full = msg!(
                 "flow.request.needs_leader.via",
-                request = request.clone(),
+                request = request,
                 node = node,
                 role = role
-            ),
-            msg!("flow.request.sent_to", request = request, node = node),
-            msg!("flow.request.sent_to.short", node = node),
-        ],
+            );
+            wordings.insert(0, full);
+            wordings
+        }
         None => vec![
             msg!("flow.request.needs_leader", request = request, role = role),
             msg!("flow.request.needs_leader.short", role = role),
         ],
     }
+}
+
+/// Names the recipient of a request that the collector has never heard of.
+pub(super) fn request_elsewhere(request: LocalizedMsg, node: NodeId) -> Wordings {
+    vec![
+        msg!("flow.request.sent_to", request = request, node = node),
+        msg!("flow.request.sent_to.short", node = node),
+    ]
 }
 
 /// Quotes a reply that defers a request. It names its `sender` if that is not the collector.

@@ -37,6 +37,8 @@ pub(super) struct VoteTraffic {
     pub question: Option<LocalizedMsg>,
     /// The label of the message that the collector sent on reaching its quorum.
     pub announcement: Option<LocalizedMsg>,
+    /// See [`Chart::answers`](super::Chart::answers).
+    pub answers: Vec<LocalizedMsg>,
     /// Indexed by node, or empty if the messages are not known.
     exchanges: Vec<Exchange>,
 }
@@ -48,6 +50,8 @@ pub(super) struct Exchange {
     pub answer: Passage,
     /// What the answer says, if there is one.
     pub answer_kind: Option<MessageKind>,
+    /// The step in which the answer has arrived, if it has.
+    pub answer_step: u64,
     /// Why the last of the collector's lost messages was lost.
     pub loss: Option<LossReason>,
 }
@@ -155,8 +159,10 @@ impl VoteTraffic {
                 self.question = self.question.take().or_else(label);
                 let exchange = &mut self.exchanges[node.index()];
                 exchange.add_question(run, message);
-                if counting != Counting::EveryNode {
-                    exchange.add_answer_to(run, message);
+                if counting != Counting::EveryNode
+                    && let Some(answer) = exchange.answer_to(run, message)
+                {
+                    self.add_answer(run, node, answer, message_kind(run, answer).0);
                 }
             }
         }
@@ -195,8 +201,16 @@ impl VoteTraffic {
                 _ => report.phase == Some(tally.phase),
             };
             if is_vote {
-                self.exchanges[voter.index()].add_answer(run, message, MessageKind::Ack);
+                self.add_answer(run, voter, message, MessageKind::Ack);
             }
+        }
+    }
+
+    fn add_answer(&mut self, run: &Run, node: NodeId, answer: &RecordedMessage, kind: MessageKind) {
+        self.exchanges[node.index()].add_answer(run, answer, kind);
+        if kind == MessageKind::Ack && self.answers.len() < 2 {
+            self.answers.push(recorded_message_view(run, answer).label);
+            self.answers.dedup();
         }
     }
 }
@@ -216,18 +230,16 @@ impl Exchange {
         }
     }
 
-    /// Adds what the node sent back in the step in which it received `ask`. A refusal holds only until
+    /// Returns what the node sent back in the step in which it received `ask`. A refusal holds only until
     /// the node answers again.
-    fn add_answer_to(&mut self, run: &Run, ask: &RecordedMessage) {
+    fn answer_to<'r>(self, run: &'r Run, ask: &RecordedMessage) -> Option<&'r RecordedMessage> {
         let is_final = self.answer == Passage::Delivered && self.is_yes();
         if is_final || passage(run, ask) != Passage::Delivered {
-            return;
+            return None;
         }
         let sent = messages_since(run, ask.status_step);
         let mut sent = sent.take_while(|message| message.send_step == ask.status_step);
-        if let Some(answer) = sent.find(|message| message.key.to == ask.key.from) {
-            self.add_answer(run, answer, message_kind(run, answer).0);
-        }
+        sent.find(|message| message.key.to == ask.key.from)
     }
 
     /// A cut link and a crashed collector have marks of their own, which go when they are repaired.
@@ -241,6 +253,9 @@ impl Exchange {
         };
         if furthest(self.answer, passage) == passage {
             (self.answer, self.answer_kind) = (passage, Some(kind));
+            if passage == Passage::Delivered {
+                self.answer_step = answer.status_step;
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The middle row of a chart: each node with its edges, its color and a remark.
 
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
@@ -13,7 +14,7 @@ use super::traffic::Exchange;
 use super::{Passage, Tone, Vote, Voter, Wordings, text};
 use crate::replica_notes::QuotedReply;
 use crate::spotlight::{ShownTally, TallyVerdict};
-use crate::{LossReason, NodeDetail, Standing, UnappliedWrite};
+use crate::{LossReason, NodeDetail, Standing};
 
 impl ChartBuilder<'_> {
     pub(super) fn voter(&self, node: &NodeDetail) -> Voter {
@@ -22,7 +23,7 @@ impl ChartBuilder<'_> {
             ask: None,
             vote: None,
             vote_label: Vec::new(),
-            tone: Tone::Neutral,
+            tone: node_tone(node, self.tally()),
             remark: Vec::new(),
         };
         let Some((shown, traffic)) = self.vote() else {
@@ -58,28 +59,22 @@ impl ChartBuilder<'_> {
         }
     }
 
+    /// Returns the nodes whose vote is [`Vote::Late`], in the order of its arrival.
+    pub(super) fn late_voters(&self) -> Vec<NodeId> {
+        let Some((shown, traffic)) = self.vote() else {
+            return Vec::new();
+        };
+        let is_late =
+            |node: &NodeId| vote_of(*node, &shown.tally, traffic.exchange(*node)) == Vote::Late;
+        let mut late: Vec<NodeId> = shown.tally.voters.iter().filter(is_late).collect();
+        late.sort_by_cached_key(|node| traffic.exchange(*node).answer_step);
+        late
+    }
+
     fn participant(&self, node: &NodeDetail, shown: &ShownTally, exchange: Exchange) -> Voter {
         let tally = &shown.tally;
         let id = node.id;
-        let has_outcome = tally.outcome.is_success() || tally.outcome == TallyOutcome::Rejected;
-        let is_late = has_outcome && !is_decided_alone(tally);
-        let vote = match exchange.answer {
-            _ if tally.yes.contains(id) => Vote::Yes,
-            _ if tally.no.contains(id) => Vote::No,
-            Passage::Delivered if is_late && exchange.is_yes() => Vote::Late,
-            Passage::Delivered if exchange.answer_kind == Some(MessageKind::Rejection) => Vote::No,
-            Passage::Lost => Vote::Lost,
-            _ => Vote::Missing,
-        };
-        let is_on_its_way = exchange.is_yes() && exchange.answer != Passage::Delivered;
-        let is_query = matches!(tally.subject, Subject::Query { .. });
-        let tone = match vote {
-            Vote::Yes if is_query && tally.stale_nodes().contains(id) => Tone::Neutral,
-            Vote::Yes => yes_tone(shown, node),
-            Vote::No => Tone::Failed,
-            _ if is_on_its_way && tally.outcome.is_open() => yes_tone(shown, node),
-            _ => Tone::Neutral,
-        };
+        let vote = vote_of(id, tally, exchange);
         let has_voted = matches!(vote, Vote::Yes | Vote::No);
         let past_fault = self
             .repaired_fault(node, tally, exchange)
@@ -96,9 +91,9 @@ impl ChartBuilder<'_> {
             ask: Some(ask),
             vote: tally.voters.contains(id).then_some(vote),
             vote_label: self.vote_label(node, tally, vote),
-            tone,
+            tone: node_tone(node, Some(shown)),
             remark: if has_voted {
-                self.vote_remark(node, tally)
+                Vec::new()
             } else if ask == Passage::Lost && self.has_learned_indirectly(node, tally) {
                 vec![msg!("flow.relayed"), msg!("flow.relayed.short")]
             } else {
@@ -123,6 +118,7 @@ impl ChartBuilder<'_> {
             }
             Vote::No => vec![msg!("flow.no")],
             Vote::Late => vec![msg!("flow.late")],
+            Vote::Yes if weight_label(node).is_empty() => self.unsent_vote(node, tally),
             Vote::NotCalled | Vote::Missing | Vote::Lost | Vote::Yes => weight_label(node),
         }
     }
@@ -157,7 +153,8 @@ impl ChartBuilder<'_> {
         }
     }
 
-    fn vote_remark(&self, node: &NodeDetail, tally: &Tally) -> Wordings {
+    /// Explains a vote that has not come in a message of its own.
+    fn unsent_vote(&self, node: &NodeDetail, tally: &Tally) -> Wordings {
         let is_prepare = matches!(
             tally.subject,
             Subject::Value {
@@ -174,6 +171,19 @@ impl ChartBuilder<'_> {
     }
 }
 
+fn vote_of(node: NodeId, tally: &Tally, exchange: Exchange) -> Vote {
+    let has_outcome = tally.outcome.is_success() || tally.outcome == TallyOutcome::Rejected;
+    let is_late = has_outcome && !is_decided_alone(tally);
+    match exchange.answer {
+        _ if tally.yes.contains(node) => Vote::Yes,
+        _ if tally.no.contains(node) => Vote::No,
+        Passage::Delivered if is_late && exchange.is_yes() => Vote::Late,
+        Passage::Delivered if exchange.answer_kind == Some(MessageKind::Rejection) => Vote::No,
+        Passage::Lost => Vote::Lost,
+        _ => Vote::Missing,
+    }
+}
+
 fn weight_label(node: &NodeDetail) -> Wordings {
     let is_weighted = matches!(node.standing, Standing::Weighted(_));
     Vec::from_iter(node.standing.label().filter(|_| is_weighted))
@@ -183,24 +193,37 @@ pub(super) fn may_vote(node: &NodeDetail) -> bool {
     node.stores_data && node.standing.is_member() && node.view.kind != RoleKind::NonVoter
 }
 
-/// A voter takes the full color of a decision only once it has learned of it.
-fn yes_tone(shown: &ShownTally, node: &NodeDetail) -> Tone {
-    let is_unaware = matches!(
-        node.labels.write,
-        Some(UnappliedWrite::Undecided(_) | UnappliedWrite::Committed(_))
-    );
-    let subject = shown.tally.subject;
-    let is_logged_write =
-        subject.slot().is_some() && subject.command().is_some_and(Command::is_write);
-    let has_lost_value = is_logged_write && node.labels.value.is_none();
-    match (shown.verdict, super::result::tone(shown)) {
-        (TallyVerdict::Discarded | TallyVerdict::Lost | TallyVerdict::DecidedLater, _) => {
+/// Returns the color of a node while a tally is `shown`. It says what the node itself knows, so the
+/// arrival of its vote somewhere else never changes it.
+pub fn node_tone(node: &NodeDetail, shown: Option<&ShownTally>) -> Tone {
+    if node.labels.is_undecided() {
+        return Tone::Pending;
+    }
+    let Some(shown) = shown else {
+        return Tone::Neutral;
+    };
+    let tally = &shown.tally;
+    if shown.verdict == TallyVerdict::Elected && node.view.kind == RoleKind::Leader {
+        return if node.id == tally.collector {
+            Tone::Reached
+        } else {
             Tone::Neutral
-        }
-        (_, Tone::Decided) if is_unaware => Tone::DecidedElsewhere,
-        (_, Tone::Decided) if has_lost_value => Tone::Neutral,
-        (_, tone @ (Tone::Decided | Tone::Reached)) => tone,
-        _ if shown.is_write_committed() => Tone::DecidedElsewhere,
-        _ => Tone::Pending,
+        };
+    }
+    let has_applied = match tally.subject {
+        Subject::Value {
+            command: command @ Command::Write { .. },
+            ..
+        } => node.labels.value == Some(msg!("value.command", command = command)),
+        Subject::Value { command, .. } => command.is_write() && tally.yes.contains(node.id),
+        _ => false,
+    };
+    let is_decided = tally.is_decision() || shown.is_write_committed();
+    if !has_applied || !is_decided || shown.verdict == TallyVerdict::NotSwapped {
+        Tone::Neutral
+    } else if tally.counted_voters().contains(node.id) || !shown.peers.is_empty() {
+        Tone::Decided
+    } else {
+        Tone::Learned
     }
 }

@@ -9,10 +9,11 @@ use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::{Protocol as _, SlotContent};
 use quorate_run::Run;
 use quorate_sim::action::Action;
+use quorate_sim::observer::SimEvent;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
 use quorate_view::flow::{Chart, ChartFocus, Passage, Seats, Tone, Vote, Wordings};
 use quorate_view::request_row::rewind_to_outcome;
-use quorate_view::{UnappliedWrite, cluster_view, cluster_view_showing};
+use quorate_view::{cluster_view, cluster_view_showing};
 
 use crate::write_status::{self, act, request_at, wait, write_command};
 
@@ -397,7 +398,97 @@ fn write_of_a_deposed_leader_is_not_committed_by_another_of_the_same_value() {
     write(&mut run, 1, leader, 7);
     wait(&mut run, 500);
     assert_eq!(run.local_value(leader, Key(0)), Some(7));
-    let cluster = cluster_view(&run);
-    let stored = &cluster.nodes[deposed.index()].labels.write;
-    assert!(!matches!(stored, Some(UnappliedWrite::Committed(_))));
+    assert!(
+        cluster_view(&run).nodes[deposed.index()]
+            .labels
+            .is_undecided()
+    );
+}
+
+#[test]
+fn node_changes_only_when_something_reaches_it() {
+    for (protocol, params) in [
+        ("vote", &[("mode", "leaderless")][..]),
+        ("paxos", &[("mode", "single")]),
+        ("raft", &[]),
+        ("register", &[]),
+    ] {
+        let mut run = settled_run(protocol, params);
+        let recipient = run.newest_leader().unwrap_or(NodeId(0));
+        write(&mut run, 0, recipient, 7);
+        let looks = |run: &Run| {
+            let nodes = cluster_view(run).nodes.into_iter();
+            let labels = nodes.map(|node| (node.labels.value, node.labels.write));
+            let tones = chart_of(run, 0).voters.into_iter().map(|voter| voter.tone);
+            Vec::from_iter(labels.zip(tones))
+        };
+        let mut before = looks(&run);
+        for _ in 0..40 {
+            let step = run.position().step;
+            run.step_forward();
+            let receiver = match run.trace().event(step).map(|event| &event.kind) {
+                Some(SimEvent::Arrived(number)) => run.trace().message(*number),
+                _ => None,
+            };
+            let receiver = receiver.and_then(|message| message.key.to.node());
+            let after = looks(&run);
+            for (node, (old, new)) in (0..).map(NodeId).zip(before.iter().zip(&after)) {
+                assert!(
+                    old == new || receiver == Some(node),
+                    "{protocol}: {node:?} became {new:?}"
+                );
+            }
+            before = after;
+        }
+        assert!(
+            before.iter().all(|((value, _), _)| value.is_some()),
+            "{protocol}"
+        );
+    }
+}
+
+#[test]
+fn selected_node_is_the_next_coordinator() {
+    let selected = Some(NodeId(1));
+    let chart = cluster_view(&leaderless_vote()).chart(0, ChartFocus { selected });
+    assert_eq!(chart.and_then(|chart| chart.collector.node), selected);
+}
+
+fn has_two_votes_for_a_value(chart: &Chart) -> bool {
+    let tally = chart.count.tally().map(|shown| &shown.tally);
+    tally.is_some_and(|it| matches!(it.subject, Subject::Value { .. }) && it.yes.len() == 2)
+}
+
+#[test]
+fn count_of_a_paused_collector_has_not_failed() {
+    let mut run = leaderless_vote();
+    write(&mut run, 0, NodeId(0), 7);
+    play_until(&mut run, has_two_votes_for_a_value);
+    act(&mut run, Action::Pause(NodeId(0)));
+    wait(&mut run, 300);
+    let result = chart_of(&run, 0).result;
+    assert_eq!(english(&result.text), "Node 1 is paused and cannot count");
+    assert_eq!(result.tone, Tone::Pending);
+}
+
+#[test]
+fn proposer_says_that_it_has_adopted_another_value() {
+    let mut run = settled_run("paxos", &[("mode", "single"), ("nodes", "5")]);
+    write(&mut run, 0, NodeId(0), 1);
+    play_until(&mut run, has_two_votes_for_a_value);
+    act(&mut run, Action::Kill(NodeId(0)));
+    let (client, node) = (ClientId(1), NodeId(1));
+    act(&mut run, Action::PlaceClient { client, node });
+    write(&mut run, 1, node, 2);
+    let chart = play_until(&mut run, |chart| {
+        chart.collector.node == Some(NodeId(1)) && has_two_votes_for_a_value(chart)
+    });
+    assert_eq!(
+        english(&chart.collector.detail),
+        "must propose x = 1, which was already accepted"
+    );
+    assert_eq!(
+        english(&chart.request.expect("a client waits").label),
+        "write x = 2"
+    );
 }

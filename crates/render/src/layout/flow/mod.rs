@@ -1,5 +1,5 @@
-//! The layout of the flowchart. Each side of a partition has a chart with five rows: its clients,
-//! the collector, a diamond for each node, the count and the result.
+//! The layout of the flowchart. Each side of a partition has a chart with four rows: its clients,
+//! the collector, a diamond for each node, and the count.
 //!
 //! A chart shows the steps of an attempt, and nodes fill its boxes. So nothing moves when a role
 //! changes hands. Clients and services that reach several sides, and sides for which there is no
@@ -10,24 +10,34 @@ mod rows;
 mod voters;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_protocol_api::view_model::Counting;
-use quorate_view::flow::ChartFocus;
+use quorate_view::flow::{ChartFocus, Routing};
 use quorate_view::{ClusterView, Layer};
 
 use super::StageLayout;
 use super::clients::place_clients;
 use crate::geometry::{Point, Rect, point};
-pub(crate) use edges::LabelSlot;
 use rows::Rows;
 
 const VERTICAL_MARGIN: f64 = 7.0;
 /// The space between a chart and the edge of the stage or the center line of a crack.
 const SIDE_MARGIN: f64 = 9.0;
-/// The space on either side of a chart in which replies travel back to the clients. It leaves
-/// half of a projector's stage wide enough for a card with its buttons beside the text.
-const LANE_WIDTH: f64 = 11.5;
-const MAX_BOX_WIDTH: f64 = 318.0;
-const MAX_COUNT_WIDTH: f64 = 420.0;
+/// The widths of the collector and of the count, unless many edges need more or the chart has less.
+const COLLECTOR_WIDTH: f64 = 290.0;
+const COUNT_WIDTH: f64 = 400.0;
+/// The width that each edge adds to those boxes.
+const PORT_WIDTH: f64 = 52.0;
+/// The least space on either side of the collector, for the edges that leave it there.
+const COLLECTOR_MARGIN: f64 = 22.0;
+/// The width of a hexagon's tips: relative to its own, and at most.
+const TIP_RATIO: f64 = 0.055;
+const MAX_TIP_WIDTH: f64 = 24.0;
+/// The height of the seats: relative to the count's, and at most.
+const SEATS_SHARE: f64 = 0.32;
+const MAX_SEATS_HEIGHT: f64 = 30.0;
+const MAX_WORDS_HEIGHT: f64 = 48.0;
+const SEATS_MARGIN: f64 = 8.5;
+/// With this much room for each diamond, the chart is centered on the stage despite its steps.
+const ROOMY_CELL_WIDTH: f64 = 170.0;
 const STEPS_WIDTH: f64 = 122.0;
 /// The narrowest stage that has the chain of steps beside its chart.
 const MIN_WIDTH_FOR_STEPS: f64 = 560.0;
@@ -45,8 +55,6 @@ pub struct FlowLayout {
     pub steps: Option<Rect>,
     /// The clients that reach several sides.
     pub shared_clients: Option<Port>,
-    /// The nodes are on their way to new places, so no edge can lead to them.
-    pub is_sliding: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -70,35 +78,24 @@ pub struct ChartLayout {
     /// Index into [`StageLayout::sides`].
     pub side: usize,
     pub nodes: NodeSet,
-    /// The node that fills the collector's box. No place depends on it.
-    pub collector_node: Option<NodeId>,
-    /// The node whose links the edges stand for, even while the collector's box is empty.
-    pub(crate) hub: Option<NodeId>,
-    /// The nodes without data, such as a controller. They have edges only in an election.
-    pub(crate) bystanders: NodeSet,
-    /// The client whose request is shown.
-    pub(crate) client: Option<ClientId>,
-    /// Every node keeps a count like the one shown.
-    pub(crate) is_count_shared: bool,
-    /// The last phase whose round is over. Its votes no longer count.
-    pub(crate) past_phase: Option<usize>,
+    /// What the boxes and edges stand for at the moment. No place depends on it.
+    pub routing: Routing,
     /// The side's own clients: one port, or two side by side.
     pub ports: Vec<Port>,
-    /// The collector's box. On a side with a [lone node](ChartLayout::is_lone), the bounds of its diamond.
     pub collector: Rect,
     /// Present if the diamonds do not fit into one row.
     pub frame: Option<Rect>,
     pub count: Rect,
-    pub result: Rect,
-    /// The area of the boxes and diamonds, between the two lanes.
+    /// The area of the whole chart.
     pub(crate) bounds: Rect,
-    /// The y coordinates at which the edges to the voters fork, and those from them join.
-    fork: f64,
-    join: f64,
-    /// The x coordinates of the left and the right lane.
-    lanes: [f64; 2],
+    /// The row of the diamonds, or their frame.
+    pub(crate) voters: Rect,
+    /// The horizontal distance from the chart's center to that of an outermost diamond.
+    reach: f64,
+    /// The outermost edges may attach to the sides of the boxes.
+    has_side_ports: bool,
     /// The direction of the other sides: 1 for right, and -1 for left.
-    inward: f64,
+    pub(crate) inward: f64,
 }
 
 impl DiamondSize {
@@ -119,10 +116,55 @@ impl DiamondSize {
     }
 }
 
+/// Returns the corners of a hexagon, clockwise from the left tip.
+pub(crate) fn hexagon(bounds: Rect) -> [Point; 6] {
+    let tip = (bounds.w * TIP_RATIO).min(MAX_TIP_WIDTH);
+    let middle = bounds.center().y;
+    [
+        point(bounds.x, middle),
+        point(bounds.x + tip, bounds.y),
+        point(bounds.right() - tip, bounds.y),
+        point(bounds.right(), middle),
+        point(bounds.right() - tip, bounds.bottom()),
+        point(bounds.x + tip, bounds.bottom()),
+    ]
+}
+
 impl ChartLayout {
-    /// Returns whether the chart has one node, whose diamond also stands for the collector.
-    pub fn is_lone(&self) -> bool {
-        self.nodes.len() == 1 && self.frame.is_none()
+    pub(crate) fn count_corners(&self) -> [Point; 6] {
+        hexagon(self.count)
+    }
+
+    /// Returns the area of one of the count's rows of seats. They are at the top, so that a vote
+    /// crosses no words, and side by side.
+    pub(crate) fn seats_area(&self, row: usize, rows: usize) -> Rect {
+        let [_, left, right, ..] = self.count_corners();
+        let all = Rect {
+            x: left.x + SEATS_MARGIN / 2.0,
+            y: self.count.y + SEATS_MARGIN,
+            w: right.x - left.x - SEATS_MARGIN,
+            h: (SEATS_SHARE * self.count.h).min(MAX_SEATS_HEIGHT),
+        };
+        let gap = 2.0 * SEATS_MARGIN;
+        all.cell_in_row(row, rows, (all.w + gap) / rows as f64 - gap, gap)
+    }
+
+    /// Returns the area of the count's two lines of text.
+    pub(crate) fn words_area(&self, has_seats: bool) -> Rect {
+        let seats = self.seats_area(0, 1);
+        let inner = Rect::from_center(
+            self.count.center(),
+            seats.w + 2.0 * SEATS_MARGIN,
+            self.count.h - 6.0,
+        );
+        let below_seats = inner
+            .split_top(seats.bottom() + SEATS_MARGIN / 2.0 - inner.y)
+            .1;
+        if has_seats {
+            below_seats
+        } else {
+            Rect::from_center(inner.center(), inner.w, inner.h.min(MAX_WORDS_HEIGHT))
+        }
     }
 }
 
@@ -141,16 +183,8 @@ impl FlowLayout {
 impl StageLayout {
     /// Fills the collectors' boxes with the nodes whose attempts are shown.
     pub fn focus_on(&mut self, cluster: &ClusterView, focus: ChartFocus) {
-        let counting = cluster.flow.as_ref().map(|flow| flow.counting);
-        let without_data = cluster.nodes.iter().filter(|node| !node.stores_data);
-        let bystanders: NodeSet = without_data.map(|node| node.id).collect();
         for chart in self.flow.iter_mut().flat_map(|flow| &mut flow.charts) {
-            chart.collector_node = cluster.chart_collector(chart.side, focus);
-            chart.hub = cluster.chart_hub(chart.side, focus);
-            chart.bystanders = bystanders;
-            chart.client = cluster.chart_client(chart.side);
-            chart.past_phase = cluster.chart_past_phase(chart.side);
-            chart.is_count_shared = counting == Some(Counting::EveryNode);
+            chart.routing = cluster.chart_routing(chart.side, focus).unwrap_or_default();
         }
     }
 
@@ -182,10 +216,11 @@ impl StageLayout {
         let steps = has_steps.then(|| {
             let steps;
             (steps, areas[0]) = areas[0].split_left(STEPS_WIDTH);
+            if areas[0].w - STEPS_WIDTH >= ROOMY_CELL_WIDTH * self.nodes.len() as f64 {
+                areas[0].w -= STEPS_WIDTH;
+            }
             steps
         });
-        let between_lanes = |area: &Rect| narrowed(*area, area.w - 2.0 * LANE_WIDTH);
-        let areas: Vec<Rect> = areas.iter().map(between_lanes).collect();
         let sides = regions.iter().map(|(side, _)| *side);
         let ports: Vec<Vec<Port>> = (sides.clone().zip(&areas))
             .map(|(side, area)| self.place_ports(side, *area))
@@ -199,36 +234,47 @@ impl StageLayout {
             let area = areas[column];
             let rows = Rows::fit(area.split_top(clients_height).1, self.grid_width.is_some())?;
             let is_last_of_several = column > 0 && column + 1 == areas.len();
+            let nodes = self.sides[side].nodes;
+            let is_in_row = self.grid_width.is_none() && voters::fits_in_row(nodes.len(), area.w);
+            let ports_width = if is_in_row {
+                PORT_WIDTH * f64::from(nodes.len())
+            } else {
+                0.0
+            };
+            let collector_width = COLLECTOR_WIDTH.max(ports_width);
             let chart = ChartLayout {
                 side,
-                nodes: self.sides[side].nodes,
-                collector_node: None,
-                hub: None,
-                bystanders: NodeSet::EMPTY,
-                client: None,
-                is_count_shared: false,
-                past_phase: None,
+                nodes,
+                routing: Routing::default(),
                 ports,
-                collector: narrowed(rows.collector, MAX_BOX_WIDTH),
+                collector: narrowed(
+                    rows.collector,
+                    collector_width.min(area.w - 2.0 * COLLECTOR_MARGIN),
+                ),
                 frame: None,
-                count: narrowed(rows.count, MAX_COUNT_WIDTH),
-                result: narrowed(rows.result, MAX_BOX_WIDTH),
+                count: narrowed(rows.count, COUNT_WIDTH.max(ports_width)),
                 bounds: area,
-                fork: rows.fork,
-                join: rows.join,
-                lanes: [area.x - LANE_WIDTH, area.right() + LANE_WIDTH],
+                voters: rows.voters,
+                reach: 0.0,
+                has_side_ports: self.sides.len() == 1,
                 inward: if is_last_of_several { -1.0 } else { 1.0 },
             };
             charts.push((chart, rows));
         }
         let diamond = self.place_voters(&mut charts);
-        let bottom = charts[0].0.result.bottom();
+        for (chart, _) in &mut charts {
+            let offset =
+                |node: NodeId| (self.nodes[node.index()].center.x - chart.center_x()).abs();
+            chart.reach = chart.nodes.iter().map(offset).fold(0.0, f64::max);
+            chart.voters = chart.frame.unwrap_or(chart.voters);
+            chart.has_side_ports &= chart.frame.is_none();
+        }
+        let bottom = charts[0].0.count.bottom();
         self.flow = Some(FlowLayout {
             charts: charts.into_iter().map(|(chart, _)| chart).collect(),
             diamond,
             steps: steps.map(|steps| steps.split_top(bottom - steps.y).0),
             shared_clients: self.port_around(self.shared_clients()),
-            is_sliding: false,
         });
         Some(self)
     }
@@ -238,7 +284,7 @@ impl StageLayout {
         let ([area], [side]) = (areas, &self.sides[..]) else {
             return false;
         };
-        let fits = |width: f64| voters::fits_in_row(side.nodes.len(), width - 2.0 * LANE_WIDTH);
+        let fits = |width: f64| voters::fits_in_row(side.nodes.len(), width);
         area.w >= MIN_WIDTH_FOR_STEPS && fits(area.w - STEPS_WIDTH) == fits(area.w)
     }
 

@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeId;
 
 use super::rows::Rows;
-use super::{ChartLayout, DiamondSize, LANE_WIDTH, MAX_COUNT_WIDTH, narrowed};
+use super::{COUNT_WIDTH, ChartLayout, DiamondSize, SIDE_MARGIN, narrowed};
 use crate::geometry::{Rect, point};
 use crate::layout::grid::Grid;
 use crate::layout::places::LABEL_HEIGHT;
@@ -12,19 +12,19 @@ use crate::layout::{Disc, LabelPlaces, StageLayout};
 /// The smallest cell in which a diamond has room for its value, and for a note below that.
 const MIN_CELL: (f64, f64) = (50.0, 60.0);
 const MAX_CELL_WIDTH: f64 = 136.0;
+/// The greatest distance between two diamonds in a row.
+const MAX_PITCH: f64 = 200.0;
 const MAX_CELL_HEIGHT_IN_FRAME: f64 = 84.0;
 /// The distance from a diamond's center to the lower edge of its note, at the least.
 const NOTE_REACH: f64 = 36.0;
 /// How far a note extends below the tip of a large diamond.
 const NOTE_OVERHANG: f64 = 3.0;
 /// The space between the edge that leads to a diamond and the role beside it.
-const ROLE_GAP: f64 = 8.0;
+const ROLE_GAP: f64 = 12.0;
 /// A wider role would seem to belong to the neighbor.
 const MAX_ROLE_WIDTH: f64 = 84.0;
 const ROLE_HEIGHT: f64 = 14.0;
 const FRAME_PADDING: f64 = 5.0;
-/// How far a frame extends beyond the fork and the join, toward the diamonds.
-const FRAME_INSET: f64 = 7.0;
 const GRID_CELL_WIDTH: f64 = 70.0;
 const SUMMARY_HEIGHT: f64 = 21.0;
 
@@ -39,7 +39,7 @@ impl DiamondSize {
         let width = w - (0.16 * (w - MIN_CELL.0)).max(4.0);
         let height = (h - NOTE_OVERHANG).min(2.0 * (h - NOTE_REACH));
         DiamondSize {
-            width: width.min(1.6 * height),
+            width: width.min(2.1 * height),
             height: height.min(1.35 * width),
             has_labels: true,
         }
@@ -66,13 +66,8 @@ impl StageLayout {
         if !fits_in_row(most, rows.voters.w) {
             return self.place_in_frames(charts, most.into());
         }
-        let pitch = (rows.voters.w / f64::from(most)).min(MAX_CELL_WIDTH);
+        let pitch = (rows.voters.w / f64::from(most)).min(MAX_PITCH);
         let size = DiamondSize::with_labels(pitch, rows.voters.h);
-        // The first role can extend across the left lane if no reply travels there.
-        let overhang = match &*charts {
-            [(chart, _)] if chart.ports.len() < 2 => LANE_WIDTH + ROLE_GAP / 2.0,
-            _ => ROLE_GAP,
-        };
         for (chart, rows) in charts {
             let count = usize::from(chart.nodes.len());
             for (index, node) in chart.nodes.iter().enumerate() {
@@ -81,32 +76,23 @@ impl StageLayout {
                 // The role is left of the edge, and stays clear of the neighbor's.
                 let right = cell.center().x - ROLE_GAP;
                 let top = self.nodes[node.index()].center.y;
-                let width = (pitch - 2.0 * ROLE_GAP).min(MAX_ROLE_WIDTH);
-                let x = (right - width).max(rows.voters.x - overhang);
+                let width = (pitch - 1.7 * ROLE_GAP).min(MAX_ROLE_WIDTH);
+                let x = (right - width).max(rows.voters.x - SIDE_MARGIN / 2.0);
                 self.labels[node.index()].tag = Some(Rect {
                     x,
-                    y: top - size.height / 2.0 - ROLE_HEIGHT,
+                    y: top - size.height / 2.0 - 0.7 * ROLE_HEIGHT,
                     w: right - x,
                     h: ROLE_HEIGHT,
                 });
             }
-            self.merge_lone_collector(chart, size);
         }
         size
-    }
-
-    /// Lets the diamond of a lone node stand for the collector.
-    fn merge_lone_collector(&self, chart: &mut ChartLayout, size: DiamondSize) {
-        if let Some(node) = chart.nodes.iter().next().filter(|_| chart.is_lone()) {
-            let center = self.nodes[node.index()].center;
-            chart.collector = Rect::from_center(center, size.width, size.height);
-        }
     }
 
     /// Wraps every side's diamonds in a frame. If they are too small for values, a summary at the
     /// bottom of the frame gives those.
     fn place_in_frames(&mut self, charts: &mut [(ChartLayout, Rows)], most: usize) -> DiamondSize {
-        let inner = frame_of(&charts[0].1).inflate(-FRAME_PADDING);
+        let inner = charts[0].1.frame().inflate(-FRAME_PADDING);
         let (mut columns, mut w, mut h) = best_grid(most, inner.w, inner.h);
         let has_labels = w >= MIN_CELL.0 && h >= MIN_CELL.1;
         let size = if has_labels {
@@ -116,19 +102,12 @@ impl StageLayout {
             DiamondSize::without_labels(w, h)
         };
         for (chart, rows) in charts {
-            let frame = frame_of(rows);
-            chart.frame = Some(frame).filter(|_| chart.nodes.len() > 1);
+            let frame = rows.frame();
+            chart.frame = Some(frame);
             let mut area = frame.inflate(-FRAME_PADDING);
             if !has_labels {
                 let summary;
                 (area, summary) = area.split_top(area.h - SUMMARY_HEIGHT);
-                // Without a frame, the edge of the vote runs down the middle.
-                let (beside_edge, _) = summary.split_left(summary.w / 2.0 - FRAME_PADDING);
-                let summary = if chart.frame.is_some() {
-                    summary
-                } else {
-                    beside_edge
-                };
                 self.summaries.push((chart.nodes, summary));
             }
             let nodes: Vec<NodeId> = chart.nodes.iter().collect();
@@ -140,7 +119,6 @@ impl StageLayout {
                     self.place_diamond(*node, cell, size);
                 }
             }
-            self.merge_lone_collector(chart, size);
         }
         size
     }
@@ -152,10 +130,10 @@ impl StageLayout {
         columns: usize,
     ) -> DiamondSize {
         let max_cell = point(MAX_CELL_WIDTH, MAX_CELL_HEIGHT_IN_FRAME);
-        let width = (GRID_CELL_WIDTH * columns as f64).max(MAX_COUNT_WIDTH);
+        let width = (GRID_CELL_WIDTH * columns as f64).max(COUNT_WIDTH);
         let mut size = DiamondSize::without_labels(0.0, 0.0);
         for (chart, rows) in charts {
-            let frame = narrowed(frame_of(rows), width);
+            let frame = narrowed(rows.frame(), width);
             let inner = frame.inflate(-FRAME_PADDING);
             let (area, summary) = inner.split_top(inner.h - SUMMARY_HEIGHT);
             let grid = Grid::fit(area, self.nodes.len(), columns, max_cell);
@@ -187,14 +165,6 @@ impl StageLayout {
             tag: None,
             note: size.has_labels.then_some(note),
         };
-    }
-}
-
-fn frame_of(rows: &Rows) -> Rect {
-    Rect {
-        y: rows.fork + FRAME_INSET,
-        h: rows.join - rows.fork - 1.5 * FRAME_INSET,
-        ..rows.voters
     }
 }
 

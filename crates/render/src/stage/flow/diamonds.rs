@@ -1,33 +1,30 @@
-//! Draws a node as a diamond: its name and value inside, its role beside the edge that leads to it,
-//! and a note on its lower tip.
+//! Draws a node as a diamond: its name and its newest value inside, its role beside the edge that
+//! leads to it, and a note on its lower tip.
 
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_view::flow::Voter;
-use quorate_view::{Layer, NodeDetail, Standing};
+use quorate_view::flow::{Tone, Voter};
+use quorate_view::{Layer, NodeDetail, Standing, UnappliedWrite};
 
-use super::boxes::BORDER_WIDTH;
-use super::{ChartPainter, fill, text};
+use super::{BORDER_WIDTH, ChartPainter, fill, text};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, point};
 use crate::layout::Disc;
-use crate::layout::flow::{DiamondSize, LabelSlot};
+use crate::layout::flow::DiamondSize;
 use crate::legend;
 use crate::picture::{Anchor, ColorToken, Paint, Shape};
 use crate::stage::marks::{Fill, HATCH_PAINT, centered_text};
 use crate::stage::{Badge, GroupKind, ShapeGroup, down_label};
 use crate::text_metrics::{MIN_FONT_SIZE, first_fitting, shortenings, text_width};
 
-const NAME_SIZE: f64 = 18.0;
+const NAME_SIZE: f64 = 17.0;
 const VALUE_SIZE: f64 = 15.0;
 /// The distance of the name's center above the diamond's, and of the value's below it.
 const LINE_OFFSET: f64 = 9.0;
 /// The narrowest diamond that says "Node" before the number.
 const MIN_WIDTH_FOR_NAME: f64 = 84.0;
-/// Among narrower diamonds, the role that most nodes have would only be clutter.
-const MIN_WIDTH_FOR_ROLE: f64 = 72.0;
 const HATCH_SPACING: f64 = 6.0;
 
 impl ChartPainter<'_> {
@@ -43,7 +40,7 @@ impl ChartPainter<'_> {
         let fill = match node.status {
             _ if !node.standing.is_member() => Fill::Absent,
             NodeStatus::Down => Fill::Hatched,
-            _ if voter.takes_part() => fill(voter.tone),
+            _ if voter.takes_part() || voter.tone != Tone::Neutral => fill(voter.tone),
             _ => Fill::Pale(ColorToken::Inactive),
         };
         let group = |kind, shapes| ShapeGroup {
@@ -56,7 +53,17 @@ impl ChartPainter<'_> {
             .value
             .as_ref()
             .map(|value| render(value, self.lang));
-        let second_line = self.second_line(node, value.as_deref(), center, fill);
+        let undecided = node.labels.write.as_ref().and_then(UnappliedWrite::label);
+        let undecided = undecided.map(|label| render(&label, self.lang));
+        // What precedes a colon, such as the ballot of a value in Paxos, goes into the note.
+        let (origin, undecided) = match undecided.as_deref() {
+            Some(label) if let Some((origin, value)) = label.rsplit_once([':', '：']) => {
+                (Some(origin), Some(value.trim_start()))
+            }
+            label => (None, label),
+        };
+        let second_line = self.second_line(node, undecided.or(value.as_deref()), center, fill);
+        let is_in_diamond = undecided.is_some() && second_line.is_some();
         groups.extend(second_line.map(|text| group(GroupKind::Value, vec![text])));
         groups.extend(
             Badge::for_node(node, self.nodes.cluster)
@@ -66,8 +73,26 @@ impl ChartPainter<'_> {
             self.role(node, voter)
                 .map(|text| group(GroupKind::Tag, vec![text])),
         );
-        let note = self.layout.labels[node.id.index()].note;
-        groups.extend(note.and_then(|place| self.nodes.draw_note(node, place, value.as_deref())));
+        let Some(place) = self.layout.labels[node.id.index()].note else {
+            return Some(groups);
+        };
+        let plain = |text: &str| {
+            self.nodes
+                .draw_plain_note(node, place, text, ColorToken::Muted)
+        };
+        let note = || match &node.labels.value {
+            _ if !is_in_diamond => self.nodes.draw_note(node, place, value.as_deref()),
+            Some(applied) => {
+                let still = msg!("stage.until_decided", value = applied.clone());
+                plain(&render(&still, self.lang))
+            }
+            None => plain(origin?),
+        };
+        groups.extend(
+            self.nodes
+                .draw_remark(node, place, Vec::new())
+                .or_else(note),
+        );
         Some(groups)
     }
 
@@ -99,7 +124,7 @@ impl ChartPainter<'_> {
         shapes
     }
 
-    /// Returns the value that the node has applied, or else says that it has none.
+    /// Returns the node's `value`, or else says that it has none.
     fn second_line(
         &self,
         node: &NodeDetail,
@@ -113,8 +138,7 @@ impl ChartPainter<'_> {
             _ if node.standing == Standing::Witness => {
                 vec![t(self.lang, key!("stage.no_data")).to_owned()]
             }
-            // A node that holds an undecided value is not empty.
-            (None, _) if !node.stores_data || node.labels.write.is_some() => return None,
+            (None, _) if !node.stores_data => return None,
             (None, NodeStatus::Down) => return None,
             (None, _) => vec![t(self.lang, key!("flow.empty")).to_owned()],
         };
@@ -125,18 +149,19 @@ impl ChartPainter<'_> {
             (None, Fill::Pale(ColorToken::Accent | ColorToken::Inactive)) => ColorToken::Muted,
             _ => fill.ink(),
         };
-        Some(centered_text(
-            center + point(0.0, LINE_OFFSET),
-            &text,
-            font_size,
-            ink,
-        ))
+        let line = centered_text(center + point(0.0, LINE_OFFSET), &text, font_size, ink);
+        Some(if value.is_some() {
+            line
+        } else {
+            text::regular(line)
+        })
     }
 
     fn role(&self, node: &NodeDetail, voter: &Voter) -> Option<Shape> {
         let bounds = self.layout.labels[node.id.index()].tag?;
-        let is_ordinary =
-            matches!(node.view.kind, RoleKind::Follower | RoleKind::Voted) && !node.is_service;
+        let is_ordinary = matches!(node.view.kind, RoleKind::Follower | RoleKind::Voted)
+            && node.stores_data
+            && !node.is_service;
         let word = |key| vec![t(self.lang, key).to_owned()];
         let (texts, color) = match node.status {
             _ if !node.standing.is_member() => (
@@ -147,21 +172,20 @@ impl ChartPainter<'_> {
             NodeStatus::Paused => (word(key!("stage.paused")), ColorToken::Pending),
             _ if node.is_byzantine() => (word(key!("stage.equivocates")), ColorToken::Danger),
             _ if node.is_refusing => (word(key!("stage.refusing")), ColorToken::Danger),
-            // A lone node has no box that would give its role.
-            _ if !voter.remark.is_empty() && !self.places.is_lone() => {
-                (self.remark(voter), ColorToken::Foreground)
+            _ if !voter.remark.is_empty() => (self.remark(voter), ColorToken::Foreground),
+            _ if self.chart.collector.node == Some(node.id) => {
+                (word(key!("flow.same_node")), ColorToken::Accent)
             }
             _ if !self.nodes.cluster.shows(Layer::Roles) => return None,
             // In a load test, every node coordinates some other request.
             _ if self.nodes.cluster.load.is_some() => return None,
-            _ if is_ordinary && self.flow.diamond.width < MIN_WIDTH_FOR_ROLE => return None,
+            _ if is_ordinary => return None,
             _ => (
                 shortenings(&render(&node.view.role, self.lang)),
                 ColorToken::Muted,
             ),
         };
-        let anchor = Anchor::End;
-        text::label(texts, LabelSlot { bounds, anchor }, MIN_FONT_SIZE, color)
+        text::label(texts, bounds, Anchor::End, MIN_FONT_SIZE + 1.0, color)
     }
 
     /// Returns the wordings of a remark that fit beside every voter that has it. Different words

@@ -1,131 +1,315 @@
-//! Writes the labels beside the edges of a flowchart.
+//! Writes the labels of a flowchart's edges. Each takes the first of its places that is still free.
 
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_view::Layer;
-use quorate_view::flow::{RequestEdges, Vote, Voter};
+use quorate_view::flow::{Passage, RequestEdges, Vote, Voter};
 
 use super::{ChartPainter, text};
-use crate::layout::flow::{LabelSlot, Port};
-use crate::picture::{ColorToken, Shape};
-use crate::text_metrics::{MIN_FONT_SIZE, shortenings};
+use crate::geometry::outline::Outline;
+use crate::geometry::route::Route;
+use crate::geometry::{Point, Rect, point};
+use crate::picture::{Anchor, ColorToken, Paint, Shape};
 
 const LABEL_SIZE: f64 = 14.0;
+const SMALL_LABEL_SIZE: f64 = 13.0;
+const LABEL_HEIGHT: f64 = 16.0;
+/// The space between a label and the edge or box beside it.
+const GAP: f64 = 12.0;
+/// The space that a label leaves for the messages on its edge, if it can.
+const MESSAGE_CLEARANCE: f64 = 40.0;
+/// Beside a box, less room than this would leave only the shortest wordings.
+const MIN_ROOM_BESIDE_BOX: f64 = 140.0;
+/// How far along its edge the name of the answers lies.
+const ANSWER_POSITION: f64 = 0.6;
+
+/// A place for a label. One that is centered lies across edges, and has a plate that hides them.
+#[derive(Clone, Copy)]
+struct Slot {
+    bounds: Rect,
+    anchor: Anchor,
+}
+
+impl Slot {
+    /// Returns the slot from `gap` beyond `start` to the x coordinate `limit`, if there is room.
+    fn beside(start: Point, gap: f64, limit: f64) -> Option<Slot> {
+        let direction = (limit - start.x).signum();
+        let width = (limit - start.x).abs() - gap;
+        let center = point(limit - direction * width / 2.0, start.y);
+        (width > 0.0).then(|| Slot {
+            bounds: Rect::from_center(center, width, LABEL_HEIGHT),
+            anchor: if direction > 0.0 {
+                Anchor::Start
+            } else {
+                Anchor::End
+            },
+        })
+    }
+
+    fn across(center: Point, width: f64) -> Slot {
+        Slot {
+            bounds: Rect::from_center(center, width, LABEL_HEIGHT),
+            anchor: Anchor::Middle,
+        }
+    }
+}
+
+struct Labels {
+    shapes: Vec<Shape>,
+    /// The labels so far, and whatever else no label may cover.
+    taken: Vec<Rect>,
+}
+
+impl Labels {
+    fn add(&mut self, texts: &[String], slots: &[Slot], size: f64, color: ColorToken) {
+        let in_slot = |slot: &Slot| {
+            let label = text::label(texts.to_vec(), slot.bounds, slot.anchor, size, color)?;
+            let bounds = label.text_bounds()?;
+            let mut taken = self.taken.iter();
+            let is_free = !taken.any(|other| other.overlaps(bounds.inflate(-1.5)));
+            is_free.then_some((label, bounds, slot.anchor))
+        };
+        let Some((label, bounds, anchor)) = slots.iter().find_map(in_slot) else {
+            return;
+        };
+        if anchor == Anchor::Middle {
+            let plate = Outline::Rect(bounds.inflate(1.0), 4.0);
+            let paint = Paint::fill(ColorToken::Background);
+            self.shapes.push(Shape::Path(plate, paint));
+        }
+        self.shapes.push(label);
+        self.taken.push(bounds);
+    }
+}
 
 impl ChartPainter<'_> {
     pub(super) fn edge_labels(&self) -> Vec<Shape> {
-        let chart = &self.chart;
-        let places = self.places;
-        let mut labels = Vec::new();
-        if self.nodes.cluster.shows(Layer::MessageNames) {
-            labels.extend(self.broadcast_label());
-        }
-        labels.extend(
-            chart
-                .request
-                .iter()
-                .flat_map(|request| self.client_labels(request)),
-        );
-        let cuts = self.nodes.cluster.describe_cuts(places.side);
-        let below_count = self.flow.result_label(places, self.request_port());
-        let slot = if self.layout.sides.len() > 1 || places.is_lone() {
-            below_count
-        } else {
-            places.cuts_label()
+        let (chart, places) = (&self.chart, self.places);
+        let mut labels = Labels {
+            shapes: Vec::new(),
+            taken: self.obstacles(),
         };
-        labels.extend(self.label(&cuts, slot, LABEL_SIZE, ColorToken::Danger));
-        if chart.cut_off > 0 {
-            let count = chart.cut_off;
-            let wordings = [
-                msg!("flow.cut_off", count = count),
-                msg!("flow.cut_off.short", count = count),
-            ];
-            labels.extend(self.label(
-                &wordings,
-                places.cut_off_label(),
-                LABEL_SIZE,
-                ColorToken::Danger,
-            ));
+        for voter in chart.voters.iter().filter(|_| places.frame.is_none()) {
+            self.add_vote_label(&mut labels, voter);
         }
-        if chart.count.is_one_of_many && (cuts.is_empty() || slot != below_count) {
-            let wordings = [
+        if let Some(request) = &chart.request {
+            self.add_client_labels(&mut labels, request);
+        }
+        // The names of messages stay away from the collector's own line, and from the crack.
+        let side = if self.layout.sides.len() > 1 {
+            -places.inward
+        } else if chart.collector.node == places.nodes.iter().last() {
+            -1.0
+        } else {
+            1.0
+        };
+        let cuts = self.texts(&self.nodes.cluster.describe_cuts(places.side));
+        let slots = [self.vote_slots(-side), self.ask_slots(-side)].concat();
+        labels.add(&cuts, &slots, LABEL_SIZE, ColorToken::Danger);
+        self.add_cut_off_label(&mut labels);
+        if self.nodes.cluster.shows(Layer::MessageNames) {
+            let ink = ColorToken::Foreground;
+            labels.add(&self.ask_texts(), &self.ask_slots(side), LABEL_SIZE, ink);
+            let mut slots = Vec::from_iter(self.answer_slot(side));
+            slots.extend(self.vote_slots(side));
+            labels.add(&self.answer_texts(), &slots, LABEL_SIZE, ink);
+        }
+        if chart.count.is_one_of_many {
+            let texts = self.texts(&[
                 msg!("flow.everyone_counts"),
                 msg!("flow.everyone_counts.short"),
-            ];
-            labels.extend(self.label(&wordings, below_count, MIN_FONT_SIZE, ColorToken::Muted));
+            ]);
+            let slots = self.vote_slots(-side);
+            labels.add(&texts, &slots, SMALL_LABEL_SIZE, ColorToken::Muted);
         }
-        if places.frame.is_none() {
-            labels.extend(
-                chart
-                    .voters
-                    .iter()
-                    .filter_map(|voter| self.vote_label(voter)),
-            );
-        }
-        labels
+        labels.shapes
     }
 
-    /// Returns the port of the client whose request the chart shows.
-    fn request_port(&self) -> Option<&Port> {
-        let client = self.chart.request.as_ref()?.client;
-        let mut ports = self.flow.ports_of(self.places);
-        ports.find(|port| port.clients.contains(&client))
+    fn texts(&self, wordings: &[LocalizedMsg]) -> Vec<String> {
+        text::phrases(wordings, self.lang).collect()
     }
 
-    fn client_labels(&self, request: &RequestEdges) -> Vec<Shape> {
-        let Some(port) = self.request_port() else {
-            return Vec::new();
+    fn obstacles(&self) -> Vec<Rect> {
+        let places = self.places;
+        let client_edges = places.ports.iter();
+        let client_edges =
+            client_edges.flat_map(|port| [places.request_edge(port), places.reply_edge(port)]);
+        let edges = client_edges.chain(places.cut_off_edges());
+        let tags = places.nodes.iter();
+        let tags = tags.filter_map(|node| self.layout.labels[node.index()].tag);
+        (edges.map(|edge| edge.bounds().inflate(1.0)).chain(tags))
+            .chain(self.client_arc_bounds())
+            .chain(self.layout.clients.values().copied())
+            .chain([places.collector, places.count])
+            .collect()
+    }
+
+    /// Covers the cut links from clients to voters, which pass beside the collector.
+    fn client_arc_bounds(&self) -> Vec<Rect> {
+        let cuts = self.places.cut_arcs().into_iter();
+        let of_clients = cuts.filter(|(from, to)| from.node().and(to.node()).is_none());
+        let arcs = of_clients.filter_map(|(from, to)| self.layout.arc(self.flow, from, to));
+        let bounds = |arc| {
+            let route = Route::from(arc);
+            Vec::from_iter(route.segments().map(|(a, b)| Rect::from_corners(a, b)))
         };
-        let slot = self.places.request_label(port);
-        let sent =
-            slot.and_then(|slot| self.label(&request.label, slot, LABEL_SIZE, ColorToken::Client));
-        // The card names the request too, and half a label would read as part of a button.
-        let sent = sent.filter(|label| {
-            let bounds = label.text_bounds();
-            !bounds.is_some_and(|bounds| self.layout.do_buttons_cover(request.client, bounds))
-        });
-        let slot = self.flow.reply_label(self.places, port);
-        let reply = self.label(&request.reply_label, slot, MIN_FONT_SIZE, ColorToken::Muted);
-        sent.into_iter().chain(reply).collect()
+        arcs.flat_map(bounds).collect()
     }
 
-    /// The label of a message starts with its name, which is the last resort.
-    fn broadcast_label(&self) -> Option<Shape> {
-        let wordings = &self.chart.broadcast;
-        let label = render(
-            wordings.last().filter(|_| !self.places.is_lone())?,
-            self.lang,
+    fn ask_texts(&self) -> Vec<String> {
+        let mut texts = self.texts(&self.chart.broadcast);
+        let Some(question) = texts.pop() else {
+            return texts;
+        };
+        if let Some(announcement) = &self.chart.announcement {
+            let announcement = render(announcement, self.lang);
+            let both = [question.as_str(), &announcement];
+            let sequence =
+                |[first, second]: [&str; 2]| msg!("flow.then", first = first, second = second);
+            texts.extend(self.texts(&[both, both.map(text::message_name)].map(sequence)));
+        }
+        texts.extend(text::message_labels(&question));
+        texts
+    }
+
+    /// Answers that differ, such as the values of a read, have only their name in common.
+    fn answer_texts(&self) -> Vec<String> {
+        match &self.chart.answers[..] {
+            [] => Vec::new(),
+            [only] => text::message_labels(&render(only, self.lang)),
+            [first, ..] => vec![text::message_name(&render(first, self.lang)).to_owned()],
+        }
+    }
+
+    /// Returns the places for a label of the edges to the voters, preferably toward `side`.
+    fn ask_slots(&self, side: f64) -> Vec<Slot> {
+        let collector = self.places.collector;
+        // The pills on an edge that leaves the side of the box pass below the label.
+        let beside_box = point(
+            collector.center().x + side * collector.w / 2.0,
+            collector.y - 1.0,
         );
-        let name = label
-            .split([' ', ',', '，', '(', '（'])
-            .next()
-            .map(str::to_owned);
-        let shorter = shortenings(&label).into_iter().chain(name);
-        let texts = text::phrases(wordings, self.lang).chain(shorter);
-        let slot = self.places.broadcast_label(self.layout.sides.len() > 1);
-        text::label(texts, slot, LABEL_SIZE, ColorToken::Accent)
+        let span = [collector.bottom(), self.places.voters.y];
+        self.slots(beside_box, side, span)
     }
 
-    fn vote_label(&self, voter: &Voter) -> Option<Shape> {
-        let vote = voter.vote?;
-        let color = match vote {
-            Vote::No => ColorToken::Danger,
-            Vote::Yes => ColorToken::Foreground,
+    /// Returns the place on the outermost edge toward `side` that can carry a yes. Beside any other
+    /// edge, the label would claim a vote that was never cast.
+    fn answer_slot(&self, side: f64) -> Option<Slot> {
+        let can_answer = |voter: &&Voter| {
+            let has_failed = matches!(voter.ask, None | Some(Passage::Lost | Passage::Moot))
+                || matches!(voter.vote, None | Some(Vote::No | Vote::Lost));
+            !has_failed && Some(voter.node) != self.chart.collector.node
+        };
+        let mut voters = self.chart.voters.iter().filter(can_answer);
+        let voter = if side > 0.0 {
+            voters.next_back()
+        } else {
+            voters.next()
+        };
+        let voter = voter.filter(|_| self.places.frame.is_none())?;
+        let edge = self.layout.vote_edge(self.places, voter.node);
+        let center = edge.prefix(ANSWER_POSITION * edge.length()).end();
+        let margin = (self.places.bounds.w / 2.0) - (center.x - self.places.center_x()).abs();
+        Some(Slot::across(center, 2.0 * margin))
+    }
+
+    /// Returns the places for a label of the edges to the count, preferably toward `side`.
+    fn vote_slots(&self, side: f64) -> Vec<Slot> {
+        let count = self.places.count;
+        let beside_box = count.center() + point(side * count.w / 2.0, -LABEL_HEIGHT / 4.0);
+        self.slots(beside_box, side, [count.y, self.places.voters.bottom()])
+    }
+
+    /// `span` has the y coordinates of the edges at their box and at the voters.
+    fn slots(&self, beside_box: Point, side: f64, [from, to]: [f64; 2]) -> Vec<Slot> {
+        let places = self.places;
+        let at = |share: f64| point(places.center_x(), from + share * (to - from));
+        let beside = |start, side| Slot::beside(start, GAP, places.limit(side));
+        let beside_box = beside(beside_box, side);
+        let beside_box = beside_box.filter(|slot| slot.bounds.w >= MIN_ROOM_BESIDE_BOX);
+        let slots = match places.frame {
+            Some(_) => [beside(at(0.5), side), beside(at(0.5), -side), beside_box],
+            None => {
+                let across = |share| Some(Slot::across(at(share), places.bounds.w - GAP));
+                [beside_box, across(0.38), across(0.62)]
+            }
+        };
+        slots.into_iter().flatten().collect()
+    }
+
+    fn add_client_labels(&self, labels: &mut Labels, request: &RequestEdges) {
+        let places = self.places;
+        let mut ports = self.flow.ports_of(places);
+        let Some(port) = ports.find(|port| port.clients.contains(&request.client)) else {
+            return;
+        };
+        // The card names the request too, and half a label would read as part of a button.
+        labels
+            .taken
+            .extend(self.layout.shown_floating_buttons(request.client));
+        let cards = places.ports.iter().map(|port| port.bounds.bottom());
+        let y = (cards.fold(places.bounds.y, f64::max) + places.collector.y) / 2.0 - 2.0;
+        let ends = [
+            places.request_edge(port).end(),
+            places.reply_edge(port).reversed().end(),
+        ];
+        let slots = |gaps: &[(usize, f64)]| -> Vec<Slot> {
+            let slot = |&(edge, gap): &(usize, f64)| {
+                Slot::beside(point(ends[edge].x, y), gap, places.limit([1.0, -1.0][edge]))
+            };
+            gaps.iter().filter_map(slot).collect()
+        };
+        let (wide, narrow) = (MESSAGE_CLEARANCE, GAP + 2.0);
+        let request_slots = slots(&[(0, wide), (0, narrow), (1, narrow)]);
+        let texts = self.texts(&request.label);
+        labels.add(&texts, &request_slots, LABEL_SIZE, ColorToken::Client);
+        let texts = self.texts(&request.reply_label);
+        let reply_slots = slots(&[(1, narrow)]);
+        labels.add(&texts, &reply_slots, LABEL_SIZE, ColorToken::Foreground);
+    }
+
+    fn add_cut_off_label(&self, labels: &mut Labels) {
+        let (places, count) = (self.places, self.chart.cut_off);
+        if count == 0 {
+            return;
+        }
+        let texts = [
+            msg!("flow.cut_off", count = count),
+            msg!("flow.cut_off.short", count = count),
+        ];
+        let x = places.limit(places.inward);
+        let y = places.collector.y - LABEL_HEIGHT * 0.75;
+        let limit = places.center_x() + places.inward * MESSAGE_CLEARANCE;
+        let mut slots = Vec::from_iter(Slot::beside(point(x, y), 0.0, limit));
+        slots.extend(self.ask_slots(places.inward));
+        labels.add(
+            &self.texts(&texts),
+            &slots,
+            SMALL_LABEL_SIZE,
+            ColorToken::Danger,
+        );
+    }
+
+    fn add_vote_label(&self, labels: &mut Labels, voter: &Voter) {
+        let color = match voter.vote {
+            Some(Vote::No) => ColorToken::Danger,
+            Some(Vote::Yes) if Some(voter.node) != self.chart.collector.node => {
+                ColorToken::Foreground
+            }
             _ => ColorToken::Muted,
         };
-        let x = self.layout.nodes[voter.node.index()].center.x;
-        let slot = self.places.vote_label(x, 0.75 * self.flow.diamond.width);
-        self.label(&voter.vote_label, slot, MIN_FONT_SIZE, color)
-    }
-
-    fn label(
-        &self,
-        wordings: &[LocalizedMsg],
-        slot: LabelSlot,
-        size: f64,
-        color: ColorToken,
-    ) -> Option<Shape> {
-        text::label(text::phrases(wordings, self.lang), slot, size, color)
+        let Some(note) = self.layout.labels[voter.node.index()].note else {
+            return;
+        };
+        let center = point(note.center().x, note.bottom() + LABEL_HEIGHT * 0.8);
+        let texts = self.texts(&voter.vote_label);
+        labels.add(
+            &texts,
+            &[Slot::across(center, note.w)],
+            SMALL_LABEL_SIZE,
+            color,
+        );
     }
 }

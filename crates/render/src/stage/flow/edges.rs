@@ -1,18 +1,15 @@
-//! Draws the edges of a flowchart. An edge is dark at rest, and takes the color of what has passed
-//! over it.
+//! Draws the edges of a flowchart. An edge is pale until a message has passed over it.
 
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::Endpoint;
 use quorate_core::key;
-use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::action::LinkOverride;
 use quorate_view::LinkFault;
-use quorate_view::flow::{Passage, Tone, Vote, Voter};
+use quorate_view::flow::{Passage, Vote, Voter};
 
-use super::boxes::CORNER_RADIUS;
-use super::{ChartPainter, color, yes_color};
+use super::{CORNER_RADIUS, ChartPainter, color, yes_color};
+use crate::geometry::Point;
+use crate::geometry::cubic::CubicBezier;
 use crate::geometry::outline::Outline;
-use crate::geometry::route::Route;
-use crate::geometry::{Point, point};
 use crate::layout::flow::Port;
 use crate::legend::{self, LegendEntry};
 use crate::picture::{ColorToken, Paint, Shape};
@@ -20,35 +17,39 @@ use crate::stage::links::break_symbol;
 use crate::stage::markers::cross;
 use crate::stage::{GroupKind, GroupOwner, ShapeGroup};
 
-const ARROW_LENGTH: f64 = 10.0;
+const ARROW_LENGTH: f64 = 9.0;
 const CROSS_RADIUS: f64 = 5.0;
-/// The distance of a cross or a break from the diamond to which its edge belongs.
-const MARK_DISTANCE: f64 = 9.0;
+/// The distance of a cross from the end of its edge.
+pub(super) const CROSS_DISTANCE: f64 = 13.0;
 
-/// The look of an edge. Where edges share a stretch, the later variant lies on top.
+/// The look of an edge. Where edges cross, the later variant lies on top.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Stroke {
-    /// Nothing that counts has passed.
-    Faint,
+    /// Nothing has passed yet.
+    Unused,
+    /// What has passed does not count.
+    Moot,
+    /// Joins the places of one node.
+    SameNode,
     /// The link is cut, or the message on it was lost.
     Broken,
     /// The link is slow or lossy.
     Degraded,
-    Rest,
-    /// A no vote has passed. It must not hide the votes that count.
-    Refused,
-    Used(ColorToken),
+    Used,
+    /// A vote or a reply has passed, with this meaning.
+    Counted(ColorToken),
 }
 
 impl Stroke {
     fn paint(self) -> Paint {
         match self {
-            Stroke::Faint => Paint::line(ColorToken::Inactive, 1.5).dashed(&[4.0, 4.0]),
-            Stroke::Broken => Paint::line(ColorToken::Danger, 1.8).dashed(&[4.0, 4.0]),
+            Stroke::Unused => Paint::line(ColorToken::Inactive, 1.4).with_opacity(0.7),
+            Stroke::Moot => Paint::line(ColorToken::Inactive, 1.4).dashed(&[4.0, 4.0]),
+            Stroke::SameNode => Paint::line(ColorToken::Accent, 1.1),
+            Stroke::Broken => Paint::line(ColorToken::Danger, 1.6).dashed(&[5.0, 4.0]),
             Stroke::Degraded => Paint::line(ColorToken::Pending, 2.2).dashed(&[8.0, 4.0, 2.0, 4.0]),
-            Stroke::Rest => Paint::line(ColorToken::Foreground, 1.6),
-            Stroke::Refused => Paint::line(ColorToken::Danger, 3.0),
-            Stroke::Used(color) => Paint::line(color, 3.0),
+            Stroke::Used => Paint::line(ColorToken::Muted, 1.8),
+            Stroke::Counted(color) => Paint::line(color, 2.6),
         }
     }
 }
@@ -63,30 +64,49 @@ pub(super) struct Edges {
 }
 
 impl Edges {
-    pub(super) fn arrow(&mut self, route: &Route, stroke: Stroke) {
-        let tip = route.end() - route.heading();
-        let heading = route.heading();
-        let base = tip - heading * ARROW_LENGTH;
-        let half = heading.perp() * (ARROW_LENGTH / 2.0);
+    pub(super) fn arrow(&mut self, edge: CubicBezier, stroke: Stroke) {
+        let line = edge.prefix(edge.length() - ARROW_LENGTH);
+        let (base, tip) = (line.end(), edge.end());
+        let half = (tip - base).perp() * 0.5;
         let head = Outline::Polygon(vec![tip, base + half, base - half]).svg_path();
-        self.add(&route.prefix(route.length() - ARROW_LENGTH), stroke, &head);
+        self.add(line, stroke, &head);
     }
 
-    /// Adds an edge that ends in a cross, `shortfall` before the end of its route.
-    fn lost(&mut self, route: &Route, shortfall: f64, stroke: Stroke) {
-        let route = route.prefix(route.length() - shortfall);
-        self.crosses.extend(cross(route.end(), CROSS_RADIUS));
-        self.add(&route, stroke, "");
+    /// Adds an edge that ends in a cross, `shortfall` before the end of its curve.
+    fn lost(&mut self, edge: CubicBezier, shortfall: f64) {
+        let line = edge.prefix(edge.length() - shortfall);
+        self.crosses.extend(cross(line.end(), CROSS_RADIUS));
+        self.add(line, Stroke::Broken, "");
     }
 
-    fn cut(&mut self, route: &Route, at: Point) {
-        self.add(route, Stroke::Broken, "");
+    /// Adds a cut link, which has its break after `share` of its length.
+    fn cut(&mut self, edge: CubicBezier, share: f64) {
+        self.add(edge, Stroke::Broken, "");
+        let before = edge.prefix(share * edge.length());
         let paint = Paint::line(ColorToken::Danger, 2.6).round_caps();
-        self.breaks
-            .push(Shape::Path(break_symbol(at, point(0.0, 1.0)), paint));
+        let symbol = break_symbol(before.end(), before.heading());
+        self.breaks.push(Shape::Path(symbol, paint));
     }
 
-    fn add(&mut self, line: &Route, stroke: Stroke, head: &str) {
+    /// Adds an edge that shows a fault of its link, or else what has passed over it.
+    fn passage(
+        &mut self,
+        edge: CubicBezier,
+        passage: Passage,
+        fault: Option<&LinkFault>,
+        used: Stroke,
+    ) {
+        match (fault, passage) {
+            (Some(fault), _) if fault.cut => self.cut(edge, 0.5),
+            (_, Passage::Lost) => self.lost(edge, CROSS_DISTANCE),
+            (_, Passage::Delivered) => self.arrow(edge, used),
+            (Some(_), _) => self.arrow(edge, Stroke::Degraded),
+            (None, Passage::Moot) => self.arrow(edge, Stroke::Moot),
+            (None, Passage::Unused | Passage::InFlight) => self.arrow(edge, Stroke::Unused),
+        }
+    }
+
+    fn add(&mut self, line: CubicBezier, stroke: Stroke, head: &str) {
         let position = self
             .paths
             .binary_search_by_key(&stroke, |(stroke, ..)| *stroke);
@@ -102,12 +122,11 @@ impl Edges {
     pub(super) fn into_shapes(self) -> Vec<Shape> {
         let mut shapes = Vec::new();
         for (stroke, lines, heads) in self.paths {
-            shapes.push(Shape::Path(Outline::Path(lines), stroke.paint()));
+            let paint = stroke.paint();
+            shapes.push(Shape::Path(Outline::Path(lines), paint));
             if !heads.is_empty() {
-                shapes.push(Shape::Path(
-                    Outline::Path(heads),
-                    Paint::fill(stroke.paint().stroke),
-                ));
+                let paint = Paint::fill(paint.stroke).with_opacity(paint.opacity);
+                shapes.push(Shape::Path(Outline::Path(heads), paint));
             }
         }
         if !self.crosses.is_empty() {
@@ -120,21 +139,17 @@ impl Edges {
 }
 
 pub(in crate::stage) fn edge_legend() -> Vec<LegendEntry> {
-    let route = Route::new(legend::LINE);
+    let edge = CubicBezier::line(legend::LINE[0], legend::LINE[1]);
     let entry = |meaning, add: &dyn Fn(&mut Edges)| {
         let mut edges = Edges::default();
         add(&mut edges);
         LegendEntry::new(meaning, |picture| picture.shapes = edges.into_shapes())
     };
-    let arrow = |meaning, stroke| entry(meaning, &|edges| edges.arrow(&route, stroke));
+    let arrow = |meaning, stroke| entry(meaning, &|edges| edges.arrow(edge, stroke));
     vec![
-        arrow(key!("legend.edge.rest"), Stroke::Rest),
-        arrow(key!("legend.edge.used"), Stroke::Used(ColorToken::Accent)),
-        arrow(key!("legend.edge.faint"), Stroke::Faint),
+        arrow(key!("legend.edge.used"), Stroke::Used),
         arrow(key!("legend.link.degraded"), Stroke::Degraded),
-        entry(key!("legend.link.cut"), &|edges| {
-            edges.cut(&route, legend::CENTER);
-        }),
+        entry(key!("legend.link.cut"), &|edges| edges.cut(edge, 0.5)),
     ]
 }
 
@@ -146,24 +161,19 @@ impl ChartPainter<'_> {
             self.add_client_edges(&mut edges, port);
         }
         match self.places.frame_edges() {
-            Some(routes) => self.add_frame_edges(&mut edges, &routes),
+            Some(curves) => self.add_frame_edges(&mut edges, curves),
             None => {
                 for voter in &self.chart.voters {
-                    self.add_ask_edge(&mut edges, voter);
-                    self.add_vote_edge(&mut edges, voter);
+                    self.add_voter_edges(&mut edges, voter);
                 }
             }
         }
-        if self.chart.cut_off > 0 {
-            edges.lost(&self.places.cut_off_edge(), 0.0, Stroke::Broken);
+        for edge in self.places.cut_off_edges() {
+            edges.lost(edge, 0.0);
         }
-        let result = match self.chart.result.tone {
-            Tone::Neutral => Stroke::Rest,
-            Tone::Open => Stroke::Faint,
-            tone => Stroke::Used(color(tone)),
-        };
-        edges.arrow(&self.places.result_edge(), result);
-
+        for (from, to) in self.places.cut_arcs() {
+            self.add_cut_arc(&mut edges, from, to);
+        }
         let group = |kind, shapes| ShapeGroup {
             shapes,
             ..ShapeGroup::new(GroupOwner::Stage, kind)
@@ -185,112 +195,91 @@ impl ChartPainter<'_> {
         frames.map(move |bounds| Shape::Path(Outline::Rect(bounds, CORNER_RADIUS + 3.0), paint))
     }
 
-    /// Returns the fault on the link from one endpoint to another.
-    fn fault(&self, from: Option<Endpoint>, to: Option<Endpoint>) -> Option<&LinkFault> {
-        let link = from.zip(to)?;
-        let faults = self.nodes.cluster.faults.iter();
-        let mut faults =
-            faults.filter(|fault| fault.cut || fault.degradation != LinkOverride::default());
-        faults.find(|fault| (fault.from, fault.to) == link)
-    }
-
-    fn collector(&self) -> Option<Endpoint> {
-        self.places.hub.map(Endpoint::from)
+    /// Returns the faults on the links from an endpoint to the collector, and back.
+    fn faults(&self, endpoint: Option<Endpoint>) -> [Option<&LinkFault>; 2] {
+        let hub = self.places.routing.hub.map(Endpoint::from);
+        [endpoint.zip(hub), hub.zip(endpoint)].map(|link| {
+            let faults = self.nodes.cluster.faults.iter();
+            let mut faults = faults.filter(|fault| Some((fault.from, fault.to)) == link);
+            faults.find(|fault| fault.cut || fault.degradation != LinkOverride::default())
+        })
     }
 
     fn add_client_edges(&self, edges: &mut Edges, port: &Port) {
         let request = self.chart.request.as_ref();
         let request = request.filter(|request| port.clients.contains(&request.client));
-        let route = self.places.request_edge(port);
-        let client = port.clients.first().filter(|_| port.clients.len() == 1);
-        let fault = self.fault(client.map(|client| (*client).into()), self.collector());
-        let used = Stroke::Used(ColorToken::Client);
-        match request.map(|request| request.request) {
-            _ if request.is_some_and(|request| request.other_recipient.is_some()) => {}
-            _ if fault.is_some_and(|fault| fault.cut) => {
-                edges.cut(&route, route.prefix(route.length() - MARK_DISTANCE).end());
+        let client = match port.clients[..] {
+            [only] => Some(only),
+            _ => request.map(|request| request.client),
+        };
+        let [inbound, outbound] = self.faults(client.map(Endpoint::from));
+        // The collector has nothing to do with a request that went to another node.
+        let request = request.filter(|request| request.other_recipient.is_none());
+        let (sent, reply, reply_stroke) = match request {
+            Some(request) => {
+                let stroke = Stroke::Counted(color(request.reply_tone));
+                (request.request, request.reply, stroke)
             }
-            Some(Passage::Delivered) => edges.arrow(&route, used),
-            Some(Passage::Lost) => edges.lost(&route, MARK_DISTANCE, used),
-            // The collector may never have served another client.
-            None if !self.chart.is_at_rest => {}
-            _ => edges.arrow(&route, Stroke::Rest),
+            None => (Passage::Unused, Passage::Unused, Stroke::Unused),
+        };
+        edges.passage(self.places.request_edge(port), sent, inbound, Stroke::Used);
+        edges.passage(self.places.reply_edge(port), reply, outbound, reply_stroke);
+    }
+
+    fn add_voter_edges(&self, edges: &mut Edges, voter: &Voter) {
+        let ask_edge = self.layout.ask_edge(self.places, voter.node);
+        let vote_edge = self.layout.vote_edge(self.places, voter.node);
+        if self.chart.collector.node == Some(voter.node) {
+            edges.add(ask_edge, Stroke::SameNode, "");
+            if voter.vote.is_some() {
+                edges.add(vote_edge, Stroke::SameNode, "");
+            }
+            return;
         }
-        let Some(request) = request else {
+        let [inbound, outbound] = self.faults(Some(voter.node.into()));
+        match voter.ask {
+            Some(ask) => edges.passage(ask_edge, ask, outbound, Stroke::Used),
+            None if outbound.or(inbound).is_some_and(|it| it.cut) => edges.cut(ask_edge, 0.5),
+            None => {}
+        }
+        let passage = match voter.vote {
+            None => return,
+            // A vote stays counted if its link is cut afterward.
+            Some(Vote::Yes) => {
+                return edges.arrow(vote_edge, Stroke::Counted(yes_color(&self.chart)));
+            }
+            Some(Vote::No) => return edges.arrow(vote_edge, Stroke::Counted(ColorToken::Danger)),
+            Some(Vote::Lost) => Passage::Lost,
+            Some(Vote::Late) => Passage::Moot,
+            Some(Vote::NotCalled | Vote::Missing) => Passage::Unused,
+        };
+        edges.passage(vote_edge, passage, inbound, Stroke::Used);
+    }
+
+    fn add_frame_edges(&self, edges: &mut Edges, [into, out]: [CubicBezier; 2]) {
+        let others = || {
+            let voters = self.chart.voters.iter();
+            voters.filter(|voter| Some(voter.node) != self.chart.collector.node)
+        };
+        let stroke = |is_used, used| if is_used { used } else { Stroke::Unused };
+        let is_asked = others().any(|voter| voter.ask == Some(Passage::Delivered));
+        edges.arrow(into, stroke(is_asked, Stroke::Used));
+        let has_vote = others().any(|voter| voter.vote == Some(Vote::Yes));
+        edges.arrow(
+            out,
+            stroke(has_vote, Stroke::Counted(yes_color(&self.chart))),
+        );
+    }
+
+    /// The break is near the start, since the middle may lie on the edge of another node.
+    fn add_cut_arc(&self, edges: &mut Edges, from: Endpoint, to: Endpoint) {
+        let Some(arc) = self.layout.arc(self.flow, from, to) else {
             return;
         };
-        let route = self.flow.reply_edge(self.places, port);
-        let used = Stroke::Used(color(request.reply_tone));
-        match request.reply {
-            Passage::Unused | Passage::InFlight | Passage::Moot => {
-                edges.arrow(&route, Stroke::Faint);
-            }
-            Passage::Delivered => edges.arrow(&route, used),
-            Passage::Lost => edges.lost(&route, route.length() / 2.0, used),
+        let is_short = arc.bounds().w < 1.2 * self.flow.diamond.width;
+        edges.cut(arc, if is_short { 0.5 } else { 0.22 });
+        if !self.nodes.cluster.is_cut(to, from) {
+            edges.arrow(arc, Stroke::Broken);
         }
-    }
-
-    fn add_ask_edge(&self, edges: &mut Edges, voter: &Voter) {
-        let Some(ask) = voter.ask.filter(|_| !self.places.is_lone()) else {
-            return;
-        };
-        let route = self.layout.ask_edge(self.places, voter.node);
-        let used = Stroke::Used(ColorToken::Accent);
-        match (self.fault(self.collector(), Some(voter.node.into())), ask) {
-            (Some(fault), _) if fault.cut => {
-                edges.cut(&route, route.end() - point(0.0, MARK_DISTANCE));
-            }
-            (_, Passage::Lost) => edges.lost(&route, MARK_DISTANCE - 2.0, used),
-            (_, Passage::Delivered) => edges.arrow(&route, used),
-            (Some(_), _) => edges.arrow(&route, Stroke::Degraded),
-            (None, Passage::Moot) => edges.arrow(&route, Stroke::Faint),
-            (None, Passage::Unused | Passage::InFlight) => edges.arrow(&route, Stroke::Rest),
-        }
-    }
-
-    fn add_vote_edge(&self, edges: &mut Edges, voter: &Voter) {
-        let Some(vote) = voter.vote else {
-            return;
-        };
-        let route = self.layout.vote_edge(self.places, voter.node);
-        let mark = self.vote_mark(voter.node);
-        let is_down = self.nodes.cluster.nodes[voter.node.index()].status == NodeStatus::Down;
-        match (self.fault(Some(voter.node.into()), self.collector()), vote) {
-            (_, Vote::Yes) => edges.arrow(&route, Stroke::Used(yes_color(&self.chart))),
-            (_, Vote::No) => edges.arrow(&route, Stroke::Refused),
-            (Some(fault), _) if fault.cut => edges.cut(&route, mark),
-            (_, Vote::Lost) => {
-                let shortfall = route.length() - route.prefix(0.0).end().distance(mark);
-                edges.lost(&route, shortfall, Stroke::Broken);
-            }
-            (_, Vote::NotCalled | Vote::Missing) if is_down => {}
-            (Some(_), _) => edges.arrow(&route, Stroke::Degraded),
-            (None, Vote::NotCalled) => edges.arrow(&route, Stroke::Rest),
-            (None, Vote::Missing | Vote::Late) => edges.arrow(&route, Stroke::Faint),
-        }
-    }
-
-    /// Returns the point on a vote's edge that is below the diamond's note.
-    fn vote_mark(&self, node: NodeId) -> Point {
-        let x = self.layout.nodes[node.index()].center.x;
-        point(x, self.places.vote_label(x, 0.0).bounds.center().y)
-    }
-
-    fn add_frame_edges(&self, edges: &mut Edges, [into, out]: &[Route; 2]) {
-        let voters = || self.chart.voters.iter();
-        let any_ask = |passage| voters().any(|voter| voter.ask == Some(passage));
-        let stroke = match (any_ask(Passage::Delivered), any_ask(Passage::Moot)) {
-            (true, _) => Stroke::Used(ColorToken::Accent),
-            (_, true) => Stroke::Faint,
-            _ => Stroke::Rest,
-        };
-        edges.arrow(into, stroke);
-        let has = |vote| voters().any(|voter| voter.vote == Some(vote));
-        let stroke = match (has(Vote::Yes), has(Vote::NotCalled)) {
-            (true, _) => Stroke::Used(yes_color(&self.chart)),
-            (_, true) => Stroke::Rest,
-            _ => Stroke::Faint,
-        };
-        edges.arrow(out, stroke);
     }
 }

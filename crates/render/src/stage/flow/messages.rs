@@ -1,103 +1,130 @@
 //! Moves messages along the edges of the flowchart.
 //!
-//! Only the messages of a chart's collector and of its clients have an edge. The edges have the
-//! labels, so the messages need none.
+//! Only the messages of a chart's collector and of its clients have an edge. A vote goes on from the
+//! end of its edge to the seat that it is going to take.
 
-use quorate_core::ids::{ClientId, Endpoint, NodeId};
-use quorate_protocol_api::view_model::{MessageKind, SemanticColor};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::{MessageId, Run};
-use quorate_view::InFlightMessage;
 use quorate_view::flow::message_phase;
+use quorate_view::{InFlightMessage, Layer};
 
-use crate::geometry::Point;
-use crate::geometry::outline::Outline;
-use crate::geometry::route::Route;
-use crate::layout::StageLayout;
+use super::edges::CROSS_DISTANCE;
+use super::text;
+use crate::geometry::cubic::CubicBezier;
+use crate::geometry::outline::{MarkerShape, Outline};
+use crate::geometry::{Point, QuadBezier, point};
 use crate::layout::flow::{ChartLayout, FlowLayout};
+use crate::layout::{StageLayout, seat_places};
 use crate::picture::{ColorToken, Paint, Picture};
-use crate::stage::markers::{draw_lost, draw_marker, marker_for, message_color};
-use crate::stage::{DrawContext, MESSAGE_RADIUS};
+use crate::stage::DrawContext;
+use crate::stage::markers::{draw_lost, message_color};
+use crate::stage::messages::CachedLabel;
+use crate::stage::tokens::{
+    HEARTBEAT_PAINT, HEARTBEAT_RADIUS, PILL_FONT_SIZE, PILL_PADDING, Token,
+};
+use crate::text_metrics::first_fitting;
 
-/// With more messages than this, markers are plain and have no trails.
+/// With more messages than this, all are plain dots without trails.
 const MAX_DETAILED_MESSAGES: usize = 40;
 const PLAIN_MARKER_RADIUS: f64 = 3.6;
 /// The distance from the end of its edge at which a message waits for a paused node.
-const QUEUE_DISTANCE: f64 = 12.0;
+const QUEUE_DISTANCE: f64 = 20.0;
+/// The distance over which a pill unfolds, so that those of one broadcast do not cover each other.
+const UNFOLDING_DISTANCE: f64 = 14.0;
+/// The share of its time in which a vote goes from the end of its edge to its seat.
+const SEATING_SHARE: f64 = 0.2;
+const MAX_SEATING_LIFT: f64 = 64.0;
+const MAX_PILL_WIDTH: f64 = 150.0;
+const TRAIL_WIDTH: f64 = 2.6;
 
-/// A message with the part of its edge that it has covered.
-struct RoutedMessage {
+/// The part that a message plays in a chart.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Part {
+    Vote,
+    /// A request, a reply, or a message between nodes that is not a vote.
+    Other,
+    /// A heartbeat, or anything else that must not be taken for part of the attempt.
+    Incidental,
+}
+
+struct RoutedMessage<'a> {
     message: InFlightMessage,
-    trail: Route,
+    chart: &'a ChartLayout,
+    edge: CubicBezier,
+    part: Part,
 }
 
 /// Draws the messages that have an edge, and returns the positions of those that are not lost.
+/// Without `labels`, the messages are plain.
 pub(in crate::stage) fn draw(
     picture: &mut Picture,
     run: &Run,
     messages: &[InFlightMessage],
-    flow: &FlowLayout,
+    labels: Option<&[CachedLabel]>,
     context: DrawContext,
 ) -> Vec<(MessageId, Point)> {
-    let router = Router {
-        run,
-        layout: context.layout,
-        flow,
+    let layout = context.layout;
+    let Some(flow) = &layout.flow else {
+        return Vec::new();
     };
-    let messages = messages.iter().filter(|_| !flow.is_sliding);
-    let routed: Vec<RoutedMessage> = messages
-        .filter_map(|message| router.place(message))
-        .collect();
-    if routed.len() > MAX_DETAILED_MESSAGES {
-        draw_plain(picture, &routed);
-    } else {
-        draw_detailed(picture, &routed, context.reduced_motion);
-    }
-    let not_lost = routed.iter().filter(|routed| routed.message.lost.is_none());
-    not_lost
-        .map(|routed| (routed.message.message, routed.trail.end()))
-        .collect()
-}
+    let router = Router { run, layout, flow };
+    let routed: Vec<RoutedMessage> = messages.iter().filter_map(|it| router.route(it)).collect();
+    let labels = labels.filter(|_| routed.len() <= MAX_DETAILED_MESSAGES);
 
-fn draw_detailed(picture: &mut Picture, routed: &[RoutedMessage], reduced_motion: bool) {
-    for RoutedMessage { message, trail } in routed {
-        if !reduced_motion && !message.background && message.lost.is_none() {
-            let paint = Paint::line(message_color(message), 3.0);
-            picture.draw(Outline::Path(trail.svg_path()), paint);
-        }
-    }
-    for RoutedMessage { message, trail } in routed {
-        match message.lost {
+    let mut positions = Vec::new();
+    let mut dots: Vec<((Paint, f64), Vec<Point>)> = Vec::new();
+    let mut tokens = Vec::new();
+    for one in &routed {
+        let message = &one.message;
+        let seat = labels.and_then(|_| router.seat(one, &routed));
+        let (covered, seating) = router.progress(one, seat.is_some());
+        let trail = one.edge.prefix(covered);
+        let position = seat.map_or(trail.end(), |seat| {
+            way_to_seat(trail.end(), seat).point_at(seating)
+        });
+        if let Some(visibility) = message.lost {
             // Lost heartbeats would keep the chart flickering with crosses.
-            Some(_) if message.background => {}
-            Some(visibility) => draw_lost(picture, trail.end(), visibility.into()),
-            None => draw_marker(picture, message, trail.end(), MESSAGE_RADIUS),
+            if one.part != Part::Incidental {
+                draw_lost(picture, position, visibility.into());
+            }
+            continue;
+        }
+        positions.push((message.message, position));
+        let look = match labels {
+            _ if one.part == Part::Incidental => (HEARTBEAT_PAINT, HEARTBEAT_RADIUS),
+            None => (Paint::fill(router.color(one)), PLAIN_MARKER_RADIUS),
+            Some(labels) => {
+                let token = router.token(one, labels.get(usize::from(message.label)));
+                if !context.reduced_motion && one.chart.frame.is_none() {
+                    let paint = Paint::line(token.color(), TRAIL_WIDTH);
+                    picture.draw(Outline::Path(trail.svg_path()), paint);
+                }
+                tokens.push((token, position, (covered / UNFOLDING_DISTANCE).min(1.0)));
+                continue;
+            }
+        };
+        match dots.iter_mut().find(|(known, _)| *known == look) {
+            Some((_, positions)) => positions.push(position),
+            None => dots.push((look, vec![position])),
         }
     }
+    for ((paint, r), positions) in dots {
+        picture.draw(Outline::Markers(MarkerShape::Circle, r, positions), paint);
+    }
+    for (token, position, unfolded) in tokens {
+        token.draw(picture, position, unfolded);
+    }
+    positions
 }
 
-/// Draws all markers that look alike as one shape.
-fn draw_plain(picture: &mut Picture, routed: &[RoutedMessage]) {
-    let mut batches: Vec<((SemanticColor, ColorToken, bool), Vec<Point>)> = Vec::new();
-    for RoutedMessage { message, trail } in routed {
-        let look = (
-            message.kind.color(),
-            message_color(message),
-            message.background,
-        );
-        match batches.iter_mut().find(|(known, _)| *known == look) {
-            Some((_, positions)) => positions.push(trail.end()),
-            None => batches.push((look, vec![trail.end()])),
-        }
-    }
-    for ((meaning, color, is_background), positions) in batches {
-        let (scale, opacity) = if is_background {
-            (0.6, 0.6)
-        } else {
-            (1.0, 1.0)
-        };
-        let (shape, size) = marker_for(meaning, scale * PLAIN_MARKER_RADIUS);
-        let paint = Paint::fill(color).with_opacity(opacity);
-        picture.draw(Outline::Markers(shape, size, positions), paint);
+/// Returns the way from the end of an edge to a seat. It leads over the seats in between.
+fn way_to_seat(start: Point, seat: Point) -> QuadBezier {
+    let lift = (0.6 * (seat.x - start.x).abs()).min(MAX_SEATING_LIFT);
+    QuadBezier {
+        start,
+        control: point(seat.x, start.y.min(seat.y - lift)),
+        end: seat,
     }
 }
 
@@ -107,94 +134,232 @@ struct Router<'a> {
     flow: &'a FlowLayout,
 }
 
-impl Router<'_> {
-    fn place(&self, message: &InFlightMessage) -> Option<RoutedMessage> {
-        let route = match (message.from, message.to) {
-            (Endpoint::Node(from), Endpoint::Node(to)) => self.between_nodes(from, to, message)?,
-            (Endpoint::Client(client), Endpoint::Node(node)) => self.request(client, node)?,
-            (Endpoint::Node(node), Endpoint::Client(client)) => self.response(node, client)?,
-            (Endpoint::Client(_), Endpoint::Client(_)) => return None,
+impl<'a> Router<'a> {
+    fn route(&self, message: &InFlightMessage) -> Option<RoutedMessage<'a>> {
+        let chart = self
+            .flow
+            .chart_of(message.from.node().or(message.to.node())?)?;
+        let routing = &chart.routing;
+        let port = |client: ClientId| {
+            let mut ports = self.flow.ports_of(chart);
+            ports.find(|port| port.clients.contains(&client))
         };
-        let length = route.length();
-        let progress = f64::from(message.progress);
-        let covered = if message.queued {
-            length - QUEUE_DISTANCE
-        } else if self.layout.are_separated(message.from, message.to) {
-            // The edge toward the other side has its own cross.
-            if message.lost.is_some() {
-                return None;
+        let (edge, part) = match (message.from, message.to) {
+            (Endpoint::Node(from), Endpoint::Node(to)) => {
+                self.between_nodes(chart, from, to, message)?
             }
-            // A message on a cut link is lost halfway, which is where its edge ends.
-            2.0 * progress * length
-        } else {
-            progress * length
+            (Endpoint::Client(client), Endpoint::Node(node)) if routing.collector == Some(node) => {
+                (chart.request_edge(port(client)?), Part::Other)
+            }
+            (Endpoint::Client(client), _) if routing.is_count_shared => {
+                (chart.request_edge(port(client)?), Part::Incidental)
+            }
+            (Endpoint::Client(_), _) => return None,
+            (Endpoint::Node(node), Endpoint::Client(client)) => {
+                let is_shown = routing.client == Some(client) && routing.collector == Some(node);
+                let part = if is_shown {
+                    Part::Other
+                } else {
+                    Part::Incidental
+                };
+                (chart.reply_edge(port(client)?), part)
+            }
         };
-        let trail = route.prefix(covered);
-        let message = InFlightMessage {
-            background: message.background || self.is_incidental(message),
-            ..*message
-        };
-        Some(RoutedMessage { message, trail })
+        // The edge toward the other side has its own cross.
+        let is_over = message.lost.is_some() && self.layout.are_separated(message.from, message.to);
+        let is_incidental = message.background || self.is_of_past_round(chart, message);
+        (!is_over).then_some(RoutedMessage {
+            message: *message,
+            chart,
+            edge,
+            part: if is_incidental {
+                Part::Incidental
+            } else {
+                part
+            },
+        })
     }
 
-    /// Returns whether a message belongs to a round that is over, or answers another request than the
-    /// chart's. It is drawn like a heartbeat, so that it is not taken for part of the attempt.
-    fn is_incidental(&self, message: &InFlightMessage) -> bool {
-        let Some(chart) = message
-            .from
-            .node()
-            .and_then(|node| self.flow.chart_of(node))
-        else {
-            return false;
-        };
-        if let Endpoint::Client(client) = message.to {
-            return chart.client != Some(client);
-        }
+    fn is_of_past_round(&self, chart: &ChartLayout, message: &InFlightMessage) -> bool {
         // A rejection can end the current round, whichever phase it names.
-        chart.past_phase.is_some_and(|past| {
+        chart.routing.past_phase.is_some_and(|past| {
             message.kind != MessageKind::Rejection
                 && message_phase(self.run, message.message).is_some_and(|phase| phase <= past)
         })
     }
 
-    fn between_nodes(&self, from: NodeId, to: NodeId, message: &InFlightMessage) -> Option<Route> {
-        let chart = self.flow.chart_of(from)?;
-        let collector = chart.collector_node?;
-        if message.background && (chart.bystanders.contains(from) || chart.bystanders.contains(to))
-        {
+    fn between_nodes(
+        &self,
+        chart: &ChartLayout,
+        from: NodeId,
+        to: NodeId,
+        message: &InFlightMessage,
+    ) -> Option<(CubicBezier, Part)> {
+        let routing = &chart.routing;
+        let collector = routing.collector?;
+        let is_bystander = |node| routing.bystanders.contains(node);
+        if message.background && (is_bystander(from) || is_bystander(to)) {
             return None;
         }
         let is_vote = match message.kind {
             MessageKind::Ack | MessageKind::Rejection => true,
             // Where every node counts, the messages of the first round are votes as well.
-            MessageKind::Poll => chart.is_count_shared,
-            _ => false,
+            MessageKind::Poll => routing.is_count_shared,
+            _ => message.background,
         };
         if to == collector && is_vote {
-            Some(self.layout.vote_edge(chart, from))
-        } else if from == collector && chart.nodes.contains(to) {
-            Some(self.layout.ask_edge(chart, to))
-        } else if from == collector && self.layout.are_separated(from.into(), to.into()) {
-            Some(chart.cut_off_edge())
+            let is_repeated = routing.seated.contains(from) && !routing.is_count_shared;
+            let part = if is_repeated {
+                Part::Incidental
+            } else {
+                Part::Vote
+            };
+            Some((self.layout.vote_edge(chart, from), part))
+        } else if to == collector {
+            Some((self.layout.ask_edge(chart, from).reversed(), Part::Other))
+        } else if from != collector {
+            None
+        } else if chart.nodes.contains(to) {
+            Some((self.layout.ask_edge(chart, to), Part::Other))
         } else {
-            (to == collector).then(|| self.layout.ask_edge(chart, from).reversed())
+            let index = routing.cut_off.iter().position(|node| node == to)?;
+            let edge = chart
+                .cut_off_edges()
+                .nth(index % chart.cut_off_edges().count())?;
+            Some((edge, Part::Other))
         }
     }
 
-    fn request(&self, client: ClientId, node: NodeId) -> Option<Route> {
-        let is_collector =
-            |chart: &&ChartLayout| chart.is_count_shared || chart.collector_node == Some(node);
-        let chart = self.flow.chart_of(node).filter(is_collector)?;
-        let mut ports = self.flow.ports_of(chart);
-        Some(chart.request_edge(ports.find(|port| port.clients.contains(&client))?))
+    /// Returns how much of its edge a message has covered, and which share of the way to its seat.
+    fn progress(&self, routed: &RoutedMessage, has_seat: bool) -> (f64, f64) {
+        let message = &routed.message;
+        let length = routed.edge.length();
+        let progress = f64::from(message.progress);
+        if message.queued {
+            (length - QUEUE_DISTANCE, 0.0)
+        } else if self.layout.are_separated(message.from, message.to) {
+            // A message on a cut link is lost halfway, which is where its edge ends.
+            (2.0 * progress * length, 0.0)
+        } else if message.lost.is_some() {
+            ((progress * length).min(length - CROSS_DISTANCE), 0.0)
+        } else if has_seat {
+            let on_edge = 1.0 - SEATING_SHARE;
+            let seating = ((progress - on_edge) / SEATING_SHARE).max(0.0);
+            (progress / on_edge * length, seating)
+        } else {
+            (progress * length, 0.0)
+        }
     }
 
-    fn response(&self, node: NodeId, client: ClientId) -> Option<Route> {
-        let chart = self.flow.chart_of(node)?;
-        let mut ports = self.flow.ports_of(chart);
-        Some(
-            self.flow
-                .reply_edge(chart, ports.find(|port| port.clients.contains(&client))?),
+    /// Returns the seat that a vote will take. Yes votes take the first free ones in the order in
+    /// which they are due, and no votes the last.
+    fn seat(&self, vote: &RoutedMessage, all: &[RoutedMessage]) -> Option<Point> {
+        let routing = &vote.chart.routing;
+        let is_waiting = |other: &RoutedMessage| {
+            let voter = other.message.from.node();
+            other.part == Part::Vote
+                && other.message.lost.is_none()
+                && voter.is_some_and(|voter| !routing.seated.contains(voter))
+        };
+        let voter = vote.message.from.node().filter(|_| is_waiting(vote))?;
+        let row = routing.seats.iter().position(|row| row.contains(&voter))?;
+        let voters = &routing.seats[row];
+        let is_no = |vote: &RoutedMessage| vote.message.kind == MessageKind::Rejection;
+        let ahead = all.iter().filter(|other| {
+            is_waiting(other)
+                && other.message.to == vote.message.to
+                && is_no(other) == is_no(vote)
+                && self.arrival(other) < self.arrival(vote)
+        });
+        let senders = ahead.filter_map(|other| other.message.from.node());
+        let seats_of = |node: NodeId| voters.iter().filter(|other| **other == node).count();
+        let skipped: usize = senders.map(seats_of).sum();
+        let mut free = (0..voters.len()).filter(|index| !routing.seated.contains(voters[*index]));
+        let index = if routing.has_fixed_seats {
+            voters.iter().position(|other| *other == voter)
+        } else if is_no(vote) {
+            free.nth_back(skipped)
+        } else {
+            free.nth(skipped)
+        }?;
+        let area = vote.chart.seats_area(row, routing.seats.len());
+        Some(seat_places(area, voters.len())[index].center())
+    }
+
+    fn arrival(&self, routed: &RoutedMessage) -> (Option<Micros>, MessageId) {
+        let id = routed.message.message;
+        let message = self.run.trace().message(id.0);
+        (
+            message.and_then(|it| it.due_after(self.run.position().step)),
+            id,
         )
+    }
+
+    fn color(&self, routed: &RoutedMessage) -> ColorToken {
+        let message = &routed.message;
+        match message.kind {
+            _ if routed.part == Part::Vote && message.kind != MessageKind::Rejection => {
+                ColorToken::Pending
+            }
+            MessageKind::Poll | MessageKind::Ack if message.to.node().is_some() => {
+                ColorToken::Accent
+            }
+            MessageKind::Proposal | MessageKind::Notice if self.follows_decision(routed) => {
+                ColorToken::Success
+            }
+            _ => message_color(message),
+        }
+    }
+
+    /// Returns whether the collector has sent a message on deciding, or later.
+    fn follows_decision(&self, routed: &RoutedMessage) -> bool {
+        let routing = &routed.chart.routing;
+        let sent = self.run.trace().message(routed.message.message.0);
+        routed.message.from.node() == routing.collector
+            && (routing.decision.zip(sent)).is_some_and(|((step, _), sent)| sent.send_step >= step)
+    }
+
+    fn token(&self, routed: &RoutedMessage, label: Option<&CachedLabel>) -> Token {
+        let (message, routing) = (&routed.message, &routed.chart.routing);
+        if let (Part::Vote, Endpoint::Node(voter)) = (routed.part, message.from) {
+            let is_yes = message.kind != MessageKind::Rejection;
+            return Token::Chip { voter, is_yes };
+        }
+        let mut color = self.color(routed);
+        let Some(label) = label else {
+            return Token::Dot(color);
+        };
+        let decided = routing.decision.map(|(_, command)| command);
+        if color == ColorToken::Success
+            && label
+                .write
+                .as_ref()
+                .is_some_and(|(it, _)| Some(*it) != decided)
+        {
+            color = message_color(message);
+        }
+        let is_of_client = message.from.node().and(message.to.node()).is_none();
+        let value = label.write.as_ref().map(|(_, value)| value);
+        let texts = match (value, message.kind) {
+            (Some(value), _) if color == ColorToken::Success => vec![value.clone()],
+            (Some(value), MessageKind::Proposal) if routing.is_tentative => {
+                vec![format!("{value}?")]
+            }
+            (Some(value), MessageKind::Proposal | MessageKind::Request) => vec![value.clone()],
+            _ if is_of_client => vec![label.text.clone()],
+            _ if self.layout.shows(Layer::MessageNames) => {
+                vec![text::message_name(&label.text).to_owned()]
+            }
+            _ => Vec::new(),
+        };
+        let room = if is_of_client {
+            MAX_PILL_WIDTH
+        } else {
+            MAX_PILL_WIDTH.min(1.2 * self.flow.diamond.width + PILL_PADDING)
+        };
+        match first_fitting(texts, PILL_FONT_SIZE, room - 2.0 * PILL_PADDING) {
+            Some((text, size)) => Token::Pill { text, size, color },
+            None => Token::Dot(color),
+        }
     }
 }

@@ -1,17 +1,17 @@
 //! Draws the flowchart: its boxes and diamonds, its edges, the chain of steps, and the messages that
 //! travel along the edges.
 
-mod boxes;
+mod collector;
 mod count;
 mod diamonds;
 mod edge_labels;
 mod edges;
+mod legend;
 pub(super) mod messages;
 mod steps;
 pub(super) mod text;
 
 use quorate_core::i18n::Lang;
-use quorate_view::ShownTally;
 use quorate_view::flow::{Chart, Tone};
 
 use super::marks::Fill;
@@ -20,10 +20,13 @@ use super::{ShapeGroup, client};
 use crate::layout::StageLayout;
 use crate::layout::flow::{ChartLayout, FlowLayout};
 use crate::picture::ColorToken;
-pub(super) use boxes::box_legend;
+pub(super) use count::late_seat;
 pub(super) use diamonds::sample_diamond;
 pub(super) use edges::edge_legend;
-pub(super) use steps::step_legend;
+pub(super) use legend::{box_legend, message_legend};
+
+const CORNER_RADIUS: f64 = 9.0;
+const BORDER_WIDTH: f64 = 1.8;
 
 /// Draws one side's chart.
 struct ChartPainter<'a> {
@@ -56,13 +59,9 @@ pub(super) fn draw(nodes: &NodePainter, flow: &FlowLayout) -> Vec<ShapeGroup> {
     let mut groups = Vec::new();
     for painter in &painters {
         groups.extend(painter.draw_steps());
-        if !flow.is_sliding {
-            groups.extend(painter.draw_edges());
-        }
-        if !painter.places.is_lone() {
-            groups.push(painter.draw_collector());
-        }
-        groups.push(painter.draw_count_and_result());
+        groups.extend(painter.draw_edges());
+        groups.push(painter.draw_collector());
+        groups.extend(painter.draw_count());
     }
     let summaries = layout.summaries.iter();
     groups.extend(summaries.filter_map(|(members, place)| nodes.draw_summary(*members, *place)));
@@ -87,7 +86,7 @@ pub(crate) fn fill(tone: Tone) -> Fill {
         Tone::Pending => Fill::Pale(ColorToken::Pending),
         Tone::Reached => Fill::Solid(ColorToken::Accent),
         Tone::Decided => Fill::Solid(ColorToken::Success),
-        Tone::DecidedElsewhere => Fill::Pale(ColorToken::Success),
+        Tone::Learned => Fill::Pale(ColorToken::Success),
         Tone::Failed => Fill::Pale(ColorToken::Danger),
     }
 }
@@ -98,22 +97,15 @@ pub(crate) fn color(tone: Tone) -> ColorToken {
         Tone::Neutral => ColorToken::Foreground,
         Tone::Open | Tone::Pending => ColorToken::Pending,
         Tone::Reached => ColorToken::Accent,
-        Tone::Decided | Tone::DecidedElsewhere => ColorToken::Success,
+        Tone::Decided | Tone::Learned => ColorToken::Success,
         Tone::Failed => ColorToken::Danger,
     }
 }
 
 /// Yes votes are amber until they have decided something, also in a count that has failed.
 pub(crate) fn yes_color(chart: &Chart) -> ColorToken {
-    match chart.count.tone {
+    match chart.result.tone {
         tone @ (Tone::Reached | Tone::Decided) => color(tone),
-        _ if chart
-            .count
-            .tally()
-            .is_some_and(ShownTally::is_write_committed) =>
-        {
-            ColorToken::Success
-        }
         _ => ColorToken::Pending,
     }
 }

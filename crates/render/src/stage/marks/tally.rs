@@ -5,6 +5,7 @@ use std::iter::repeat_n;
 use super::{Fill, HATCH_PAINT, centered_text, hatch_rect, pale};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
+use crate::layout::{MAX_SEAT_WIDTH, seat_places};
 use crate::picture::{ColorToken, Paint, Shape};
 use crate::text_metrics::{MIN_FONT_SIZE, ellipsize, first_fitting, shortenings, text_width};
 
@@ -16,7 +17,6 @@ const VERDICT_HEIGHT: f64 = 31.0;
 const VERDICT_SIZE: f64 = 20.0;
 /// The height of the threshold's label below a single row of seats.
 const THRESHOLD_HEIGHT: f64 = 22.0;
-const MAX_SEAT_WIDTH: f64 = 36.0;
 
 /// The place of one voter in a tally.
 #[derive(Clone, PartialEq, Debug)]
@@ -54,6 +54,35 @@ pub struct TallyMark {
     pub verdict: String,
     /// Solid for a quorum, pale for any other result, and empty while the votes are counted.
     pub verdict_fill: Fill,
+}
+
+impl Seat {
+    pub(in crate::stage) fn named(name: impl Into<String>, fill: Fill) -> Seat {
+        Seat {
+            name: name.into(),
+            weight: 1,
+            fill,
+            is_struck: false,
+            is_missing: false,
+        }
+    }
+}
+
+impl SeatRow {
+    pub(in crate::stage) fn new(seats: Vec<Seat>, threshold: Option<u8>) -> SeatRow {
+        SeatRow {
+            name: String::new(),
+            seats,
+            threshold,
+            threshold_label: String::new(),
+            grid_columns: None,
+        }
+    }
+
+    pub(in crate::stage) fn empty(required: u8, total: u8) -> SeatRow {
+        let seats = vec![Seat::named("", Fill::Empty); total.into()];
+        SeatRow::new(seats, Some(required))
+    }
 }
 
 impl TallyMark {
@@ -114,9 +143,9 @@ impl TallyMark {
     }
 }
 
-/// Returns rows of seats without a card or the labels of their thresholds.
+/// Returns a row of seats without a card or the label of its threshold.
 pub(in crate::stage) fn seat_shapes(
-    rows: &[SeatRow],
+    row: &SeatRow,
     area: Rect,
     missing_color: ColorToken,
 ) -> Vec<Shape> {
@@ -125,12 +154,7 @@ pub(in crate::stage) fn seat_shapes(
         shapes: &mut shapes,
         missing_color,
     };
-    let height = area.h / rows.len() as f64;
-    for (index, row) in rows.iter().enumerate() {
-        let y = area.y + index as f64 * height + 1.0;
-        let h = height - 2.0;
-        painter.draw_row(row, Rect { y, h, ..area });
-    }
+    painter.draw_row(row, area);
     shapes
 }
 
@@ -201,10 +225,7 @@ impl SeatPainter<'_> {
         let unit = (area.w / votes.len() as f64).min(MAX_SEAT_WIDTH);
         let left = area.center().x - unit * votes.len() as f64 / 2.0;
         let mark = row.threshold.map(|votes| left + unit * f64::from(votes));
-        let gap = (unit * 0.2).min(5.0);
-        let place = |index| area.cell_in_row(index, votes.len(), unit - gap, gap);
-        let places: Vec<Rect> = (0..votes.len()).map(place).collect();
-        self.draw_seats(&votes, &places);
+        self.draw_seats(&votes, &seat_places(area, votes.len()));
         let x = mark?;
         let line = Outline::line(point(x, area.y - 1.5), point(x, area.bottom() + 2.5));
         let paint = Paint::line(ColorToken::Foreground, (unit * 0.2).clamp(1.6, 2.6));

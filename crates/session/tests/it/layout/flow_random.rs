@@ -26,7 +26,7 @@ const MAX_NODES: u64 = 101;
 const MAX_QUICK_BROADCAST_NODES: u64 = 22;
 
 /// The places that only the sides and the membership may change.
-type Places = (Vec<Disc>, Vec<Rect>, Vec<[Rect; 3]>);
+type Places = (Vec<Disc>, Vec<Rect>, Vec<[Rect; 2]>);
 
 #[test]
 fn flowcharts_of_protocols_keep_their_places() {
@@ -209,6 +209,6 @@ fn places(area: DrawingArea, cluster: &ClusterView) -> Option<Places> {
         ..
     } = area.layout(cluster, LayoutName::Chart);
     let charts = flow?.charts.into_iter();
-    let boxes = charts.map(|chart| [chart.collector, chart.count, chart.result]);
+    let boxes = charts.map(|chart| [chart.collector, chart.count]);
     Some((nodes, clients.into_values().collect(), boxes.collect()))
 }

@@ -22,6 +22,10 @@ use problems::{LAPTOP, PHONE, Problems, area};
 use states::Demo;
 
 const SIZES: [u8; 6] = [3, 4, 7, 15, 31, 101];
+/// The stage of a 1366 × 650 window without the side panel.
+const WIDE: DrawingArea = area(1366.0, 490.0, Some(30.0));
+/// The stage beside the card of a lesson in that window.
+const BESIDE_CARD: DrawingArea = area(640.0, 430.0, None);
 const PROJECTOR: DrawingArea = area(1152.0, 880.0, Some(30.0));
 
 #[test]
@@ -49,6 +53,42 @@ fn demo_marks_keep_their_places() {
         assert!(has_run, "{protocol} allows none of the sizes");
     }
     problems.assert_none(4_000);
+}
+
+#[test]
+fn small_flowcharts_are_whole_on_every_screen() {
+    let mut problems = Problems::default();
+    let areas = [WIDE, LAPTOP, BESIDE_CARD, PHONE];
+    for protocol in ["vote", "raft", "paxos", "register"] {
+        for size in [3, 5, 9] {
+            let demo = Demo::open(protocol, size).expect("the protocol allows this size");
+            demo.visit_states(&mut |state, run| {
+                let name = format!("{protocol}, {size} nodes, {state}");
+                let cluster = cluster_view(run);
+                problems.check(&name, run, &cluster, LayoutName::Chart, &areas);
+                for area in areas.iter().filter(|_| cluster.sides.len() <= 2) {
+                    let layout = area.layout(&cluster, LayoutName::Chart);
+                    assert!(layout.flow.is_some(), "{name} in {:?}", area.size);
+                }
+            });
+        }
+    }
+    problems.assert_none(1_000);
+}
+
+#[test]
+fn edges_of_the_voters_are_long_enough_to_follow_a_message() {
+    for size in [3, 5, 9] {
+        let demo = Demo::open("vote", size).expect("the vote allows any size");
+        let layout = WIDE.layout(&cluster_view(&demo.run), LayoutName::Chart);
+        let chart = &layout.flow.as_ref().expect("there is a flowchart").charts[0];
+        for node in chart.nodes.iter() {
+            for edge in [layout.ask_edge(chart, node), layout.vote_edge(chart, node)] {
+                let pixels = edge.length() * layout.viewport.scale;
+                assert!(pixels >= 70.0, "{node:?} of {size}: {pixels}");
+            }
+        }
+    }
 }
 
 #[test]

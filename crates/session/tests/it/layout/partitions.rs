@@ -3,7 +3,7 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
-use quorate_render::geometry::{Point, point};
+use quorate_render::geometry::point;
 use quorate_render::interaction::cut::{CutEffect, cut_effect};
 use quorate_render::layout::StageLayout;
 use quorate_render::stage::{Focus, GroupKind, StageFrame, draw_cluster};
@@ -134,22 +134,6 @@ fn write_that_is_cut_off_before_its_reply_keeps_its_tally() {
             .iter()
             .any(|view| view.tally.is_decision() && view.tally.yes == voters)
     );
-}
-
-#[test]
-fn slide_leads_from_one_layout_to_the_next() {
-    let mut demo = open("vote", 7);
-    let before = layout(&demo);
-    demo.act(Action::Partition(NodeSet::all(4)));
-    let after = layout(&demo);
-    let centers = |layout: &StageLayout| -> Vec<Point> {
-        let client = layout.position(ClientId(0).into());
-        let centers = layout.nodes.iter().map(|disc| disc.center).chain(client);
-        centers.map(|p| point(p.x.round(), p.y.round())).collect()
-    };
-    assert_ne!(centers(&before), centers(&after));
-    assert_eq!(centers(&after.sliding_from(&before, 0.0)), centers(&before));
-    assert_eq!(centers(&after.sliding_from(&before, 1.0)), centers(&after));
 }
 
 #[test]

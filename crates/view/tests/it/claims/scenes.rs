@@ -261,8 +261,8 @@ fn check_chart(
     let Some(shown) = chart.count.tally() else {
         let mut tones = chart.voters.iter().map(|voter| voter.tone);
         ensure!(
-            tones.all(|tone| tone == Tone::Neutral),
-            "a voter is colored without a vote"
+            tones.all(|tone| matches!(tone, Tone::Neutral | Tone::Pending)),
+            "a voter has the color of a result without a count"
         );
         return Ok(());
     };

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
@@ -20,7 +19,7 @@ use quorate_test_support::{millis, tier};
 use quorate_view::cluster_sizes::ClusterSizes;
 use quorate_view::spotlight::{Commit, DiscardCause, QuorumSize, RequestProgress, TallyVerdict};
 use quorate_view::status::{Status, StatusLine, status};
-use quorate_view::{ClusterView, ShownTally, UnappliedWrite, cluster_view};
+use quorate_view::{ClusterView, ShownTally, cluster_view};
 use serde_json::json;
 
 use super::random_run::{RandomRun, all_nodes, check_all, settling_scenario};
@@ -444,7 +443,6 @@ fn check_losses(cluster: &ClusterView, status: &Status) -> Result<(), String> {
     let lost: Vec<RequestId> = lost.map(|(id, ..)| id).collect();
     let cards = cluster.spotlight.tallies.iter();
     let mut lost_cards = cards
-        .clone()
         .filter(|shown| shown.verdict == TallyVerdict::Lost)
         .peekable();
     if !lost.is_empty() && lost_cards.peek().is_some() && cluster.sides.len() == 1 {
@@ -453,19 +451,6 @@ fn check_losses(cluster: &ClusterView, status: &Status) -> Result<(), String> {
         ensure!(
             lost_cards.any(is_named),
             "the stage names another lost write"
-        );
-    }
-    let discarded = cards.filter(|shown| shown.verdict == TallyVerdict::Discarded);
-    for command in discarded.filter_map(|shown| shown.tally.subject.command()) {
-        let chip = Some(UnappliedWrite::Undecided(msg!(
-            "value.command",
-            command = command
-        )));
-        let holder = cluster.nodes.iter().find(|node| node.labels.write == chip);
-        ensure!(
-            holder.is_none() || cluster.is_partitioned(),
-            "{:?} shows {command:?} as undecided",
-            holder.map(|node| node.id)
         );
     }
     Ok(())

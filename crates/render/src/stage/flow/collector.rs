@@ -1,0 +1,61 @@
+//! Draws the box of the node that collects the votes.
+
+use quorate_protocol_api::host::NodeStatus;
+use quorate_view::NodeDetail;
+use quorate_view::flow::Tone;
+
+use super::{BORDER_WIDTH, CORNER_RADIUS, ChartPainter, fill, text};
+use crate::geometry::outline::Outline;
+use crate::picture::{ColorToken, Paint};
+use crate::stage::marks::{Fill, HATCH_PAINT, hatch_rect};
+use crate::stage::{GroupKind, GroupOwner, ShapeGroup};
+
+const TITLE_SIZE: f64 = 18.0;
+/// The sizes of the title and the second line, if there is one.
+const TWO_LINE_SIZES: [f64; 2] = [17.0, 13.0];
+/// The border of a box that no node fills.
+const VACANT_PAINT: Paint = Paint::fill(ColorToken::Panel)
+    .with_stroke(ColorToken::Inactive, 1.6)
+    .dashed(&[5.0, 4.0]);
+
+impl ChartPainter<'_> {
+    pub(super) fn draw_collector(&self) -> ShapeGroup {
+        let collector = &self.chart.collector;
+        let bounds = self.places.collector;
+        let node = collector
+            .node
+            .map(|node| &self.nodes.cluster.nodes[node.index()]);
+        let is_down = node.is_some_and(|node| node.status == NodeStatus::Down);
+        let fill = if is_down {
+            Fill::Hatched
+        } else {
+            fill(Tone::Neutral)
+        };
+        let paint = fill.paint(ColorToken::Inactive, BORDER_WIDTH);
+        let (paint, ink) = if collector.is_vacant {
+            (VACANT_PAINT, ColorToken::Muted)
+        } else if node.is_some_and(NodeDetail::is_byzantine) {
+            let paint = paint.with_stroke(ColorToken::Danger, 1.5 * BORDER_WIDTH);
+            (paint, fill.ink())
+        } else {
+            (paint, fill.ink())
+        };
+        let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Collector)
+            .with_shape(Outline::Rect(bounds, CORNER_RADIUS), paint);
+        if is_down {
+            let lines = hatch_rect(bounds.inflate(-3.0)).collect();
+            group.draw(Outline::Lines(lines), HATCH_PAINT);
+        }
+        let (upper, lower) = bounds.inflate(-2.0).split_top(0.55 * (bounds.h - 4.0));
+        let [title_size, detail_size] = TWO_LINE_SIZES;
+        let detail = text::line(&collector.detail, self.lang, lower, detail_size, ink);
+        let (area, size) = match detail {
+            Some(_) => (upper, title_size.min(upper.h - 2.0)),
+            None => (bounds, TITLE_SIZE),
+        };
+        let title = text::line(&collector.title, self.lang, area, size, ink);
+        group.shapes.extend(title);
+        group.shapes.extend(detail.map(text::regular));
+        group
+    }
+}

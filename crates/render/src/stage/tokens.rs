@@ -1,0 +1,89 @@
+//! Draws a message as the thing that it becomes: a value as a pill, and a vote as a numbered chip.
+
+use quorate_core::ids::NodeId;
+
+use super::marks::{Fill, centered_text};
+use crate::geometry::outline::Outline;
+use crate::geometry::{Point, Rect, point};
+use crate::picture::{ColorToken, Paint, Picture};
+use crate::text_metrics::text_width;
+
+pub(super) const PILL_FONT_SIZE: f64 = 14.0;
+pub(super) const PILL_PADDING: f64 = 8.0;
+const PILL_HEIGHT: f64 = 23.0;
+const CHIP_SIZE: Point = point(29.0, 26.0);
+const CHIP_FONT_SIZE: f64 = 15.0;
+/// The relative size of a pill that has yet to leave its sender.
+const FOLDED_SCALE: f64 = 0.2;
+const DOT_RADIUS: f64 = 6.3;
+pub(super) const HEARTBEAT_RADIUS: f64 = 3.2;
+pub(super) const HEARTBEAT_PAINT: Paint = Paint::fill(ColorToken::Inactive).with_opacity(0.7);
+
+/// The fill of a yes vote, from its voter to its seat, until it has decided something.
+pub(super) const VOTE_FILL: Fill = Fill::Pale(ColorToken::Pending);
+
+/// A message in flight.
+pub(super) enum Token {
+    Pill {
+        text: String,
+        size: f64,
+        color: ColorToken,
+    },
+    Chip {
+        voter: NodeId,
+        is_yes: bool,
+    },
+    /// A message whose words do not fit, or are hidden.
+    Dot(ColorToken),
+}
+
+impl Token {
+    pub(super) fn pill(text: &str, color: ColorToken) -> Token {
+        Token::Pill {
+            text: text.to_owned(),
+            size: PILL_FONT_SIZE,
+            color,
+        }
+    }
+
+    pub(super) fn color(&self) -> ColorToken {
+        match *self {
+            Token::Pill { color, .. } | Token::Dot(color) => color,
+            Token::Chip { is_yes: true, .. } => ColorToken::Pending,
+            Token::Chip { is_yes: false, .. } => ColorToken::Danger,
+        }
+    }
+
+    /// Draws the token. A pill grows to its full size as it is `unfolded` from 0 to 1.
+    pub(super) fn draw(&self, picture: &mut Picture, center: Point, unfolded: f64) {
+        match self {
+            Token::Pill { text, size, color } => {
+                let scale = FOLDED_SCALE + (1.0 - FOLDED_SCALE) * unfolded;
+                let width = text_width(text, *size) + 2.0 * PILL_PADDING;
+                let bounds = Rect::from_center(center, scale * width, scale * PILL_HEIGHT);
+                picture.draw(Outline::Rect(bounds, bounds.h / 2.0), Paint::fill(*color));
+                let text = centered_text(center, text, scale * size, ColorToken::Background);
+                picture.shapes.push(text);
+            }
+            Token::Chip { voter, .. } => draw_chip(picture, center, *voter, self.color()),
+            Token::Dot(color) => {
+                picture.draw(Outline::Circle(center, DOT_RADIUS), Paint::fill(*color));
+            }
+        }
+    }
+}
+
+/// A no vote is struck out, like its seat.
+fn draw_chip(picture: &mut Picture, center: Point, voter: NodeId, color: ColorToken) {
+    let fill = Fill::Pale(color);
+    let bounds = Rect::from_center(center, CHIP_SIZE.x, CHIP_SIZE.y);
+    picture.draw(Outline::Rect(bounds, 5.0), fill.paint(color, 1.4));
+    if color == ColorToken::Danger {
+        let inner = bounds.inflate(-2.0);
+        let from = point(inner.x, inner.bottom());
+        picture.line(from, point(inner.right(), inner.y), color, 1.4);
+    }
+    let number = voter.display_number().to_string();
+    let text = centered_text(center, &number, CHIP_FONT_SIZE, fill.ink());
+    picture.shapes.push(text);
+}

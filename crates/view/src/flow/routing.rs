@@ -1,0 +1,91 @@
+//! What it takes to put a message on an edge of a chart. It is needed in every frame, and has no text.
+
+use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
+use quorate_core::op::Command;
+use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::view_model::Counting;
+use quorate_run::{MessageId, Run};
+
+use super::builder::ChartBuilder;
+use super::{ChartFocus, seating};
+use crate::ClusterView;
+
+/// The nodes, clients and links that the boxes and edges of a chart stand for.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Routing {
+    /// The node in the collector's box.
+    pub collector: Option<NodeId>,
+    /// The node whose links the edges stand for, even while that box is empty.
+    pub hub: Option<NodeId>,
+    /// The nodes without data, such as a controller. They have edges only in an election.
+    pub bystanders: NodeSet,
+    /// The voters that are on other sides.
+    pub cut_off: NodeSet,
+    /// The client whose request is shown.
+    pub client: Option<ClientId>,
+    /// Every node keeps a count like the one shown.
+    pub is_count_shared: bool,
+    /// The last phase whose round is over. Its votes no longer count.
+    pub past_phase: Option<usize>,
+    /// The voters hold a proposed value back until they learn its outcome.
+    pub is_tentative: bool,
+    /// The step in which the count has decided, and the command.
+    pub decision: Option<(u64, Command)>,
+    /// One row of seats for each threshold of the count, with the voter of each seat.
+    pub seats: Vec<Vec<NodeId>>,
+    /// The nodes whose votes have taken their seats.
+    pub seated: NodeSet,
+    /// Each voter has its own seat, instead of taking the next free one.
+    pub has_fixed_seats: bool,
+    /// The cut links within the side, each once, from a sender that cannot reach its receiver.
+    pub cuts: Vec<(Endpoint, Endpoint)>,
+}
+
+impl ClusterView {
+    /// Returns the routing of [`ClusterView::chart`].
+    pub fn chart_routing(&self, side: usize, focus: ChartFocus) -> Option<Routing> {
+        let chart = ChartBuilder::new(self, side, focus)?;
+        let collector = chart.collector_node();
+        let without_data = self.nodes.iter().filter(|node| !node.stores_data);
+        let mut routing = Routing {
+            collector,
+            hub: collector.or_else(|| self.next_contact(side)),
+            bystanders: without_data.map(|node| node.id).collect(),
+            cut_off: chart.cut_off(),
+            client: chart.request().map(|request| request.state.id.client),
+            is_count_shared: chart.flow.counting == Counting::EveryNode,
+            cuts: self.cuts_within(side).collect(),
+            ..Routing::default()
+        };
+        let Some((shown, traffic)) = chart.vote() else {
+            return Some(routing);
+        };
+        let tally = &shown.tally;
+        let late = chart.late_voters();
+        let row = |count| {
+            let votes = |node| vec![node; tally.weight_of(NodeSet::EMPTY.with(node)).into()];
+            let voters = seating(shown, count, &late).into_iter();
+            voters.flat_map(votes).collect()
+        };
+        let decided = tally.subject.command().filter(|_| tally.is_decision());
+        routing.past_phase = traffic.earlier_rounds.last().map(|round| round.phase);
+        routing.is_tentative = tally.subject.slot().is_some();
+        routing.decision = decided.map(|command| (shown.step, command));
+        // A grid shows its votes in the places of the voters.
+        if self.grid_width.is_none() {
+            routing.seats = tally.counts().into_iter().map(row).collect();
+        }
+        routing.seated = tally.yes.union(tally.no).union(late.into_iter().collect());
+        routing.has_fixed_seats = tally.quorum_sets().is_some();
+        Some(routing)
+    }
+}
+
+/// Returns the phase to which a message between two nodes belongs.
+pub fn message_phase(run: &Run, message: MessageId) -> Option<usize> {
+    match &run.trace().message(message.0)?.body {
+        MessageBody::Protocol(body) => run.protocol().describe_message(body).phase,
+        MessageBody::Request { .. } | MessageBody::Response { .. } => None,
+    }
+}
