@@ -235,7 +235,7 @@ fn designs_that_fail_are_among_the_first_results_for_their_usual_names() {
         ),
         (
             "shopping-cart",
-            &["shopping cart", "sloppy quorum", "购物车", "宽松的法定人数"],
+            &["shopping cart", "sloppy quorum", "购物车", "宽松 Quorum"],
         ),
         ("matching-replies", &["matching replies", "回复一致"]),
         ("matching-replies-four", &["matching replies", "回复一致"]),
