@@ -73,7 +73,7 @@ impl RequestRow {
             return RequestRow::default();
         }
         let recent: Vec<RequestState> = run.requests().rev().take(MAX_LISTED_REQUESTS).collect();
-        let is_ordered = has_single_order(run, info);
+        let is_ordered = has_single_order(run, info, &recent);
         let mut listed: Vec<&RequestState> = recent.iter().collect();
         listed.sort_by_cached_key(|request| {
             // A write takes effect before those that replace it, even if it is committed after them.
@@ -148,9 +148,10 @@ impl RequestRow {
     }
 }
 
-fn has_single_order(run: &Run, info: &ProtocolInfo) -> bool {
+fn has_single_order(run: &Run, info: &ProtocolInfo, recent: &[RequestState]) -> bool {
     let protocol = run.protocol();
-    let may_fork = info.may_lose_commits() || protocol.capabilities().confirmation_depth.is_some();
+    let has_chain = protocol.capabilities().confirmation_depth.is_some();
+    let may_fork = info.may_lose_commits() || has_chain;
     info.orders_writes
         && protocol.write_storage() != WriteStorage::Opaque
         && run
@@ -159,6 +160,17 @@ fn has_single_order(run: &Run, info: &ProtocolInfo) -> bool {
             .violation(PropertyId::Agreement)
             .is_none()
         && !(may_fork && run.components().len() > 1)
+        && !(has_chain && are_on_different_forks(recent))
+}
+
+/// Returns whether no node has all the confirmed writes, as just after a heal.
+fn are_on_different_forks(requests: &[RequestState]) -> bool {
+    let writes = requests.iter().filter_map(|request| request.fate);
+    let confirmed = writes.filter(|write| write.fate == WriteFate::Committed);
+    let holders = confirmed.map(|write| write.holders);
+    holders
+        .reduce(NodeSet::intersection)
+        .is_some_and(NodeSet::is_empty)
 }
 
 fn response(request: &RequestState) -> Option<Response> {
