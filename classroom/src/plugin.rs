@@ -75,6 +75,7 @@ fn render(app: &App, slot: Slot, own: Html) -> Html {
         Slot::Page => landing::ui::page(app).unwrap_or_default(),
         Slot::Captions => html! {
             <>
+                { lecture::ui::slide_heading(app.session()) }
                 { articles::ui::back_link(app) }
                 { lesson::ui::captions(app) }
                 { figure::ui::origin_bar(app) }
@@ -151,6 +152,7 @@ fn classes(session: &Session) -> Classes {
         articles::ui::leads_back_to_article(session).then_some("with-article-return"),
         lecture::ui::shown_question(session).map(|_| "with-slide-question"),
         scene.closing_lecture().map(|_| "with-closing"),
+        scene.text_slide().map(|_| "with-text-slide"),
         scene.intersection.map(|_| "with-intersection"),
         editor.map(|_| "with-editor"),
         editor.and(scene.activity.task()).map(|_| "with-task"),

@@ -17,7 +17,7 @@ import {
   waitForStableLayout,
 } from "./support/app.mjs";
 import { chromiumOptions } from "./support/browsers.mjs";
-import { LAPTOP, readLessons, readRepositoryJson } from "./support/data.mjs";
+import { LAPTOP, readLectures, readLessons, readRepositoryJson } from "./support/data.mjs";
 import { findObscuredContent } from "./support/layout.mjs";
 import { startServer } from "./support/server.mjs";
 
@@ -73,9 +73,9 @@ async function waitForStableText(page) {
 }
 
 /** Captures a slide at each press of the clicker. */
-const slideScene = (slide) => async (page, capture) => {
+const slideScene = (id, slide) => async (page, capture) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
-  await openApp(page, `?lecture=quorums&step=${slide}`);
+  await openApp(page, `?lecture=${id}&step=${slide}`);
   for (let frame = 1; await isOnSlide(page, slide); frame++) {
     await capture(`frame ${frame}`);
     await press(page, "PageDown");
@@ -127,7 +127,6 @@ const VIEW_SCENES = {
 
 /** Returns all scenes as `[name, scene]` pairs. */
 function allScenes() {
-  const slides = readRepositoryJson("static/lectures/quorums.json").slides;
   const systems = ["systems", "uses"].flatMap((name) => readRepositoryJson(`static/library/${name}.json`));
   // The other systems link to a lesson step, which is captured with the lessons.
   const systemsWithRun = systems.filter(({ demo, presentation }) => presentation || (demo && !demo.includes("/")));
@@ -135,7 +134,9 @@ function allScenes() {
     ...readLessons().flatMap(({ id, steps }) =>
       steps.map((_, index) => [`lessons/${id}/${index + 1}`, lessonScene(id, index + 1)]),
     ),
-    ...slides.map((_, index) => [`slides/${index + 1}`, slideScene(index + 1)]),
+    ...readLectures().flatMap(({ id, slides }) =>
+      slides.map((_, index) => [`slides/${id}/${index + 1}`, slideScene(id, index + 1)]),
+    ),
     ...systemsWithRun.map(({ id }) => [`systems/${id}`, systemScene(id)]),
     ...Object.entries(VIEW_SCENES).map(([name, scene]) => [`views/${name}`, scene]),
   ];

@@ -1,4 +1,4 @@
-//! The bundle: the JSON files of the built-in lessons, lecture, tasks and library, one per line.
+//! The bundle: the JSON files of the built-in lessons, lectures, tasks and library, one per line.
 //!
 //! It is normally embedded. With the `external-content` feature it is not, and the web app must call
 //! [`install`] before it uses any content.
@@ -32,11 +32,18 @@ fn validate(bundle: &str) -> Result<(), InvalidDownloadError> {
 
 /// Parses the files whose path, such as `lessons/01-replication`, starts with `prefix`.
 pub fn parse_files<T: DeserializeOwned>(prefix: &str) -> impl Iterator<Item = T> {
+    parse_named_files(prefix).map(|(_, file)| file)
+}
+
+/// Like [`parse_files`], but also returns the rest of each path.
+pub fn parse_named_files<T: DeserializeOwned>(
+    prefix: &str,
+) -> impl Iterator<Item = (&'static str, T)> {
     let bundle = DOWNLOADED.get().map_or(EMBEDDED, String::as_str);
     let files = bundle.lines().filter_map(|line| line.split_once(' '));
-    files
-        .filter(move |(path, _)| path.starts_with(prefix))
-        .map(|(path, json)| parse_bundled(path, json))
+    files.filter_map(move |(path, json)| {
+        Some((path.strip_prefix(prefix)?, parse_bundled(path, json)))
+    })
 }
 
 /// Parses a file that contains a list.

@@ -147,7 +147,7 @@ impl Scene<'_> {
         };
         Chrome {
             panel,
-            covers_stage: self.intersection.is_some(),
+            covers_stage: self.intersection.is_some() || self.text_slide().is_some(),
             hides_client_buttons: practice.and_then(Practice::round).is_some(),
             offers_choices: open_turn.is_some() || self.option_count() > 0,
             played_node: practice.and_then(Practice::node),

@@ -1,7 +1,8 @@
 //! The classroom's part of a link.
 //!
 //! - `question=LESSON/STEP`: a question from a built-in lesson
-//! - `slide=NUMBER`: the title, captions and question of a slide of the built-in lecture
+//! - `slide=LECTURE/NUMBER`: the title, captions and question of a slide of a built-in lecture. A number
+//!   alone refers to the lecture on quorums
 //! - `task=TASK`: a programming task: the name of a built-in one, or a complete encoded one
 //! - `exercise=QUESTION`: a question about the run's initial state, whose answers are then hidden
 //! - `figure=ROWS`: acceptors that contradict each other, and so cannot be the run's initial state
@@ -23,7 +24,7 @@ use crate::activity::{Activity, RunState, Scene};
 use crate::figure::state::{Figure, FigureIntent, Mode};
 use crate::figure::{Cell, Grid, GridKind};
 use crate::homework::state::task::TaskAttempt;
-use crate::lecture::{self, Slide, SlideContent};
+use crate::lecture::{Slide, SlideContent, built_in};
 use crate::lesson::state::position::CoursePosition;
 use crate::lesson::{self, StepIndex};
 use crate::overlap::design::Design;
@@ -65,13 +66,15 @@ pub(super) fn parts(active: &ActiveRun, purpose: LinkPurpose) -> LinkParts {
 
     // Link a built-in question by name. Any other question is included in full.
     let question = asked.and_then(|position| position.built_in_step()?.name());
-    // The texts of a built-in slide would not fit in a QR code, so it is linked by number.
+    // The texts of a built-in slide would not fit in a QR code, so it is linked by name.
     let shared_slide = slide.filter(|_| is_at_step && purpose == LinkPurpose::Sharing);
-    let slide_number = shared_slide.and_then(built_in_slide_number);
+    let slide_name = shared_slide
+        .filter(|_| is_custom_slide)
+        .and_then(built_in::slide_name);
     let narration = if let Some(position) = asked.filter(|_| question.is_none()) {
         lesson::narration_for(&position.lesson, position.step_index)
     } else {
-        let own_slide = shared_slide.filter(|_| slide_number.is_none());
+        let own_slide = shared_slide.filter(|_| slide_name.is_none());
         own_slide.and_then(Slide::narration)
     };
     let encoded_narration = narration.as_ref().and_then(permalink::encode_narration);
@@ -100,7 +103,7 @@ pub(super) fn parts(active: &ActiveRun, purpose: LinkPurpose) -> LinkParts {
     });
     let extras = [
         (QUESTION, question),
-        (SLIDE, slide_number),
+        (SLIDE, slide_name),
         (TASK, task),
         (EXERCISE, exercise),
         (FIGURE, flawed.map(Figure::grid).map(Grid::to_text)),
@@ -121,14 +124,6 @@ pub(super) fn parts(active: &ActiveRun, purpose: LinkPurpose) -> LinkParts {
     }
 }
 
-/// Returns the number of the built-in slide that shows the audience the same as `slide`.
-fn built_in_slide_number(slide: &Slide) -> Option<String> {
-    let is_same =
-        |other: &Slide| other.content == slide.content && other.captions == slide.captions;
-    let index = lecture::built_in().slides.iter().position(is_same)?;
-    Some((index + 1).to_string())
-}
-
 /// Returns the query of the step on screen if its lesson was fetched from a URL. A link needs it,
 /// because its fragment holds only the current question.
 fn hosted_lesson_query(scene: Scene<'_>) -> Option<String> {
@@ -141,6 +136,14 @@ fn hosted_lesson_query(scene: Scene<'_>) -> Option<String> {
     };
     let is_hosted = position.built_in_step().is_none() && position.lecture().is_none();
     is_hosted.then(|| location.query())
+}
+
+/// Returns the lesson step that the link's slide shows, if it has no run of its own.
+fn borrowed_step(link: &UrlFragment) -> Option<StepIndex> {
+    match built_in::slide(link.extra(SLIDE)?)?.content {
+        SlideContent::BuiltIn(index) => Some(index),
+        SlideContent::Custom(_) | SlideContent::Text(_) => None,
+    }
 }
 
 impl Controller<'_> {
@@ -159,8 +162,9 @@ impl Controller<'_> {
         {
             self.recognize_figure(Some(question_id));
         }
-        let slide = link.extra(SLIDE);
-        let has_slide = slide.is_some_and(|number| self.open_linked_slide(number).is_some());
+        let slide = link.extra(SLIDE).and_then(built_in::slide);
+        let has_slide = borrowed_step(link).is_some()
+            || slide.is_some_and(|slide| self.open_linked_slide(slide).is_some());
         let question = self.linked_question(link).unwrap_or_else(|error| {
             self.player.reject_link(error);
             None
@@ -199,11 +203,9 @@ impl Controller<'_> {
         }
     }
 
-    /// Gives the run the texts of the built-in slide with this number. If the slide has changed since the
+    /// Gives the run the texts of a built-in slide. If the slide has changed since the
     /// link was made, its run replaces the link's, unless that has work of the sender.
-    fn open_linked_slide(&mut self, number: &str) -> Option<()> {
-        let index = number.parse::<usize>().ok()?.checked_sub(1)?;
-        let slide = lecture::built_in().slides.get(index)?;
+    fn open_linked_slide(&mut self, slide: &Slide) -> Option<()> {
         let scenario = &slide.content.step()?.scenario;
         let file = slide.narration()?.into_file(scenario.clone()).ok()?;
         if *scenario != **self.player.active_run.initial_scenario() {
@@ -231,6 +233,8 @@ impl Controller<'_> {
         }
         // A step that has changed since the link was made opens with its new run.
         let index = link.extra(QUESTION).and_then(StepIndex::from_name);
-        Ok(index.map(CoursePosition::at))
+        Ok(index
+            .or_else(|| borrowed_step(link))
+            .map(CoursePosition::at))
     }
 }

@@ -8,7 +8,7 @@ use quorate_session::startup::Query;
 use super::Controller;
 use crate::homework::state::task::TaskAttempt;
 use crate::landing::state::Page;
-use crate::lecture::state::capture as lecture;
+use crate::lecture::built_in;
 use crate::lesson::StepIndex;
 use crate::lesson::state::position::CoursePosition;
 use crate::overlap::design::Field;
@@ -58,8 +58,8 @@ impl Controller<'_> {
             self.start_round(topic, after_lesson, seed);
         } else if self.fetch_named_file(query) {
             // The file is opened when it arrives.
-        } else if query.contains_key("lecture") {
-            self.present_from_url(lecture::built_in(minutes(query)), step(query));
+        } else if let Some(lecture) = get("lecture").and_then(built_in::by_id) {
+            self.present_from_url(lecture.version(minutes(query)), step(query));
         } else if let Some(first) = get("lesson").and_then(built_in_lesson) {
             self.open_lesson(&CoursePosition::at(first), query);
         } else if let Some(task) = get("task").and_then(task::built_in_by_id) {
@@ -107,7 +107,9 @@ pub(super) fn names_content(query: &Query) -> bool {
 fn named_file(query: &Query) -> Option<(&str, usize)> {
     let get = |name: &str| query.get(name).map(String::as_str);
     match (get("lecture"), get("lesson"), get("open")) {
-        (Some(name), ..) => (name != lecture::BUILT_IN_ID).then_some((name, step(query))),
+        (Some(name), ..) => built_in::by_id(name)
+            .is_none()
+            .then_some((name, step(query))),
         (_, Some(name), _) => names_lesson_file(query).then_some((name, step(query))),
         (.., Some(file)) => Some((file, 0)),
         _ => Some((
@@ -126,13 +128,11 @@ fn step(query: &Query) -> usize {
     index(query, "step").unwrap_or_default()
 }
 
-/// Returns the length to which the query shortens the built-in lecture, if it can be that short.
+/// Returns the length to which the query shortens a built-in lecture, if it can be that short.
 pub(super) fn minutes(query: &Query) -> Option<u32> {
     let minutes = query.get("minutes")?.parse().ok()?;
-    let slides = crate::lecture::built_in().slides.iter();
-    let shortest = slides.filter_map(|slide| slide.shortest_version).min()?;
-    let is_built_in = query.get("lecture")? == lecture::BUILT_IN_ID;
-    (is_built_in && minutes >= shortest).then_some(minutes)
+    let lengths = built_in::by_id(query.get("lecture")?)?.abridged_lengths();
+    (minutes >= *lengths.first()?).then_some(minutes)
 }
 
 fn built_in_lesson(name: &str) -> Option<StepIndex> {

@@ -1,17 +1,15 @@
-//! Lectures: sequences of slides, each showing a step of a built-in lesson or a custom run.
+//! Lectures: sequences of slides, each showing a step of a built-in lesson, a custom run or text.
 //!
-//! A *step* ([`LessonStep`]) is a scenario with a question about its outcome. The built-in lecture
+//! A *step* ([`LessonStep`]) is a scenario with a question about its outcome. Built-in
 //! and user-defined lectures share one file format.
 
+pub mod built_in;
+mod content;
 #[cfg(feature = "ui")]
 pub mod state;
 #[cfg(feature = "ui")]
 pub(crate) mod ui;
 
-use std::fmt;
-use std::sync::LazyLock;
-
-use quorate_content::bundle;
 use quorate_content::validate::{MAX_LINE_LEN, prefix_path};
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
@@ -21,16 +19,21 @@ use quorate_sim::scenario::file::{Caption, LayoutName, validate_text};
 use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{VERSION, parse};
 use quorate_view::Layer;
-use serde::de::value::MapAccessDeserializer;
-use serde::de::{Error, MapAccess, Unexpected, Visitor};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use crate::lesson::staging::{Staging, StepPanel};
-use crate::lesson::{LessonStep, StepIndex, verify, without_markup};
+use crate::lesson::{self, Lesson, LessonStep, StepIndex, verify, without_markup};
+pub use content::SlideContent;
 
 pub const MAX_SLIDES: usize = 100;
 /// The maximum number of takeaways on the closing slide.
 pub const MAX_TAKEAWAYS: usize = 3;
+/// The maximum number of lines on a text slide.
+pub const MAX_TEXT_LINES: usize = 6;
+/// The maximum length of a line on a text slide.
+pub const MAX_TEXT_LINE_LEN: usize = 200;
+/// The speaking time that a lesson step starts with on a slide.
+const STEP_MINUTES: u32 = 2;
 
 /// The contents of a lecture file.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -39,6 +42,9 @@ pub struct Lecture {
     /// The version of the file format.
     pub version: u16,
     pub title: LocalizedString,
+    /// The number, from 1, of the slide whose outcome is the picture of a built-in lecture.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture: Option<usize>,
     /// The takeaways shown at the end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub closing: Vec<LocalizedString>,
@@ -49,6 +55,9 @@ pub struct Lecture {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Slide {
+    /// A text slide must have one.
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    pub heading: LocalizedString,
     pub content: SlideContent,
     /// The number of events processed when the slide starts. Disambiguates events with the same
     /// timestamp.
@@ -86,27 +95,10 @@ pub struct Slide {
     pub if_asked: Option<LocalizedString>,
 }
 
-/// The content of a slide.
-#[derive(Clone, PartialEq, Debug)]
-pub enum SlideContent {
-    /// A step of a built-in lesson, serialized by name, such as `partitions/1`.
-    BuiltIn(StepIndex),
-    /// A step defined in the lecture file. Its texts and options are optional.
-    Custom(Box<LessonStep>),
-}
-
-impl SlideContent {
-    pub fn step(&self) -> Option<&LessonStep> {
-        match self {
-            SlideContent::BuiltIn(index) => index.step(),
-            SlideContent::Custom(step) => Some(step),
-        }
-    }
-}
-
 impl Slide {
     pub fn new(content: SlideContent) -> Slide {
         Slide {
+            heading: LocalizedString::default(),
             content,
             start_event: None,
             layout: None,
@@ -119,6 +111,24 @@ impl Slide {
             notes: None,
             if_asked: None,
         }
+    }
+
+    /// Creates a slide that shows a step of a built-in lesson as that lesson does.
+    pub fn from_built_in_step(index: StepIndex) -> Option<Slide> {
+        let lesson = lesson::all().get(index.lesson)?;
+        Slide::from_lesson(lesson, SlideContent::BuiltIn(index))
+    }
+
+    /// Creates a slide that shows `content`, a step of `lesson`, as that lesson does.
+    pub(crate) fn from_lesson(lesson: &Lesson, content: SlideContent) -> Option<Slide> {
+        let staging = Staging::in_lesson(lesson, content.step()?);
+        Some(Slide {
+            layout: staging.step.layout.or(lesson.layout),
+            panel: Some(staging.panel),
+            hide: staging.hidden.to_vec(),
+            minutes: Some(STEP_MINUTES),
+            ..Slide::new(content)
+        })
     }
 
     /// Moves what a custom step says about its staging to the slide, where the editor looks for it.
@@ -229,8 +239,23 @@ impl Lecture {
         Lecture {
             version: VERSION,
             title,
+            picture: None,
             closing: Vec::new(),
             slides: Vec::new(),
+        }
+    }
+
+    /// Returns the total speaking time of the slides that have one.
+    pub fn minutes(&self) -> u32 {
+        let durations = self.slides.iter().filter_map(|slide| slide.minutes);
+        durations.fold(0, u32::saturating_add)
+    }
+
+    /// Returns the slide whose outcome is the lecture's picture: by default, the first with a run.
+    pub fn pictured_slide(&self) -> Option<Staging<'_>> {
+        match self.picture {
+            Some(number) => Staging::on_slide(self.slides.get(number.checked_sub(1)?)?),
+            None => self.slides.iter().find_map(Staging::on_slide),
         }
     }
 
@@ -242,9 +267,9 @@ impl Lecture {
                 .shortest_version
                 .is_some_and(|shortest| shortest <= minutes)
         };
-        let durations = self.slides.iter().filter_map(|slide| slide.minutes);
-        if durations.sum::<u32>() > minutes && self.slides.iter().any(is_included) {
+        if self.minutes() > minutes && self.slides.iter().any(is_included) {
             self.slides.retain(is_included);
+            self.picture = None;
         }
         self
     }
@@ -268,7 +293,7 @@ impl Lecture {
             let errors = match &slide.content {
                 SlideContent::Custom(step) => verify::verify_step(step, deadline),
                 // Built-in lessons are verified by their own tests.
-                SlideContent::BuiltIn(_) => Vec::new(),
+                SlideContent::BuiltIn(_) | SlideContent::Text(_) => Vec::new(),
             };
             let with_slide_number =
                 move |error| msg!("lesson.slide", number = number, reason = error);
@@ -276,19 +301,6 @@ impl Lecture {
         });
         errors.collect()
     }
-}
-
-/// Returns the built-in lecture.
-///
-/// # Panics
-///
-/// Panics unless the [`bundle`] is complete.
-pub fn built_in() -> &'static Lecture {
-    static LECTURE: LazyLock<Lecture> = LazyLock::new(|| {
-        let mut lectures = bundle::parse_files("lectures/quorums");
-        lectures.next().expect("the bundle is complete")
-    });
-    &LECTURE
 }
 
 /// Parses and validates an untrusted lecture file. Errors include the JSON path of the invalid
@@ -300,75 +312,4 @@ pub fn parse(file: &[u8]) -> Result<Lecture, LocalizedMsg> {
         slide.adopt_staging_of_step();
     }
     Ok(lecture)
-}
-
-impl Serialize for SlideContent {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self {
-            SlideContent::BuiltIn(index) => {
-                serializer.serialize_str(&index.name().unwrap_or_default())
-            }
-            SlideContent::Custom(step) => step.serialize(serializer),
-        }
-    }
-}
-
-impl<'de> Deserialize<'de> for SlideContent {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(SlideContentVisitor)
-    }
-}
-
-/// Accepts the name of a built-in step or an inline step.
-struct SlideContentVisitor;
-
-impl<'de> Visitor<'de> for SlideContentVisitor {
-    type Value = SlideContent;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(r#"a step of a built-in lesson, such as "partitions/1", or a step object"#)
-    }
-
-    fn visit_str<E: Error>(self, name: &str) -> Result<SlideContent, E> {
-        if let Some(index) = StepIndex::from_name(name) {
-            return Ok(SlideContent::BuiltIn(index));
-        }
-        let id = name.split('/').next();
-        let found = Unexpected::Str(name);
-        Err(if id.is_some_and(crate::lesson::is_built_in) {
-            E::invalid_value(found, &"a step that the lesson has, numbered from 1")
-        } else {
-            E::invalid_value(found, &self)
-        })
-    }
-
-    fn visit_map<M: MapAccess<'de>>(self, fields: M) -> Result<SlideContent, M::Error> {
-        let step = LessonStep::deserialize(MapAccessDeserializer::new(fields))?;
-        Ok(SlideContent::Custom(Box::new(step)))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const FULL_LENGTH_MINUTES: u32 = 45;
-    const ABRIDGED_LENGTHS_MINUTES: [u32; 2] = [10, 25];
-
-    #[test]
-    fn built_in_lecture_has_notes_and_fits_its_time_slots() {
-        let lecture = built_in();
-        assert_eq!(lecture.validate(), Ok(()));
-        for (number, slide) in lecture.slides.iter().enumerate() {
-            assert!(slide.notes().is_some(), "{number}");
-        }
-        let minutes = lecture.slides.iter().filter_map(|slide| slide.minutes);
-        assert!(minutes.sum::<u32>() <= FULL_LENGTH_MINUTES);
-        for length in ABRIDGED_LENGTHS_MINUTES {
-            let abridged = lecture.clone().abridged(length);
-            let minutes = abridged.slides.iter().filter_map(|slide| slide.minutes);
-            assert!(minutes.sum::<u32>().abs_diff(length) <= 1, "{length}");
-        }
-        assert!(lecture.clone().abridged(FULL_LENGTH_MINUTES) == *lecture);
-    }
 }

@@ -39,6 +39,7 @@ impl Lecture {
                     scenario_no_ops(&step.scenario, &format!("{path}/content/run"), deadline)
                 }
                 SlideContent::BuiltIn(step) => misfits(slide, *step, &path).unwrap_or_default(),
+                SlideContent::Text(_) => Vec::new(),
             });
         }
         warnings

@@ -131,24 +131,18 @@ impl Lesson {
 
     /// Returns the text to match search queries against, in both languages.
     pub fn search_text(&self) -> String {
-        let step_texts = self.steps.iter().flat_map(|step| {
-            [
-                &step.card,
-                &step.question.prompt,
-                &step.question.outcome,
-                &step.question.explanation,
-            ]
-        });
         let texts = [&self.title, &self.objective]
             .into_iter()
-            .chain(&self.real_world_uses)
-            .chain(step_texts);
-        let captions = self.steps.iter().flat_map(|step| &step.captions);
-        texts
-            .map(|text| [&text.en, &text.zh])
-            .chain(captions.map(|caption| [&caption.en, &caption.zh]))
-            .map(|[en, zh]| format!("{en} {zh} "))
-            .collect()
+            .chain(&self.real_world_uses);
+        let texts = texts.map(|text| format!("{} {} ", text.en, text.zh));
+        let steps = self.steps.iter().map(LessonStep::search_text);
+        texts.chain(steps).collect()
+    }
+
+    pub fn has_exercise(&self) -> bool {
+        self.challenge.is_some()
+            || self.parameter_exercise.is_some()
+            || self.classify_exercise.is_some()
     }
 }
 
@@ -205,6 +199,21 @@ impl LessonStep {
             example: None,
             assertions: Vec::new(),
         }
+    }
+
+    /// Returns the text to match search queries against, in both languages.
+    pub fn search_text(&self) -> String {
+        let question = &self.question;
+        let texts = [
+            &self.card,
+            &question.prompt,
+            &question.outcome,
+            &question.explanation,
+        ];
+        let texts = texts.into_iter().map(|text| [&text.en, &text.zh]);
+        let captions = self.captions.iter().map(|text| [&text.en, &text.zh]);
+        let texts = texts.chain(captions);
+        texts.map(|[en, zh]| format!("{en} {zh} ")).collect()
     }
 
     /// Returns the index of the related experiment in [`EXPERIMENTS`].

@@ -34,7 +34,7 @@ pub struct Staging<'a> {
     pub layout: LayoutName,
     pub captions: &'a [Caption],
     pub panel: StepPanel,
-    hidden: &'a [Layer],
+    pub hidden: &'a [Layer],
     /// The run may continue that of an earlier slide.
     has_earlier_history: bool,
 }
@@ -51,12 +51,12 @@ impl<'a> Staging<'a> {
         }
     }
 
-    /// A slide never hides what its lesson does, because its audience has not followed the course.
+    /// Returns `None` for a text slide. A slide hides only the layers that it lists itself.
     pub fn on_slide(slide: &'a Slide) -> Option<Staging<'a>> {
         let step = slide.content.step()?;
         let lesson = match slide.content {
             SlideContent::BuiltIn(index) => super::all().get(index.lesson),
-            SlideContent::Custom(_) => None,
+            SlideContent::Custom(_) | SlideContent::Text(_) => None,
         };
         let layout = slide.layout.or(step.layout);
         Some(Staging {

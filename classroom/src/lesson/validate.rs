@@ -20,7 +20,9 @@ use quorate_sim::scenario::validate::{
 use super::staging::{Staging, StepPanel};
 use super::{Challenge, ClassifyExercise, Lesson, LessonStep};
 use crate::experiments::EXPERIMENTS;
-use crate::lecture::{Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide, SlideContent};
+use crate::lecture::{
+    Lecture, MAX_SLIDES, MAX_TAKEAWAYS, MAX_TEXT_LINE_LEN, MAX_TEXT_LINES, Slide, SlideContent,
+};
 use crate::lesson::exercise::parameters::{MAX_TRIAL_NODES, ParameterExercise};
 
 /// The maximum length of a slide's speaker notes.
@@ -76,7 +78,8 @@ impl Lecture {
                 .validate()
                 .map_err(|error| prefix_path(error, &format!("/slides/{index}")))?;
         }
-        Ok(())
+        let has_picture = self.picture.is_none() || self.pictured_slide().is_some();
+        ensure_field("/picture", has_picture, || msg!("lecture.needs_run"))
     }
 }
 
@@ -89,8 +92,9 @@ impl Slide {
             })?;
         }
         validate_captions(&self.captions)?;
+        validate_optional_text("/heading", &self.heading, MAX_LINE_LEN)?;
         let Some(staging) = Staging::on_slide(self) else {
-            return Ok(());
+            return self.validate_text_slide();
         };
         if let SlideContent::Custom(step) = &self.content {
             step.validate_custom(staging.captions.last().map(|caption| caption.at))
@@ -101,9 +105,37 @@ impl Slide {
         }
         staging.validate()
     }
+
+    fn validate_text_slide(&self) -> Result<(), LocalizedMsg> {
+        ensure_field("/heading", !self.heading.is_empty(), || {
+            msg!("file.missing")
+        })?;
+        let lines = self.content.lines().unwrap_or_default();
+        ensure_at_most("/content", lines.len(), MAX_TEXT_LINES)?;
+        for (index, line) in lines.iter().enumerate() {
+            validate_optional_text(&format!("/content/{index}"), line, MAX_TEXT_LINE_LEN)?;
+        }
+        for (path, is_absent) in [
+            ("/start_event", self.start_event.is_none()),
+            ("/layout", self.layout.is_none()),
+            ("/panel", self.panel.is_none()),
+            ("/hide", self.hide.is_empty()),
+            ("/overlap", !self.shows_intersection),
+            ("/captions", self.captions.is_empty()),
+        ] {
+            ensure_field(path, is_absent, || msg!("lecture.needs_run"))?;
+        }
+        Ok(())
+    }
 }
 
 impl Staging<'_> {
+    /// Returns `true` if the step could have this panel instead of its own.
+    pub fn can_show(mut self, panel: StepPanel) -> bool {
+        self.panel = panel;
+        self.validate().is_ok()
+    }
+
     /// Checks that the panel has something to show.
     fn validate(self) -> Result<(), LocalizedMsg> {
         let (is_met, requirement) = match self.panel {
@@ -197,6 +229,9 @@ impl Challenge {
     fn validate(&self) -> Result<(), LocalizedMsg> {
         check_scenario(&self.scenario)?;
         check_markup("/text", &self.text, MAX_CARD_LEN)?;
+        if let Some(hint) = &self.hint {
+            check_markup("/hint", hint, MAX_CARD_LEN)?;
+        }
         ensure_time_in_range("/from", self.start_time, Micros::ZERO, MAX_TIME)?;
         self.goal.validate("/goal", MAX_TIME)?;
         let in_order = self.solution.is_sorted_by_key(|action| action.at);

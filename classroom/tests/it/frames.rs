@@ -1,5 +1,5 @@
 //! Records what each frame of the course says, so that a change to the visualizer shows its effect on
-//! the lessons and the lecture. A *frame* is a screen at which playback rests.
+//! the lessons and the lectures. A *frame* is a screen at which playback rests.
 //!
 //! `UPDATE_EXPECT=1 cargo test -p quorate-classroom frames` rewrites the files in `tests/transcripts`.
 
@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use expect_test::expect_file;
 use quorate_classroom::extension::ClassroomSession as _;
-use quorate_classroom::lecture;
+use quorate_classroom::lecture::built_in::{self, BuiltInLecture};
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::step::CardContent;
 use quorate_classroom::lesson::{self, Lesson, LessonStep};
@@ -96,15 +96,15 @@ fn slide_text(user: &TestUser) -> String {
     }
 }
 
-fn record_lecture() -> String {
+fn record_lecture(BuiltInLecture { id, lecture }: &BuiltInLecture) -> String {
     let mut transcript = String::new();
-    for (number, slide) in (1..).zip(&lecture::built_in().slides) {
+    for (number, slide) in (1..).zip(&lecture.slides) {
         transcript += &format!("# Slide {number}\n");
-        // The picture of the overlap has no run, and tests of its own.
-        if slide.shows_intersection {
+        // Text has no run. Neither has the picture of the overlap, which has tests of its own.
+        if slide.content.step().is_none() || slide.shows_intersection {
             continue;
         }
-        let mut user = open_with_query(&[("lecture", "quorums"), ("step", &number.to_string())]);
+        let mut user = open_with_query(&[("lecture", id), ("step", &number.to_string())]);
         let mut reader = ScreenReader::default();
         loop {
             user.wait_for("the stop", |session| !session.active_run().is_playing());
@@ -134,12 +134,21 @@ fn lessons_match_their_transcripts() {
     for (id, transcript) in ids.iter().zip(transcripts) {
         expect_file![transcript_path(id)].assert_eq(&transcript);
     }
-    // One more file is that of the lecture.
     let files = list_repo_dir("classroom/tests/transcripts");
-    assert!(files.len() <= ids.len() + 1, "a transcript has no lesson");
+    assert!(
+        files.len() <= ids.len() + built_in::all().len(),
+        "a transcript has no lesson or lecture"
+    );
 }
 
 #[test]
-fn lecture_matches_its_transcript() {
-    expect_file![transcript_path("lecture")].assert_eq(&record_lecture());
+fn lectures_match_their_transcripts() {
+    let transcripts = par_map(built_in::all().iter().collect::<Vec<_>>(), record_lecture);
+    for (BuiltInLecture { id, .. }, transcript) in built_in::all().iter().zip(transcripts) {
+        let name = match *id {
+            built_in::QUORUMS => "lecture".to_owned(),
+            id => format!("lecture-{id}"),
+        };
+        expect_file![transcript_path(&name)].assert_eq(&transcript);
+    }
 }

@@ -1,6 +1,8 @@
 //! Tests of lecture files: capturing a slide from a run, and reporting invalid fields.
 
+use quorate_classroom::lecture::built_in::{self, BuiltInLecture};
 use quorate_classroom::lecture::{self, Lecture, Slide, SlideContent};
+use quorate_classroom::lesson::staging::Staging;
 use quorate_classroom::lesson::stops::SlideStop;
 use quorate_classroom::lesson::{self, LessonStep};
 use quorate_content::{FileKind, detect_kind};
@@ -67,29 +69,109 @@ fn step_of(slide: &Slide) -> &LessonStep {
     slide.content.step().expect("the slide has a step")
 }
 
+const FULL_LENGTH_MINUTES: u32 = 45;
+/// The most questions in a lecture on one protocol.
+const MAX_QUESTIONS: usize = 12;
+
+/// Returns each built-in slide that has a run, with its name.
+fn built_in_slides() -> impl Iterator<Item = (String, &'static Slide)> {
+    built_in::all()
+        .iter()
+        .flat_map(|BuiltInLecture { id, lecture }| {
+            let slides = (1..).zip(&lecture.slides);
+            let slides = slides.filter(|(_, slide)| slide.content.step().is_some());
+            slides.map(move |(number, slide)| (format!("{id}/{number}"), slide))
+        })
+}
+
 #[test]
-fn built_in_slides_use_one_cluster_and_say_what_their_runs_do() {
-    let lecture = lecture::built_in();
-    assert_eq!(lecture.verify(quorate_run::Deadline::NEVER), []);
-    assert_eq!(lecture.find_no_ops(quorate_run::Deadline::NEVER), []);
-    for slide in &lecture.slides {
-        let step = step_of(slide);
-        assert!(slide.shows_intersection || !step.assertions.is_empty());
-        let cluster = cluster_view(&open(&step.scenario).expect("it is valid"));
-        assert_eq!((cluster.nodes.len(), cluster.clients.len()), (5, 2));
+fn built_in_lectures_are_valid_and_say_what_their_runs_do() {
+    for BuiltInLecture { id, lecture } in built_in::all() {
+        let file = serde_json::to_vec(lecture).expect("a lecture is plain data");
+        assert_eq!(lecture::parse(&file).err(), None, "{id}");
+        assert_eq!(lecture.verify(quorate_run::Deadline::NEVER), [], "{id}");
+        assert_eq!(
+            lecture.find_no_ops(quorate_run::Deadline::NEVER),
+            [],
+            "{id}"
+        );
+    }
+    for (name, slide) in built_in_slides() {
+        let is_checked = slide.shows_intersection || !step_of(slide).assertions.is_empty();
+        assert!(is_checked, "{name}");
+    }
+}
+
+#[test]
+fn built_in_lectures_have_notes_and_fit_their_time_slots() {
+    for built_in @ BuiltInLecture { id, lecture } in built_in::all() {
+        for (number, slide) in (1..).zip(&lecture.slides) {
+            let is_planned = slide.notes().is_some() && slide.minutes.is_some();
+            assert!(is_planned, "{id}/{number}");
+        }
+        assert_eq!(
+            lecture.minutes().next_multiple_of(5),
+            FULL_LENGTH_MINUTES,
+            "{id}"
+        );
+        assert!(built_in.version(Some(FULL_LENGTH_MINUTES)) == *lecture);
+        assert_ne!(built_in.abridged_lengths(), [0; 0], "{id}");
+        for length in built_in.abridged_lengths() {
+            let minutes = built_in.version(Some(length)).minutes();
+            assert!(
+                minutes.abs_diff(length) <= 1,
+                "{id}: {minutes} for {length}"
+            );
+        }
+        let steps = lecture.slides.iter().filter_map(|it| it.content.step());
+        let questions = steps.filter(|step| step.has_question());
+        assert!(
+            *id == built_in::QUORUMS || questions.count() <= MAX_QUESTIONS,
+            "{id}"
+        );
+    }
+}
+
+#[test]
+fn texts_written_for_built_in_slides_fit_on_two_lines() {
+    for (name, slide) in built_in_slides() {
         let captions = slide.captions.iter().map(|text| [&text.en, &text.zh]);
-        let outcome = &step.question.outcome;
-        for texts in captions.chain([[&outcome.en, &outcome.zh]]) {
+        let outcome = match &slide.content {
+            SlideContent::Custom(step) => Some(&step.question.outcome),
+            _ => None,
+        };
+        for texts in captions.chain(outcome.map(|text| [&text.en, &text.zh])) {
             for (text, max) in texts.into_iter().zip(MAX_TEXT_CHARS) {
-                assert!(text.chars().count() <= max, "{text}");
+                assert!(text.chars().count() <= max, "{name}: {text}");
             }
         }
     }
 }
 
+/// A layer that a lesson hides may give away the answer.
 #[test]
-fn each_press_of_the_built_in_lecture_plays_at_most_one_scheduled_event() {
-    for slide in &lecture::built_in().slides {
+fn borrowed_steps_of_built_in_lectures_hide_what_their_lessons_do() {
+    for (name, slide) in built_in_slides() {
+        if let SlideContent::BuiltIn(index) = slide.content {
+            let staging = Staging::in_lesson(&lesson::all()[index.lesson], step_of(slide));
+            let shown = staging.hidden.iter().find(|it| !slide.hide.contains(it));
+            assert_eq!(shown, None, "{name}");
+            assert!(slide.panel.is_some(), "{name}");
+        }
+    }
+}
+
+#[test]
+fn lecture_on_quorums_uses_one_cluster() {
+    for slide in &built_in::quorums().slides {
+        let cluster = cluster_view(&open(&step_of(slide).scenario).expect("it is valid"));
+        assert_eq!((cluster.nodes.len(), cluster.clients.len()), (5, 2));
+    }
+}
+
+#[test]
+fn each_press_of_the_lecture_on_quorums_plays_at_most_one_scheduled_event() {
+    for slide in &built_in::quorums().slides {
         let step = step_of(slide);
         for pair in step.stops(&slide.captions).windows(2) {
             let times = step.scenario.schedule.iter().map(|entry| entry.at);
@@ -103,9 +185,9 @@ fn each_press_of_the_built_in_lecture_plays_at_most_one_scheduled_event() {
 }
 
 #[test]
-fn every_version_of_the_built_in_lecture_ends_with_a_heal() {
+fn every_version_of_the_lecture_on_quorums_ends_with_a_heal() {
     for minutes in [10, 25, 45] {
-        let lecture = lecture::built_in().clone().abridged(minutes);
+        let lecture = built_in::quorums().clone().abridged(minutes);
         let step = step_of(lecture.slides.last().expect("there are slides"));
         let last_action = step.scenario.schedule.last().map(|entry| &entry.action);
         assert_eq!(last_action, Some(&Action::HealAll), "{minutes}");
@@ -144,6 +226,19 @@ fn invalid_lecture_errors_name_the_field() {
         (
             lecture(r#"{"content":"splitt/1"}"#),
             "/slides/0/content: Expected a step of a built-in lesson",
+        ),
+        (lecture(r#"{"content":[]}"#), "/slides/0/heading: "),
+        (
+            lecture(r#"{"heading":{"en":"x"},"content":[{"en":"x","fr":"x"}]}"#),
+            "/slides/0/content/0/fr: ",
+        ),
+        (
+            lecture(r#"{"heading":{"en":"x"},"content":[],"panel":"none"}"#),
+            "/slides/0/panel: This needs a slide with a run.",
+        ),
+        (
+            with_inline_step("").replace(r#""version":2"#, r#""version":2,"picture":2"#),
+            "/picture: ",
         ),
         (
             lecture(r#"{"content":7}"#),

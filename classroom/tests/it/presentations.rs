@@ -104,7 +104,7 @@ fn cassandra_writes_use_timestamps_instead_of_a_read() {
 
 #[test]
 fn lecture_introduces_quorum_and_majority_on_its_first_slide() {
-    let captions = &lecture::built_in().slides[0].captions;
+    let captions = &lecture::built_in::quorums().slides[0].captions;
     for term in ["quorum", "majority"] {
         assert!(
             captions.iter().any(|caption| caption.en.contains(term)),

@@ -39,7 +39,7 @@ const revealedAnswer = (page) => page.locator(".present-options .correct");
 async function openBuiltInLecture(page) {
   await page.goto("./");
   await page.getByTestId("teach").click();
-  await page.getByTestId("lecture-45").click();
+  await page.getByTestId("lecture-quorums-45").click();
   await expectText(page.getByTestId("caption"), "Five servers");
   await press(page, "2", "Enter");
   await expectText(page.getByTestId("caption"), "Node 5 crashes");
@@ -303,7 +303,7 @@ test("each presenting tab has its own speaker window", SOAK, async ({ page, cont
 test("a reload keeps the notes that are being typed", async ({ page }) => {
   await page.goto("?page=teach");
   await page.getByTestId("lecture-create").click();
-  await page.getByTestId("lecture-add-built-in").click();
+  await page.getByTestId("lecture-add-quorums").click();
   await page.getByTestId("slide-notes").fill("Still typing");
   await stallRendering(page);
   await page.reload();

@@ -14,6 +14,12 @@ export function readLessons() {
   return names.map((name) => readRepositoryJson(`static/lessons/${name}`));
 }
 
+/** Returns the built-in lectures, each with its `id`. */
+export function readLectures() {
+  const names = readdirSync(new URL("static/lectures/", REPOSITORY)).sort();
+  return names.map((name) => ({ id: name.replace(".json", ""), ...readRepositoryJson(`static/lectures/${name}`) }));
+}
+
 export const LAPTOP = { width: 1366, height: 650 };
 export const PROJECTOR = { width: 1920, height: 1080 };
 export const PHONE = { width: 390, height: 844 };

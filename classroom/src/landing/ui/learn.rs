@@ -1,7 +1,5 @@
 //! The Learn page: the units with their lessons, the overlap proof, the experiments and the five articles.
 
-use std::rc::Rc;
-
 use quorate_app::context::{AppContext, Button};
 use quorate_app::widgets::icons::{Icon, outline_icon};
 use quorate_core::i18n::{TextKey, render};
@@ -9,7 +7,7 @@ use quorate_core::{key, msg};
 use quorate_session::{Intent, Session};
 use yew::prelude::*;
 
-use super::thumbnail::Thumbnail;
+use super::thumbnail::outcome_picture;
 use super::{ListRow, heading, progress_heading};
 use crate::articles::ARTICLES;
 use crate::experiments::state::ExperimentIntent;
@@ -108,11 +106,8 @@ fn unit_section(unit: &Unit, session: &Session, context: &AppContext) -> Html {
 
 fn unit_picture(unit: &Unit) -> Option<Html> {
     let index = StepIndex::from_name(&unit.picture)?;
-    let Staging { step, layout, .. } =
-        Staging::in_lesson(&lesson::all()[index.lesson], index.step()?);
-    Some(
-        html! { <Thumbnail scenario={Rc::new(step.scenario.clone())} at={step.question.until} {layout} /> },
-    )
+    let lesson = &lesson::all()[index.lesson];
+    Some(outcome_picture(Staging::in_lesson(lesson, index.step()?)))
 }
 
 /// Renders the interactive tool that is listed after this lesson, if there is one.

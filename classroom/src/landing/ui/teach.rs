@@ -7,45 +7,50 @@ use quorate_grader::task;
 use quorate_session::{Intent, Session};
 use yew::prelude::*;
 
+use super::thumbnail::outcome_picture;
 use super::{ListRow, heading};
 use crate::extension::ClassroomSession as _;
 use crate::homework::state::grading::GradingIntent;
 use crate::lecture;
+use crate::lecture::built_in::{self, BuiltInLecture};
 use crate::lecture::state::SlideIntent;
 use crate::lecture::state::store::{LectureEdit, LectureIntent};
 
-const FULL_LECTURE_MINUTES: u32 = 45;
-/// The lengths in which the built-in lecture is offered.
-const LECTURE_MINUTES: [u32; 3] = [10, 25, FULL_LECTURE_MINUTES];
+/// The length of a full lecture is rounded up to a multiple of this.
+const SLOT_MINUTES: u32 = 5;
 
 pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     html! {
         <>
             { heading(key!("bar.teach"), key!("landing.teach.lead"), context) }
+            <div class="lecture-cards">
+                { for built_in::all().iter().map(|lecture| lecture_card(lecture, context)) }
+            </div>
             <div class="landing-columns">
-                <div>{ built_in_lecture(context) }{ own_lectures(session, context) }</div>
+                <div>{ own_lectures(session, context) }</div>
                 <div>{ assign(session, context) }{ grade(context) }</div>
             </div>
         </>
     }
 }
 
-fn built_in_lecture(context: &AppContext) -> Html {
-    let length = |minutes: u32| {
-        let start = SlideIntent::StartLecture(
-            Some(minutes).filter(|minutes| *minutes < FULL_LECTURE_MINUTES),
-        );
+fn lecture_card(built_in: &BuiltInLecture, context: &AppContext) -> Html {
+    let BuiltInLecture { id, lecture } = built_in;
+    let version = |abridged: Option<u32>| {
+        let minutes = abridged.unwrap_or_else(|| lecture.minutes().next_multiple_of(SLOT_MINUTES));
         html! {
-            <Button id={format!("lecture-{minutes}")} class="primary" intent={Intent::from(start)}>
+            <Button id={format!("lecture-{id}-{minutes}")} class="primary"
+                intent={Intent::from(SlideIntent::StartLecture(id, abridged))}>
                 { render(&msg!("presentation.minutes", n = minutes), context.lang) }
             </Button>
         }
     };
+    let lengths = built_in.abridged_lengths().into_iter().map(Some);
     html! {
-        <section class="landing-card">
-            <h3>{ lecture::built_in().title.in_lang(context.lang) }</h3>
-            <p class="lead">{ context.t(key!("library.lecture")) }</p>
-            <p class="landing-buttons">{ for LECTURE_MINUTES.map(length) }</p>
+        <section key={*id} id={*id} class="landing-card">
+            { lecture.pictured_slide().map(outcome_picture) }
+            <h3>{ lecture.title.in_lang(context.lang) }</h3>
+            <p class="landing-buttons">{ for lengths.chain([None]).map(version) }</p>
         </section>
     }
 }

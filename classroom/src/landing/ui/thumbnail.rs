@@ -13,6 +13,8 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 use yew::prelude::*;
 
+use crate::lesson::staging::Staging;
+
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct ThumbnailProps {
     pub scenario: Rc<Scenario>,
@@ -42,6 +44,11 @@ pub(super) fn Thumbnail(props: &ThumbnailProps) -> Html {
             }
         </svg>
     }
+}
+
+/// Renders the picture of a step at its outcome.
+pub(super) fn outcome_picture(Staging { step, layout, .. }: Staging<'_>) -> Html {
+    html! { <Thumbnail scenario={Rc::new(step.scenario.clone())} at={step.question.until} {layout} /> }
 }
 
 fn draw(props: &ThumbnailProps, lang: Lang) -> Option<Picture> {

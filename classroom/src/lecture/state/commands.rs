@@ -4,20 +4,22 @@ use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_session::{BrowserEffect, Intent, ToastKind, View};
+use quorate_session::active_run::sandbox;
+use quorate_session::{BrowserEffect, Document, Intent, ToastKind, View};
 
 use super::store::{LectureEdit, LectureIntent};
 use super::{SPEAKER_QUERY, capture};
+use crate::activity::{Activity, RunState};
 use crate::extension::{ClassroomIntent, Controller, dialogs};
-use crate::lecture::Lecture;
 use crate::lecture::state::SlideIntent;
+use crate::lecture::{Lecture, built_in};
 use crate::lesson::state::position::{CoursePosition, LecturePosition};
 
 impl Controller<'_> {
     /// Returns the player's intent that a key in the speaker window stands for, if there is one.
     pub(crate) fn on_slide(&mut self, intent: SlideIntent) -> Result<Option<Intent>, LocalizedMsg> {
         match intent {
-            SlideIntent::StartLecture(minutes) => self.start_built_in_lecture(minutes),
+            SlideIntent::StartLecture(id, minutes) => self.start_built_in_lecture(id, minutes),
             SlideIntent::GoToSlide(index) => {
                 self.player.modal.close(dialogs::SLIDE_LIST);
                 if let Some(position) = self.position() {
@@ -133,6 +135,9 @@ impl Controller<'_> {
     }
 
     fn add_slide(&mut self) -> Result<(), LocalizedMsg> {
+        if self.scene().figure().is_some() {
+            return Err(msg!("lecture.no_figure"));
+        }
         let slide = capture::capture_slide(self.scene(), self.player.presets());
         self.classroom.lectures.add_slide(slide)?;
         let omission = self.player.active_run.one_side_notice();
@@ -165,13 +170,26 @@ impl Controller<'_> {
         self.go_to_step(CoursePosition::in_lecture(start));
     }
 
-    /// Presents the built-in lecture, optionally shortened to this many minutes.
-    fn start_built_in_lecture(&mut self, minutes: Option<u32>) {
-        self.switch_view(View::Present);
-        self.start_lecture(LecturePosition {
-            query: Some(capture::built_in_query(minutes)),
-            ..LecturePosition::new(Rc::new(capture::built_in(minutes)), 0)
-        });
+    /// Presents a built-in lecture, optionally shortened to this many minutes.
+    fn start_built_in_lecture(&mut self, id: &str, minutes: Option<u32>) {
+        if let Some(lecture) = built_in::by_id(id) {
+            self.switch_view(View::Present);
+            self.start_lecture(LecturePosition {
+                query: Some(lecture.query(minutes)),
+                ..LecturePosition::new(Rc::new(lecture.version(minutes)), 0)
+            });
+        }
+    }
+
+    /// Opens a text slide. It covers an idle cluster, which appears if the presenter acts on it.
+    pub(crate) fn open_text_slide(&mut self, position: CoursePosition) {
+        let state = RunState {
+            is_step_run: true,
+            ..RunState::new(Some(position), Activity::Sandbox)
+        };
+        let scenario = sandbox::scenario(sandbox::DEFAULT_PROTOCOL);
+        self.load(Document::new(scenario), state);
+        self.player.active_run.pause();
     }
 
     /// Starts a lecture without requesting full screen, which browsers allow only after user input.

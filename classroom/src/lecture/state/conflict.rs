@@ -54,10 +54,10 @@ pub(super) fn detect(
         ),
         LectureEdit::SelectLecture(_)
         | LectureEdit::New
-        | LectureEdit::AppendBuiltIn
+        | LectureEdit::Append(_)
+        | LectureEdit::ListLessons
         | LectureEdit::SelectSlide(_)
-        | LectureEdit::MoveUp(_)
-        | LectureEdit::MoveDown(_)
+        | LectureEdit::MoveSlide { .. }
         | LectureEdit::Undo => return None,
     };
     (!is_unchanged).then_some(conflict)

@@ -1,6 +1,7 @@
 //! Presenting and editing lectures.
 
-pub(crate) mod capture;
+pub mod addition;
+mod capture;
 mod clicker;
 mod commands;
 mod conflict;
@@ -11,7 +12,7 @@ pub mod store;
 
 use quorate_session::{Intent, PointerMode};
 
-use super::{Lecture, MAX_SLIDES};
+use super::{Lecture, MAX_SLIDES, Slide};
 use crate::activity::Scene;
 use crate::extension::ClassroomIntent;
 
@@ -21,8 +22,8 @@ pub(crate) const SPEAKER_QUERY: &str = "speaker";
 /// A command for presenting slides.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SlideIntent {
-    /// Presents the built-in lecture, optionally shortened to this many minutes.
-    StartLecture(Option<u32>),
+    /// Presents the built-in lecture with this id, optionally shortened to this many minutes.
+    StartLecture(&'static str, Option<u32>),
     /// Goes to the lecture slide or lesson step with this index.
     GoToSlide(usize),
     /// Opens or closes the list of slides.
@@ -76,6 +77,13 @@ impl SlideControls {
 }
 
 impl<'a> Scene<'a> {
+    /// Returns the slide on screen if it has only text.
+    pub fn text_slide(self) -> Option<&'a Slide> {
+        let slide = self.shown_position()?.lecture_slide()?;
+        let is_covered = self.closing_lecture().is_some() || self.intersection.is_some();
+        (slide.content.lines().is_some() && !is_covered).then_some(slide)
+    }
+
     /// Returns the lecture whose closing slide is shown.
     pub fn closing_lecture(self) -> Option<&'a Lecture> {
         let presented = self.position?.lecture_position.as_ref()?;

@@ -32,6 +32,9 @@ impl Lecture {
         let texts = [&mut self.title].into_iter().chain(&mut self.closing);
         texts.for_each(replace_control_characters);
         self.slides.iter_mut().for_each(Slide::repair);
+        if self.pictured_slide().is_none() {
+            self.picture = None;
+        }
     }
 }
 
@@ -52,6 +55,10 @@ impl Slide {
     fn repair(&mut self) {
         let notes = self.notes.iter_mut().chain(&mut self.if_asked);
         notes.for_each(replace_control_characters);
+        replace_control_characters(&mut self.heading);
+        if let SlideContent::Text(lines) = &mut self.content {
+            lines.iter_mut().for_each(replace_control_characters);
+        }
         for caption in &mut self.captions {
             for text in [&mut caption.en, &mut caption.zh] {
                 *text = text.replace(char::is_control, " ");

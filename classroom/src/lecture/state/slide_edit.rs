@@ -20,6 +20,15 @@ impl Slide {
         set_translation(self.if_asked.get_or_insert_default(), lang, text);
     }
 
+    /// Sets a line of a text slide. Blank text removes the line, and an index past the end appends one.
+    pub(crate) fn set_line(&mut self, index: usize, lang: Lang, text: String) {
+        if let SlideContent::Text(lines) = &mut self.content {
+            lines.resize_with(lines.len().max(index + 1), LocalizedString::default);
+            set_translation(&mut lines[index], lang, text);
+            lines.retain(|line| !line.is_empty());
+        }
+    }
+
     /// Sets the speaking time. Zero means that none is planned.
     pub(crate) fn set_minutes(&mut self, minutes: u32) {
         self.minutes = (minutes > 0).then_some(minutes);
@@ -109,7 +118,7 @@ impl LessonStep {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lecture;
+    use crate::lecture::built_in;
 
     #[test]
     fn last_stop_of_a_slide_is_its_chosen_end() {
@@ -117,7 +126,7 @@ mod tests {
             let stops = slide.content.step()?.stops(&slide.captions);
             Some(stops.last()?.at)
         };
-        for original in &lecture::built_in().slides {
+        for original in &built_in::quorums().slides {
             assert_eq!(original.end(), last_stop(original));
             let ask_at = original.content.step().unwrap().question.ask_at;
             for tenths in 0..30 {
@@ -133,7 +142,7 @@ mod tests {
 
     #[test]
     fn slide_starts_at_the_chosen_time_with_the_caption_of_that_time() {
-        for original in &lecture::built_in().slides {
+        for original in &built_in::quorums().slides {
             for at in (0..60).map(|tenths| Micros::from_millis(100 * tenths)) {
                 let mut slide = original.clone();
                 slide.set_start(at);

@@ -54,7 +54,7 @@ impl Scene<'_> {
     /// Returns the position among the slides of the lecture or lesson, if one is being followed.
     pub fn slide_counter(self) -> Option<StepCounter> {
         let position = self.followed_position()?;
-        let total = position.slides().len();
+        let total = position.slide_count();
         let current = (position.slide_index() + 1).min(total);
         Some(StepCounter { current, total })
     }

@@ -10,9 +10,10 @@ use quorate_session::{BrowserEffect, Storage};
 use serde::Serialize;
 use serde_json::Value;
 
+use super::addition::Addition;
 use super::conflict::{self, Conflict};
 use crate::extension::BufferedStorage;
-use crate::lecture::{self, Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide};
+use crate::lecture::{Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide};
 
 const STORAGE_KEY: &str = "quorate-lectures";
 const UNREADABLE_FILE_NAME: &str = "quorate-unreadable-lecture.json";
@@ -41,16 +42,20 @@ pub enum LectureEdit {
     /// Starts a lecture, unless the current one has no slides yet.
     New,
     Delete,
-    /// Appends the slides of the built-in lecture.
-    AppendBuiltIn,
+    /// Shows the list of lessons in place of the selected slide.
+    ListLessons,
+    Append(Addition),
     SetTitle(Lang, String),
     /// Sets the takeaways on the closing slide, one per line.
     SetClosing(Lang, String),
     /// Opens the slide with this index for editing.
     SelectSlide(usize),
     ReplaceSlide(usize, Box<Slide>),
-    MoveUp(usize),
-    MoveDown(usize),
+    /// Moves a slide so that it has the index `to`.
+    MoveSlide {
+        from: usize,
+        to: usize,
+    },
     RemoveSlide(usize),
     Undo,
 }
@@ -73,6 +78,8 @@ pub struct LectureStore {
     undo_stack: Vec<Change>,
     /// The index of the slide being edited.
     selected_slide: usize,
+    /// The editor lists the lessons in place of that slide.
+    is_listing_lessons: bool,
     /// The JSON last read from or written to storage, used to detect changes by other tabs.
     last_stored: Option<String>,
     /// Entries that this version of the app cannot read, and why. They are written back unchanged.
@@ -90,6 +97,7 @@ impl LectureStore {
             lectures: LectureList::new(),
             undo_stack: Vec::new(),
             selected_slide: 0,
+            is_listing_lessons: false,
             last_stored: None,
             unreadable: Vec::new(),
             conflict: None,
@@ -111,6 +119,16 @@ impl LectureStore {
     /// Returns the index of the slide being edited.
     pub fn selected_slide(&self) -> usize {
         self.selected_slide
+    }
+
+    /// Returns `true` if the editor lists the lessons in place of that slide.
+    pub fn is_listing_lessons(&self) -> bool {
+        self.is_listing_lessons
+    }
+
+    fn select_slide(&mut self, index: usize) {
+        self.selected_slide = index;
+        self.is_listing_lessons = false;
     }
 
     /// Returns `true` if the last change could not be written to storage.
@@ -213,12 +231,11 @@ impl LectureStore {
     pub(crate) fn add_slide(&mut self, slide: Slide) -> Result<(), LocalizedMsg> {
         self.sync_from_storage();
         let before = self.lectures.clone();
-        let lecture = self.selected_mut();
-        check_room(lecture, 1)?;
-        lecture.slides.push(slide);
-        let index = lecture.slides.len() - 1;
+        let slides = &mut self.selected_mut().slides;
+        slides.push(slide);
+        let index = slides.len() - 1;
         self.commit(before)?;
-        self.selected_slide = index;
+        self.select_slide(index);
         Ok(())
     }
 
@@ -228,7 +245,7 @@ impl LectureStore {
         let before = self.lectures.clone();
         self.lectures.retain(|existing| **existing != lecture);
         self.lectures.insert(0, Rc::new(lecture));
-        self.selected_slide = 0;
+        self.select_slide(0);
         self.commit(before)
     }
 
@@ -250,7 +267,7 @@ impl LectureStore {
             LectureEdit::SelectLecture(index) => {
                 if index < self.lectures.len() {
                     self.lectures[..=index].rotate_right(1);
-                    self.selected_slide = 0;
+                    self.select_slide(0);
                     self.save();
                 }
                 return Ok(());
@@ -262,15 +279,8 @@ impl LectureStore {
             }
             LectureEdit::Delete if self.lectures.is_empty() => {}
             LectureEdit::Delete => drop(self.lectures.remove(0)),
-            LectureEdit::AppendBuiltIn => {
-                let built_in = lecture::built_in();
-                let lecture = self.selected_mut();
-                check_room(lecture, built_in.slides.len())?;
-                lecture.slides.extend(built_in.slides.iter().cloned());
-                if lecture.closing.is_empty() {
-                    lecture.closing.clone_from(&built_in.closing);
-                }
-            }
+            LectureEdit::ListLessons => self.is_listing_lessons = true,
+            LectureEdit::Append(addition) => return self.append(addition, before),
             LectureEdit::SetTitle(lang, title) => {
                 let lecture = self.selected_mut();
                 set_translation(&mut lecture.title, lang, title);
@@ -287,15 +297,14 @@ impl LectureStore {
                 let lecture = self.selected_mut();
                 lecture.closing = edit_closing(&lecture.closing, lang, &lines);
             }
-            LectureEdit::SelectSlide(index) => self.selected_slide = index,
+            LectureEdit::SelectSlide(index) => self.select_slide(index),
             LectureEdit::ReplaceSlide(index, mut slide) => {
                 if let Some(old) = self.selected_mut().slides.get_mut(index) {
                     slide.follow_edit(old);
                     *old = *slide;
                 }
             }
-            LectureEdit::MoveUp(index) => self.swap(index, index.saturating_sub(1)),
-            LectureEdit::MoveDown(index) => self.swap(index, index + 1),
+            LectureEdit::MoveSlide { from, to } => self.move_slide(from, to),
             LectureEdit::RemoveSlide(index) => {
                 let slides = &mut self.selected_mut().slides;
                 if index < slides.len() {
@@ -339,11 +348,24 @@ impl LectureStore {
         self.save();
     }
 
-    fn swap(&mut self, index: usize, other_index: usize) {
+    /// Appends slides, and selects the first of them.
+    fn append(&mut self, addition: Addition, before: LectureList) -> Result<(), LocalizedMsg> {
+        let lecture = self.selected_mut();
+        let first = lecture.slides.len();
+        addition.append_to(lecture);
+        self.commit(before)?;
+        self.selected_slide = first;
+        // The list stays open for the next choice from it.
+        self.is_listing_lessons &= matches!(addition, Addition::Lesson(_) | Addition::Step(_));
+        Ok(())
+    }
+
+    fn move_slide(&mut self, from: usize, to: usize) {
         let slides = &mut self.selected_mut().slides;
-        if index.max(other_index) < slides.len() {
-            slides.swap(index, other_index);
-            self.selected_slide = other_index;
+        if from.max(to) < slides.len() {
+            let slide = slides.remove(from);
+            slides.insert(to, slide);
+            self.selected_slide = to;
         }
     }
 
@@ -359,6 +381,10 @@ impl LectureStore {
     /// the current lecture would not open again.
     fn commit(&mut self, before: LectureList) -> Result<(), LocalizedMsg> {
         if let Some((lecture, others)) = self.lectures.split_first_mut() {
+            if lecture.slides.len() > MAX_SLIDES {
+                self.lectures = before;
+                return Err(msg!("error.too_many", max = MAX_SLIDES as u32));
+            }
             Rc::make_mut(lecture).repair();
             conflict::make_title_unique(lecture, others);
             if !lecture.slides.is_empty()
@@ -421,14 +447,6 @@ fn edit_closing(old: &[LocalizedString], lang: Lang, lines: &[&str]) -> Vec<Loca
         closing.push(localized);
     }
     closing
-}
-
-/// Fails if `count` more slides would exceed the limit.
-fn check_room(lecture: &Lecture, count: usize) -> Result<(), LocalizedMsg> {
-    if lecture.slides.len() + count > MAX_SLIDES {
-        return Err(msg!("error.too_many", max = MAX_SLIDES as u32));
-    }
-    Ok(())
 }
 
 fn empty_lecture(number: usize) -> Lecture {

@@ -14,10 +14,12 @@ use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use yew::prelude::*;
 
+use super::lesson_list::lesson_list;
 use super::slide_form::SlideForm;
 use super::slide_title;
+use crate::lecture::state::addition::Addition;
 use crate::lecture::state::store::{LectureEdit, LectureIntent};
-use crate::lecture::{Lecture, Slide};
+use crate::lecture::{Lecture, Slide, built_in};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct LectureEditorProps {
@@ -25,6 +27,8 @@ pub(crate) struct LectureEditorProps {
     pub lecture: Option<Rc<Lecture>>,
     /// Index of the selected slide.
     pub slide: usize,
+    /// The list of lessons takes the place of that slide.
+    pub lists_lessons: bool,
     pub can_undo: bool,
     /// The lecture could not be saved to browser storage.
     pub unsaved: bool,
@@ -51,24 +55,11 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
                     { lecture.filter(|_| slide_count > 0).map(|lecture| editor_body(
                         lecture,
                         props.slide.min(slide_count - 1),
+                        props.lists_lessons,
                         context,
                     )) }
                     if slide_count == 0 {
-                        <div class="lecture-empty" data-testid="lecture-empty">
-                            <p>{ inline_markup(context.t(key!("lecture.empty"))) }</p>
-                            { context.button(
-                                "lecture-add-slide",
-                                "primary large",
-                                key!("lecture.add_current"),
-                                Intent::from(LectureIntent::AddSlide),
-                            ) }
-                            { context.button(
-                                "lecture-add-built-in",
-                                "large",
-                                key!("lecture.built_in"),
-                                Intent::from(LectureIntent::Edit(LectureEdit::AppendBuiltIn)),
-                            ) }
-                        </div>
+                        { first_steps(props.lists_lessons, context) }
                     }
                     if let Some(error) = &props.error {
                         <p class="files-error" role="alert" data-testid="lecture-error">
@@ -124,6 +115,61 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
     }
 }
 
+pub(super) fn append(addition: Addition) -> Intent {
+    LectureIntent::Edit(LectureEdit::Append(addition)).into()
+}
+
+/// Renders the ways to start a lecture that has no slides.
+fn first_steps(lists_lessons: bool, context: &AppContext) -> Html {
+    html! {
+        <>
+            <div class="lecture-empty" data-testid="lecture-empty">
+                <p>{ inline_markup(context.t(key!("lecture.empty"))) }</p>
+                { add_buttons(lists_lessons, context) }
+                <p>{ context.t(key!("lecture.built_in")) }</p>
+                <div class="lecture-additions">
+                    for built_in in built_in::all() {
+                        <Button id={format!("lecture-add-{}", built_in.id)}
+                            intent={append(Addition::Lecture(built_in.id))}>
+                            { built_in.lecture.title.in_lang(context.lang) }
+                        </Button>
+                    }
+                </div>
+            </div>
+            if lists_lessons { { lesson_list(&[], context) } }
+        </>
+    }
+}
+
+fn add_buttons(lists_lessons: bool, context: &AppContext) -> Html {
+    html! {
+        <div class="lecture-additions">
+            <Button id="lecture-add-lessons" pressed={lists_lessons}
+                intent={Intent::from(LectureIntent::Edit(LectureEdit::ListLessons))}>
+                { context.t(key!("lecture.add_lessons")) }
+            </Button>
+            { context.button("lecture-add-text", "", key!("lecture.add_text"), append(Addition::TextSlide)) }
+            { context.button("lecture-add-slide", "", key!("lecture.add_current"), LectureIntent::AddSlide.into()) }
+        </div>
+    }
+}
+
+/// Describes the total speaking time, and says so if some slides have none.
+fn total_time(lecture: &Lecture) -> LocalizedMsg {
+    let untimed = lecture
+        .slides
+        .iter()
+        .filter(|slide| slide.minutes.is_none());
+    match untimed.count() as u32 {
+        0 => msg!("lecture.total", n = lecture.minutes()),
+        count => msg!(
+            "lecture.total_untimed",
+            n = lecture.minutes(),
+            count = count
+        ),
+    }
+}
+
 /// Reports each stored lecture that cannot be read, and offers it as a download.
 pub(crate) fn unreadable_notices(reasons: &[LocalizedMsg], context: &AppContext) -> Html {
     let notice = |(index, reason): (usize, &LocalizedMsg)| {
@@ -138,7 +184,12 @@ pub(crate) fn unreadable_notices(reasons: &[LocalizedMsg], context: &AppContext)
     reasons.iter().enumerate().map(notice).collect()
 }
 
-fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> Html {
+fn editor_body(
+    lecture: &Rc<Lecture>,
+    selected: usize,
+    lists_lessons: bool,
+    context: &AppContext,
+) -> Html {
     let lang = context.lang;
     let on_edit = |edit: fn(Lang, String) -> LectureEdit| {
         context.on_intent.reform(move |event: Event| {
@@ -153,6 +204,7 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
     let last = lecture.slides.len() - 1;
     let row = |(index, slide): (usize, &Slide)| {
         let change = |change| Intent::from(LectureIntent::Edit(change));
+        let move_to = |to| change(LectureEdit::MoveSlide { from: index, to });
         let name = slide_title(slide, lang);
         let is_selected = index == selected;
         html! {
@@ -162,11 +214,11 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
                     <i>{ index + 1 }</i><span>{ name }</span>
                 </Button>
                 if is_selected {
-                    <Button id="slide-move-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))}
+                    <Button id="slide-move-up" class="quiet square" intent={move_to(index.saturating_sub(1))}
                         disabled={index == 0} label={context.t(key!("lecture.move_up"))}>
                         { outline_icon(Icon::Up) }
                     </Button>
-                    <Button id="slide-move-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))}
+                    <Button id="slide-move-down" class="quiet square" intent={move_to(index + 1)}
                         disabled={index == last} label={context.t(key!("lecture.move_down"))}>
                         { outline_icon(Icon::Down) }
                     </Button>
@@ -178,9 +230,15 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
             </li>
         }
     };
+    let position = msg!(
+        "speaker.slide",
+        n = (selected + 1) as u32,
+        total = (last + 1) as u32
+    );
     let form = SlideForm {
         context: context.clone(),
         index: selected,
+        slide_count: lecture.slides.len(),
         slide: lecture.slides[selected].clone(),
     };
     html! {
@@ -189,27 +247,26 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> 
                 <input type="text" data-testid="lecture-name" aria-label={context.t(key!("lecture.name"))}
                     maxlength={MAX_LINE_LEN.to_string()} value={lecture.title.in_lang(lang).to_owned()}
                     onchange={on_edit(LectureEdit::SetTitle)} />
+                <span class="muted" data-testid="lecture-total">{ render(&total_time(lecture), lang) }</span>
                 <Button id="lecture-present" class="primary large" intent={Intent::from(LectureIntent::Present(0))}>
                     { outline_icon(Icon::Present) }{ context.t(key!("bar.present")) }
                 </Button>
             </div>
             <div class="lecture-slides">
                 <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
-                { context.button(
-                    "lecture-add-slide",
-                    "",
-                    key!("lecture.add_current"),
-                    Intent::from(LectureIntent::AddSlide),
-                ) }
+                { add_buttons(lists_lessons, context) }
                 <label class="form-field">{ context.t(key!("lecture.closing")) }
                     <textarea rows="3" data-testid="lecture-closing" value={closing}
                         onchange={on_edit(LectureEdit::SetClosing)} />
                 </label>
             </div>
-            <section class="slide-form" key={selected}
-                aria-label={render(&msg!("speaker.slide", n = (selected + 1) as u32, total = (last + 1) as u32), lang)}>
-                { form.render_fields() }
-            </section>
+            if lists_lessons {
+                { lesson_list(&lecture.slides, context) }
+            } else {
+                <section class="slide-form" key={selected} aria-label={render(&position, lang)}>
+                    { form.render_fields() }
+                </section>
+            }
         </>
     }
 }

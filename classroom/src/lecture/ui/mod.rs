@@ -1,6 +1,7 @@
 //! The components for presenting and editing lectures.
 
 mod editor;
+mod lesson_list;
 mod presentation;
 mod slide_form;
 pub(crate) mod speaker;
@@ -15,12 +16,15 @@ use yew::prelude::*;
 use crate::extension::{ClassroomSession as _, dialogs};
 use crate::lecture::Slide;
 use crate::lesson::LessonStep;
+use crate::lesson::state::position::CoursePosition;
 use editor::LectureEditor;
 pub(crate) use editor::unreadable_notices;
-use presentation::{SlideList, closing_slide};
-pub(crate) use presentation::{question_card, shown_question, slide_counter, slide_text};
+use presentation::{SlideList, closing_slide, text_slide};
+pub(crate) use presentation::{
+    question_card, shown_question, slide_counter, slide_heading, slide_text,
+};
 
-/// Renders the closing slide and the dialogs, and keeps the speaker window up to date.
+/// Renders the slides without a run and the dialogs, and keeps the speaker window up to date.
 pub(crate) fn overlays(app: &App) -> Html {
     let session = app.session();
     let classroom = app.session().classroom();
@@ -38,9 +42,11 @@ pub(crate) fn overlays(app: &App) -> Html {
             if let Some(lecture) = session.scene().closing_lecture() {
                 { closing_slide(lecture, session.public_page(), &app.context()) }
             }
+            { session.scene().text_slide().map(|slide| text_slide(slide, session.lang())) }
             <SlideList open={*session.modal() == dialogs::SLIDE_LIST} position={session.scene().position.cloned()} />
             <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()}
-                slide={lectures.selected_slide()} can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
+                slide={lectures.selected_slide()} lists_lessons={lectures.is_listing_lessons()}
+                can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
                 conflict={lectures.conflict_notice()} {error} unreadable={lectures.unreadable()} />
             if session.view() == View::Present { { speaker::sender(app) } }
         </>
@@ -59,8 +65,17 @@ pub(crate) fn step_title(step: &LessonStep, lang: Lang) -> String {
 
 pub(crate) fn slide_title(slide: &Slide, lang: Lang) -> String {
     match slide.content.step() {
+        _ if !slide.heading.is_empty() => slide.heading.in_lang(lang).to_owned(),
         _ if slide.shows_intersection => t(lang, key!("intersection.title")).to_owned(),
         Some(step) => step_title(step, lang),
         None => String::new(),
     }
+}
+
+/// Returns the title of the slide or step with this index, if there is one.
+fn title_at(position: &CoursePosition, index: usize, lang: Lang) -> Option<String> {
+    Some(match position.lecture() {
+        Some(lecture) => slide_title(lecture.slides.get(index)?, lang),
+        None => step_title(position.lesson.steps.get(index)?, lang),
+    })
 }

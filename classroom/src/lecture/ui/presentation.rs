@@ -1,4 +1,4 @@
-//! The audience's view of a lesson or lecture: caption, question, closing slide and slide list.
+//! The audience's view of a lesson or lecture: heading, caption, question, text slides and slide list.
 
 use quorate_app::app::App;
 use quorate_app::context::{AppContext, Button, use_app_context};
@@ -12,10 +12,10 @@ use quorate_session::share::{ShareTab, is_reachable_url};
 use quorate_session::{Intent, Session, Tool, View};
 use yew::prelude::*;
 
-use super::{slide_title, step_title};
+use super::title_at;
 use crate::extension::ClassroomSession as _;
-use crate::lecture::Lecture;
 use crate::lecture::state::SlideIntent;
+use crate::lecture::{Lecture, Slide};
 use crate::lesson::state::position::CoursePosition;
 use crate::lesson::{LessonStep, QuizOption};
 
@@ -88,6 +88,27 @@ pub(crate) fn question_card(app: &App) -> Option<Html> {
     })
 }
 
+/// Renders the heading above the run of a slide. It stays during a what-if, so that the stage does not move.
+pub(crate) fn slide_heading(session: &Session) -> Option<Html> {
+    let scene = session.scene();
+    let heading = &scene.staging().and(scene.lecture_slide())?.heading;
+    (!heading.is_empty()).then(|| html! {
+        <h2 class="slide-heading" data-testid="slide-heading">{ non_breaking(heading.in_lang(session.lang())) }</h2>
+    })
+}
+
+/// Renders a slide without a run: a title with at most a subtitle, or a heading with a list.
+pub(crate) fn text_slide(slide: &Slide, lang: Lang) -> Html {
+    let lines = slide.content.lines().unwrap_or_default();
+    html! {
+        <section class={classes!("text-slide", (lines.len() < 2).then_some("title-slide"))} aria-live="polite"
+            data-testid="text-slide">
+            <h2>{ non_breaking(slide.heading.in_lang(lang)) }</h2>
+            <ul>for line in lines { <li>{ inline_markup(line.in_lang(lang)) }</li> }</ul>
+        </section>
+    }
+}
+
 /// Renders the closing slide: the takeaways and a QR code for the app.
 pub(crate) fn closing_slide(lecture: &Lecture, url: &str, context: &AppContext) -> Html {
     let lang = context.lang;
@@ -138,14 +159,11 @@ pub(crate) struct SlideListProps {
 pub(crate) fn SlideList(props: &SlideListProps) -> Html {
     let context = use_app_context();
     let open = props.open;
-    let slide = |position: &CoursePosition, index: usize, step: &LessonStep| {
+    let slide = |position: &CoursePosition, index: usize| {
         let lecture_slide = position
             .lecture()
             .and_then(|lecture| lecture.slides.get(index));
-        let name = lecture_slide.map_or_else(
-            || step_title(step, context.lang),
-            |slide| slide_title(slide, context.lang),
-        );
+        let name = title_at(position, index, context.lang);
         let minutes = lecture_slide.and_then(|slide| slide.minutes);
         let minutes = minutes.map(|n| render(&msg!("presentation.minutes", n = n), context.lang));
         html! {
@@ -158,10 +176,8 @@ pub(crate) fn SlideList(props: &SlideListProps) -> Html {
         }
     };
     let position = props.position.iter().filter(|_| open);
-    let rows = position.flat_map(|position| {
-        let steps = position.slides().into_iter().enumerate();
-        steps.map(|(index, step)| slide(position, index, step))
-    });
+    let rows = position
+        .flat_map(|position| (0..position.slide_count()).map(|index| slide(position, index)));
     html! {
         <Dialog id="slide-list-dialog" {open} title={context.t(key!("presentation.slides"))}
             close_intent={Intent::from(SlideIntent::SlideList(false))}>

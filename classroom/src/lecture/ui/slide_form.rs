@@ -1,4 +1,4 @@
-//! The lecture editor's form for one slide: its question, captions, notes and timing.
+//! The lecture editor's form for one slide: its heading, question, captions, notes and timing.
 
 use quorate_app::context::AppContext;
 use quorate_app::widgets::field_value;
@@ -12,12 +12,14 @@ use quorate_core::localized::LocalizedString;
 use quorate_session::Intent;
 use quorate_sim::scenario::file::Caption;
 use quorate_sim::scenario::quiz::MAX_OPTIONS;
+use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 use super::step_title;
 use crate::lecture::state::store::{LectureEdit, LectureIntent, set_translation};
-use crate::lecture::{Slide, SlideContent};
+use crate::lecture::{MAX_TEXT_LINE_LEN, MAX_TEXT_LINES, Slide, SlideContent};
 use crate::lesson::LessonStep;
+use crate::lesson::staging::{Staging, StepPanel};
 use crate::lesson::validate::MAX_NOTES_LEN;
 
 /// The form for the selected slide.
@@ -25,6 +27,7 @@ pub(super) struct SlideForm {
     pub context: AppContext,
     /// The index of the slide in the lecture.
     pub index: usize,
+    pub slide_count: usize,
     pub slide: Slide,
 }
 
@@ -36,7 +39,10 @@ impl SlideForm {
         let lang = self.context.lang;
         html! {
             <>
+                <div class="slide-choices">{ self.position_field() }{ self.panel_field() }</div>
+                { self.heading_field() }
                 { match &self.slide.content {
+                    SlideContent::Text(lines) => self.line_fields(lines),
                     SlideContent::Custom(step) => html! {
                         <>{ self.custom_step_fields(step) }{ self.caption_fields() }</>
                     },
@@ -61,6 +67,74 @@ impl SlideForm {
                     Intent::from(LectureIntent::Present(self.index)),
                 ) }
             </>
+        }
+    }
+
+    fn position_field(&self) -> Html {
+        let from = self.index;
+        let numbers = (1..=self.slide_count).map(|number| number.to_string());
+        let on_choice = self.context.on_intent.reform(move |to| {
+            Intent::from(LectureIntent::Edit(LectureEdit::MoveSlide { from, to }))
+        });
+        let label = self.context.t(key!("lecture.position"));
+        choice_field("slide-position", label, numbers, from, on_choice)
+    }
+
+    /// Renders the choice among the panels that have something to show on this slide.
+    fn panel_field(&self) -> Option<Html> {
+        let staging = Staging::on_slide(&self.slide).filter(|_| !self.slide.shows_intersection)?;
+        let mut panels = PANELS.to_vec();
+        panels.retain(|(panel, _)| *panel == staging.panel || staging.can_show(*panel));
+        let selected = panels
+            .iter()
+            .position(|(panel, _)| *panel == staging.panel)?;
+        let names: Vec<String> = panels
+            .iter()
+            .map(|(_, name)| self.context.t(*name).to_owned())
+            .collect();
+        let on_choice =
+            self.edit_slide(move |slide, index: usize| slide.panel = Some(panels[index].0));
+        let label = self.context.t(key!("lecture.panel"));
+        Some(choice_field(
+            "slide-panel",
+            label,
+            names,
+            selected,
+            on_choice,
+        ))
+    }
+
+    fn heading_field(&self) -> Html {
+        let lang = self.context.lang;
+        let onchange = self.edit_slide(move |slide, event: Event| {
+            set_translation(&mut slide.heading, lang, field_value(&event));
+        });
+        html! {
+            <label class="form-field">{ self.context.t(key!("lecture.heading")) }
+                <input type="text" data-testid="slide-heading-text" maxlength={MAX_LINE_LEN.to_string()}
+                    value={self.slide.heading.in_lang(lang).to_owned()} {onchange} />
+            </label>
+        }
+    }
+
+    /// Renders the lines of a text slide.
+    fn line_fields(&self, lines: &[LocalizedString]) -> Html {
+        let lang = self.context.lang;
+        let field = |index: usize| {
+            let onchange = self.edit_slide(move |slide, event: Event| {
+                slide.set_line(index, lang, field_value(&event));
+            });
+            html! {
+                <input key={index} type="text" data-testid={format!("slide-line-{}", index + 1)}
+                    aria-label={(index + 1).to_string()} maxlength={MAX_TEXT_LINE_LEN.to_string()}
+                    value={lines.get(index).map_or("", |line| line.in_lang(lang)).to_owned()} {onchange} />
+            }
+        };
+        html! {
+            <fieldset class="slide-options slide-lines">
+                <legend>{ self.context.t(key!("lecture.lines")) }</legend>
+                { for (0..MAX_TEXT_LINES).map(field) }
+            </fieldset>
         }
     }
 
@@ -264,6 +338,42 @@ impl SlideForm {
         })
     }
 }
+
+/// Renders a drop-down list, which reports the index of the chosen option.
+fn choice_field(
+    id: &'static str,
+    label: &str,
+    options: impl IntoIterator<Item = String>,
+    selected: usize,
+    on_choice: Callback<usize>,
+) -> Html {
+    let onchange = move |event: Event| {
+        let list: HtmlSelectElement = event.target_unchecked_into();
+        if let Ok(index) = list.value().parse() {
+            on_choice.emit(index);
+        }
+    };
+    let option = |(index, name): (usize, String)| {
+        html! { <option value={index.to_string()} selected={index == selected}>{ name }</option> }
+    };
+    html! {
+        // A list that the user has touched ignores `selected`, so undo needs a new one.
+        <label key={format!("{id} {selected}")} class="form-field">{ label }
+            <select data-testid={id} {onchange}>
+                { for options.into_iter().enumerate().map(option) }
+            </select>
+        </label>
+    }
+}
+
+const PANELS: [(StepPanel, TextKey); 6] = [
+    (StepPanel::None, key!("lecture.panel.none")),
+    (StepPanel::Sequence, key!("lecture.panel.sequence")),
+    (StepPanel::History, key!("learn.panel.history")),
+    (StepPanel::Steps, key!("lecture.panel.steps")),
+    (StepPanel::Overlap, key!("learn.panel.overlap")),
+    (StepPanel::Experiment, key!("lecture.panel.experiment")),
+];
 
 const MAX_SLIDE_MINUTES: u32 = 90;
 

@@ -16,6 +16,9 @@ use serde::{Deserialize, Serialize};
 pub struct Challenge {
     /// The instructions shown to the learner.
     pub text: LocalizedString,
+    /// How to reach the goal. It is shown only on request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hint: Option<LocalizedString>,
     /// The scenario in which the challenge starts.
     #[serde(rename = "run")]
     pub scenario: Scenario,

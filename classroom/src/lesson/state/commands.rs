@@ -6,12 +6,14 @@ use quorate_session::{Document, View};
 
 use super::LearnIntent;
 use super::challenge::ChallengeAttempt;
+use super::exercise::ExerciseIntent;
 use super::position::{Answer, CoursePosition};
 use crate::activity::{Activity, RunState};
 use crate::extension::Controller;
 
 use crate::landing::state::Page;
 use crate::lecture::state::SlideControls;
+use crate::lesson;
 
 impl Controller<'_> {
     pub(crate) fn switch_view(&mut self, mut view: View) {
@@ -101,6 +103,7 @@ impl Controller<'_> {
                     self.state_mut().is_from_course = true;
                 }
             }
+            LearnIntent::StartExercise(lesson) => self.open_closing_exercise(lesson),
             LearnIntent::StartChallenge(index) => self.start_challenge(index),
             LearnIntent::GiveUp => self.search_challenge(),
         }
@@ -127,7 +130,7 @@ impl Controller<'_> {
         };
         // A presentation does not continue into the next lesson.
         if self.player.view() == View::Present
-            && position.slide_index() + 1 >= position.slides().len()
+            && position.slide_index() + 1 >= position.slide_count()
         {
             match self.lecture_position_mut() {
                 Some(presented) if !presented.is_closing => presented.is_closing = true,
@@ -164,7 +167,9 @@ impl Controller<'_> {
         let paused = self.player.view() == View::Present
             || self.player.embedded().is_some()
             || self.player.reduced_motion();
-        if !self.open_step(&position, paused) {
+        if position.lecture().is_some() && position.step().is_none() {
+            self.open_text_slide(position);
+        } else if !self.open_step(&position, paused) {
             self.show_lesson_end(position);
         }
     }
@@ -203,6 +208,21 @@ impl Controller<'_> {
         self.player.close_comparison();
         self.player.active_run.clear_request_choice();
         self.player.active_run.clear_selection();
+    }
+
+    /// Opens the closing exercise of a built-in lesson, without moving the student's place.
+    fn open_closing_exercise(&mut self, index: usize) {
+        let Some(lesson) = lesson::built_in(index) else {
+            return;
+        };
+        let start = CoursePosition::start(lesson).standalone();
+        let mut end = start.at_step(start.slide_count());
+        if end.lesson.challenge.is_some() {
+            self.start_challenge_of(end, 0);
+        } else {
+            end.exercise.update(&end.lesson, ExerciseIntent::Open);
+            self.go_to_step(end);
+        }
     }
 
     /// Starts a challenge of the lesson on screen.

@@ -42,6 +42,8 @@ pub enum LearnIntent {
     Exercise(ExerciseIntent),
     /// Opens the run of one of an exercise's trials.
     WatchTrial(Rc<Scenario>),
+    /// Opens the closing exercise of the built-in lesson with this index.
+    StartExercise(usize),
     /// Starts the lesson's challenge with this index.
     StartChallenge(usize),
     /// Lets the model checker attempt the current challenge.

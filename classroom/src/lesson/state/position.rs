@@ -1,7 +1,7 @@
 //! A position in a lesson or a lecture, together with the content it refers to.
 //!
 //! A lesson is a list of *steps*, each with a run and usually a question. A lecture is a list of *slides*,
-//! each of which shows one step. A *loaded* lesson comes from a file or a link instead of being built in.
+//! each of which shows one step, or only text. A *loaded* lesson comes from a file or a link instead of being built in.
 
 use std::rc::Rc;
 
@@ -131,7 +131,8 @@ impl CoursePosition {
         })
     }
 
-    /// Returns the current step of the lecture or lesson, or `None` at the end of a lesson.
+    /// Returns the current step of the lecture or lesson, or `None` at the end of a lesson and on a
+    /// text slide.
     pub fn step(&self) -> Option<&LessonStep> {
         match self.lecture_position {
             Some(_) => self.lecture_slide()?.content.step(),
@@ -162,24 +163,19 @@ impl CoursePosition {
         self.lecture()?.slides.get(self.slide_index())
     }
 
-    /// Returns all steps of the lecture or, outside a lecture, of the lesson.
-    pub fn slides(&self) -> Vec<&LessonStep> {
-        match self.lecture() {
-            Some(lecture) => {
-                let slides = lecture.slides.iter();
-                slides.filter_map(|slide| slide.content.step()).collect()
-            }
-            None => self.lesson.steps.iter().collect(),
-        }
+    /// Returns the number of slides of the lecture or, outside a lecture, of steps of the lesson.
+    pub fn slide_count(&self) -> usize {
+        let lecture = self.lecture();
+        lecture.map_or(self.lesson.steps.len(), |lecture| lecture.slides.len())
     }
 
-    /// Returns the current index into [`CoursePosition::slides`].
+    /// Returns the index of the current slide or step.
     pub fn slide_index(&self) -> usize {
         let lecture_position = self.lecture_position.as_ref();
         lecture_position.map_or(self.step_index, |position| position.slide)
     }
 
-    /// Returns the start of one of [`CoursePosition::slides`], clamped to the last.
+    /// Returns the start of a slide or step, clamped to the last.
     pub(crate) fn at_slide(&self, slide: usize) -> CoursePosition {
         match &self.lecture_position {
             Some(position) => CoursePosition::in_lecture(LecturePosition {
@@ -256,10 +252,10 @@ impl CoursePosition {
             },
             answer: self.answer,
             answer_shown: self.answer_shown,
-            slide_index: self
+            slide: self
                 .lecture_position
                 .as_ref()
-                .map(|position| position.slide),
+                .map(|position| (position.slide, position.is_closing)),
         }
     }
 }
@@ -272,7 +268,8 @@ pub struct SavedPosition {
     step: StepIndex,
     answer: Option<Answer>,
     answer_shown: bool,
-    slide_index: Option<usize>,
+    /// The index of the slide, and whether the closing slide covers it.
+    slide: Option<(usize, bool)>,
 }
 
 impl SavedPosition {
@@ -284,8 +281,11 @@ impl SavedPosition {
         lecture: Option<Rc<Lecture>>,
     ) -> Option<CoursePosition> {
         let lesson = lesson::built_in(self.step.lesson).or(loaded_lesson)?;
-        let lecture_position = match self.slide_index {
-            Some(slide) => Some(LecturePosition::new(lecture?, slide)),
+        let lecture_position = match self.slide {
+            Some((slide, is_closing)) => Some(LecturePosition {
+                is_closing,
+                ..LecturePosition::new(lecture?, slide)
+            }),
             None => None,
         };
         Some(CoursePosition {

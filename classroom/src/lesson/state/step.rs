@@ -150,7 +150,8 @@ impl<'a> Scene<'a> {
 
     /// Returns `true` unless the user has changed or replaced the run of the current step.
     pub fn is_step_unchanged(self) -> bool {
-        self.step().is_none() || (self.is_step_run && !self.active.is_modified())
+        let is_at_lesson_end = self.step().is_none() && self.lecture_slide().is_none();
+        is_at_lesson_end || (self.is_step_run && !self.active.is_modified())
     }
 
     /// Returns the position in the course if it is on screen, with its run unchanged.

@@ -6,6 +6,7 @@
 use std::rc::Rc;
 
 use quorate_classroom::extension::{ClassroomSession as _, dialogs};
+use quorate_classroom::lecture::state::addition::Addition;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lecture::{MAX_SLIDES, SlideContent};
 use quorate_classroom::lesson::QuizOption;
@@ -303,9 +304,9 @@ fn custom_lecture_is_saved_presented_and_exported() {
     assert_eq!(user.toast_key(), Some(key!("lecture.not_saved")));
     storage.full.set(false);
     user.dispatch(Intent::from(LectureIntent::Edit(LectureEdit::Undo)));
-    user.dispatch(Intent::from(LectureIntent::Edit(
-        LectureEdit::AppendBuiltIn,
-    )));
+    user.dispatch(Intent::from(LectureIntent::Edit(LectureEdit::Append(
+        Addition::Lecture("quorums"),
+    ))));
     user.dispatch(Intent::from(LectureIntent::Edit(LectureEdit::Undo)));
     let mut next_visit = Launch {
         storage,
@@ -362,9 +363,9 @@ fn appending_built_in_lecture_respects_slide_limit() {
             .map_or(0, |lecture| lecture.slides.len())
     };
     while user.toast_key().is_none() {
-        user.dispatch(Intent::from(LectureIntent::Edit(
-            LectureEdit::AppendBuiltIn,
-        )));
+        user.dispatch(Intent::from(LectureIntent::Edit(LectureEdit::Append(
+            Addition::Lecture("quorums"),
+        ))));
         assert!(slide_count(&user) <= MAX_SLIDES);
     }
     assert_eq!(slide_count(&visit()), slide_count(&user));

@@ -85,7 +85,7 @@ fn undo_after_second_task_file_restores_first_task() {
 fn undo_after_second_lecture_restores_first_lecture() {
     let mut user = open_with_query(&[("lecture", "quorums"), ("step", "3")]);
     let first = user.session.scene().position.unwrap().clone();
-    user.dispatch(SlideIntent::StartLecture(Some(10)).into());
+    user.dispatch(SlideIntent::StartLecture("quorums", Some(10)).into());
     assert_ne!(
         user.session.scene().position.unwrap().lecture(),
         first.lecture()

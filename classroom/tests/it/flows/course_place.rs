@@ -59,7 +59,7 @@ fn answer(user: &mut TestUser) {
 fn question_of_a_slide_leaves_the_place_alone() {
     let student = student_at_place();
     let mut lecturer = open_with_query(&[("lecture", "quorums")]);
-    for (index, slide) in lecture::built_in().slides.iter().enumerate() {
+    for (index, slide) in lecture::built_in::quorums().slides.iter().enumerate() {
         if !slide.content.step().unwrap().has_question() {
             continue;
         }

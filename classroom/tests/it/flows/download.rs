@@ -148,7 +148,7 @@ fn english_visitor_does_without_the_chinese_messages() {
 #[test]
 fn slide_link_stays_at_the_start_until_its_question_has_arrived() {
     let mut lecturer = open_with_query(&[("lecture", "quorums")]);
-    for (index, slide) in lecture::built_in().slides.iter().enumerate() {
+    for (index, slide) in lecture::built_in::quorums().slides.iter().enumerate() {
         lecturer.dispatch(SlideIntent::GoToSlide(index).into());
         let step = slide.content.step().unwrap();
         if step.has_question() {

@@ -1,6 +1,7 @@
 //! Every lecture that the editor stores or saves opens again, and stored data is never discarded.
 
 use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::lecture::state::addition::Addition;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lecture::{self, Lecture, Slide, SlideContent};
 use quorate_classroom::lesson::LessonStep;
@@ -30,7 +31,7 @@ const BREAKING_EDITS: [SlideEdit; 3] = [
 fn step_of(slide: &mut Slide) -> &mut LessonStep {
     match &mut slide.content {
         SlideContent::Custom(step) => step,
-        SlideContent::BuiltIn(_) => panic!("the slide has no step of its own"),
+        _ => panic!("the slide has no step of its own"),
     }
 }
 
@@ -45,7 +46,7 @@ fn lectures(user: &TestUser) -> Vec<Lecture> {
 
 fn edit_built_in_lecture((index, change): SlideEdit) -> TestUser {
     let mut user = open_with_query(&[("view", "explore")]);
-    edit(&mut user, LectureEdit::AppendBuiltIn);
+    edit(&mut user, LectureEdit::Append(Addition::Lecture("quorums")));
     let mut slide = lectures(&user)[0].slides[index].clone();
     change(&mut slide);
     edit(&mut user, LectureEdit::ReplaceSlide(index, slide.into()));
@@ -74,7 +75,7 @@ fn edited_lecture_reopens_and_its_assertions_hold() {
     });
     for slide_edit in BREAKING_EDITS.into_iter().chain([later_end, earlier_end]) {
         let mut user = edit_built_in_lecture(slide_edit);
-        assert!(lectures(&user)[0].slides != lecture::built_in().slides);
+        assert!(lectures(&user)[0].slides != lecture::built_in::quorums().slides);
         assert_reopens(&mut user);
     }
 }
@@ -84,7 +85,7 @@ fn edit_that_no_file_can_hold_is_refused() {
     let mut user = edit_built_in_lecture((0, |slide| slide.captions[0].en = "x".repeat(601)));
     assert!(user.toast_key().is_some());
     edit(&mut user, LectureEdit::SetTitle(Lang::En, "x".repeat(121)));
-    assert!(lectures(&user)[0].slides == lecture::built_in().slides);
+    assert!(lectures(&user)[0].slides == lecture::built_in::quorums().slides);
     assert_reopens(&mut user);
 }
 
@@ -131,7 +132,7 @@ fn slide_of_a_file_with_a_long_description_reopens() {
 #[test]
 fn lectures_that_version_1_4_could_not_read_come_back() {
     for (index, change) in BREAKING_EDITS {
-        let mut stored = lecture::built_in().clone();
+        let mut stored = lecture::built_in::quorums().clone();
         change(&mut stored.slides[index]);
         assert!(lecture::parse(json!(stored).to_string().as_bytes()).is_err());
         let earlier_visit = open_with_query(&[]);
@@ -179,7 +180,7 @@ fn closing_lines_that_do_not_fit_are_reported() {
 
 #[test]
 fn closing_lines_keep_their_translations() {
-    let old = &lecture::built_in().closing;
+    let old = &lecture::built_in::quorums().closing;
     let [first, second, third] = [0, 1, 2].map(|index| old[index].en.as_str());
     // Each new line, and the index of the old line whose translation it has.
     let cases: [&[(&str, Option<usize>)]; 4] = [
@@ -252,7 +253,7 @@ fn current_lecture_that_storage_rejects_stays_current_after_a_reload() {
 #[test]
 fn edits_reach_the_lecture_that_is_being_presented() {
     let mut user = open_with_query(&[("view", "explore")]);
-    edit(&mut user, LectureEdit::AppendBuiltIn);
+    edit(&mut user, LectureEdit::Append(Addition::Lecture("quorums")));
     user.dispatch(LectureIntent::Present(1).into());
     user.dispatch(LectureIntent::Open(true).into());
     let presented = |user: &TestUser| {
@@ -300,7 +301,7 @@ fn tab_in_an_outcome_or_explanation_becomes_a_space() {
 #[test]
 fn undoing_a_change_of_another_lecture_leaves_the_presentation_alone() {
     let mut user = open_with_query(&[("view", "explore")]);
-    edit(&mut user, LectureEdit::AppendBuiltIn);
+    edit(&mut user, LectureEdit::Append(Addition::Lecture("quorums")));
     edit(&mut user, LectureEdit::New);
     user.dispatch(LectureIntent::AddSlide.into());
     edit(&mut user, LectureEdit::Delete);

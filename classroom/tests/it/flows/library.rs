@@ -110,7 +110,7 @@ fn claims_of_the_articles_are_found_with_their_verdicts() {
         The quorum algorithm tolerates Byzantine faults. | Article 4
           [Partly holds] A simple majority tolerates crashes, not lies: one Byzantine node among three can make the other two disagree. It takes more nodes and larger quorums.
         PBFT | Real system
-        Byzantine faults and PBFT | Lesson 26
+        Byzantine faults and PBFT | Lesson 26, step 4
         > 拜占庭 容错
         Quorum 算法能容忍拜占庭故障。 | 文章 4
           [部分成立] 普通的多数派能容忍宕机，不能容忍说谎：三个节点中有一个拜占庭节点，就足以让另外两个不一致。要容忍它，需要更多节点和更大的法定人数。
@@ -415,7 +415,8 @@ fn tasks_are_found_by_title() {
 fn late_close_of_replaced_dialog_leaves_new_dialog_open() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(Intent::OpenTool(Tool::Help));
-    let dropped = serde_json::to_vec(lecture::built_in()).expect("a lecture is plain data");
+    let dropped =
+        serde_json::to_vec(lecture::built_in::quorums()).expect("a lecture is plain data");
     user.dispatch(Intent::Files(FilesIntent::Read(
         "file.json".into(),
         Rc::from(dropped),

@@ -57,7 +57,7 @@ fn link_restores_position_branches_and_question() {
 #[test]
 fn link_to_a_step_or_slide_whose_run_has_changed_still_asks_its_question() {
     let step = StepIndex::from_name("partitions/2").and_then(StepIndex::step);
-    let slide = lecture::built_in().slides[3].content.step();
+    let slide = lecture::built_in::quorums().slides[3].content.step();
     for (part, step) in [("question=partitions/2", step), ("slide=4", slide)] {
         let step = step.expect("the step exists");
         let mut old_run = step.scenario.clone();

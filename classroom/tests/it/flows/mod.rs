@@ -24,6 +24,7 @@ mod own_sandbox;
 mod practice;
 mod program_files;
 mod programs;
+mod ready_lectures;
 mod runs;
 mod shared_content;
 mod slides;

@@ -69,7 +69,7 @@ fn every_location_has_a_url_that_opens_it_in_a_fresh_profile() {
         ),
         (Intent::from(TaskIntent::Start(0)), &task_query),
         (
-            Intent::from(SlideIntent::StartLecture(Some(10))),
+            Intent::from(SlideIntent::StartLecture("quorums", Some(10))),
             "?lecture=quorums&minutes=10",
         ),
         (
@@ -248,7 +248,7 @@ fn actions_playback_and_slides_add_no_entries() {
     }
     assert_eq!(user.history.back_count(), 0);
 
-    user.dispatch(SlideIntent::StartLecture(None).into());
+    user.dispatch(SlideIntent::StartLecture("quorums", None).into());
     user.press_keys(&["PageDown"; 20]);
     user.dispatch(SlideIntent::SlideList(true).into());
     user.dispatch(SlideIntent::GoToSlide(1).into());

@@ -86,7 +86,7 @@ fn excursions() -> Vec<Vec<Intent>> {
             Intent::Undo,
         ],
         vec![
-            SlideIntent::StartLecture(None).into(),
+            SlideIntent::StartLecture("quorums", None).into(),
             Intent::View(View::Guided),
         ],
         vec![TaskIntent::Start(0).into()],

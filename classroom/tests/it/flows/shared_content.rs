@@ -88,7 +88,7 @@ fn longest_program_reopens_from_a_scenario_file_and_a_lecture() {
 #[test]
 fn link_of_each_built_in_slide_has_its_title_captions_and_question() {
     let mut author = open_with_query(&[("lecture", "quorums")]);
-    for (index, slide) in lecture::built_in().slides.iter().enumerate() {
+    for (index, slide) in lecture::built_in::quorums().slides.iter().enumerate() {
         author.dispatch(SlideIntent::GoToSlide(index).into());
         let link = shared_link(&mut author);
         assert!(link.len() <= qr::MAX_BYTES, "{index} has no QR code");
@@ -155,7 +155,7 @@ fn shared_task_has_neither_a_solution_nor_the_program_in_the_editor() {
 
 /// Presents an edited copy of a built-in slide, and opens the share dialog.
 fn share_edited_slide(edit: fn(&mut LessonStep)) -> (Slide, ShareState) {
-    let mut slide = lecture::built_in().slides[2].clone();
+    let mut slide = lecture::built_in::quorums().slides[2].clone();
     let SlideContent::Custom(step) = &mut slide.content else {
         panic!("the slide has no step of its own");
     };

@@ -17,10 +17,13 @@ use quorate_classroom::homework::state::grading::{GradeTable, GradingIntent};
 use quorate_classroom::homework::state::progress::ProgressIntent;
 use quorate_classroom::homework::state::task::TaskIntent;
 use quorate_classroom::landing::state::Page;
+use quorate_classroom::lecture::built_in;
 use quorate_classroom::lecture::state::SlideIntent;
+use quorate_classroom::lecture::state::addition::Addition;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::exercise::ExerciseIntent;
+use quorate_classroom::lesson::{self, StepIndex};
 use quorate_classroom::library::state::LibraryIntent;
 use quorate_classroom::overlap::design::{Field, Preset};
 use quorate_classroom::overlap::state::{IntersectionIntent, TutorialStep};
@@ -307,13 +310,14 @@ impl Generator<'_> {
             })),
             1 => WatchTrial(Rc::new(self.pick(&self.corpus.scenarios).clone())),
             1 => Return,
+            2 => StartExercise(self.index(lesson::all().len())),
         })
     }
 
     fn slide_intent(&mut self, session: &Session) -> SlideIntent {
         any_variant!(self, SlideIntent {
-            1 => StartLecture(*self.pick(&[None, Some(10), Some(25)])),
-            1 => GoToSlide(self.index(session.scene().position.map_or(0, |it| it.slides().len()))),
+            1 => StartLecture(self.pick(built_in::all()).id, *self.pick(&[None, Some(10), Some(25)])),
+            1 => GoToSlide(self.index(session.scene().position.map_or(0, |it| it.slide_count()))),
             2 => SlideList(self.bool()),
             2 => Digit(self.below(10)),
             1 => OpenSpeakerWindow,
@@ -399,15 +403,25 @@ impl Generator<'_> {
             2 => SelectLecture(self.index(lectures.lectures().len())),
             2 => New,
             3 => Delete,
-            1 => AppendBuiltIn,
+            1 => ListLessons,
+            4 => Append(self.addition()),
             2 => SetTitle(*self.pick(&Lang::ALL), self.text()),
             2 => SetClosing(*self.pick(&Lang::ALL), self.text()),
             2 => SelectSlide(slide),
             2 => ReplaceSlide(slide, self.lecture_slide(session)),
-            2 => MoveUp(slide),
-            2 => MoveDown(slide),
+            3 => MoveSlide { from: slide, to: self.below(4) },
             2 => RemoveSlide(slide),
             2 => Undo,
+        })
+    }
+
+    fn addition(&mut self) -> Addition {
+        let lesson = self.index(lesson::all().len());
+        any_variant!(self, Addition {
+            1 => Lecture(self.pick(built_in::all()).id),
+            1 => Lesson(lesson),
+            1 => Step(StepIndex { lesson, step: self.below(5) }),
+            2 => TextSlide,
         })
     }
 

@@ -7,6 +7,7 @@ use std::rc::Rc;
 use quorate_classroom::editor::state::ProgramIntent;
 use quorate_classroom::extension::{ClassroomIntent, ClassroomSession as _, dialogs};
 use quorate_classroom::homework::state::progress::ProgressIntent;
+use quorate_classroom::lecture::state::addition::Addition;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lecture::{Lecture, Slide, SlideContent};
 use quorate_content::{FileKind, detect_kind};
@@ -43,7 +44,7 @@ impl Generator<'_> {
     fn lecture_work(&mut self, session: &Session) -> LectureIntent {
         let lecture = session.classroom().lectures.selected();
         let Some(lecture) = lecture.filter(|lecture| !lecture.slides.is_empty()) else {
-            return LectureIntent::Edit(LectureEdit::AppendBuiltIn);
+            return LectureIntent::Edit(LectureEdit::Append(Addition::Lecture("quorums")));
         };
         if self.one_in(5) {
             return LectureIntent::Save;

@@ -243,14 +243,14 @@ impl<'a> Generator<'a> {
         rule.map_or("unknown", |rule| rule.id)
     }
 
-    /// Returns an edited copy of a slide of the user's lecture, or of the built-in one.
+    /// Returns an edited copy of a slide of the user's lecture, or of the one on quorums.
     pub fn lecture_slide(&mut self, session: &Session) -> Box<Slide> {
         let custom = session
             .classroom()
             .lectures
             .selected()
             .filter(|lecture| !lecture.slides.is_empty());
-        let lecture = custom.map_or(lecture::built_in(), |lecture| lecture);
+        let lecture = custom.map_or(lecture::built_in::quorums(), |lecture| lecture);
         let mut slide = self.pick(&lecture.slides).clone();
         slide.layout = Some(*self.pick(&LayoutName::ALL));
         if let SlideContent::Custom(step) = &mut slide.content {

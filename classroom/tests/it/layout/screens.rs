@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::lecture::built_in::{self, BuiltInLecture};
 use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::step::CardContent;
@@ -104,18 +105,18 @@ fn visit_lessons_and_slides(on_screen: ScreenCallback) {
             session.update(Intent::from(LearnIntent::Next));
         }
     }
-    let mut session = open_with_query(&[("lecture", "quorums")]);
-    for slide in 0..session
-        .scene()
-        .position
-        .expect("a lecture is open")
-        .slides()
-        .len()
-    {
-        session.update(Intent::from(SlideIntent::GoToSlide(slide)));
-        // Skip the quorum intersection overlay, which has its own renderer.
-        if session.scene().intersection.is_none() {
-            visit_step(&mut session, &format!("slide {}", slide + 1), on_screen);
+    for BuiltInLecture { id, lecture } in built_in::all() {
+        let mut session = open_with_query(&[("lecture", id)]);
+        for slide in 0..lecture.slides.len() {
+            session.update(Intent::from(SlideIntent::GoToSlide(slide)));
+            // Skip text slides and the quorum intersection overlay, which do not show the stage.
+            if !session.active_run().constraints().chrome.covers_stage {
+                visit_step(
+                    &mut session,
+                    &format!("slide {id}/{}", slide + 1),
+                    on_screen,
+                );
+            }
         }
     }
 }

@@ -31,9 +31,9 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{BroadcastChannel, Element, KeyboardEvent, MessageEvent};
 use yew::prelude::*;
 
-use crate::lecture::Lecture;
 use crate::lecture::state::SPEAKER_QUERY;
-use crate::lecture::ui::{slide_title, step_title};
+use crate::lecture::ui::title_at;
+use crate::lecture::{Lecture, Slide};
 use crate::lesson::staging::Staging;
 use crate::lesson::state::position::{CoursePosition, SavedPosition};
 use crate::lesson::{Lesson, LessonStep};
@@ -75,7 +75,7 @@ pub struct PresentationContent {
 pub struct PresentationState {
     /// `None` unless a lesson or a lecture is being presented.
     pub position: Option<SavedPosition>,
-    /// Lines of text for a slide that has no run: the quorum intersection or the closing slide.
+    /// Lines of text for a slide that has no run, such as the closing slide.
     pub replacement_text: Option<Vec<String>>,
     /// The simulated time that the audience sees.
     pub time: Micros,
@@ -269,14 +269,14 @@ impl SpeakerView {
                     <span data-testid="speaker-slide">{ position.map(|position| slide_number(position, lang)) }</span>
                 </header>
                 <section class="speaker-notes">
-                    { position.and_then(|position| Some(notes(position.step()?, position, state))) }
+                    { position.map(|position| notes(position, state)) }
                 </section>
                 <aside>
                     <h2>{ t(lang, if state.blacked_out { key!("speaker.black") } else { key!("speaker.screen") }) }</h2>
                     <div class="speaker-preview">{ self.preview(position) }</div>
                     if let Some(position) = position {
                         <h2>{ t(lang, key!("speaker.next")) }</h2>
-                        <p>{ next_title(position, lang) }</p>
+                        <p>{ title_at(position, position.slide_index() + 1, lang) }</p>
                     }
                 </aside>
                 <footer>
@@ -322,18 +322,8 @@ impl SpeakerView {
 
 fn slide_number(position: &CoursePosition, lang: Lang) -> String {
     let n = (position.slide_index() + 1) as u32;
-    let total = position.slides().len() as u32;
+    let total = position.slide_count() as u32;
     render(&msg!("speaker.slide", n = n, total = total), lang)
-}
-
-/// Returns the title of the next slide or step, unless this one is the last.
-fn next_title(position: &CoursePosition, lang: Lang) -> Option<String> {
-    let has_next = position.slide_index() + 1 < position.slides().len();
-    let next = position.next().filter(|_| has_next)?;
-    match next.lecture_slide() {
-        Some(slide) => Some(slide_title(slide, lang)),
-        None => next.step().map(|step| step_title(step, lang)),
-    }
 }
 
 fn elapsed_seconds(state: &PresentationState) -> u32 {
@@ -360,53 +350,51 @@ fn schedule_status(position: &CoursePosition, state: &PresentationState) -> Opti
     Some(render(&plan, state.lang))
 }
 
+fn paragraph(text: &LocalizedString, lang: Lang) -> Option<Html> {
+    (!text.is_empty()).then(|| html! { <p>{ inline_markup(text.in_lang(lang)) }</p> })
+}
+
 /// Renders the speaker notes, the correct answer and its explanation.
-fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState) -> Html {
+fn notes(position: &CoursePosition, state: &PresentationState) -> Html {
     let lang = state.lang;
-    let slide = position.lecture_slide();
-    let notes = slide.map_or(step.notes.as_ref(), |slide| slide.notes());
-    let if_asked = slide.and_then(|slide| slide.if_asked.as_ref());
-    let correct = step
-        .question
-        .options
-        .iter()
-        .position(|choice| choice.correct);
-    let letter = correct.map(|index| char::from(b'a' + index as u8));
-    let paragraph = |text: &LocalizedString| {
-        (!text.is_empty()).then(|| html! { <p>{ inline_markup(text.in_lang(lang)) }</p> })
+    // The closing slide has no notes.
+    let presented = position.lecture_position.as_ref();
+    let noted = Some(position).filter(|_| presented.is_none_or(|it| !it.is_closing));
+    let slide = noted.and_then(CoursePosition::lecture_slide);
+    let step = noted.and_then(CoursePosition::step);
+    let notes = slide.map_or_else(|| step?.notes.as_ref(), Slide::notes);
+    let if_asked = slide.and_then(|slide| paragraph(slide.if_asked.as_ref()?, lang));
+    let title = match &state.replacement_text {
+        Some(lines) => lines.first().cloned(),
+        None => title_at(position, position.slide_index(), lang),
     };
-    let if_asked_section = if_asked.and_then(paragraph).map(|text| {
-        html! {
-            <div data-testid="speaker-if-asked"><h2>{ t(lang, key!("lecture.if_asked")) }</h2>{ text }</div>
-        }
-    });
-    if let Some([heading, ..]) = state.replacement_text.as_deref() {
-        // The closing slide has no notes.
-        let is_intersection_slide = slide.is_some_and(|slide| slide.shows_intersection);
-        let notes = notes.filter(|_| is_intersection_slide);
-        return html! {
-            <>
-                <h1>{ inline_markup(heading) }</h1>
-                <p class="speaker-text" data-testid="speaker-notes">
-                    { notes.map(|notes| inline_markup(notes.in_lang(lang))) }
-                </p>
-                { if_asked_section.filter(|_| is_intersection_slide) }
-            </>
-        };
-    }
+    let asked = step.filter(|_| state.replacement_text.is_none());
     html! {
         <>
-            <h1>{ step_title(step, lang) }</h1>
+            <h1>{ title.as_deref().map(inline_markup) }</h1>
             <p class="speaker-text" data-testid="speaker-notes">
                 { notes.map(|notes| inline_markup(notes.in_lang(lang))) }
             </p>
-            { letter.map(|letter| html! {
+            { asked.map(|step| answer(step, position.answer_shown, lang)) }
+            if let Some(text) = if_asked {
+                <div data-testid="speaker-if-asked"><h2>{ t(lang, key!("lecture.if_asked")) }</h2>{ text }</div>
+            }
+        </>
+    }
+}
+
+fn answer(step: &LessonStep, is_shown: bool, lang: Lang) -> Html {
+    let question = &step.question;
+    let mut options = ('a'..).zip(&question.options);
+    let correct = options.find(|(_, option)| option.correct);
+    html! {
+        <>
+            if let Some((letter, _)) = correct {
                 <h2>{ render(&msg!("speaker.answer", letter = letter.to_string().as_str()), lang) }</h2>
-            }) }
-            { paragraph(&step.question.outcome) }
-            { paragraph(&step.question.explanation) }
-            if position.answer_shown && step.has_question() { <p class="muted">{ t(lang, key!("speaker.seen")) }</p> }
-            { if_asked_section }
+            }
+            { paragraph(&question.outcome, lang) }
+            { paragraph(&question.explanation, lang) }
+            if is_shown && step.has_question() { <p class="muted">{ t(lang, key!("speaker.seen")) }</p> }
         </>
     }
 }

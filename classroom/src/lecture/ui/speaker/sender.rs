@@ -37,7 +37,7 @@ pub(crate) fn sender(app: &App) -> Html {
     }
 }
 
-/// Returns the text of the closing slide or the quorum intersection view, if either is shown.
+/// Returns the text of the closing slide, a text slide or the quorum intersection view, if one is shown.
 fn replacement_text(session: &Session) -> Option<Vec<String>> {
     let lang = session.lang();
     if let Some(lecture) = session.scene().closing_lecture() {
@@ -48,6 +48,10 @@ fn replacement_text(session: &Session) -> Option<Vec<String>> {
         };
         let lines = lines.iter().map(|line| line.in_lang(lang).to_owned());
         return Some(lines.collect());
+    }
+    if let Some(slide) = session.scene().text_slide() {
+        let lines = [&slide.heading].into_iter().chain(slide.content.lines()?);
+        return Some(lines.map(|line| line.in_lang(lang).to_owned()).collect());
     }
     let card = session.scene().intersection?.picker().card_text();
     let lines = [Some(card.heading), card.body].into_iter().flatten();

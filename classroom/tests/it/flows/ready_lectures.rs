@@ -1,0 +1,176 @@
+//! Presenting the built-in lectures, and building a lecture from lessons and text slides.
+
+use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::landing::state::Page;
+use quorate_classroom::lecture::built_in::{self, BuiltInLecture};
+use quorate_classroom::lecture::state::addition::Addition;
+use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
+use quorate_classroom::lecture::{Lecture, SlideContent};
+use quorate_classroom::lesson::{self, StepIndex};
+use quorate_core::ids::NodeId;
+use quorate_core::key;
+use quorate_session::share::{ShareIntent, ShareTab};
+use quorate_session::{BrowserEffect, Intent, Tool};
+use quorate_sim::action::Action;
+
+use crate::flows::user::{Launch, TestUser, launch, open_with_query};
+
+fn edit(user: &mut TestUser, edit: LectureEdit) {
+    user.dispatch(LectureIntent::Edit(edit).into());
+}
+
+fn edited(user: &TestUser) -> Lecture {
+    let lecture = user.session.classroom().lectures.selected();
+    Lecture::clone(lecture.expect("there is a lecture"))
+}
+
+fn step(name: &str) -> StepIndex {
+    StepIndex::from_name(name).expect("the step exists")
+}
+
+/// Returns the index of the slide on screen. That of the closing slide follows the last.
+fn slide(user: &TestUser) -> usize {
+    let scene = user.session.scene();
+    let position = scene.position.expect("a lecture is presented");
+    position.slide_index() + usize::from(scene.closing_lecture().is_some())
+}
+
+/// Presses a clicker's button until the slide `last` is shown, and returns the slides on the way.
+fn click_to(user: &mut TestUser, key: &str, last: usize) -> Vec<usize> {
+    let mut slides = vec![slide(user)];
+    while slide(user) != last {
+        assert!(slides.len() < 2_000, "stuck on slide {}", slide(user) + 1);
+        user.press_keys(&[key]);
+        user.wait_for("the replay", |session| !session.active_run().is_replaying());
+        assert_eq!(user.toast_key(), None);
+        slides.push(slide(user));
+    }
+    slides.dedup();
+    slides
+}
+
+/// Clicks from the first slide to the closing one and back.
+fn assert_clicker_visits_each_slide(user: &mut TestUser, count: usize) {
+    let mut slides: Vec<usize> = (0..=count).collect();
+    assert_eq!(click_to(user, "PageDown", count), slides);
+    slides.reverse();
+    assert_eq!(click_to(user, "PageUp", 0), slides);
+}
+
+#[test]
+fn short_version_of_each_built_in_lecture_needs_only_a_clicker() {
+    for lecture in built_in::all() {
+        let minutes = lecture.abridged_lengths()[0];
+        let query = [("lecture", lecture.id), ("minutes", &minutes.to_string())];
+        let mut user = open_with_query(&query);
+        assert!(user.url().ends_with(&lecture.query(Some(minutes))));
+        assert_clicker_visits_each_slide(&mut user, lecture.version(Some(minutes)).slides.len());
+    }
+}
+
+#[test]
+fn link_to_a_built_in_slide_names_its_lecture() {
+    for BuiltInLecture { id, lecture } in built_in::all() {
+        let mut slides = (1..).zip(&lecture.slides);
+        let has_own_run = |content: &SlideContent| matches!(content, SlideContent::Custom(_));
+        let Some((number, slide)) = slides.find(|(_, slide)| has_own_run(&slide.content)) else {
+            continue;
+        };
+        let mut user = open_with_query(&[("lecture", id), ("step", &number.to_string())]);
+        user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
+        user.dispatch(Intent::Share(ShareIntent::CopyEmbedCode));
+        let Some(BrowserEffect::CopyToClipboard { link, .. }) = user.effects.pop() else {
+            panic!("nothing was copied");
+        };
+        let name = match *id {
+            "quorums" => format!("slide={number}"),
+            id => format!("slide={id}/{number}"),
+        };
+        assert!(link.contains(&name), "{link}");
+        let link = Some(link.as_str());
+        let recipient = Launch { link, ..launch() }.open();
+        let captions = recipient.session.active_run().file_captions();
+        assert_eq!(captions, slide.narration().expect("it has a run").captions);
+    }
+}
+
+#[test]
+fn title_slide_and_two_lessons_take_a_click_each() {
+    let lessons = ["leader-election/1", "joint-consensus/1"].map(|name| step(name).lesson);
+    let mut user = open_with_query(&[]);
+    user.dispatch(Page::Teach.into());
+    edit(&mut user, LectureEdit::New);
+    edit(&mut user, LectureEdit::Append(Addition::TextSlide));
+    edit(&mut user, LectureEdit::ListLessons);
+    for lesson in lessons {
+        edit(&mut user, LectureEdit::Append(Addition::Lesson(lesson)));
+        assert!(user.session.classroom().lectures.is_listing_lessons());
+    }
+    user.dispatch(LectureIntent::Present(0).into());
+    assert!(user.session.scene().text_slide().is_some());
+    let steps = lessons.map(|index| lesson::all()[index].steps.len());
+    assert_clicker_visits_each_slide(&mut user, 1 + steps[0] + steps[1]);
+}
+
+#[test]
+fn borrowed_step_looks_as_it_does_in_its_lesson() {
+    let look = |user: &TestUser| {
+        let staging = user.session.scene().staging().expect("a step is shown");
+        let captions = staging.captions.to_vec();
+        (
+            staging.hidden_layers(),
+            staging.panel,
+            staging.layout,
+            captions,
+        )
+    };
+    for name in ["joint-consensus/1", "linearizability/2", "performance/1"] {
+        let (id, number) = name.split_once('/').expect("the name has a number");
+        let mut user = open_with_query(&[("lesson", id), ("step", number)]);
+        let in_lesson = look(&user);
+        user.press_keys(&["w"]);
+        edit(&mut user, LectureEdit::Append(Addition::Step(step(name))));
+        let lecture = edited(&user);
+        assert_eq!(lecture.slides[0], lecture.slides[1]);
+        user.dispatch(LectureIntent::Present(0).into());
+        assert_eq!(look(&user), in_lesson, "{name}");
+    }
+}
+
+#[test]
+fn slide_moves_anywhere_as_one_undo_step() {
+    let mut user = open_with_query(&[]);
+    edit(&mut user, LectureEdit::Append(Addition::Lecture("quorums")));
+    let before = edited(&user);
+    for (from, to) in [(9, 0), (2, 7)] {
+        edit(&mut user, LectureEdit::MoveSlide { from, to });
+        let (mut old, mut new) = (before.slides.clone(), edited(&user).slides);
+        assert_eq!(new.remove(to), old.remove(from));
+        assert_eq!(new, old);
+        assert_eq!(user.session.classroom().lectures.selected_slide(), to);
+        edit(&mut user, LectureEdit::Undo);
+        assert_eq!(edited(&user), before);
+    }
+}
+
+#[test]
+fn text_slide_survives_a_reload_and_gives_way_to_a_what_if() {
+    let mut user = open_with_query(&[]);
+    edit(&mut user, LectureEdit::Append(Addition::TextSlide));
+    user.dispatch(LectureIntent::Present(0).into());
+    let mut user = user.reload();
+    assert!(user.session.scene().text_slide().is_some());
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
+    assert!(user.session.scene().text_slide().is_none());
+    user.press_keys(&["Backspace"]);
+    assert!(user.session.scene().text_slide().is_some());
+}
+
+#[test]
+fn figure_is_refused_as_a_slide() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::OpenPreset("raft-logs-figure-7"));
+    user.press_keys(&["w"]);
+    assert_eq!(user.toast_key(), Some(key!("lecture.no_figure")));
+    assert!(user.session.classroom().lectures.lectures().is_empty());
+}
