@@ -1,4 +1,4 @@
-//! Searches everything: features, lessons, articles, runs, real systems and tasks. Every entry is
+//! Searches everything: features, lessons, lectures, articles, runs, real systems and tasks. Every entry is
 //! matched in both languages, whichever the interface uses.
 
 mod keywords;
@@ -17,6 +17,7 @@ use super::state::LibraryIntent;
 use crate::articles::{self, ARTICLES, Article, Row};
 use crate::homework::state::task::TaskIntent;
 use crate::landing::state::{OpenPage, Page};
+use crate::lecture::built_in::{self, BuiltInLecture};
 use crate::lesson::state::LearnIntent;
 use crate::lesson::{self, Lesson, StepIndex};
 use crate::systems::{RealSystem, SYSTEMS, USE_CASES};
@@ -26,8 +27,9 @@ use query::Query;
 /// Something that a search can find.
 pub enum Entry<'a> {
     Feature(Feature),
-    /// A lesson, with its index among the built-in ones.
-    Lesson(usize, &'static Lesson),
+    /// A lesson, and the step at which it opens.
+    Lesson(StepIndex, &'static Lesson),
+    Lecture(&'static BuiltInLecture),
     Article(&'static Article),
     /// A preset, and the group of its protocol.
     Run(&'a PresetGroup, &'a Preset),
@@ -55,12 +57,16 @@ pub fn search<'a>(presets: &'a Presets, query: &str) -> Vec<Entry<'a>> {
     let entries = keywords::features()
         .into_iter()
         .map(Entry::Feature)
-        .chain(
-            lesson::all()
-                .iter()
-                .enumerate()
-                .map(|(index, lesson)| Entry::Lesson(index, lesson)),
-        )
+        .chain(lesson::all().iter().enumerate().map(|(index, lesson)| {
+            Entry::Lesson(
+                StepIndex {
+                    lesson: index,
+                    step: 0,
+                },
+                lesson,
+            )
+        }))
+        .chain(built_in::all().iter().map(Entry::Lecture))
         .chain(ARTICLES.iter().map(Entry::Article))
         .chain(runs)
         .chain(SYSTEMS.iter().map(Entry::System))
@@ -72,7 +78,23 @@ pub fn search<'a>(presets: &'a Presets, query: &str) -> Vec<Entry<'a>> {
                 .enumerate()
                 .map(|(index, task)| Entry::Task(index, task)),
         );
-    query.select(entries, Entry::searchable_text)
+    let mut found = query.select(entries, Entry::searchable_text);
+    for entry in &mut found {
+        if let Entry::Lesson(index, lesson) = entry {
+            index.step = matching_step(lesson, &query);
+        }
+    }
+    found
+}
+
+/// Returns the index of the step that matches best, unless the lesson is on the subject from its start.
+fn matching_step(lesson: &Lesson, query: &Query) -> usize {
+    let found = query.select(0..lesson.steps.len(), |&index| {
+        let title = (index == 0).then(|| both_languages(&lesson.title));
+        (title.unwrap_or_default(), lesson.steps[index].search_text())
+    });
+    let best = found.first().filter(|_| !found.contains(&0));
+    best.copied().unwrap_or_default()
 }
 
 impl Entry<'_> {
@@ -81,6 +103,7 @@ impl Entry<'_> {
         match self {
             Entry::Feature(feature) => format!("feature-{}", feature.id),
             Entry::Lesson(_, lesson) => format!("lesson-{}", lesson.id),
+            Entry::Lecture(built_in) => format!("lecture-{}", built_in.id),
             Entry::Article(article) => format!("article-{}", article.number),
             Entry::Run(_, preset) => format!("preset-{}", preset.id),
             Entry::Row(_, row) => format!("row-{}", row.id),
@@ -93,6 +116,7 @@ impl Entry<'_> {
         let title = match self {
             Entry::Feature(feature) => return t(lang, feature.name),
             Entry::Lesson(_, lesson) => &lesson.title,
+            Entry::Lecture(built_in) => &built_in.lecture.title,
             Entry::Article(article) => &article.title,
             Entry::Run(_, preset) => &preset.name,
             Entry::Row(_, row) => &row.text,
@@ -115,7 +139,11 @@ impl Entry<'_> {
     pub fn kind(&self, lang: Lang) -> String {
         let kind = match self {
             Entry::Feature(_) => key!("library.kind.feature").into(),
-            Entry::Lesson(_, lesson) => msg!("library.kind.lesson", n = u32::from(lesson.number)),
+            Entry::Lesson(index, lesson) => match (u32::from(lesson.number), index.step as u32) {
+                (n, 0) => msg!("library.kind.lesson", n = n),
+                (n, step) => msg!("library.kind.step", n = n, step = step + 1),
+            },
+            Entry::Lecture(_) => key!("library.kind.lecture").into(),
             Entry::Article(article) | Entry::Row(article, _) => {
                 msg!("library.article", n = u32::from(article.number))
             }
@@ -131,7 +159,12 @@ impl Entry<'_> {
     pub fn intent(&self) -> Intent {
         match *self {
             Entry::Feature(ref feature) => feature.intent.clone(),
-            Entry::Lesson(lesson, _) => LearnIntent::GoTo(StepIndex { lesson, step: 0 }).into(),
+            Entry::Lesson(step, _) => LearnIntent::GoTo(step).into(),
+            // Its card offers the choice of a length.
+            Entry::Lecture(built_in) => Intent::from(OpenPage {
+                page: Page::Teach,
+                target: Some(built_in.id),
+            }),
             Entry::Article(article) => Page::Article(article.number).into(),
             Entry::Run(_, preset) => Intent::OpenPreset(preset.id),
             Entry::Row(article, row) => Intent::from(OpenPage {
@@ -156,6 +189,15 @@ impl Entry<'_> {
             Entry::Lesson(_, lesson) => {
                 let topics = [&lesson.title, &lesson.objective].map(both_languages);
                 (topics.join(" "), lesson.search_text())
+            }
+            Entry::Lecture(BuiltInLecture { lecture, .. }) => {
+                let headings = lecture
+                    .slides
+                    .iter()
+                    .map(|slide| both_languages(&slide.heading));
+                let kind = translations(key!("library.kind.lecture"));
+                let text: Vec<String> = headings.chain([kind]).collect();
+                (both_languages(&lecture.title), text.join(" "))
             }
             Entry::Article(article) => (article.search_title(), article.search_text()),
             Entry::Run(group, preset) => {
