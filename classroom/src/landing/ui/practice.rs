@@ -1,4 +1,5 @@
-//! The Practice page: "Be a node", exam questions, programming tasks and the user's own protocol.
+//! The Practice page: "Be a node", exam questions, the lessons' exercises, programming tasks and
+//! the user's own protocol.
 
 use quorate_app::context::{AppContext, Button};
 use quorate_core::key;
@@ -32,6 +33,10 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
                 <div>
                     { be_a_node(context) }
                     { exam_questions(context) }
+                    { exercises(context) }
+                </div>
+                <div>
+                    { tasks(session, context) }
                     <section class="landing-card">
                         <h3>{ context.t(key!("editor.begin")) }</h3>
                         <p class="lead">{ context.t(key!("landing.practice.editor")) }</p>
@@ -43,7 +48,6 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
                         ) }
                     </section>
                 </div>
-                { tasks(session, context) }
             </div>
         </>
     }
@@ -115,6 +119,27 @@ fn exam_questions(context: &AppContext) -> Html {
                     ) }
                 }
             </p>
+        </section>
+    }
+}
+
+fn exercises(context: &AppContext) -> Html {
+    let lessons = lesson::all().iter().enumerate();
+    let rows = lessons
+        .filter(|(_, lesson)| lesson.has_exercise())
+        .map(|(index, lesson)| {
+            let row = ListRow {
+                number: lesson.number.into(),
+                title: lesson.title.in_lang(context.lang),
+                ..ListRow::default()
+            };
+            let start = LearnIntent::StartExercise(index);
+            row.render(format!("exercise-{}", lesson.id), start.into())
+        });
+    html! {
+        <section class="landing-card" data-testid="exercises">
+            <h3>{ context.t(key!("landing.practice.exercises")) }</h3>
+            <ol>{ for rows }</ol>
         </section>
     }
 }
