@@ -17,6 +17,7 @@ use yew::prelude::*;
 use super::exercise::{ClassifyExerciseView, ParameterExerciseView, on_click};
 use crate::experiments;
 use crate::landing::state::Page;
+use crate::lecture::state::SlideIntent;
 use crate::lesson::state::LearnIntent;
 use crate::lesson::state::exercise::ExerciseIntent;
 use crate::lesson::state::position::{Answer, CoursePosition};
@@ -96,7 +97,7 @@ fn card_page(
                             ) }
                         </span>
                     }
-                    { progress_dots(lesson, position.step_index) }
+                    { step_bar(lesson, position.step_index, context.lang) }
                 </div>
             }
             <h1 data-testid="lesson-title">{ lesson.title.in_lang(context.lang) }</h1>
@@ -105,16 +106,17 @@ fn card_page(
     }
 }
 
-fn progress_dots(lesson: &Lesson, current: usize) -> Html {
+/// Renders the progress through the lesson, as a button for each step.
+fn step_bar(lesson: &Lesson, current: usize, lang: Lang) -> Html {
     let step = |index: usize| {
-        let class = match index {
-            _ if index < current => "done",
-            _ if index == current => "current",
-            _ => "",
-        };
-        html! { <i key={index} {class} /> }
+        let label = render(&msg!("learn.go_to_step", n = index as u32 + 1), lang);
+        html! {
+            <Button key={index} id={format!("go-to-step-{}", index + 1)} {label} pressed={index == current}
+                class={classes!((index < current).then_some("done"))}
+                intent={Intent::from(SlideIntent::GoToSlide(index))} />
+        }
     };
-    html! { <span class="steps" aria-hidden="true">{ for (0..lesson.steps.len()).map(step) }</span> }
+    html! { <span class="steps">{ for (0..lesson.steps.len()).map(step) }</span> }
 }
 
 /// Renders what to do during playback, after a link that skips it.

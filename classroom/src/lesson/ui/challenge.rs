@@ -3,10 +3,10 @@
 //! In a challenge, the learner injects faults to reach a goal, such as blocking a write. The
 //! challenge's *par* is the number of actions in the best known solution.
 
-use quorate_app::context::AppContext;
+use quorate_app::context::{AppContext, use_app_context};
 use quorate_app::widgets::inline_markup;
 use quorate_core::i18n::render;
-use quorate_core::localized::LocalizedMsg;
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::{key, msg};
 use quorate_session::{Intent, Session};
 use yew::prelude::*;
@@ -49,6 +49,7 @@ pub(crate) fn challenge_banner(
     html! {
         <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge" role="status">
             <b>{ inline_markup(challenge.text.in_lang(context.lang)) }</b>
+            { challenge.hint.as_ref().map(|hint| html! { <Hint key={hint.en.clone()} text={hint.clone()} /> }) }
             <span data-testid="challenge-feedback">{ feedback.map(|feedback| render(&feedback, context.lang)) }</span>
             if has_next {
                 { context.button(
@@ -81,6 +82,27 @@ pub(crate) fn challenge_banner(
                 Intent::from(LearnIntent::Return),
             ) }
         </p>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct HintProps {
+    text: LocalizedString,
+}
+
+/// A button that turns into the hint.
+#[component]
+fn Hint(props: &HintProps) -> Html {
+    let context = use_app_context();
+    let is_shown = use_state(|| false);
+    if *is_shown {
+        let text = inline_markup(props.text.in_lang(context.lang));
+        return html! { <span class="challenge-hint" data-testid="challenge-hint">{ text }</span> };
+    }
+    html! {
+        <button type="button" class="small" data-testid="challenge-show-hint" onclick={move |_| is_shown.set(true)}>
+            { context.t(key!("exercise.hint")) }
+        </button>
     }
 }
 
