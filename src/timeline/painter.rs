@@ -7,6 +7,7 @@ use quorate_render::diagram::timescale::TimeWindow;
 use quorate_render::diagram::{Diagram, DiagramConfig, DiagramOptions};
 use quorate_render::geometry::Point;
 use quorate_run::Run;
+use quorate_view::pace::horizon;
 use quorate_view::spacetime::Spacetime;
 use quorate_view::{TimelineMarker, condensed_timeline};
 use web_sys::{Element, HtmlElement};
@@ -90,7 +91,7 @@ impl TimelinePainter {
         self.now = run.position().at;
         self.start = extent.earliest_position().at;
         self.end = extent.end().at;
-        self.window = TimeWindow::fit(self.start, self.end);
+        self.window = TimeWindow::fit(self.start, horizon(extent));
         if self.elements.is_none() || self.size_px.0 == 0.0 {
             return;
         }

@@ -6,6 +6,7 @@
 //! a decision gradually becomes a wait too.
 
 mod decision;
+mod horizon;
 mod traffic;
 
 use quorate_core::ids::{Micros, NodeId};
@@ -15,6 +16,7 @@ use quorate_sim::observer::SimEvent;
 
 use crate::ClusterView;
 use decision::Decision;
+pub use horizon::horizon;
 use traffic::Traffic;
 pub(crate) use traffic::is_slow;
 

@@ -209,6 +209,6 @@ fn typical_hop(run: &Run) -> Micros {
 
 /// Returns `true` for the network of a counterexample, on which a message arrives only when an action
 /// delivers it.
-fn awaits_deliveries(run: &Run) -> bool {
+pub(super) fn awaits_deliveries(run: &Run) -> bool {
     run.initial_scenario().network.delay == Delay::Fixed(MAX_DELAY)
 }

@@ -1,0 +1,31 @@
+//! How much time the timeline shows.
+
+use quorate_core::ids::Micros;
+use quorate_run::Run;
+use quorate_sim::manual::DELIVERY_TIME;
+
+use super::traffic::awaits_deliveries;
+
+/// The typical hops that are set aside for a request. Two rounds of votes and the reply take six.
+const HOPS_PER_REQUEST: u64 = 10;
+
+/// Returns the time up to which the timeline reaches. It makes room for a request when that is sent, so
+/// that the scale holds while its messages move. A longer wait for the answer doubles the room.
+///
+/// It does not depend on the cursor, which the user drags along the timeline.
+pub fn horizon(run: &Run) -> Micros {
+    let end = run.end().at;
+    let (sent_at, answered_at) = match run.trace().operations.back() {
+        Some(last) => (last.invoked_at, last.answered.map_or(end, |(at, _)| at)),
+        None => (Micros::ZERO, Micros::ZERO),
+    };
+    let hop = if awaits_deliveries(run) {
+        DELIVERY_TIME
+    } else {
+        run.initial_scenario().network.delay.typical()
+    };
+    let room = hop.0.max(1) * HOPS_PER_REQUEST;
+    let rooms = answered_at.saturating_sub(sent_at).0.div_ceil(room);
+    let reserved = Micros(room.saturating_mul(rooms.next_power_of_two()));
+    sent_at.saturating_add(reserved).max(end)
+}
