@@ -1,17 +1,16 @@
-//! The rows above the stage: the top bar and the toolbar.
+//! The bar at the top of the page, or of a presentation.
 
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::badge::Badge;
-use quorate_session::{ComparisonSide, Intent, MenuId, Panel, Tool, View};
+use quorate_session::{Intent, MenuId, View};
 use quorate_view::cluster_sizes::ClusterSizes;
 use yew::prelude::*;
 
 use super::App;
 use crate::context::Button;
 use crate::plugin::Slot;
-use crate::shell::{ClusterControls, Menu, Priority, RowItem, Toolbar, TopBar, layout_switcher};
-use crate::widgets::icons::{Icon, outline_icon};
+use crate::shell::{ClusterControls, Menu, TopBar, menu_item};
 
 impl App {
     pub(super) fn header(&self) -> Html {
@@ -26,11 +25,21 @@ impl App {
         let has_run = !chrome.replaces_run;
         let examples = self.links.examples.clone().filter(|_| self.explores_run());
         html! {
-            <TopBar links={self.links.clone()} {section} {examples} {has_run}
+            <TopBar links={self.links.clone()} {section} {examples} {has_run} title={self.run_title()}
                 badge={Badge::new(active.focused().panels())} menu={self.menu()}>
                 { self.cluster_controls() }
             </TopBar>
         }
+    }
+
+    /// Returns the name of the run, unless the protocol picker or the bar of a tour already shows it.
+    fn run_title(&self) -> Option<String> {
+        let session = &self.session;
+        let protocol = t(session.lang(), session.active_run().panels().protocol.name);
+        let is_needed = self.explores_run() && session.tour().is_none();
+        is_needed
+            .then(|| session.run_name())
+            .filter(|name| name != protocol)
     }
 
     /// Returns `true` if the top bar has the cluster's controls.
@@ -69,8 +78,7 @@ impl App {
         html! {
             <header class="presenter-bar" data-testid="presenter-bar">
                 <h1 class="sr-only">{ session.run_name() }</h1>
-                { self.toolbar() }
-                { self.playback_controls() }
+                { self.control_row() }
                 <Button id="present-end" intent={Intent::View(View::Guided)}
                     hint={t(lang, key!("keys.end_presentation"))}>
                     { t(lang, key!("presentation.end")) }
@@ -82,70 +90,13 @@ impl App {
 
     fn menu(&self) -> Html {
         let session = &self.session;
+        let can_replay = session.view() == View::Explore && session.active_run().has_left_tour();
+        let replay = t(session.lang(), key!("tour.replay_example"));
         html! {
             <Menu view={session.view()} theme={session.theme()} is_open={session.open_menu() == Some(MenuId::Main)}>
+                if can_replay { { menu_item("tour-replay", Intent::ReplayTour, replay, "") } }
                 { self.slot(Slot::Menu, Html::default()) }
             </Menu>
-        }
-    }
-
-    pub(super) fn toolbar(&self) -> Html {
-        let session = &self.session;
-        let active = session.active_run();
-        let lang = session.lang();
-        let cluster = &active.focused().panels().cluster;
-        let is_exploring = session.view() == View::Explore;
-        let name = session.run_name();
-        let is_open = self.panel_view().is_some_and(|panel| panel.is_docked);
-        // The top bar already names the protocol.
-        let has_title = is_exploring && name != t(lang, active.panels().protocol.name);
-        let title = html! {
-            <span class="run-title" data-testid="run-title" dir="auto">{ has_title.then_some(name) }</span>
-        };
-        let replay = html! {
-            if is_exploring && active.has_left_tour() {
-                { self.context().button("tour-replay", "link", key!("tour.replay"), Intent::ReplayTour) }
-            }
-        };
-        let layouts = layout_switcher(
-            active.layout(),
-            self.is_layout_fallback,
-            active
-                .on_side(ComparisonSide::First)
-                .panels()
-                .cluster
-                .layouts(),
-            lang,
-        );
-        let legend = html! {
-            <Button id="legend" class="tool" intent={Intent::OpenTool(Tool::Legend)}
-                hint={t(lang, key!("legend.title"))}>
-                { outline_icon(Icon::Help) }<span>{ t(lang, key!("legend.open")) }</span>
-            </Button>
-        };
-        let panel = html! {
-            if is_exploring {
-                <Button id="panel-open" class="tool panel-open" expanded={is_open}
-                    intent={Intent::Panel((!is_open).then_some(Panel::Sequence))}>
-                    { outline_icon(Icon::SidePanel) }<span>{ t(lang, key!("panel.sequence")) }</span>
-                </Button>
-            }
-        };
-        let trailing = vec![
-            RowItem::new("title", Priority::Pinned, title),
-            RowItem::new("replay", Priority::Low, replay),
-            RowItem::new("legend", Priority::Medium, legend),
-            RowItem::new("layouts", Priority::Medium, layouts),
-            RowItem::new("panel", Priority::High, panel),
-        ];
-        let replica_choice = active
-            .pointer()
-            .draft()
-            .and_then(|draft| active.replica_choice(draft).ok());
-        html! {
-            <Toolbar pointer={active.pointer()} repairs={active.repairs()} selected_nodes={active.selection().nodes()}
-                node_count={cluster.nodes.len()} tools={active.offered_tools()} member_commands={active.member_commands()}
-                {replica_choice} {trailing} open_menu={session.open_menu()} />
         }
     }
 }

@@ -9,10 +9,10 @@ use js_sys::{Object, Reflect};
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_run::RunPosition;
-use quorate_session::PresentIntent;
 use quorate_session::navigation::parse_query;
 use quorate_session::share::embed::{self, EmbedConfig, VERSION};
 use quorate_session::share::url::UrlFragment;
+use quorate_session::{PresentIntent, View};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Window};
 use yew::html::Scope;
@@ -307,7 +307,8 @@ impl App {
                 </main>
                 { self.status_bar() }
                 <footer class="embed-foot">
-                    <span class="clock" data-testid="clock" ref={self.clock.clone()} />
+                    if session.view() != View::Present && !session.is_holding_link() { { self.playback_controls() } }
+                    { self.clock() }
                     <span class="embed-title" data-testid="embed-title" dir="auto">{ session.run_name() }</span>
                     <a class="embed-open" href={link} target="_blank" rel="noopener" data-testid="embed-open">
                         { t(session.lang(), key!("embed.open")) }

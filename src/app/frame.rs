@@ -42,6 +42,7 @@ impl App {
         let mut changed = self.refresh_recovery_link(now_ms) && self.parent.is_some();
         self.link_is_stale |= self.session.is_advancing();
         changed |= self.session.tick(frame_ms);
+        changed |= self.session.main_button() != self.main_button;
         changed |= self.update_live_status(now_ms);
         self.last_frame_ms = Some(now_ms);
         if changed {

@@ -4,6 +4,7 @@
 mod announcements;
 mod bars;
 mod compare;
+mod control_bar;
 mod dialogs;
 mod double_click;
 mod effects;
@@ -31,7 +32,7 @@ use quorate_session::download::{DownloadIntent, Part};
 use quorate_session::jobs::{JobId, JobOutput, JobResult};
 use quorate_session::navigation::{HistoryEntry, parse_query};
 use quorate_session::share::url::UrlFragment;
-use quorate_session::{BrowserEffect, Intent, PresentIntent, Session, StartupParams};
+use quorate_session::{BrowserEffect, Intent, MainButton, PresentIntent, Session, StartupParams};
 use wasm_bindgen::JsValue;
 use yew::html::Scope;
 use yew::prelude::*;
@@ -108,6 +109,8 @@ pub struct App {
     /// The element that shows the simulated time.
     clock: NodeRef,
     clock_updated_ms: f64,
+    /// What the main button said at the last render. It can change in a frame that has no event.
+    main_button: MainButton,
 
     /// There is room for the side panel beside the stage.
     is_wide_screen: bool,
@@ -185,6 +188,7 @@ impl Component for App {
         }
         let mut app = App {
             presentation: PresentationMode::new(),
+            main_button: session.main_button(),
             session,
             links: ctx.props().links.clone(),
             stage: StageHandle::default(),
@@ -253,6 +257,7 @@ impl Component for App {
         let lang = self.session.lang();
         let active = session.active_run();
         self.live_status.pending = shell::status_announcement(&active.status(), lang);
+        self.main_button = session.main_button();
         let title = session.document_title();
         if document().title() != title {
             document().set_title(&title);

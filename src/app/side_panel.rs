@@ -73,6 +73,9 @@ impl App {
                     aria-labelledby={has_tabs.then(|| format!("tab-{id}"))}>
                     { content }
                 </div>
+                if has_tabs {
+                    <p key="foot" class="side-panel-foot">{ t(lang, key!("stage.time")) }{ self.clock() }</p>
+                }
             </aside>
         }
     }

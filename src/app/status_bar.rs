@@ -1,19 +1,16 @@
-//! The area below the workspace: status lines, playback controls and the timeline.
+//! The area below the workspace: the status lines.
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_session::{ComparisonSide, Intent, Tool, View};
+use quorate_session::{ComparisonSide, View};
 use yew::prelude::*;
 
 use super::App;
-use crate::context::Button;
 use crate::plugin::Slot;
-use crate::shell::{HoldNotice, PlaybackControls, RewindNotice, StatusLineView};
-use crate::timeline::TimelineView;
-use crate::widgets::icons::{Icon, outline_icon};
+use crate::shell::{HoldNotice, RewindNotice, StatusLineView};
 
 impl App {
-    /// Renders the status and the playback controls. A presentation has only text here: its
+    /// Renders the status. A presentation has only text here: its
     /// caption, if it has one, and otherwise the status.
     pub(super) fn status_bar(&self) -> Html {
         let session = &self.session;
@@ -22,13 +19,10 @@ impl App {
         let is_side_by_side = caption.is_none() && session.active_run().second().is_some();
         let is_rewound = session.active_run().can_return_to_present();
         let hold = session.active_run().hold().filter(|_| !is_side_by_side);
-        let has_controls = !is_presenting && !session.is_holding_link();
-        let has_timeline = has_controls && self.parent.is_none();
         let class = classes!(
             "status-bar",
             is_side_by_side.then_some("side-by-side"),
             (is_rewound || hold.is_some()).then_some("with-hold"),
-            has_timeline.then_some("with-timeline"),
         );
         html! {
             <section {class} aria-label={t(session.lang(), key!("status.label"))}>
@@ -40,9 +34,6 @@ impl App {
                 }
                 if is_presenting {
                     { self.presentation_corner() }
-                } else if has_controls {
-                    { self.playback_controls() }
-                    if has_timeline { { self.timeline_bar() } }
                 }
             </section>
         }
@@ -77,34 +68,6 @@ impl App {
                 { line(ComparisonSide::First) }
                 if active.second().is_some() { { line(ComparisonSide::Second) } }
             </>
-        }
-    }
-
-    pub(super) fn playback_controls(&self) -> Html {
-        let session = &self.session;
-        let active = self.session.active_run();
-        html! {
-            <PlaybackControls playing={active.is_playing()} awaiting_answer={active.is_asking()} view={session.view()}
-                speed={session.speed_control().speed} auto_speed={session.speed_control().automatic}
-                manual={self.offers_manual_mode().then(|| self.manual_view().is_some())} />
-        }
-    }
-
-    /// Renders the clock, the time slider and the button that lists the branches.
-    fn timeline_bar(&self) -> Html {
-        let panels = self.session.active_run().panels();
-        let lang = self.session.lang();
-        let branch_count = panels.branches.len();
-        html! {
-            <div class="timeline-bar">
-                <span class="clock" data-testid="clock" ref={self.clock.clone()} />
-                <TimelineView handle={self.timeline.clone()} now={panels.position.at} end={panels.end.at} />
-                <Button id="branches" class="quiet" intent={Intent::OpenTool(Tool::Branches)}
-                    hint={t(lang, key!("playback.branches"))}>
-                    { outline_icon(Icon::Branches) }<span class="wide-label">{ t(lang, key!("branches.title")) }</span>
-                    if branch_count > 1 { <span class="pill accent">{ branch_count }</span> }
-                </Button>
-            </div>
         }
     }
 }

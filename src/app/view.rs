@@ -10,7 +10,7 @@ use super::App;
 use super::compare::describe_differences;
 use crate::context::{AppContext, Button};
 use crate::plugin::Slot;
-use crate::shell::{hint_bar, replica_bar};
+use crate::shell::{hint_bar, prompt, replica_bar};
 use crate::stage::compare::SideScope;
 use crate::stage::{ClientRequests, StageView};
 
@@ -70,7 +70,6 @@ impl App {
                 // The workspace stays mounted behind a page, so that its forms keep their inputs.
                 <main class="workspace" id={(!replaces_run).then_some("stage-area")} tabindex="-1"
                     hidden={replaces_run}>
-                    if view == View::Explore && !session.is_holding_link() { { self.toolbar() } }
                     { replica_bar(session, &self.context()) }
                     { self.caption_area() }
                     { self.slot(Slot::Stage, self.stages()) }
@@ -80,6 +79,7 @@ impl App {
                     { self.slot(Slot::Page, Html::default()) }
                 } else {
                     { self.status_bar() }
+                    { self.control_bar() }
                 }
                 <p class="sr-only" aria-live="polite" data-testid="live-status">{ &self.live_status.text }</p>
                 <p class="sr-only" aria-live="polite" data-testid="announcement">{ &self.announcement }</p>
@@ -246,6 +246,7 @@ impl App {
             .session
             .hint()
             .map(|hint| hint_bar(hint, self.links.first_lesson.as_ref(), &self.context()));
+        let hint = prompt(self.session.active_run(), self.session.lang()).or(hint);
         let notice = self.held_link_notice();
         html! {
             <div class="captions" role="group" tabindex="0" aria-label={label}>{ captions }{ hint }{ notice }</div>

@@ -4,71 +4,70 @@ use quorate_core::i18n::{Lang, format_duration};
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_session::playback::speed::Speed;
-use quorate_session::{Intent, View};
+use quorate_session::{Intent, MainButton};
 use quorate_sim::action::Action;
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
-use crate::widgets::Switch;
 use crate::widgets::icons::{Icon, outline_icon};
+use crate::widgets::{Switch, steady_label};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct PlaybackControlsProps {
-    pub playing: bool,
+    pub main_button: MainButton,
     /// A question is waiting for its answer, so the run cannot advance.
     pub awaiting_answer: bool,
-    pub view: View,
-    pub speed: Speed,
-    /// The speed adapts to what is happening in the run.
-    pub auto_speed: bool,
-    /// Whether manual mode is on, or `None` if it is not offered.
-    pub manual: Option<bool>,
 }
 
 #[component]
 pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     let context = &use_app_context();
-    let playing = props.playing;
-    let blocked = props.awaiting_answer;
-    let (key, icon) = if playing {
-        (key!("playback.pause"), Icon::Pause)
-    } else {
-        (key!("playback.play"), Icon::Play)
-    };
-    // Play is the primary button only in the Explore view. The other views have a different primary
-    // action.
-    let play_class = match props.view {
-        View::Explore => "primary",
-        _ => "outline",
-    };
     html! {
-        <div class="controls" role="toolbar" aria-label={context.t(key!("playback.label"))}
-            data-playing={playing.to_string()}>
-            <Button id="step-back" class="quiet square" intent={Intent::StepBack}
-                label={context.t(key!("playback.back"))}>
+        <div class="controls" role="toolbar" aria-label={context.t(key!("playback.label"))}>
+            <Button id="step-back" class="quiet" intent={Intent::StepBack} label={context.t(key!("playback.back"))}>
                 { outline_icon(Icon::Back) }
             </Button>
-            <Button id="play" class={classes!("play", play_class)} intent={Intent::Play(!playing)}
-                disabled={blocked} hint={context.t(key)}>
-                { outline_icon(icon) }<span>{ context.t(key) }</span>
-            </Button>
-            <Button id="step-forward" class="quiet square" intent={Intent::StepForward}
-                label={context.t(key!("playback.step"))} disabled={blocked}>
+            { main_button(props.main_button, context) }
+            <Button id="step-forward" class="quiet" intent={Intent::StepForward}
+                label={context.t(key!("playback.step"))} disabled={props.awaiting_answer}>
                 { outline_icon(Icon::Forward) }
             </Button>
-            { speed_picker(props.speed, props.auto_speed, context) }
-            if let Some(on) = props.manual {
-                <div class="manual-switch" title={context.t(key!("manual.switch_hint"))}>
-                    <Switch id="manual" {on} onchange={context.callback(Intent::ApplyAction(Action::Manual(!on)))}>
-                        { context.t(key!("manual.switch")) }
-                    </Switch>
-                </div>
-            }
         </div>
     }
 }
 
-fn speed_picker(current: Speed, auto_speed: bool, context: &AppContext) -> Html {
+fn main_button(button: MainButton, context: &AppContext) -> Html {
+    let (pause, replay) = (key!("playback.pause"), key!("playback.replay"));
+    let (label, icon, intent) = match button {
+        MainButton::Pause => (pause, Icon::Pause, Intent::Play(false)),
+        MainButton::Play | MainButton::Disabled => {
+            (key!("playback.play"), Icon::Play, Intent::Play(true))
+        }
+        MainButton::Replay => (replay, Icon::Replay, Intent::TogglePlay),
+    };
+    let hint = match button {
+        MainButton::Replay => key!("playback.replay_hint"),
+        _ => label,
+    };
+    html! {
+        <Button id="play" class="play" {intent} disabled={button == MainButton::Disabled}
+            label={context.t(label)} hint={context.t(hint)}>
+            { outline_icon(icon) }{ steady_label(label, [pause, replay], context.lang) }
+        </Button>
+    }
+}
+
+pub(crate) fn manual_switch(on: bool, context: &AppContext) -> Html {
+    html! {
+        <div class="manual-switch" title={context.t(key!("manual.switch_hint"))}>
+            <Switch id="manual" {on} onchange={context.callback(Intent::ApplyAction(Action::Manual(!on)))}>
+                { context.t(key!("manual.switch")) }
+            </Switch>
+        </div>
+    }
+}
+
+pub(crate) fn speed_picker(current: Speed, auto_speed: bool, context: &AppContext) -> Html {
     let onchange = context.on_intent.reform(move |event: Event| {
         let select: web_sys::HtmlSelectElement = event.target_unchecked_into();
         let index = usize::try_from(select.selected_index()).unwrap_or_default();

@@ -15,6 +15,7 @@ pub(crate) enum Priority {
     Low,
     Medium,
     High,
+    Highest,
     /// Always stays in the row.
     Pinned,
 }
@@ -25,6 +26,8 @@ pub(crate) struct RowItem {
     id: &'static str,
     priority: Priority,
     content: Html,
+    /// The menu that the item itself opens.
+    menu: Option<MenuId>,
 }
 
 impl RowItem {
@@ -33,12 +36,19 @@ impl RowItem {
             id,
             priority,
             content,
+            menu: None,
         }
+    }
+
+    /// Keeps the row's menu open around the item's own `menu`.
+    pub(crate) fn with_menu(self, menu: MenuId) -> RowItem {
+        let menu = Some(menu);
+        RowItem { menu, ..self }
     }
 }
 
 #[derive(Properties, PartialEq)]
-pub(super) struct OverflowRowProps {
+pub(crate) struct OverflowRowProps {
     pub items: Vec<RowItem>,
     pub open_menu: Option<MenuId>,
 }
@@ -46,12 +56,14 @@ pub(super) struct OverflowRowProps {
 const MENU_ID: &str = "menu";
 
 #[component]
-pub(super) fn OverflowRow(props: &OverflowRowProps) -> Html {
+pub(crate) fn OverflowRow(props: &OverflowRowProps) -> Html {
     let context = use_app_context();
     let row = use_node_ref();
     let moved = use_overflow(row.clone(), &props.items);
     let in_menu = props.items.iter().filter(|item| moved.contains(&item.id));
-    let is_menu_open = props.open_menu == Some(MenuId::Toolbar);
+    let is_menu_open = props.open_menu.is_some_and(|open| {
+        open == MenuId::Toolbar || in_menu.clone().any(|item| item.menu == Some(open))
+    });
     let toggle_menu = Intent::Menu((!is_menu_open).then_some(MenuId::Toolbar));
     let has_open_menu = props.open_menu.is_some_and(|menu| menu != MenuId::Main);
     let class = classes!("tools", has_open_menu.then_some("menu-open"));
@@ -61,7 +73,7 @@ pub(super) fn OverflowRow(props: &OverflowRowProps) -> Html {
                 <div key={item.id} class="row-item" data-item={item.id}>{ item.content.clone() }</div>
             }
             <div class="menu" data-item={MENU_ID} data-testid="tools-menu">
-                <Button id="more-tools" class="tool" intent={toggle_menu} label={context.t(key!("tools.more"))}
+                <Button id="more-tools" class="quiet more-tools" intent={toggle_menu} label={context.t(key!("tools.more"))}
                     expanded={is_menu_open}>
                     { outline_icon(Icon::More) }
                 </Button>

@@ -1,4 +1,4 @@
-//! The row below the toolbar of a cluster that has shards, queues or data centers. It chooses the
+//! The row above the stage of a cluster that has shards, queues or data centers. It chooses the
 //! key and the replicas that requests use, and adds the spare node.
 
 use quorate_core::i18n::{Lang, render, t};

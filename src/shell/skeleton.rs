@@ -18,12 +18,12 @@ pub fn Skeleton() -> Html {
         <div class="app skeleton" data-view="explore" aria-hidden="true">
             <header class="top-bar"><h1 class="brand">{ logo() }<span>{ "Quorate" }</span></h1></header>
             <main class="workspace">
-                <div class="tools" />
                 <div class="captions"><div class="hint-bar" /></div>
                 <StageView handle={StageHandle::default()} cluster={panels.cluster} selection={Selection::Nothing}
                     layout={DEFAULT_LAYOUT} picks_nodes=false reduced_motion=true />
             </main>
-            <div class="status-bar with-timeline"><div class="status-line" /><div class="timeline-bar" /></div>
+            <div class="status-bar"><div class="status-line" /></div>
+            <div class="control-bar"><div class="tools" /></div>
         </div>
     }
 }

@@ -1,44 +1,25 @@
-//! The row above the stage: the fault injection tools, the active tool's prompt and the layout
-//! switcher.
+//! The controls of the bar that inject faults and choose the layout.
 
 use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
-use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocol_api::replica_choice::ReplicaChoice;
-use quorate_session::{Intent, MenuId, PendingTool, PointerMode};
+use quorate_session::{Intent, MenuId, PendingTool, PointerMode, Session};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use yew::prelude::*;
 
-use super::overflow_row::{OverflowRow, Priority, RowItem};
-use crate::context::{Button, use_app_context};
+use super::overflow_row::{Priority, RowItem};
+use crate::context::Button;
 use crate::widgets::icons::{Icon, outline_icon};
-
-#[derive(Properties, PartialEq)]
-pub(crate) struct ToolbarProps {
-    pub pointer: PointerMode,
-    /// The actions that repair all current faults.
-    pub repairs: Vec<Action>,
-    /// The nodes selected for one side of a partition, or as the replicas of a request.
-    pub selected_nodes: NodeSet,
-    /// Present while replicas are being chosen.
-    pub replica_choice: Option<ReplicaChoice>,
-    pub node_count: usize,
-    /// The tools that act on a node or a link, each with what it would do to the selection.
-    pub tools: Vec<(PendingTool, Option<Action>)>,
-    /// The commands of the Members menu, if the protocol has it.
-    pub member_commands: Option<Vec<(LocalizedMsg, Action)>>,
-    /// The items after the tools and their prompt.
-    pub trailing: Vec<RowItem>,
-    pub open_menu: Option<MenuId>,
-}
+use crate::widgets::steady_label;
 
 /// A tool that changes what a click on the stage does.
 struct PointerTool {
     id: &'static str,
     icon: Icon,
     label: TextKey,
+    /// The label while the tool would undo its own effect on the selection.
+    reverse_label: Option<TextKey>,
     hint: TextKey,
     mode: PointerMode,
     priority: Priority,
@@ -49,6 +30,7 @@ const POINTER_TOOLS: &[PointerTool] = &[
         id: "tool-kill",
         icon: Icon::Kill,
         label: key!("stage.kill"),
+        reverse_label: Some(key!("stage.restart")),
         hint: key!("tools.kill_hint"),
         mode: PointerMode::Armed(PendingTool::Kill),
         priority: Priority::Pinned,
@@ -57,6 +39,7 @@ const POINTER_TOOLS: &[PointerTool] = &[
         id: "tool-vote-no",
         icon: Icon::VoteNo,
         label: key!("tools.vote_no"),
+        reverse_label: Some(key!("tools.vote_yes")),
         hint: key!("tools.vote_no_hint"),
         mode: PointerMode::Armed(PendingTool::VoteNo),
         priority: Priority::High,
@@ -65,22 +48,25 @@ const POINTER_TOOLS: &[PointerTool] = &[
         id: "tool-byzantine",
         icon: Icon::Mask,
         label: key!("node.equivocate"),
+        reverse_label: None,
         hint: key!("tools.equivocate_hint"),
         mode: PointerMode::Armed(PendingTool::Equivocate),
-        priority: Priority::Pinned,
+        priority: Priority::High,
     },
     PointerTool {
         id: "tool-partition",
         icon: Icon::Partition,
         label: key!("tools.partition"),
+        reverse_label: None,
         hint: key!("tools.partition_hint"),
         mode: PointerMode::Partition,
-        priority: Priority::Pinned,
+        priority: Priority::Highest,
     },
     PointerTool {
         id: "tool-cut",
         icon: Icon::Cut,
         label: key!("tools.cut"),
+        reverse_label: Some(key!("tools.heal_link")),
         hint: key!("tools.cut_hint"),
         mode: PointerMode::Armed(PendingTool::Cut),
         priority: Priority::High,
@@ -90,11 +76,12 @@ const POINTER_TOOLS: &[PointerTool] = &[
 impl PointerTool {
     /// Returns the tool's button, unless the protocol lacks the tool. Like the tool's key, the button acts
     /// on the selection if it can.
-    fn row_item(&self, props: &ToolbarProps, lang: Lang) -> Option<RowItem> {
-        let pressed = props.pointer == self.mode;
+    fn row_item(&self, session: &Session, offered: &[OfferedTool]) -> Option<RowItem> {
+        let lang = session.lang();
+        let pressed = session.active_run().pointer() == self.mode;
         let intent = match self.mode {
             PointerMode::Armed(tool) => {
-                let (_, action) = props.tools.iter().find(|(offered, _)| *offered == tool)?;
+                let (_, action) = offered.iter().find(|(offered, _)| *offered == tool)?;
                 match action {
                     _ if pressed => Intent::DisarmTool,
                     Some(action) => Intent::ApplyAction(*action),
@@ -103,74 +90,63 @@ impl PointerTool {
             }
             _ => Intent::PartitionMode(!pressed),
         };
-        let label = reversal_label(&intent).unwrap_or(self.label);
+        let labels = [self.label, self.reverse_label.unwrap_or(self.label)];
+        let label = steady_label(labels[usize::from(is_reversal(&intent))], labels, lang);
         let button = html! {
             <Button id={self.id} class="tool" {intent} {pressed} hint={t(lang, self.hint)}>
-                { outline_icon(self.icon) }<span>{ t(lang, label) }</span>
+                { outline_icon(self.icon) }{ label }
             </Button>
         };
-        let priority = if pressed {
-            Priority::Pinned
-        } else {
-            self.priority
-        };
-        Some(RowItem::new(self.id, priority, button))
+        Some(RowItem::new(self.id, self.priority, button))
     }
 }
 
-/// Returns the label of a tool that would undo its own effect on the selection.
-fn reversal_label(intent: &Intent) -> Option<TextKey> {
+/// A tool that acts on a node or a link, and what it would do to the selection.
+type OfferedTool = (PendingTool, Option<Action>);
+
+/// Returns `true` if a tool would undo its own effect on the selection.
+fn is_reversal(intent: &Intent) -> bool {
     match *intent {
-        Intent::ApplyAction(Action::Restart(_)) => Some(key!("stage.restart")),
-        Intent::ApplyAction(Action::Heal { .. }) => Some(key!("tools.heal_link")),
-        Intent::ApplyAction(action @ Action::Admin { node, .. })
-            if action == Action::vote_yes(node) =>
-        {
-            Some(key!("tools.vote_yes"))
+        Intent::ApplyAction(Action::Restart(_) | Action::Heal { .. }) => true,
+        Intent::ApplyAction(action @ Action::Admin { node, .. }) => {
+            action == Action::vote_yes(node)
         }
-        _ => None,
+        _ => false,
     }
 }
 
-#[component]
-pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
-    let lang = use_app_context().lang;
+/// Returns the controls that inject and repair faults.
+pub(crate) fn fault_tools(session: &Session) -> Vec<RowItem> {
+    let active = session.active_run();
+    let lang = session.lang();
+    let repairs = active.repairs();
+    let is_healthy = repairs.is_empty();
     let heal = html! {
-        <Button id="heal" class="tool" intent={Intent::ApplyActions(props.repairs.clone())}
-            hint={t(lang, key!("tools.heal_hint"))} disabled={props.repairs.is_empty()}>
+        <Button id="heal" class="tool" intent={Intent::ApplyActions(repairs)}
+            hint={t(lang, key!("tools.heal_hint"))} disabled={is_healthy}>
             { outline_icon(Icon::Heal) }<span>{ t(lang, key!("tools.heal")) }</span>
         </Button>
     };
     let reset = html! {
-        <Button id="reset" class="tool" intent={Intent::ResetRun} hint={t(lang, key!("settings.reset_hint"))}>
+        <Button id="reset" class="tool quiet" intent={Intent::ResetRun} hint={t(lang, key!("settings.reset_hint"))}>
             { outline_icon(Icon::Undo) }<span>{ t(lang, key!("bar.reset")) }</span>
         </Button>
     };
-    let prompt = match props.pointer {
-        PointerMode::Select => Html::default(),
-        PointerMode::Partition => partition_prompt(props, lang),
-        PointerMode::Replicas(_) => replica_prompt(props, lang),
-        PointerMode::Armed(tool) => tool_prompt(tool, lang),
-    };
+    let offered = active.offered_tools();
     let tools = POINTER_TOOLS.iter();
     let mut items: Vec<_> = tools
-        .filter_map(|tool| tool.row_item(props, lang))
+        .filter_map(|tool| tool.row_item(session, &offered))
         .collect();
-    items.extend(props.member_commands.as_ref().map(|commands| {
-        let is_open = props.open_menu == Some(MenuId::Members);
-        RowItem::new(
-            "members",
-            Priority::Pinned,
-            members_menu(commands, is_open, lang),
-        )
+    items.extend(active.member_commands().map(|commands| {
+        let is_open = session.open_menu() == Some(MenuId::Members);
+        let menu = members_menu(&commands, is_open, lang);
+        RowItem::new("members", Priority::High, menu).with_menu(MenuId::Members)
     }));
     items.extend([
-        RowItem::new("heal", Priority::Pinned, heal),
+        RowItem::new("heal", Priority::Highest, heal),
         RowItem::new("reset", Priority::Medium, reset),
-        RowItem::new("prompt", Priority::Pinned, prompt),
     ]);
-    items.extend_from_slice(&props.trailing);
-    html! { <OverflowRow {items} open_menu={props.open_menu} /> }
+    items
 }
 
 fn members_menu(commands: &[(LocalizedMsg, Action)], is_open: bool, lang: Lang) -> Html {
@@ -190,77 +166,6 @@ fn members_menu(commands: &[(LocalizedMsg, Action)], is_open: bool, lang: Lang) 
                     }
                 </div>
             }
-        </div>
-    }
-}
-
-fn partition_prompt(props: &ToolbarProps, lang: Lang) -> Html {
-    let selected = props.selected_nodes;
-    let node_count = props.node_count;
-    let is_proper_subset = (1..node_count).contains(&usize::from(selected.len()));
-    let prompt = if selected.is_empty() {
-        t(lang, key!("tools.choose_partition")).to_owned()
-    } else {
-        render(&msg!("tools.selected_nodes", nodes = selected), lang)
-    };
-    html! {
-        <div class="prompt" data-testid="partition-prompt">
-            if selected.is_empty() && props.repairs.contains(&Action::HealAll) {
-                <Button id="heal-network" intent={Intent::ApplyAction(Action::HealAll)}>
-                    { t(lang, key!("tools.heal_network")) }
-                </Button>
-            } else {
-                <Button id="partition-confirm" class="primary" intent={Intent::PartitionSelection}
-                    disabled={!is_proper_subset}>
-                    { t(lang, key!("tools.apply_partition")) }
-                </Button>
-            }
-            <span>{ prompt }</span>
-            <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>
-                { t(lang, key!("tools.cancel")) }
-            </Button>
-        </div>
-    }
-}
-
-fn replica_prompt(props: &ToolbarProps, lang: Lang) -> Html {
-    let Some(choice) = &props.replica_choice else {
-        return Html::default();
-    };
-    let chosen = props.selected_nodes;
-    let count = chosen.len();
-    let prompt = match count {
-        0 => msg!("tools.choose_replicas", quorum = choice.label()),
-        _ => msg!(
-            "tools.chosen_replicas",
-            count = count,
-            quorum = choice.verdict(chosen)
-        ),
-    };
-    html! {
-        <div class="prompt" data-testid="replica-prompt">
-            <Button id="replicas-send" class="primary" intent={Intent::SendToSelection} disabled={count == 0}>
-                { t(lang, key!("tools.send")) }
-            </Button>
-            <span>{ render(&prompt, lang) }</span>
-            <Button id="replicas-cancel" class="quiet" intent={Intent::ChooseReplicas(None)}>
-                { t(lang, key!("tools.cancel")) }
-            </Button>
-        </div>
-    }
-}
-
-fn tool_prompt(tool: PendingTool, lang: Lang) -> Html {
-    let prompt = match tool {
-        PendingTool::Kill => key!("tools.choose_node"),
-        PendingTool::VoteNo => key!("tools.choose_voter"),
-        PendingTool::Cut => key!("tools.choose_link"),
-        PendingTool::Equivocate => key!("tools.choose_liar"),
-    };
-    html! {
-        <div class="prompt" data-testid="tool-prompt">
-            <span>{ t(lang, prompt) }</span>
-            <Button id="tool-cancel" class="quiet" intent={Intent::DisarmTool}>{ t(lang, key!("tools.done")) }</Button>
         </div>
     }
 }

@@ -21,6 +21,8 @@ pub(crate) struct TopBarProps {
     pub examples: Option<Link>,
     /// The user's run is on screen, as opposed to a page of text.
     pub has_run: bool,
+    /// The name of the run. A warning takes its place.
+    pub title: Option<String>,
     pub badge: Option<Badge>,
     pub menu: Html,
     /// The cluster controls of the Explore view.
@@ -58,9 +60,12 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
                     </Button>
                 }
                 { props.children.clone() }
-                if let Some(badge) = badge {
-                    { warning_chip(badge, &context) }
-                }
+                <div class="bar-note">
+                    if let Some(badge) = badge { { warning_chip(badge, &context) } }
+                    <span class="run-title" data-testid="run-title" dir="auto" hidden={badge.is_some()}>
+                        { props.title.clone() }
+                    </span>
+                </div>
             </div>
             if let Some(Link { id, label, intent }) = props.links.search.clone() {
                 <Button {id} class="quiet square" {intent} label={context.t(label)}>

@@ -26,6 +26,7 @@ pub enum Icon {
     Pause,
     Play,
     Present,
+    Replay,
     Heal,
     Help,
     Search,
@@ -85,6 +86,7 @@ impl Icon {
             Icon::Pause => ("M9 6.5v11M15 6.5v11", ""),
             Icon::Play => ("", "M8 5.5v13l10.5-6.5z"),
             Icon::Present => ("M3 5h18v11H3zM12 16v4M8 20h8", ""),
+            Icon::Replay => ("M5 12a7.5 7.5 0 1 0 2.4-5.5L5 9M5 4.5V9h4.5", ""),
             Icon::Heal => ("M9.5 4h5v5.5H20v5h-5.5V20h-5v-5.5H4v-5h5.5z", ""),
             Icon::Help => (
                 "M12 3.5a8.5 8.5 0 1 0 0 17a8.5 8.5 0 1 0 0-17M9.6 9.7c0-3.2 4.9-3.2 4.9-.1 0 1.9-2.5 1.9-2.5 3.9M12 16.5v.1",

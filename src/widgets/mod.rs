@@ -4,7 +4,7 @@ pub mod dialog;
 pub mod icons;
 pub mod number_field;
 
-use quorate_core::i18n::{Lang, render_capitalized};
+use quorate_core::i18n::{Lang, TextKey, render_capitalized, t};
 use quorate_core::ids::Endpoint;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::SemanticColor;
@@ -48,6 +48,13 @@ fn strong(text: &str) -> Html {
             }
         }
     }
+}
+
+/// Renders the label `shown` with the width of the longer of `widest`, so that its button keeps its size
+/// when the label changes.
+pub(crate) fn steady_label(shown: TextKey, widest: [TextKey; 2], lang: Lang) -> Html {
+    let [first, second] = widest.map(|label| t(lang, label));
+    html! { <span class="steady-label" data-first={first} data-second={second}>{ t(lang, shown) }</span> }
 }
 
 /// Uses non-breaking spaces around `=`, so that `x = 7` stays on one line.

@@ -47,7 +47,7 @@ pub use input::intent::{
     RequestKind, Selection, Theme, Tool, View,
 };
 pub use modal::Modal;
-pub use player::Player;
+pub use player::{MainButton, Player};
 pub use session::{LateParts, Session, ToolRouter};
 pub use side_panel::PanelView;
 pub use startup::StartupParams;

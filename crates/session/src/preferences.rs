@@ -1,8 +1,12 @@
-//! Language, theme and motion preferences.
+//! Preferences: the language, the theme, motion and the side panel.
 
 use quorate_core::i18n::Lang;
 
-use crate::{Intent, Storage, Theme, Tool, storage};
+use crate::{Intent, StartupParams, Storage, Theme, Tool, storage};
+
+/// The values of [`storage::DETAILS_KEY`].
+const OPEN: &str = "open";
+const CLOSED: &str = "closed";
 
 pub(crate) struct Preferences {
     pub lang: Lang,
@@ -10,15 +14,19 @@ pub(crate) struct Preferences {
     saved_lang: Lang,
     pub theme: Theme,
     pub reduced_motion: bool,
+    /// The user has left the side panel of the Explore view open.
+    pub shows_details: bool,
 }
 
 impl Preferences {
-    pub(crate) fn new(lang: Lang, theme: Theme, reduced_motion: bool) -> Preferences {
+    pub(crate) fn new(params: &StartupParams) -> Preferences {
+        let details = params.storage.get(storage::DETAILS_KEY);
         Preferences {
-            lang,
-            saved_lang: lang,
-            theme,
-            reduced_motion,
+            lang: params.lang,
+            saved_lang: params.lang,
+            theme: params.theme,
+            reduced_motion: params.reduced_motion,
+            shows_details: details.as_deref() == Some(OPEN),
         }
     }
 
@@ -36,6 +44,11 @@ impl Preferences {
     pub(crate) fn set_theme(&mut self, theme: Theme, storage: &dyn Storage) {
         storage.set(storage::THEME_KEY, theme.id());
         self.theme = theme;
+    }
+
+    pub(crate) fn set_shows_details(&mut self, is_open: bool, storage: &dyn Storage) {
+        storage.set(storage::DETAILS_KEY, if is_open { OPEN } else { CLOSED });
+        self.shows_details = is_open;
     }
 
     /// The key bindings that apply in every mode.

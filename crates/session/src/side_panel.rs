@@ -91,8 +91,8 @@ mod tests {
     use super::*;
 
     const NODE: Selection = Selection::Node(NodeId(1));
-    const WIDE_SCREEN: Option<Panel> = Some(Panel::Sequence);
-    const NARROW_SCREEN: Option<Panel> = None;
+    const OPEN_BY_DEFAULT: Option<Panel> = Some(Panel::Sequence);
+    const CLOSED_BY_DEFAULT: Option<Panel> = None;
 
     fn docked(tab: Panel) -> Option<PanelView> {
         let is_docked = true;
@@ -100,12 +100,12 @@ mod tests {
     }
 
     #[test]
-    fn default_panel_is_open_only_on_wide_screens() {
+    fn default_applies_until_the_user_chooses() {
         let mut panel = SidePanel::default();
-        assert_eq!(panel.view(NODE, WIDE_SCREEN), docked(Panel::Sequence));
-        assert_eq!(panel.view(NODE, NARROW_SCREEN), None);
+        assert_eq!(panel.view(NODE, OPEN_BY_DEFAULT), docked(Panel::Sequence));
+        assert_eq!(panel.view(NODE, CLOSED_BY_DEFAULT), None);
         panel.close();
-        assert_eq!(panel.view(NODE, WIDE_SCREEN), None);
+        assert_eq!(panel.view(NODE, OPEN_BY_DEFAULT), None);
     }
 
     #[test]
@@ -113,12 +113,15 @@ mod tests {
         let mut panel = SidePanel::default();
         panel.open(Panel::Settings);
         panel.follow_selection(true);
-        assert_eq!(panel.view(NODE, WIDE_SCREEN), docked(Panel::Inspect));
+        assert_eq!(panel.view(NODE, OPEN_BY_DEFAULT), docked(Panel::Inspect));
         for selection in [Selection::Nothing, Selection::Nodes(NodeSet::all(2))] {
-            assert_eq!(panel.view(selection, WIDE_SCREEN), docked(Panel::Settings));
+            assert_eq!(
+                panel.view(selection, OPEN_BY_DEFAULT),
+                docked(Panel::Settings)
+            );
         }
         panel.open(Panel::Sequence);
-        assert_eq!(panel.view(NODE, WIDE_SCREEN), docked(Panel::Sequence));
+        assert_eq!(panel.view(NODE, OPEN_BY_DEFAULT), docked(Panel::Sequence));
     }
 
     #[test]
@@ -130,6 +133,6 @@ mod tests {
             tab: Panel::Inspect,
             is_docked: false,
         };
-        assert_eq!(panel.view(NODE, WIDE_SCREEN), Some(floating));
+        assert_eq!(panel.view(NODE, OPEN_BY_DEFAULT), Some(floating));
     }
 }

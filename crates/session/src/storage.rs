@@ -13,6 +13,8 @@ pub const LANGUAGE_KEY: &str = "quorate-lang";
 pub(crate) const PUBLIC_URL_KEY: &str = "quorate-public-url";
 /// Key of the layout that the user last chose in a sandbox.
 pub(crate) const LAYOUT_KEY: &str = "quorate-layout";
+/// Key that says whether the user has left the side panel of the Explore view open.
+pub(crate) const DETAILS_KEY: &str = "quorate-details";
 pub const THEME_KEY: &str = "quorate-theme";
 /// Key that is present once the user has dismissed the hints.
 pub(crate) const HINTS_DISMISSED_KEY: &str = "quorate-hints-dismissed";

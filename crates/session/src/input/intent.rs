@@ -215,6 +215,7 @@ pub enum Intent {
     ApplyActions(Vec<Action>),
     /// For a key. A button sends what its label says, since the run may have stopped by itself after the
     /// label was drawn.
+    /// Does what the [main button](crate::MainButton) says.
     TogglePlay,
     /// Starts (`true`) or pauses playback.
     Play(bool),

@@ -97,13 +97,18 @@ impl Playback {
         active.update_in_flight();
     }
 
-    /// Returns `true` if [`Self::advance`] would not move time, and the panels have caught up.
-    pub(crate) fn is_at_rest(&self, active: &ActiveRun) -> bool {
+    /// Returns `true` if [`Self::advance`] would move time.
+    pub(crate) fn can_move(&self, active: &ActiveRun) -> bool {
         let SpeedControl { speed, automatic } = self.speed_control;
         let skips_idle_time = is_manual(active) || automatic && speed != Speed::Max;
+        !skips_idle_time || has_more_to_play(active)
+    }
+
+    /// Returns `true` if time cannot move, and the panels have caught up.
+    pub(crate) fn is_at_rest(&self, active: &ActiveRun) -> bool {
         let is_shown = active.panels().revision == active.run().revision()
             && active.inspector_time() == active.now();
-        skips_idle_time && is_shown && !has_more_to_play(active) && !active.may_hold()
+        is_shown && !self.can_move(active) && !active.may_hold()
     }
 
     /// Returns `true` if the panels may be updated again.

@@ -9,6 +9,7 @@ mod cursor;
 mod edit;
 mod frame;
 mod keys;
+mod main_button;
 mod replay;
 mod replicas;
 mod runs;
@@ -46,6 +47,7 @@ use crate::{
     ActiveRun, BrowserEffect, Clock, DecodeGbk, MenuId, Modal, Panel, RunId, StartupParams,
     Storage, Theme, View,
 };
+pub use main_button::MainButton;
 
 /// Plays runs, applies the user's actions to them, and holds the state of the panels and dialogs.
 pub struct Player {
@@ -102,7 +104,7 @@ impl Player {
             hint: None,
             playback: Playback::default(),
             presentation: Presentation::default(),
-            preferences: Preferences::new(params.lang, params.theme, params.reduced_motion),
+            preferences: Preferences::new(params),
             search: SearchController::default(),
             job_ids: JobIds::default(),
             files: FileState::default(),
@@ -192,8 +194,8 @@ impl Player {
     }
 
     /// Returns the tab and placement of the side panel, or `None` if it is closed. The panel is open
-    /// by default in a presentation and, on a wide screen, in the Explore view, unless a second
-    /// stage or the extension needs the room.
+    /// by default in a presentation, and in the Explore view of a wide screen if the user has left it
+    /// open, unless a second stage or the extension needs the room.
     pub fn panel_view(&self, is_wide_screen: bool) -> Option<PanelView> {
         let active = &self.active_run;
         let place = active.constraints().chrome.panel;
@@ -208,7 +210,7 @@ impl Player {
         let has_room = place == PanelPlace::Column && active.second().is_none();
         let is_open_by_default = match self.view {
             View::Guided => false,
-            View::Explore => has_room && is_wide_screen,
+            View::Explore => has_room && is_wide_screen && self.preferences.shows_details,
             // A load test has too many lanes and messages to be read from a distance.
             View::Present => has_room && !active.run().is_load_test(),
         };

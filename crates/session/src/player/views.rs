@@ -5,7 +5,7 @@ use quorate_core::{key, msg};
 
 use super::Player;
 use crate::playback::presentation::Presentation;
-use crate::{BrowserEffect, Hidden, Modal, View};
+use crate::{BrowserEffect, Hidden, Modal, Panel, View};
 
 impl Player {
     /// Switches the view at the user's request.
@@ -51,6 +51,23 @@ impl Player {
     pub fn leave_guided_view(&mut self) {
         if self.view == View::Guided {
             self.enter_view(View::Explore);
+        }
+    }
+
+    /// Opens a tab of the side panel, or closes the panel, at the user's request.
+    pub(crate) fn choose_panel(&mut self, tab: Option<Panel>) {
+        if tab.is_none() && self.side_panel.shows(self.active_run.inspected()) {
+            self.active_run.clear_selection();
+        }
+        match (tab, self.view) {
+            (Some(tab), _) => self.side_panel.open(tab),
+            // A presentation has no tabs with which to get the sequence diagram back.
+            (None, View::Present) => self.side_panel.reset(),
+            (None, View::Guided | View::Explore) => self.side_panel.close(),
+        }
+        if self.view == View::Explore && !matches!(tab, Some(Panel::Extension(..))) {
+            self.preferences
+                .set_shows_details(tab.is_some(), &*self.storage);
         }
     }
 

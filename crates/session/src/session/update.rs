@@ -14,7 +14,7 @@ use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
 use crate::{
     BrowserEffect, ComparisonSide, Intent, Modal, PointerMode, RequestKind, Seek, Selection,
-    ToastKind, Tool, View,
+    ToastKind, Tool,
 };
 
 impl Session {
@@ -159,7 +159,7 @@ impl Session {
             Intent::Undo => player.undo()?,
             Intent::Redo => player.redo()?,
 
-            Intent::TogglePlay => active.set_playing(!active.is_playing()),
+            Intent::TogglePlay => player.press_main_button(),
             Intent::Play(playing) => active.set_playing(playing),
             Intent::Speed(speed) => player.playback.speed_control.speed = speed,
             Intent::AutoSpeed(automatic) => player.playback.speed_control.automatic = automatic,
@@ -186,17 +186,7 @@ impl Session {
             Intent::ShowRequest(id) => active.show_request(id)?,
             Intent::ReturnToPresent => active.return_to_present(),
             Intent::View(view) => player.switch_view(view),
-            Intent::Panel(Some(tab)) => player.side_panel.open(tab),
-            Intent::Panel(None) => {
-                if player.side_panel.shows(active.inspected()) {
-                    active.clear_selection();
-                }
-                // A presentation has no tabs with which to get the sequence diagram back.
-                match player.view {
-                    View::Present => player.side_panel.reset(),
-                    View::Guided | View::Explore => player.side_panel.close(),
-                }
-            }
+            Intent::Panel(tab) => player.choose_panel(tab),
             Intent::Menu(menu) => player.open_menu = menu,
             Intent::Blackout(blacked_out) => player.presentation.blacked_out = blacked_out,
             Intent::CloseHelp => {

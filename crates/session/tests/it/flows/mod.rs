@@ -4,6 +4,7 @@
 mod audience;
 mod chosen_replicas;
 mod comparison;
+mod control_bar;
 mod demo;
 mod document;
 mod files;

@@ -1,0 +1,51 @@
+//! The main button of playback. A run keeps playing while it waits for the user, so the button tells
+//! by what can move.
+
+use super::Player;
+use crate::{Seek, View};
+
+/// What the main button, and the space bar, would do.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum MainButton {
+    Pause,
+    Play,
+    /// Nothing is left to play. It plays again from the last request.
+    Replay,
+    /// There is nothing to play, or a question waits for its answer.
+    Disabled,
+}
+
+impl Player {
+    pub fn main_button(&self) -> MainButton {
+        let active = &self.active_run;
+        let is_free = self.view != View::Guided && active.constraints().leaves_user_free();
+        // The extension may have a meaning of its own for Play, such as the next caption.
+        let can_move = self.tour().is_some()
+            || self.playback.can_move(active)
+            || !is_free && !active.is_playing();
+        if active.is_asking() {
+            MainButton::Disabled
+        } else if can_move && active.is_playing() {
+            MainButton::Pause
+        } else if can_move {
+            MainButton::Play
+        } else if is_free && self.last_request_step().is_some() {
+            MainButton::Replay
+        } else {
+            MainButton::Disabled
+        }
+    }
+
+    pub(crate) fn press_main_button(&mut self) {
+        let replays = self.main_button() == MainButton::Replay;
+        if let Some(step) = self.last_request_step().filter(|_| replays) {
+            self.active_run.seek(Seek::Step(step));
+        }
+        self.active_run.set_playing(!self.active_run.is_playing());
+    }
+
+    fn last_request_step(&self) -> Option<u64> {
+        let request = self.active_run.run().requests().next_back()?;
+        Some(request.invoke_step)
+    }
+}

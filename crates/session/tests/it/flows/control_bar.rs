@@ -1,0 +1,76 @@
+//! The bar below the stage: its main button, its timeline and Details.
+
+use quorate_core::ids::ClientId;
+use quorate_session::{Intent, MainButton, Panel, Session};
+use quorate_view::pace::horizon;
+
+use super::user::{TestUser, open_with_query};
+
+const WRITE: Intent = Intent::Write(ClientId(0));
+const WIDE_SCREEN: bool = true;
+
+fn wait_for_rest(user: &mut TestUser) {
+    user.wait_for("the last frame", |session| !session.is_busy());
+}
+
+#[test]
+fn main_button_says_pause_only_while_something_can_move() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    assert_eq!(user.session.main_button(), MainButton::Disabled);
+    user.dispatch(WRITE);
+    assert_eq!(user.session.main_button(), MainButton::Pause);
+    user.dispatch(Intent::TogglePlay);
+    assert_eq!(user.session.main_button(), MainButton::Play);
+    user.dispatch(Intent::TogglePlay);
+    wait_for_rest(&mut user);
+    assert_eq!(user.session.main_button(), MainButton::Replay);
+}
+
+#[test]
+fn replay_plays_the_last_request_again() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    for _ in 0..2 {
+        user.dispatch(WRITE);
+        wait_for_rest(&mut user);
+    }
+    let hash = user.hash();
+    user.press_keys(&[" "]);
+    assert_eq!(user.session.active_run().run().requests().count(), 1);
+    assert_eq!(user.session.main_button(), MainButton::Pause);
+    wait_for_rest(&mut user);
+    assert_eq!(user.hash(), hash);
+    assert_eq!(user.session.active_run().panels().branches.len(), 1);
+}
+
+#[test]
+fn timeline_keeps_its_scale_during_a_request() {
+    let reach = |session: &Session| horizon(session.active_run().run());
+    for protocol in ["vote", "register", "raft", "paxos", "pbft"] {
+        let mut user = open_with_query(&[("view", "explore")]);
+        user.dispatch(Intent::OpenSandbox(protocol));
+        for _ in 0..3 {
+            user.dispatch(WRITE);
+            user.wait_ms(20.0);
+            let expected = reach(&user.session);
+            user.wait_for("the answer", |session| {
+                assert_eq!(reach(session), expected, "{protocol}");
+                let mut requests = session.active_run().run().requests();
+                requests.all(|request| request.answered.is_some())
+            });
+            assert!(user.now() <= expected, "{protocol}");
+        }
+    }
+}
+
+#[test]
+fn details_are_closed_on_a_first_visit_and_remember_their_state() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    assert_eq!(user.session.panel_view(WIDE_SCREEN), None);
+    for tab in [Some(Panel::Sequence), None] {
+        user.dispatch(Intent::Panel(tab));
+        let next_visit = user.open_tab(&[]).session;
+        let panel = next_visit.panel_view(WIDE_SCREEN);
+        assert_eq!(panel.map(|panel| panel.tab), tab);
+        assert_eq!(next_visit.panel_view(!WIDE_SCREEN), None);
+    }
+}

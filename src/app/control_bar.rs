@@ -1,0 +1,136 @@
+//! The one bar below the stage: faults, playback, the layouts and Details.
+//!
+//! What it holds depends only on the view and the protocol, and each control keeps its width, so nothing
+//! moves under the pointer.
+
+use quorate_core::key;
+use quorate_session::{ComparisonSide, Intent, Panel, Tool, View};
+use yew::prelude::*;
+
+use super::App;
+use crate::context::Button;
+use crate::shell::{
+    OverflowRow, PlaybackControls, Priority, RowItem, fault_tools, layout_switcher, manual_switch,
+    speed_picker,
+};
+use crate::timeline::TimelineView;
+use crate::widgets::icons::{Icon, outline_icon};
+
+impl App {
+    /// Renders the bar, unless the view has its controls elsewhere or must not have any yet.
+    pub(super) fn control_bar(&self) -> Option<Html> {
+        let session = &self.session;
+        (session.view() != View::Present && !session.is_holding_link())
+            .then(|| html! { <div class="control-bar">{ self.control_row() }</div> })
+    }
+
+    /// Renders the controls. A lesson has only those of playback.
+    pub(super) fn control_row(&self) -> Html {
+        let session = &self.session;
+        let items = match session.view() {
+            View::Guided => self.playback_items(),
+            View::Explore | View::Present => [
+                fault_tools(session),
+                self.playback_items(),
+                self.view_items(),
+            ]
+            .concat(),
+        };
+        html! { <OverflowRow {items} open_menu={session.open_menu()} /> }
+    }
+
+    pub(super) fn playback_controls(&self) -> Html {
+        let session = &self.session;
+        html! {
+            <PlaybackControls main_button={session.main_button()} awaiting_answer={session.active_run().is_asking()} />
+        }
+    }
+
+    fn playback_items(&self) -> Vec<RowItem> {
+        let context = self.context();
+        let control = self.session.speed_control();
+        let speed = speed_picker(control.speed, control.automatic, &context);
+        let mut items = vec![RowItem::new(
+            "playback",
+            Priority::Pinned,
+            self.playback_controls(),
+        )];
+        if self.session.view() != View::Present {
+            items.push(RowItem::new("time", Priority::Pinned, self.timeline_bar()));
+        }
+        items.push(RowItem::new("speed", Priority::Low, speed));
+        if self.offers_manual_mode() {
+            let switch = manual_switch(self.manual_view().is_some(), &context);
+            items.push(RowItem::new("manual", Priority::Medium, switch));
+        }
+        items
+    }
+
+    /// Renders the time slider. The button that lists the branches takes its room from the slider.
+    fn timeline_bar(&self) -> Html {
+        let panels = self.session.active_run().panels();
+        let context = self.context();
+        let branch_count = panels.branches.len();
+        html! {
+            <div class="timeline-bar">
+                // A lesson has no Details, which is where the clock is otherwise.
+                if self.session.view() == View::Guided { { self.clock() } }
+                <TimelineView handle={self.timeline.clone()} now={panels.position.at} end={panels.end.at} />
+                if branch_count > 1 {
+                    <Button id="branches" class="quiet" intent={Intent::OpenTool(Tool::Branches)}
+                        hint={context.t(key!("playback.branches"))}>
+                        { outline_icon(Icon::Branches) }
+                        <span class="sr-only">{ context.t(key!("branches.title")) }</span>
+                        <span class="pill accent">{ branch_count }</span>
+                    </Button>
+                }
+            </div>
+        }
+    }
+
+    /// Renders the element into which the animation loop writes the simulated time.
+    pub(super) fn clock(&self) -> Html {
+        html! { <span class="clock" data-testid="clock" ref={self.clock.clone()} /> }
+    }
+
+    fn view_items(&self) -> Vec<RowItem> {
+        let context = self.context();
+        let active = self.session.active_run();
+        let cluster = &active.on_side(ComparisonSide::First).panels().cluster;
+        let layouts = layout_switcher(
+            active.layout(),
+            self.is_layout_fallback,
+            cluster.layouts(),
+            context.lang,
+        );
+        let legend = html! {
+            <Button id="legend" class="tool quiet" intent={Intent::OpenTool(Tool::Legend)}
+                hint={context.t(key!("legend.title"))}>
+                { outline_icon(Icon::Help) }<span>{ context.t(key!("legend.open")) }</span>
+            </Button>
+        };
+        let mut items = vec![
+            RowItem::new("legend", Priority::Low, legend),
+            RowItem::new("layouts", Priority::Medium, layouts),
+        ];
+        if self.session.view() == View::Explore {
+            items.push(RowItem::new(
+                "details",
+                Priority::Pinned,
+                self.details_button(),
+            ));
+        }
+        items
+    }
+
+    fn details_button(&self) -> Html {
+        let context = self.context();
+        let is_open = self.panel_view().is_some_and(|panel| panel.is_docked);
+        html! {
+            <Button id="panel-open" class="tool" expanded={is_open} hint={context.t(key!("panel.details_hint"))}
+                intent={Intent::Panel((!is_open).then_some(Panel::Sequence))}>
+                { outline_icon(Icon::SidePanel) }<span>{ context.t(key!("panel.details")) }</span>
+            </Button>
+        }
+    }
+}

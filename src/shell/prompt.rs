@@ -1,0 +1,90 @@
+//! What to do next with the armed tool.
+
+use quorate_core::i18n::{Lang, render, t};
+use quorate_core::ids::NodeSet;
+use quorate_core::{key, msg};
+use quorate_protocol_api::replica_choice::ReplicaChoice;
+use quorate_session::{ActiveRun, Intent, PendingTool, PointerMode};
+use quorate_sim::action::Action;
+use yew::prelude::*;
+
+use crate::context::Button;
+
+pub(crate) fn prompt(active: &ActiveRun, lang: Lang) -> Option<Html> {
+    Some(match active.pointer() {
+        PointerMode::Select => return None,
+        PointerMode::Partition => partition_prompt(active, lang),
+        PointerMode::Replicas(draft) => {
+            let choice = active.replica_choice(draft).ok()?;
+            replica_prompt(&choice, active.selection().nodes(), lang)
+        }
+        PointerMode::Armed(tool) => tool_prompt(tool, lang),
+    })
+}
+
+fn partition_prompt(active: &ActiveRun, lang: Lang) -> Html {
+    let selected = active.selection().nodes();
+    let node_count = active.focused().panels().cluster.nodes.len();
+    let is_proper_subset = (1..node_count).contains(&usize::from(selected.len()));
+    let prompt = if selected.is_empty() {
+        t(lang, key!("tools.choose_partition")).to_owned()
+    } else {
+        render(&msg!("tools.selected_nodes", nodes = selected), lang)
+    };
+    html! {
+        <div class="prompt" data-testid="partition-prompt">
+            if selected.is_empty() && active.repairs().contains(&Action::HealAll) {
+                <Button id="heal-network" intent={Intent::ApplyAction(Action::HealAll)}>
+                    { t(lang, key!("tools.heal_network")) }
+                </Button>
+            } else {
+                <Button id="partition-confirm" class="primary" intent={Intent::PartitionSelection}
+                    disabled={!is_proper_subset}>
+                    { t(lang, key!("tools.apply_partition")) }
+                </Button>
+            }
+            <span>{ prompt }</span>
+            <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>
+                { t(lang, key!("tools.cancel")) }
+            </Button>
+        </div>
+    }
+}
+
+fn replica_prompt(choice: &ReplicaChoice, chosen: NodeSet, lang: Lang) -> Html {
+    let count = chosen.len();
+    let prompt = match count {
+        0 => msg!("tools.choose_replicas", quorum = choice.label()),
+        _ => msg!(
+            "tools.chosen_replicas",
+            count = count,
+            quorum = choice.verdict(chosen)
+        ),
+    };
+    html! {
+        <div class="prompt" data-testid="replica-prompt">
+            <Button id="replicas-send" class="primary" intent={Intent::SendToSelection} disabled={count == 0}>
+                { t(lang, key!("tools.send")) }
+            </Button>
+            <span>{ render(&prompt, lang) }</span>
+            <Button id="replicas-cancel" class="quiet" intent={Intent::ChooseReplicas(None)}>
+                { t(lang, key!("tools.cancel")) }
+            </Button>
+        </div>
+    }
+}
+
+fn tool_prompt(tool: PendingTool, lang: Lang) -> Html {
+    let prompt = match tool {
+        PendingTool::Kill => key!("tools.choose_node"),
+        PendingTool::VoteNo => key!("tools.choose_voter"),
+        PendingTool::Cut => key!("tools.choose_link"),
+        PendingTool::Equivocate => key!("tools.choose_liar"),
+    };
+    html! {
+        <div class="prompt" data-testid="tool-prompt">
+            <span>{ t(lang, prompt) }</span>
+            <Button id="tool-cancel" class="quiet" intent={Intent::DisarmTool}>{ t(lang, key!("tools.done")) }</Button>
+        </div>
+    }
+}
