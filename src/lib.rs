@@ -16,10 +16,11 @@
 //!   `data-branch` and `data-playing`.
 //! - `stage`: has `data-components` (partition components, such as `1 2 3|4 5`) and `data-faults`.
 //!   Contains `client-A`… and `node-1`…, whose `data-status` is `up`, `paused` or `down`.
-//! - `status-line`: the status line. `data-kind` is `idle`, `working`, `committed`, `blocked`,
+//! - `status-line`: the sentence. `data-kind` is `idle`, `working`, `committed`, `blocked`,
 //!   `timed_out`, `violated`, `lost`, or `quiz` while a quiz question is open. Contains `status-headline` and
-//!   `status-body`, `second-headline` and `second-body` if there are two lines, and `status-detail`.
-//! - `requests`: the row of requests in the status line. Contains each `request`, and `requests-folded`.
+//!   `status-body`, `second-headline` and `second-body` if there are two clauses, and `status-detail`.
+//! - `full-status`: in the docked side panel, or behind `status-why`. Contains `full-headline` and `full-body`
+//!   for each line, `full-advice`, and `requests` with each `request` and `requests-folded`.
 //! - `sequence-row`: a row of the sequence diagram. `data-kind` is `message`, `reply`, `decision`,
 //!   `shortfall`, `network` or `note`, `data-fold` is `closed` or `open` if it stands for a story, and
 //!   `data-lost` counts its lost messages.

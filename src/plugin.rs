@@ -58,7 +58,7 @@ pub enum Slot {
     NodeActions(NodeId),
     /// A note under the cluster's parameters, in the Settings tab.
     ClusterNote,
-    /// The status lines, or the caption of a presentation.
+    /// The sentence, or the caption of a presentation.
     Status,
     /// The position in a presentation.
     StepCounter,
@@ -79,7 +79,7 @@ pub struct Links {
     /// Prepared runs, offered in the Explore view.
     pub examples: Option<Link>,
     pub search: Option<Link>,
-    /// Offered by the last hint.
+    /// Offered by the last suggestion.
     pub first_lesson: Option<Link>,
 }
 

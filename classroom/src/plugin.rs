@@ -46,7 +46,7 @@ pub fn links() -> Links {
         }),
         first_lesson: Some(Link {
             id: "hint-lesson",
-            label: key!("hint.lesson.open"),
+            label: key!("suggestion.lesson.open"),
             intent: LearnIntent::GoTo(StepIndex::default()).into(),
         }),
     }

@@ -291,7 +291,7 @@ impl App {
         parent.last_posted.status = signature;
     }
 
-    /// Renders the embedded layout: stage, status line and clock.
+    /// Renders the embedded layout: sentence, stage and playback controls.
     pub(super) fn render_embedded(&self) -> Html {
         let link = UrlFragment::without_query(&crash::recovery_link());
         let run = self.run_attributes();
@@ -303,9 +303,10 @@ impl App {
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
                 <main class="workspace" id="stage-area" tabindex="-1">
                     { self.caption_area() }
+                    { self.sentence_area() }
                     { self.slot(Slot::Stage, self.stages()) }
                 </main>
-                { self.status_bar() }
+                { self.presentation_footer() }
                 <footer class="embed-foot">
                     if session.view() != View::Present && !session.is_holding_link() { { self.playback_controls() } }
                     { self.clock() }

@@ -18,8 +18,8 @@ mod listen;
 mod manual;
 mod presentation;
 mod reload;
+mod sentence;
 mod side_panel;
-mod status_bar;
 mod view;
 
 use std::collections::BTreeMap;

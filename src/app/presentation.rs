@@ -13,7 +13,6 @@ use yew::prelude::*;
 use super::{App, Msg};
 use crate::context::Button;
 use crate::plugin::Slot;
-use crate::shell::toast_view;
 use crate::widgets::non_breaking;
 
 /// Presentation state, reset whenever the view changes.
@@ -79,15 +78,7 @@ impl App {
 
     /// Renders text for the audience in place of the status.
     pub fn presented_text(&self, test_id: &'static str, text: Html) -> Html {
-        let toast = self.session.toasts().latest();
-        html! {
-            <div class={classes!("status-line", toast.map(|_| "with-toast"))}>
-                <div class="status-text">
-                    <p class="status-main slide-text" dir="auto" aria-live="polite" data-testid={test_id}>{ text }</p>
-                    { toast_view(toast, &self.context()) }
-                </div>
-            </div>
-        }
+        html! { <p class="slide-text" dir="auto" aria-live="polite" data-testid={test_id}><span>{ text }</span></p> }
     }
 
     /// Renders the corner beside the status. It has the cluster's controls in a sandbox. Otherwise it

@@ -58,6 +58,7 @@ impl App {
         let is_part_of_scene = place == PanelPlace::Prepared(Some(tab))
             || (self.session.view() == View::Present && tab == Panel::Sequence);
         let id = tab_id(tab);
+        let side = self.session.active_run().selected_side();
         html! {
             <aside class="side-panel" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.label"))}>
                 <div key="head" class={classes!("side-panel-head", (!has_tabs).then_some("no-tabs"))}
@@ -73,6 +74,9 @@ impl App {
                     aria-labelledby={has_tabs.then(|| format!("tab-{id}"))}>
                     { content }
                 </div>
+                <key="status">
+                    if has_tabs && self.is_panel_docked() { { self.full_status(side) } }
+                </>
                 if has_tabs {
                     <p key="foot" class="side-panel-foot">{ t(lang, key!("stage.time")) }{ self.clock() }</p>
                 }

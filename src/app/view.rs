@@ -10,7 +10,7 @@ use super::App;
 use super::compare::describe_differences;
 use crate::context::{AppContext, Button};
 use crate::plugin::Slot;
-use crate::shell::{hint_bar, prompt, replica_bar};
+use crate::shell::replica_bar;
 use crate::stage::compare::SideScope;
 use crate::stage::{ClientRequests, StageView};
 
@@ -72,13 +72,14 @@ impl App {
                     hidden={replaces_run}>
                     { replica_bar(session, &self.context()) }
                     { self.caption_area() }
+                    if !replaces_run { { self.sentence_area() } }
                     { self.slot(Slot::Stage, self.stages()) }
                     { self.late(|tools| tools.panels) }
                 </main>
                 if replaces_run {
                     { self.slot(Slot::Page, Html::default()) }
                 } else {
-                    { self.status_bar() }
+                    { self.presentation_footer() }
                     { self.control_bar() }
                 }
                 <p class="sr-only" aria-live="polite" data-testid="live-status">{ &self.live_status.text }</p>
@@ -145,6 +146,7 @@ impl App {
                             pressed={side == active.selected_side()}>
                             { name }
                         </Button>
+                        <div>if session.view() != View::Present { { self.sentence(side) } }</div>
                         { self.render_stage(side) }
                     </section>
                 </SideScope>
@@ -188,6 +190,10 @@ impl App {
                 .filter(|_| side == active.selected_side()),
             are_transient: session.view() == View::Present,
         });
+        let timeout = active.hold().and_then(|hold| hold.timeout);
+        let held_client = timeout
+            .map(|(client, _)| client)
+            .filter(|_| !active.can_return_to_present());
         let has_unused_clients = has_buttons && session.is_user_in_control();
         // The layout switcher describes the first of two stages.
         let on_fallback = (side == ComparisonSide::First).then(|| self.on_layout_fallback.clone());
@@ -198,7 +204,7 @@ impl App {
                 has_action_bar={self.parent.is_some()} selected_key={active.selected_key()}
                 has_tool={active.pointer().armed().is_some()} played_node={chrome.played_node}
                 incoming_message={chrome.incoming_message} fade={session.stage_fade()} paused={!active.is_playing()}
-                reduced_motion={session.reduced_motion()}
+                reduced_motion={session.reduced_motion()} {held_client}
                 overlay={self.slot(Slot::StageOverlay, Html::default())} />
         }
     }
@@ -242,14 +248,9 @@ impl App {
             Slot::Captions,
             html! { <>{ self.tour_bar() }{ self.file_caption() }{ self.search_caption() }</> },
         );
-        let hint = self
-            .session
-            .hint()
-            .map(|hint| hint_bar(hint, self.links.first_lesson.as_ref(), &self.context()));
-        let hint = prompt(self.session.active_run(), self.session.lang()).or(hint);
         let notice = self.held_link_notice();
         html! {
-            <div class="captions" role="group" tabindex="0" aria-label={label}>{ captions }{ hint }{ notice }</div>
+            <div class="captions" role="group" tabindex="0" aria-label={label}>{ captions }{ notice }</div>
         }
     }
 }

@@ -1,9 +1,8 @@
-//! The frame around the stage: the top bar, the status and the bar of controls.
+//! The frame around the stage: the top bar, the sentence and the bar of controls.
 
 mod cluster_controls;
 mod controls;
-mod hint_bar;
-mod hold_notice;
+mod full_status;
 mod logo;
 mod menu;
 mod overflow_row;
@@ -11,17 +10,15 @@ mod prompt;
 mod replay_progress;
 mod replica_bar;
 pub(crate) mod request_row;
-mod rewind_notice;
+mod sentence;
 pub mod skeleton;
-pub mod status_line;
 mod tab_list;
 mod toolbar;
 mod top_bar;
 
 pub(crate) use cluster_controls::ClusterControls;
 pub(crate) use controls::{PlaybackControls, clock_text, manual_switch, speed_picker};
-pub(crate) use hint_bar::hint_bar;
-pub(crate) use hold_notice::HoldNotice;
+pub use full_status::{FullStatus, status_announcement};
 pub use logo::{logo, mini_gauge};
 pub(crate) use menu::Menu;
 pub use menu::menu_item;
@@ -29,9 +26,7 @@ pub(crate) use overflow_row::{OverflowRow, Priority, RowItem};
 pub(crate) use prompt::prompt;
 pub(crate) use replay_progress::replay_progress;
 pub(crate) use replica_bar::{has_replica_bar, replica_bar};
-pub(crate) use rewind_notice::RewindNotice;
-pub use status_line::StatusLineView;
-pub use status_line::{sentence_separator, status_announcement, toast_view};
+pub use sentence::{SentenceView, sentence_separator, toast_view};
 pub(crate) use tab_list::{TabList, tab_id};
 pub(crate) use toolbar::{fault_tools, layout_switcher};
 pub(crate) use top_bar::TopBar;

@@ -18,11 +18,10 @@ pub fn Skeleton() -> Html {
         <div class="app skeleton" data-view="explore" aria-hidden="true">
             <header class="top-bar"><h1 class="brand">{ logo() }<span>{ "Quorate" }</span></h1></header>
             <main class="workspace">
-                <div class="captions"><div class="hint-bar" /></div>
+                <div class="sentence-area" />
                 <StageView handle={StageHandle::default()} cluster={panels.cluster} selection={Selection::Nothing}
                     layout={DEFAULT_LAYOUT} picks_nodes=false reduced_motion=true />
             </main>
-            <div class="status-bar"><div class="status-line" /></div>
             <div class="control-bar"><div class="tools" /></div>
         </div>
     }

@@ -256,7 +256,7 @@ fn is_on_button(event: &PointerEvent) -> bool {
         .and_then(|target| target.dyn_into::<Element>().ok())
         .and_then(|target| {
             target
-                .closest(".node-action-bar, .client-buttons, .conversation")
+                .closest(".node-action-bar, .client-buttons, .conversation, .time-out")
                 .ok()
                 .flatten()
         })

@@ -21,6 +21,7 @@ pub mod measure;
 mod painter;
 
 mod svg;
+mod time_out_button;
 mod view;
 
 pub(crate) use aria_labels::{client_aria_label, node_aria_label};

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::render;
-use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::msg;
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::Key;
+use quorate_core::{key, msg};
 use quorate_render::layout::StageLayout;
 use quorate_render::stage::{
     Focus, Foreground, GroupKind, NetworkView, conversation, draw_cluster,
@@ -27,6 +27,7 @@ use super::handlers::StageHandlers;
 use super::hooks::{use_layout, use_painter};
 use super::measure::use_size;
 use super::svg::ShapeGroups;
+use super::time_out_button::TimeOutButton;
 use crate::context::use_app_context;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -62,6 +63,9 @@ pub struct StageViewProps {
     /// In manual mode, offers the selected node's waiting messages and timers.
     #[prop_or_default]
     pub has_conversation: bool,
+    /// The client whose request can only time out, unless the user repairs something.
+    #[prop_or_default]
+    pub held_client: Option<ClientId>,
     /// Offers actions for the selected node, in place of the inspector.
     #[prop_or_default]
     pub has_action_bar: bool,
@@ -121,6 +125,11 @@ pub fn StageView(props: &StageViewProps) -> Html {
         }
         _ => Vec::new(),
     };
+    let time_out = props.held_client.and_then(|client| {
+        let drawn = link_groups.iter().chain(groups.iter());
+        let label = context.t(key!("hold.time_out"));
+        conversation::place_beside_client(client, label, &stage_layout, drawn)
+    });
 
     let handlers = StageHandlers {
         wrapper: wrapper.clone(),
@@ -199,6 +208,9 @@ pub fn StageView(props: &StageViewProps) -> Html {
             </svg>
             <key="former">{ former_picture }</>
             <key="controls">{ controls(props, &stage_layout, selected_node) }</>
+            <key="time-out">
+                if let Some(bounds) = time_out { <TimeOutButton {bounds} scale={stage_layout.viewport.scale} /> }
+            </>
             <key="conversation">
                 if !targets.is_empty() {
                     <Conversation {targets} scale={stage_layout.viewport.scale} />

@@ -55,9 +55,9 @@ async fn expect_tallies(labels: &[&str]) {
     }
 }
 
-/// Waits for a hint, presses the button that it names, and clicks `nodes`.
-async fn follow_hint(text: &str, button: &str, nodes: &[u8]) {
-    find_text("hint", text).await;
+/// Waits for a suggestion, presses the button that it names, and clicks `nodes`.
+async fn follow_suggestion(text: &str, button: &str, nodes: &[u8]) {
+    find_text("status-detail", text).await;
     click(button).await;
     for node in nodes {
         click_node(*node).await;
@@ -65,31 +65,26 @@ async fn follow_hint(text: &str, button: &str, nodes: &[u8]) {
 }
 
 #[wasm_bindgen_test]
-async fn hints_lead_from_the_first_write_to_the_lessons() {
+async fn suggestions_lead_from_the_first_write_to_the_lessons() {
     let _page = Page::open("").await;
     find("stage .flow-collector").await;
     expect_tallies(&["x = 1 is committed"]).await;
-    find_text("hint", "Press Write").await;
-    write('A', 2, "ok").await;
     set_max_speed().await;
-    follow_hint("Kill a node", "tool-kill", &[3, 4, 5]).await;
-    click("write-A").await;
-    follow_hint("Without a majority", "heal", &[]).await;
-    find_text("requests", "x = 3 committed").await;
-    follow_hint("split the network", "tool-partition", &[4, 5]).await;
+    follow_suggestion("Kill a node", "tool-kill", &[3, 4, 5]).await;
+    follow_suggestion("Now press Write", "write-A", &[]).await;
+    follow_suggestion("To commit x = 2", "heal", &[]).await;
+    follow_suggestion("split the network", "tool-partition", &[4, 5]).await;
     click("partition-confirm").await;
-    follow_hint("has the majority", "write-A", &[]).await;
-    follow_hint("on the minority's side", "write-B", &[]).await;
-    follow_hint("Let it time out", "hold-time-out", &[]).await;
-    follow_hint("write has failed", "heal", &[]).await;
-    follow_hint("Now press Read", "read-B", &[]).await;
-    find_text("status-body", "Client B read x = 4").await;
-    follow_hint("Press Vote no", "tool-vote-no", &[3, 4, 5]).await;
-    write('A', 6, "failed").await;
-    find_text("hint", "The lessons explain it").await;
-    assert_eq!(locate("hint").len(), 1);
-    click("hint-dismiss").await;
-    expect_none("hint").await;
+    follow_suggestion("with the majority", "write-A", &[]).await;
+    follow_suggestion("on the other side", "write-B", &[]).await;
+    follow_suggestion("What becomes of x = 4", "hold-time-out", &[]).await;
+    follow_suggestion("Now press Heal all", "heal", &[]).await;
+    follow_suggestion("Now press Read", "read-B", &[]).await;
+    find_text("status-body", "Client B read x = 3").await;
+    follow_suggestion("Vote no", "tool-vote-no", &[3, 4, 5]).await;
+    write('A', 5, "failed").await;
+    follow_suggestion("vote yes", "heal", &[]).await;
+    find_text("status-detail", "Why is a majority enough?").await;
 }
 
 #[wasm_bindgen_test]
@@ -123,10 +118,11 @@ async fn play_partition_demo(tallies: &[&str]) {
     write('A', 2, "ok").await;
     write_and_time_out('B', 3).await;
     find_text("status-body", "4 of 7").await;
-    find_text("second-body", "3 of 7 votes: no majority").await;
+    find_text("second-body", "only 3 of 7 votes").await;
     expect_tallies(tallies).await;
 
     click("heal").await;
+    click("panel-open").await;
     for node in 1..=7 {
         let label = format!("node-{node}[aria-label*='x = 2']");
         find(&label).await;
@@ -160,7 +156,7 @@ async fn held_write_fails_if_it_times_out_and_commits_after_a_restart() {
     click_node(3).await;
     expect_node(3, "down").await;
     write_and_time_out('A', 2).await;
-    find_text("status-body", "2 of 5 votes: no majority").await;
+    find_text("status-body", "2 of 5 votes, which is not a majority").await;
     expect_tallies(&["No majority for x = 2"]).await;
     find_text("status-detail", "then write again").await;
 
@@ -168,7 +164,7 @@ async fn held_write_fails_if_it_times_out_and_commits_after_a_restart() {
     click("write-A").await;
     find_text("client-A", "x = 3").await;
     expect_verdict("blocked").await;
-    find_text("hold", "before the timeout").await;
+    find("hold-time-out").await;
     let held_at_us = run_state().time_us;
     wait_for_frames(30).await;
     assert_eq!(run_state().time_us, held_at_us);

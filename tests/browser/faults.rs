@@ -67,7 +67,11 @@ async fn write_blocks_without_a_majority_and_commits_once_it_is_back(layout: Lay
     click("write-A").await;
     find_text("status-headline", "Outcome unknown").await;
     expect_verdict("timed_out").await;
-    find_text("status-body", "x = 8 got only 2 of 5 votes: no majority").await;
+    find_text(
+        "status-body",
+        "x = 8 got 2 of 5 votes, which is not a majority",
+    )
+    .await;
 
     // The kill tool is still active, and restarts a node that is down.
     find("tool-kill[aria-pressed=true]").await;
@@ -111,6 +115,7 @@ async fn write_behind_cut_links_lacks_votes_until_the_client_tries_another_node(
         use_cut_tool(layout, node).await;
         expect_link_faults(faults).await;
     }
+    click("panel-open").await;
     let mut step = run_state().step;
     click("write-A").await;
     // A write resumes playback. Stepping stops it before the first frame, which could pass the retry.
@@ -121,7 +126,7 @@ async fn write_behind_cut_links_lacks_votes_until_the_client_tries_another_node(
             .step;
         let has_committed = !locate("node-5[aria-label*='x = 8']").is_empty();
         assert!(!has_committed, "node 1 never had exactly two votes");
-        let status = texts("status-body").concat();
+        let status = texts("full-body").concat();
         if status.contains("x = 8") && status.contains("2 of 5") {
             break;
         }

@@ -102,7 +102,7 @@ const systemScene = (id) =>
 const VIEW_SCENES = {
   home: async (page, capture) => {
     await page.goto("./");
-    await page.getByTestId("hint").waitFor();
+    await page.getByText("and write again").waitFor();
     await capture();
   },
   vote: runScene(),

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_app::context::AppContext;
 use quorate_app::inspector::{Inspector, InspectorProps, properties};
-use quorate_app::shell::StatusLineView;
+use quorate_app::shell::FullStatus;
 use quorate_app::widgets::number_field::NumberField;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
@@ -109,7 +109,7 @@ fn status_text(run: &Run, lang: Lang) -> String {
     let panel_data = PanelData::capture(run, Some(Rc::new(diagnose(run))));
     render_text(
         lang,
-        html! { <StatusLineView status={(*panel_data.status).clone()} /> },
+        html! { <FullStatus status={(*panel_data.status).clone()} /> },
     )
 }
 

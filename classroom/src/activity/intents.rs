@@ -163,7 +163,6 @@ fn leaves_decision(intent: &Intent) -> bool {
         | Intent::Download(_)
         | Intent::JobEnded(..)
         | Intent::CloseToast(_)
-        | Intent::ShowError(_)
-        | Intent::DismissHints => false,
+        | Intent::ShowError(_) => false,
     }
 }

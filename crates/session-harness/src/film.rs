@@ -30,20 +30,20 @@ pub struct Shot {
     pub panels: Vec<PanelData>,
     /// The words of the counts on the stage.
     pub counts: String,
-    pub status: String,
+    pub sentence: String,
     /// The longest real time for which the simulated time stood still.
     pub still_ms: f64,
 }
 
 impl Shot {
     fn new(session: &Session, start_ms: f64) -> Shot {
-        let (counts, status) = verdicts(session);
+        let (counts, sentence) = verdicts(session);
         let shown = simulations(session);
         Shot {
             start_ms,
             panels: shown.map(|shown| shown.panels().clone()).collect(),
             counts,
-            status,
+            sentence,
             still_ms: 0.0,
         }
     }
@@ -90,20 +90,20 @@ impl Film {
         self.shots.iter().filter(|shot| shot.is_dwell())
     }
 
-    /// Lists each change of the counts or the status, and each dwell.
+    /// Lists each change of the counts or the sentence, and each dwell.
     pub fn transcript(&self) -> String {
         let mut text = String::new();
         let mut add = |real_ms: f64, name: &str, content: &str| {
             let seconds = real_ms / 1_000.0;
             writeln!(text, "  {seconds:4.1} s  {name:<7}{content}").expect("a string can grow");
         };
-        let (mut counts, mut status) = ("", "");
+        let (mut counts, mut sentence) = ("", "");
         for shot in &self.shots {
             if std::mem::replace(&mut counts, &shot.counts) != shot.counts {
                 add(shot.start_ms, "count", &shot.counts);
             }
-            if std::mem::replace(&mut status, &shot.status) != shot.status {
-                add(shot.start_ms, "status", &shot.status);
+            if std::mem::replace(&mut sentence, &shot.sentence) != shot.sentence {
+                add(shot.start_ms, "says", &shot.sentence);
             }
             if shot.is_dwell() {
                 let duration = format!("{:.1} s", shot.still_ms / 1_000.0);

@@ -42,14 +42,13 @@ pub struct ScreenReader {
 
 impl ScreenReader {
     pub fn read(&mut self, session: &Session) -> String {
-        let hint = session.hint().map(|hint| t(session.lang(), hint.text()));
-        let mut parts = vec![("hint", Vec::from_iter(hint.map(str::to_owned)))];
+        let mut parts = vec![("sentence", sentence(session))];
         let area = if self.is_phone { PHONE } else { LAPTOP };
         let has_unused_clients = self.always_has_unused_clients || session.is_user_in_control();
         parts.extend(stage(session, area, has_unused_clients));
         parts.push(("steps", lit_steps(session)));
         parts.extend(manual_mode(session));
-        parts.extend(status_bar(session));
+        parts.extend(full_status(session));
         format_screen(parts, self.new_rows(session))
     }
 
@@ -65,7 +64,7 @@ impl ScreenReader {
         let warning = badge.map(|badge| render(&badge.labels().0, session.lang()));
         parts.push(("warning", Vec::from_iter(warning)));
         if session.view() == View::Guided {
-            parts.extend(status_bar(session));
+            parts.push(("sentence", sentence(session)));
         }
         let panel = session.panel_view(true).map(|panel| panel.tab);
         self.sequence.set_start(active.constraints().sequence_start);
@@ -93,15 +92,12 @@ impl ScreenReader {
     }
 }
 
-/// Returns the words of the counts on the stage, and those of the status lines.
+/// Returns the words of the counts on the stage, and the sentence.
 pub(crate) fn verdicts(session: &Session) -> (String, String) {
-    let mut parts = stage(session, LAPTOP, session.is_user_in_control());
-    parts.extend(status_bar(session));
-    let text = |wanted: &str| {
-        let part = parts.iter().find(|(name, _)| *name == wanted);
-        part.map_or_else(String::new, |(_, items)| items.join(" | "))
-    };
-    (text("count"), text("status"))
+    let parts = stage(session, LAPTOP, session.is_user_in_control());
+    let counts = parts.iter().find(|(name, _)| *name == "count");
+    let counts = counts.map_or_else(String::new, |(_, items)| items.join(" | "));
+    (counts, sentence(session).join(" | "))
 }
 
 fn format_screen(parts: Vec<Part>, sequence_rows: Vec<String>) -> String {
@@ -251,16 +247,30 @@ fn is_struck_out(note: &ShapeGroup) -> bool {
     matches!(note.shapes.last(), Some(Shape::Path(..)))
 }
 
-fn status_bar(session: &Session) -> Vec<Part> {
+/// Returns the clauses of the sentence as one item, and what follows them in smaller type as another.
+fn sentence(session: &Session) -> Vec<String> {
+    let Some(sentence) = session.sentence(session.active_run().own_side()) else {
+        return Vec::new();
+    };
+    let text = sentence.text;
+    let clauses = text.lines.iter().map(|line| line.joined(session.lang()));
+    let banner = sentence.is_alarm.then(|| "(banner)".to_owned());
+    let clauses = banner
+        .into_iter()
+        .chain(clauses)
+        .collect::<Vec<_>>()
+        .join(" ");
+    let notes = text.remarks.into_iter().chain(text.advice);
+    [clauses].into_iter().chain(notes).collect()
+}
+
+fn full_status(session: &Session) -> Vec<Part> {
     let active = session.active_run();
     let lang = session.lang();
     let Some(status) = active.visible_status(active.own_side()) else {
         return Vec::new();
     };
-    let text = match session.view() {
-        View::Present => status.brief_text(lang),
-        View::Explore | View::Guided => status.text(lang),
-    };
+    let text = status.text(lang);
     let lines = text
         .lines
         .iter()

@@ -19,7 +19,6 @@ pub mod download;
 mod effect;
 pub mod extension;
 pub mod files;
-pub mod hints;
 pub mod input;
 pub mod jobs;
 mod memo;
@@ -34,6 +33,7 @@ pub mod share;
 mod side_panel;
 pub mod startup;
 pub mod storage;
+pub mod suggestion;
 pub mod toast;
 
 pub use active_run::edit::{Edit, NewBranch};
@@ -47,7 +47,7 @@ pub use input::intent::{
     RequestKind, Selection, Theme, Tool, View,
 };
 pub use modal::Modal;
-pub use player::{MainButton, Player};
+pub use player::{MainButton, Player, Sentence};
 pub use session::{LateParts, Session, ToolRouter};
 pub use side_panel::PanelView;
 pub use startup::StartupParams;

@@ -16,5 +16,3 @@ pub(crate) const LAYOUT_KEY: &str = "quorate-layout";
 /// Key that says whether the user has left the side panel of the Explore view open.
 pub(crate) const DETAILS_KEY: &str = "quorate-details";
 pub const THEME_KEY: &str = "quorate-theme";
-/// Key that is present once the user has dismissed the hints.
-pub(crate) const HINTS_DISMISSED_KEY: &str = "quorate-hints-dismissed";

@@ -10,7 +10,7 @@ export const LAYOUT_BUTTONS = { flow: "layout-chart", ring: "layout-ring" };
 /** A window without room for the side panel, whose text is still legible when three fit across a sheet. */
 const VIEWPORT = { width: 920, height: 650 };
 const STAGE = ".stage";
-const STAGE_AND_TEXT = ".stage, .captions, .slide-card, .status-line";
+const STAGE_AND_TEXT = ".stage, .captions, .slide-card, .sentence-area, .presentation-footer";
 /**
  * Heartbeats never end, so a run also counts as resting once its words have not changed for this long.
  * That is longer than a slow message and a pause at a decision together.

@@ -29,7 +29,7 @@ const toggleNode = (recorder, node) => recorder.click("tool-kill", `node-${node}
 
 async function arrival(recorder) {
   await recorder.open("./");
-  await recorder.record("Open the page", recorder.page.locator(".status-line[data-kind=committed]"));
+  await recorder.record("Open the page", recorder.page.locator(".sentence[data-kind=committed]"));
 }
 
 const writeScene = (protocol) => async (recorder) => {

@@ -59,22 +59,22 @@ export async function recordDemo(page) {
   const pausedAtBlockedWrite = page.getByTestId("hold");
 
   await recording.click("write-A");
-  await recording.playUntil(statusWith(page, "x = 1 committed · on all 5"));
+  await recording.playUntil(statusWith(page, "and write again"));
 
   await recording.click("tool-kill", "node-3", "node-4", "node-5", "tool-cancel", "write-A");
   await recording.playUntil(pausedAtBlockedWrite);
   await recording.click("heal");
-  await recording.playUntil(statusWith(page, "x = 2 committed · on all 5"));
+  await recording.playUntil(statusWith(page, "drag a line"));
 
   await recording.click("tool-partition", "node-4", "node-5", "partition-confirm", "write-A");
-  await recording.playUntil(statusWith(page, "x = 3 committed · visible on 3 nodes"));
+  await recording.playUntil(statusWith(page, "on the other side"));
   await recording.click("write-B");
   await recording.playUntil(pausedAtBlockedWrite);
   await recording.click("hold-time-out");
-  await recording.playUntil(statusWith(page, "x = 4 failed"));
+  await recording.playUntil(statusWith(page, "Failed"));
 
   await recording.click("heal");
-  await recording.playUntil(statusWith(page, "All 5 have x = 3"));
+  await recording.playUntil(statusWith(page, "All 5 nodes have x = 3"));
   await recording.click("read-A");
   await recording.playUntil(statusWith(page, "read x = 3"));
   return encodeGif(recording.frames);

@@ -66,7 +66,7 @@ async function writeOnce(page) {
 async function writeOnBothSides(page) {
   await click(page, "tool-partition", "node-4", "node-5", "partition-confirm");
   await click(page, "write-A");
-  await playUntilStatus(page, "visible on 3 nodes");
+  await playUntilStatus(page, "on the other side");
   await click(page, "write-B");
   await playUntil(page, page.getByTestId("hold"));
 }
@@ -79,7 +79,7 @@ async function screenParts(page) {
     [".tools", "Toolbar", "top: 7px; left: 420px"],
     [".stage", "Stage", "bottom: 100px; right: 16px"],
     [".side-panel", "Side panel", "bottom: 60px; right: 24px"],
-    [".status-bar", "Status bar", "top: 30px; left: 560px"],
+    [".sentence-area", "Sentence", "top: 10px; right: 16px"],
   ]) {
     await outline(page, page.locator(selector), { text, offsets });
   }
@@ -99,7 +99,7 @@ async function partition(page) {
   await openSandbox(page, STANDARD);
   await writeOnce(page);
   await writeOnBothSides(page);
-  return capture(page, page.locator(".workspace"), page.locator(".status-bar"));
+  return capture(page, page.locator(".workspace"));
 }
 
 async function lectureEditor(page) {
@@ -132,7 +132,7 @@ async function lectureEditor(page) {
 
 async function proposeAt(page, node) {
   await click(page, `node-${node}`, "write-A");
-  await playUntilStatus(page, "Phase 1");
+  await playUntilStatus(page, "promises");
 }
 
 /** Delivers the newest waiting message from one node to another, and then the reply. */
@@ -171,7 +171,7 @@ async function textbookRead(page) {
   await chooseCluster(page, "Textbook quorums", 3);
   await writeOnce(page);
   await click(page, "write-to-A", "node-2", "node-3", "replicas-send");
-  await playUntilStatus(page, "x = 2 committed");
+  await playUntilStatus(page, "x = 2 got");
   await click(page, "read-from-A", "node-1", "node-2", "replicas-send");
   await playUntilStatus(page, "The newest wins");
   return captureStage(page);

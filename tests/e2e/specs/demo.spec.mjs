@@ -195,8 +195,7 @@ test("a live presentation is large, shows its tools on demand and survives a ref
   const widthShare = async (testId) => (await page.getByTestId(testId).boundingBox()).width / PROJECTOR.width;
   expect(await widthShare("stage")).toBeCloseTo(0.6, 1);
   expect(await widthShare("sequence")).toBeCloseTo(0.4, 1);
-  expect(await findSmallText(page.locator(".status-main").first(), 34)).toEqual([]);
-  expect(await findSmallText(page.getByTestId("requests"), 25)).toEqual([]);
+  expect(await findSmallText(page.getByTestId("status-body"), 34)).toEqual([]);
   expect(await findSmallText(page.getByTestId("run"), 22)).toEqual([]);
   await expect(page.getByTestId("step-counter").or(page.getByTestId("caption"))).toHaveCount(0);
 

@@ -1,4 +1,4 @@
-// The hints on a first visit, and the flow of a lesson.
+// The suggestions on a first visit, and the flow of a lesson.
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
@@ -20,22 +20,22 @@ import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test("a first visit leads through crashes, a partition and a read to the first lesson", async ({ page }) => {
   await page.goto("./");
-  const hint = page.getByTestId("hint");
+  const suggestion = page.getByTestId("status-detail");
   await expectVerdict(page, "committed");
   for (const [text, ...testIds] of [
-    ["Press Write", "write-A"],
     ["Kill a node", "tool-kill", "node-3", "node-4", "node-5", "write-A"],
-    ["Without a majority", "heal"],
+    ["To commit x = 2", "heal"],
     ["split the network", "tool-partition", "node-4", "node-5", "partition-confirm"],
-    ["has the majority", "write-A"],
-    ["on the minority's side", "write-B"],
-    ["Let it time out", "hold-time-out"],
-    ["write has failed", "heal"],
+    ["with the majority", "write-A"],
+    ["on the other side", "write-B"],
+    ["What becomes of x = 4", "hold-time-out"],
+    ["Now press Heal all", "heal"],
     ["Now press Read", "read-A"],
-    ["Press Vote no", "tool-vote-no", "node-3", "node-4", "node-5", "write-A"],
-    ["The lessons explain it", "hint-lesson"],
+    ["Vote no", "tool-vote-no", "node-3", "node-4", "node-5", "write-A"],
+    ["vote yes", "heal"],
+    ["Why is a majority enough?", "hint-lesson"],
   ]) {
-    await expectText(hint, text);
+    await expectText(suggestion, text);
     await expectAccessible(page);
     for (const testId of testIds) await page.getByTestId(testId).click();
   }
@@ -45,7 +45,7 @@ test("a first visit leads through crashes, a partition and a read to the first l
   await page.goto("./");
   await expect(page.getByTestId("lesson-title")).toBeVisible();
   await page.getByTestId("home").click();
-  await expectText(hint, "Press Write");
+  await expectText(page.getByTestId("status-body"), "A write commits once");
 });
 
 test("a question that was answered can be passed again after Back", async ({ page }) => {

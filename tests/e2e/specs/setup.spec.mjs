@@ -66,7 +66,7 @@ test("the request form forgets a node that a smaller cluster lacks", async ({ pa
   await page.getByTestId("request-node").selectOption({ index: 5 });
   await submitField(page, "cluster-nodes", "3");
   await page.getByTestId("request-write").click();
-  await expect(page.getByTestId("request")).toHaveCount(1);
+  await expectText(page.getByTestId("client-A"), "write x = 1");
 });
 
 test("Ctrl+Z undoes a number that was typed, while its field has the focus", async ({ page }) => {

@@ -9,11 +9,12 @@ mod stage;
 
 use quorate_app::app::App;
 use quorate_app::context::Button;
-use quorate_app::shell::toast_view;
-use quorate_app::widgets::non_breaking;
+use quorate_app::shell::SentenceView;
 use quorate_core::i18n::{render, render_capitalized};
 use quorate_core::key;
 use quorate_session::{Intent, PointerMode, View};
+use quorate_view::spotlight::Severity;
+use quorate_view::status::{LineText, StatusText};
 use yew::prelude::*;
 
 use crate::extension::ClassroomSession as _;
@@ -52,29 +53,22 @@ pub(crate) fn check_tab(app: &App, guarantees: Html) -> Html {
     }
 }
 
-/// Renders the open question or its answer in place of the run's status.
+/// Renders the open question or its answer in place of the run's sentence.
 pub(crate) fn status(app: &App) -> Option<Html> {
     let session = app.session();
-    let context = &app.context();
     let figure = session.scene().figure()?;
-    let toast = session.toasts().latest();
-    let lang = context.lang;
-    let hint_class = figure.error.is_some().then_some("figure-error");
-    Some(html! {
-        <div class={classes!("status-line", toast.map(|_| "with-toast"))} data-testid="status-line">
-            <div class="status-text" aria-live="polite">
-                <p class="status-main">
-                    <b data-testid="status-headline">{ non_breaking(&render_capitalized(&figure.headline(), lang)) }</b>
-                </p>
-                <div class="status-detail">
-                    <p class={hint_class} hidden={toast.is_some()} data-testid="status-detail">
-                        { render(&figure.hint(), lang) }
-                    </p>
-                    { toast_view(toast, context) }
-                </div>
-            </div>
-        </div>
-    })
+    let lang = session.lang();
+    let text = StatusText {
+        lines: vec![LineText {
+            severity: Severity::Neutral,
+            headline: render_capitalized(&figure.headline(), lang),
+            body: String::new(),
+        }],
+        remarks: Some(render(&figure.hint(), lang)),
+        advice: None,
+    };
+    let class = classes!("sentence-row", figure.error.as_ref().map(|_| "with-error"));
+    Some(html! { <div {class} aria-live="polite"><SentenceView {text} /></div> })
 }
 
 /// Renders the way back from a run to the figure that it was started from.

@@ -44,7 +44,7 @@ pub(crate) fn slide_text(app: &App) -> Option<Html> {
     });
     Some(match text {
         Some(text) => app.presented_text("slide-text", inline_markup(text.in_lang(session.lang()))),
-        None => app.status_lines(),
+        None => app.sentences(),
     })
 }
 

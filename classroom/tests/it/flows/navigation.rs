@@ -96,7 +96,7 @@ fn every_location_has_a_url_that_opens_it_in_a_fresh_profile() {
 #[test]
 fn plain_url_resumes_the_course_once_it_has_been_started() {
     let mut user = open_url(PAGE);
-    assert!(user.session.hint().is_some());
+    assert!(user.session.active_run().is_playing());
     user.dispatch(go_to_step("partitions/2"));
     assert_eq!(address(&user.open_tab(&[])), "?lesson=partitions&step=2");
 }

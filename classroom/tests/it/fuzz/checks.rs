@@ -164,7 +164,7 @@ fn run_queries(session: &Session) {
     black_box((
         session.run_name(),
         session.caption(),
-        session.hint(),
+        session.sentence(active.own_side()),
         active.hold(),
         active.hidden(),
         session.is_busy(),

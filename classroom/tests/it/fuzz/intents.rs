@@ -155,7 +155,6 @@ impl Generator<'_> {
             12 => Search(self.search_intent(session)),
             64 => Extension(Rc::new(self.classroom_intent(session))),
             1 => GoHome,
-            1 => DismissHints,
         })
     }
 

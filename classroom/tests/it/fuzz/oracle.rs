@@ -44,16 +44,16 @@ impl Detour {
     /// Returns the parts of the screen that may differ. docs/reference.md lists the same parts.
     fn may_lose(self) -> &'static [Part] {
         match self {
-            // A hold belongs to playback, which finds it again when it resumes. Hints advance with
-            // what the user has tried, whichever run is open.
-            Detour::Back => &[Part::Hold, Part::Hint],
-            Detour::Reload => &[Part::Hold, Part::Hint, Part::Panel],
+            // A hold belongs to playback, which finds it again when it resumes. Some suggestions
+            // depend on it.
+            Detour::Back => &[Part::Hold, Part::Suggestion],
+            Detour::Reload => &[Part::Hold, Part::Suggestion, Part::Panel],
             // Undo leaves the user's attention where it is.
-            Detour::Undo => &[Part::Hold, Part::Hint, Part::Selection, Part::Panel],
+            Detour::Undo => &[Part::Hold, Part::Suggestion, Part::Selection, Part::Panel],
             // A link has the run and its author's texts, and nothing about the sender's way there.
             Detour::Link => &[
                 Part::Hold,
-                Part::Hint,
+                Part::Suggestion,
                 Part::Selection,
                 Part::Panel,
                 Part::Side,

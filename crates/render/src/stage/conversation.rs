@@ -4,7 +4,7 @@
 //! or its owner. If there is none nearby, it is left to the list of waiting messages.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_core::msg;
 use quorate_protocol_api::view_model::{MessageViewModel, SemanticColor};
 use quorate_sim::action::{Action, MessageKey};
@@ -70,6 +70,25 @@ pub fn targets<'a>(
         targets.extend(messages.filter_map(|(key, view)| placer.message(key, view, node)));
     }
     targets
+}
+
+/// Returns the free place nearest to a client for a button with this label. On a crowded stage, the
+/// button covers what lies below the client's card.
+pub fn place_beside_client<'a>(
+    client: ClientId,
+    label: &str,
+    layout: &StageLayout,
+    drawn: impl Iterator<Item = &'a ShapeGroup>,
+) -> Option<Rect> {
+    let card = *layout.clients.get(&client)?;
+    let size = size(label, ONE_LINE) + point(2.0 * PADDING, 0.0);
+    let below = point(
+        card.x + size.x / 2.0,
+        card.bottom() + size.y / 2.0 + PADDING,
+    );
+    let free =
+        FreeSpace::new(layout, drawn).take(Place::new(below, card.w + size.x, 3.0 * card.h), size);
+    Some(free.unwrap_or(Rect::from_center(below, size.x, size.y)))
 }
 
 struct Placer<'a> {

@@ -126,6 +126,12 @@ impl ActiveRun {
         self.transport.pace_mut().advance(&mut tracks, frame);
     }
 
+    /// Lets playback stand still for this real time, or until the user acts.
+    pub(crate) fn dwell(&mut self, duration_ms: f64) {
+        let run = self.simulation.run();
+        self.transport.pace_mut().dwell(run, duration_ms);
+    }
+
     /// Plays up to `time` as fast as possible, or until the deadline.
     pub(crate) fn advance_until(&mut self, time: Micros, deadline: Deadline) {
         self.simulation.run_mut().advance_until(time, deadline);

@@ -324,10 +324,8 @@ pub enum Intent {
     ShowError(LocalizedMsg),
     Present(PresentIntent),
     Search(SearchIntent),
-    /// Opens the screen of a first visit, with its hints.
+    /// Opens the screen of a first visit.
     GoHome,
-    /// Hides the hints, also on later visits.
-    DismissHints,
     /// A command for the extension.
     Extension(Rc<dyn ExtensionIntent>),
 }

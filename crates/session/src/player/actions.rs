@@ -8,7 +8,6 @@ use quorate_protocol_api::Protocol as _;
 use quorate_sim::action::Action;
 
 use super::Player;
-use crate::hints::Hint;
 use crate::input::{clients, commands};
 use crate::playback::mode::PlaybackMode;
 
@@ -94,6 +93,7 @@ impl Player {
 
     /// Makes a client read, or write a value that has not been written yet.
     pub(crate) fn request(&mut self, client: ClientId, kind: RequestKind) {
+        self.apply_selected_partition();
         let active = &self.active_run;
         let node = clients::recipient(
             &active.focused().panels().cluster,
@@ -105,6 +105,18 @@ impl Player {
         let node = node.filter(|node| !is_shared || active.selection() == Selection::Node(*node));
         let command = active.next_command(kind);
         self.send_request(client, node, command, None);
+    }
+
+    /// Applies a partition whose nodes the user has selected, since a request is meant to meet it.
+    fn apply_selected_partition(&mut self) {
+        let active = &self.active_run;
+        let cluster = &active.focused().panels().cluster;
+        if active.pointer().is_partitioning()
+            && let Ok(actions) = commands::partition(cluster, active.selection())
+        {
+            self.apply_actions(&actions);
+            self.refresh();
+        }
     }
 
     /// Sends a request. In manual mode, where a client may wait for long, another one stands in for it.
@@ -272,9 +284,6 @@ impl Player {
                     self.active_run.play_click();
                 } else if is_experimenting {
                     self.play_to_result(&actions);
-                }
-                if self.hint() == Some(Hint::Write) {
-                    self.hint = Some(Hint::Kill);
                 }
                 self.has_acted = true;
                 self.effects

@@ -113,11 +113,6 @@ impl Player {
             .active_run
             .refresh_comparison(pauses_at_violation, self.clock);
         let before = self.active_run.refresh(self.clock);
-        let run = self.active_run.run();
-        let is_present = run.position().step == run.end().step;
-        if let Some(hint) = self.hint().filter(|_| is_present) {
-            self.hint = Some(hint.advance(&self.active_run));
-        }
         let Some(before) = before else {
             return second_changed || has_paused;
         };

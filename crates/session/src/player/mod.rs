@@ -15,6 +15,7 @@ mod replicas;
 mod runs;
 mod sandbox;
 mod search;
+mod sentence;
 mod undo;
 mod views;
 
@@ -26,12 +27,12 @@ use quorate_core::localized::LocalizedString;
 use quorate_run::Run;
 
 use quorate_sim::scenario::file::Caption;
+pub use sentence::Sentence;
 
 use crate::active_run::presets::Presets;
 use crate::document::undo::{Bookmark, UndoStack};
 use crate::extension::PanelPlace;
 use crate::files::FileState;
-use crate::hints::Hint;
 use crate::jobs::JobIds;
 use crate::playback::Playback;
 use crate::playback::narration::Narrator;
@@ -65,7 +66,6 @@ pub struct Player {
     pub(crate) open_menu: Option<MenuId>,
     pub modal: Modal,
     pub toasts: Toasts,
-    hint: Option<Hint>,
 
     pub(crate) playback: Playback,
     pub(crate) presentation: Presentation,
@@ -101,7 +101,6 @@ impl Player {
             open_menu: None,
             modal: Modal::None,
             toasts: Toasts::default(),
-            hint: None,
             playback: Playback::default(),
             presentation: Presentation::default(),
             preferences: Preferences::new(params),
@@ -160,19 +159,6 @@ impl Player {
 
     pub fn run_name(&self) -> String {
         self.active_run.name(&self.presets, self.lang())
-    }
-
-    /// Returns the hint to show. Hints are about the present of the default sandbox, and wait while
-    /// the user is anywhere else.
-    pub fn hint(&self) -> Option<Hint> {
-        let active = &self.active_run;
-        self.hint.filter(|_| {
-            self.view == View::Explore
-                && self.waits_for_user()
-                && active.is_default_sandbox()
-                && !active.run().has_actions_ahead()
-                && !active.can_return_to_present()
-        })
     }
 
     /// Returns the URL at which other devices can reach the page.

@@ -7,15 +7,15 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::catalog;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_view::pace::reading_ms;
 
 use super::Player;
 use crate::active_run::presets::Presets;
 use crate::active_run::sandbox;
 use crate::document::undo::Bookmark;
 use crate::extension::ScenarioKind;
-use crate::hints::Hint;
 use crate::playback::mode::PlaybackMode;
-use crate::{ActiveRun, Document, RequestKind, Seek, StartupParams, View, storage};
+use crate::{ActiveRun, Document, RequestKind, Seek, StartupParams, View};
 
 /// The time in which a write reaches every node of the default sandbox.
 const FIRST_WRITE_DURATION: Micros = Micros::from_millis(320);
@@ -137,23 +137,18 @@ impl Player {
             self.toasts
                 .offer_previous_run(msg!("toast.previous_run_kept"));
         }
-        self.hint = Some(Hint::Write);
     }
 
-    /// Plays a write in a new default sandbox. With reduced motion, only its result is shown.
+    /// Plays a write in a new default sandbox, once there has been time to read its sentence. With reduced
+    /// motion, only its result is shown.
     pub(crate) fn start_home_screen(&mut self) {
         self.view = View::Explore;
         self.request(ClientId(0), RequestKind::Write);
         if self.reduced_motion() {
             self.active_run.seek(Seek::Simulate(FIRST_WRITE_DURATION));
+        } else {
+            self.active_run.dwell(reading_ms(&self.introduction()));
         }
-        let is_dismissed = self.storage.get(storage::HINTS_DISMISSED_KEY).is_some();
-        self.hint = (!is_dismissed).then_some(Hint::Write);
-    }
-
-    pub(crate) fn dismiss_hints(&mut self) {
-        self.hint = None;
-        self.storage.set(storage::HINTS_DISMISSED_KEY, "true");
     }
 
     /// Leaves a prepared run for the sandbox of a protocol, with the same number of nodes if possible.

@@ -237,7 +237,6 @@ impl Session {
             }
             Intent::ResetRun => player.change_setup(SetupChange::Reset)?,
             Intent::GoHome => player.go_home(),
-            Intent::DismissHints => player.dismiss_hints(),
 
             Intent::Present(intent) => player.on_present(intent),
             Intent::OpenTool(tool) => self.open_tool(tool)?,

@@ -123,6 +123,12 @@ impl Pace {
         self.dwell_ms > 0.0
     }
 
+    /// Lets `run` stand still for this real time, unless its cursor is moved in another way.
+    pub fn dwell(&mut self, run: &Run, duration_ms: f64) {
+        self.revision = run.revision();
+        self.dwell_ms = duration_ms;
+    }
+
     /// Ends the dwell, and returns the real time that it would still have taken.
     pub fn end_dwell(&mut self) -> f64 {
         std::mem::take(&mut self.dwell_ms).max(0.0)

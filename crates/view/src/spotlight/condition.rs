@@ -374,9 +374,8 @@ impl Condition {
             SideAvailability::PartlyConnected(nodes) => {
                 msg!("condition.partly_connected", nodes = nodes, lack = lack)
             }
-            SideAvailability::Quorum if self.has_only_cuts() => {
-                msg!("condition.all_reach", quorum = quorum)
-            }
+            // Whether a request succeeds also depends on the link of its client.
+            SideAvailability::Quorum if self.has_only_cuts() => return None,
             SideAvailability::Quorum if self.cause.is_repair() => quorum,
             SideAvailability::Quorum => msg!("condition.still", quorum = quorum),
             SideAvailability::Recovered(None) => msg!("condition.up", count = self.count()),
@@ -402,7 +401,7 @@ impl Condition {
     }
 
     /// Returns whether links are cut, and every voter is running on this side.
-    fn has_only_cuts(&self) -> bool {
+    pub(crate) fn has_only_cuts(&self) -> bool {
         self.cut_links > 0 && self.running.len() == self.voters
     }
 

@@ -235,7 +235,8 @@ impl<'a> SceneBuilder<'a> {
             return true;
         }
         if let Some(step) = effect_step(self.run, request) {
-            return step > since && !condition.is_blocked();
+            // A repair can complete a quorum with the vote of a node that has crashed since.
+            return step > since && (!condition.is_blocked() || condition.cause.is_repair());
         }
         let is_discarded = request.write_fate() == Some(WriteFate::Discarded);
         let count = self.tallies.of_request(request.id);

@@ -18,8 +18,8 @@ pub(super) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary)
     (sentence(headline), describe_census(condition))
 }
 
-/// Says how many of a side's nodes are up.
-pub(super) fn describe_census(condition: &Condition) -> LocalizedMsg {
+/// Says how many of a side's nodes are up, as the start of a sentence.
+pub(super) fn describe_running(condition: &Condition) -> LocalizedMsg {
     let nodes = condition.running;
     let count = nodes.len();
     let total = if condition.has_non_voters {
@@ -27,7 +27,7 @@ pub(super) fn describe_census(condition: &Condition) -> LocalizedMsg {
     } else {
         msg!("status.reachable.nodes", count = condition.voters)
     };
-    let mut census = match (condition.is_partitioned, nodes.is_empty()) {
+    match (condition.is_partitioned, nodes.is_empty()) {
         (true, true) if condition.has_non_voters => msg!("status.census.side_no_voter"),
         (true, true) => msg!("status.census.side_down"),
         (false, true) if condition.has_non_voters => msg!("status.census.no_voter"),
@@ -39,7 +39,12 @@ pub(super) fn describe_census(condition: &Condition) -> LocalizedMsg {
             total = total
         ),
         (false, false) => msg!("status.census", count = count, total = total),
-    };
+    }
+}
+
+/// Says how many of a side's nodes are up and vote no, and how many of its links are cut.
+pub(super) fn describe_census(condition: &Condition) -> LocalizedMsg {
+    let mut census = describe_running(condition);
     if condition.refusing > 0 {
         census = msg!(
             "status.census.refusing",

@@ -3,17 +3,18 @@
 use std::cmp::Reverse;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::Key;
+use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::liveness::{Doubt, Obstacle};
 use quorate_run::probe::{Diagnosis, Remedy, Repair};
-use quorate_run::{PropertyState, PropertyStatus, Run, WriteFate};
+use quorate_run::{PropertyState, PropertyStatus, Run, WriteFate, WritePosition};
 
 use super::{Advice, DifferentReplies, Dissent, Remark, StatusLine, Tolerance};
 use crate::ClusterView;
+use crate::cluster::RECENT_REQUESTS;
 use crate::shards::KeyReach;
 use crate::spotlight::{
     Caveat, RequestAccount, RequestProgress, Scene, Severity, ShownTally, SideAvailability,
@@ -132,8 +133,12 @@ fn scene_line(
                 .cloned();
             obstruction.or_else(|| Some(request_line(request)))
         }
-        Topic::Vote if let Some((winner, condition)) = scene.winner.zip(scene.condition) => {
-            Some(StatusLine::Elected { winner, condition })
+        Topic::Vote if let Some(condition) = scene.winner.and(scene.condition) => {
+            let election = spotlight.first_tally(side)?.view.clone();
+            Some(StatusLine::Elected {
+                election,
+                condition,
+            })
         }
         Topic::Vote
             if let Some(vote) = spotlight.first_tally(side)
@@ -245,6 +250,7 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
         .chain(lines.iter().find_map(|line| simplification(run, line)))
         .chain(lines.iter().find_map(|line| no_election_yet(run, line)))
         .chain(unlearned_choice(run))
+        .chain(earlier_slot(run).filter(|_| cluster.load.is_none()))
         .chain(replies.map(Remark::Replies))
         .chain(dissent.map(Remark::Dissent))
         .chain(lost_keys.map(Remark::LostKeys))
@@ -291,6 +297,29 @@ fn unlearned_choice(run: &Run) -> Option<Remark> {
     is_honest.then(|| Remark::Chosen {
         command: value.command,
         position: run.protocol().labels().slot_label(slot),
+    })
+}
+
+/// Explains a write that seems lost, because it has committed after the write that replaces it.
+fn earlier_slot(run: &Run) -> Option<Remark> {
+    let key = latest_key(run)?;
+    let recent = run.requests().rev().take(RECENT_REQUESTS);
+    let commits: Vec<_> = recent
+        .filter(|request| matches!(request.command, Command::Write { key: own, .. } if own == key))
+        .map(|request| Some((request.command, request.fate?)))
+        .collect::<Option<_>>()?;
+    let is_open = commits
+        .iter()
+        .any(|(_, write)| write.fate == WriteFate::Pending);
+    let commits = commits.iter().filter(|(_, write)| {
+        write.fate == WriteFate::Committed
+            && matches!(write.position, Some(WritePosition::Slot { .. }))
+    });
+    let (write, own) = commits.clone().max_by_key(|(_, write)| write.commit_step)?;
+    let (latest, other) = commits.max_by_key(|(_, write)| write.position)?;
+    (!is_open && other.commit_step < own.commit_step).then_some(Remark::EarlierSlot {
+        write: *write,
+        latest: *latest,
     })
 }
 
@@ -418,6 +447,8 @@ fn availability(run: &Run, cluster: &ClusterView, diagnosis: &Diagnosis) -> Opti
         |request: &RequestAccount| matches!(request.progress, RequestProgress::Blocked(_));
     let tolerance = match diagnosis.tolerated_failures {
         _ if cluster.spotlight.requests.iter().any(is_blocked) => None,
+        // The write that is under way may be the last one that the key accepts.
+        _ if run.protocol().info().has_write_once_keys && latest_key(run).is_some() => None,
         _ if !diagnosis.critical.is_empty() => Some(Tolerance::Critical(diagnosis.critical)),
         0 => None,
         // The node that can still reach a quorum may not be the one that gets the next write.

@@ -2,22 +2,28 @@
 //!
 //! [`status`] is its only source, for the app, the exports and the command line. `derive` turns the
 //! [spotlight](crate::spotlight) and the violations into a [`Status`], and `text` and the other
-//! modules word it. Until then every claim is data, which tests can check against the nodes.
+//! modules word it. Until then every claim is data, which tests can check against the nodes. The screen
+//! shows the [sentence](Status::sentence) that condenses it, and keeps the rest for those who ask.
 
 mod advice_text;
-mod brief_text;
 mod condition_text;
 mod derive;
+mod explanation;
 mod kind;
 mod last_event;
+mod last_fault;
 mod liars;
 mod load_text;
 mod reason_text;
 mod replies;
 mod request_text;
+mod sentence;
+mod sentence_text;
 mod text;
 
+use explanation::Explanation;
 pub use last_event::LastEvent;
+use last_fault::LastFault;
 pub use liars::ToldLies;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
@@ -32,6 +38,7 @@ use quorate_run::{PropertyState, PropertyStatus, Run};
 pub use quorate_sim::scenario::assertions::StatusKind;
 pub(crate) use reason_text::shortfall_reason;
 pub use replies::DifferentReplies;
+pub use sentence::Reader;
 pub use text::{LineText, StatusText};
 
 use crate::load::LoadView;
@@ -49,6 +56,9 @@ pub struct Status {
     /// Further facts about the current state.
     pub remarks: Vec<Remark>,
     pub advice: Option<Advice>,
+    /// What the progress of a request in `lines` does not tell.
+    explanations: Vec<(RequestId, Explanation)>,
+    last_fault: Option<LastFault>,
     kind: StatusKind,
     /// Availability is a matter of each key.
     is_sharded: bool,
@@ -77,7 +87,7 @@ pub enum StatusLine {
     Condition(Condition),
     /// The same, if the side has elected a leader since.
     Elected {
-        winner: NodeId,
+        election: TallyView,
         condition: Condition,
     },
     /// There are three or more sides, and none of them has a quorum.
@@ -141,6 +151,11 @@ pub enum Remark {
     Simplification(TextKey),
     /// Text key of the reason why a side without a leader does not elect one yet.
     NoElectionYet(TextKey),
+    /// `write` is the last to have committed, but `latest` has a later slot, and so stays the value of their key.
+    EarlierSlot {
+        write: Command,
+        latest: Command,
+    },
     Replies(DifferentReplies),
     InDoubt(Doubt),
     Dissent(Dissent),
@@ -231,6 +246,8 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
     }
     let info = run.protocol().info();
     Status {
+        explanations: Explanation::of_lines(run, cluster, &lines),
+        last_fault: LastFault::new(run, cluster),
         lines,
         remarks,
         advice,
@@ -284,6 +301,7 @@ impl Status {
                 requests: RequestRow::default(),
                 remarks: Vec::new(),
                 advice: None,
+                explanations: Vec::new(),
                 ..self
             }
         }

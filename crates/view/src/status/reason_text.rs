@@ -1,5 +1,6 @@
 //! Words the reasons why a request has not succeeded.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, VoteKind};
@@ -110,7 +111,15 @@ pub(super) fn describe_doubt(doubt: &Doubt) -> LocalizedMsg {
 
 /// Returns a count with the noun for what it counts, such as "3 of 5 votes".
 pub(super) fn describe_votes(tally: &Tally) -> LocalizedMsg {
-    let unit = match tally.subject {
+    msg!(
+        "status.votes",
+        count = tally.count_label(),
+        unit = vote_unit(tally)
+    )
+}
+
+pub(super) fn vote_unit(tally: &Tally) -> TextKey {
+    match tally.subject {
         _ if joint_kind(tally) == Some(JointKind::Configurations) => key!("status.unit.joint"),
         Subject::Value {
             kind: VoteKind::Copy,
@@ -118,13 +127,16 @@ pub(super) fn describe_votes(tally: &Tally) -> LocalizedMsg {
         }
         | Subject::Store { .. }
         | Subject::WriteBack { .. } => key!("status.unit.copies"),
+        Subject::Value {
+            kind: VoteKind::Accept,
+            ..
+        } => key!("status.unit.acceptances"),
         Subject::Promises { .. } => key!("status.unit.promises"),
         // No replica has seen the value yet.
         Subject::Query { command } if command.is_write() => key!("status.unit.version_replies"),
         Subject::Query { .. } | Subject::Replies { .. } => key!("status.unit.replies"),
         _ => key!("status.unit.votes"),
-    };
-    msg!("status.votes", count = tally.count_label(), unit = unit)
+    }
 }
 
 /// Says why a tally has too few votes, such as "no majority".

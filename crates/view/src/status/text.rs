@@ -7,7 +7,6 @@ use quorate_core::op::Command;
 use quorate_protocol_api::tally::{Count, TallyOutcome};
 use quorate_protocol_api::view_model::TallyView;
 
-use super::brief_text::describe_briefly;
 use super::condition_text::{describe_census, describe_condition};
 use super::load_text::{describe_load, describe_outage};
 use super::reason_text::describe_doubt;
@@ -33,10 +32,21 @@ pub struct LineText {
     pub body: String,
 }
 
+impl LineText {
+    /// Returns the headline and the body as running text.
+    pub fn joined(&self, lang: Lang) -> String {
+        if self.headline.is_empty() || self.body.is_empty() {
+            return format!("{}{}", self.headline, self.body);
+        }
+        render(&sentences(self.headline.clone(), self.body.clone()), lang)
+    }
+}
+
 impl Status {
     pub fn text(&self, lang: Lang) -> StatusText {
         let lines = self.lines.iter().map(|line| {
             let (headline, body) = describe_line(line, &self.vocabulary);
+            let body = self.explain(line).unwrap_or(body);
             LineText {
                 severity: line.severity(),
                 headline: render_capitalized(&headline, lang),
@@ -53,29 +63,13 @@ impl Status {
         }
     }
 
-    /// Returns at most one short sentence for each side, without reasons or advice.
-    pub fn brief_text(&self, lang: Lang) -> StatusText {
-        let main_lines = match &self.lines[..] {
-            // These are about the whole cluster, and follow a lost write.
-            [
-                _,
-                StatusLine::Violated { .. } | StatusLine::UnderLoad { .. },
-            ] => &self.lines[..1],
-            lines => lines,
+    /// Returns the body of a request's line, if its progress alone would mislead.
+    pub(super) fn explain(&self, line: &StatusLine) -> Option<LocalizedMsg> {
+        let StatusLine::Request { id, command, .. } = line else {
+            return None;
         };
-        let lines = main_lines.iter().map(|line| {
-            let (headline, body) = describe_briefly(line, &self.vocabulary);
-            LineText {
-                severity: line.severity(),
-                headline: render_capitalized(&headline, lang),
-                body: body.map_or_else(String::new, |body| render_capitalized(&body, lang)),
-            }
-        });
-        StatusText {
-            lines: lines.collect(),
-            remarks: None,
-            advice: None,
-        }
+        let (_, explanation) = self.explanations.iter().find(|(of, _)| of == id)?;
+        Some(explanation.describe(*command, &self.vocabulary))
     }
 
     /// Returns the line below the others as plain text: the remarks and the advice.
@@ -87,7 +81,21 @@ impl Status {
     }
 
     fn remarks_message(&self, lang: Lang) -> Option<LocalizedMsg> {
-        let remarks = self.remarks.iter().map(|remark| match *remark {
+        let remarks = self.remarks.iter().map(|remark| remark.describe(lang));
+        remarks.reduce(sentences)
+    }
+
+    /// Returns the lines as plain text, separated by line breaks and without the advice.
+    pub fn to_plain_text(&self, lang: Lang) -> String {
+        let lines = self.text(lang).lines.into_iter();
+        let lines = lines.map(|line| line.joined(lang));
+        lines.collect::<Vec<_>>().join("\n")
+    }
+}
+
+impl Remark {
+    pub(super) fn describe(&self, lang: Lang) -> LocalizedMsg {
+        match *self {
             Remark::ReadQuorum(nodes) => msg!("status.read_quorum", nodes = nodes),
             Remark::Chosen {
                 command,
@@ -98,6 +106,9 @@ impl Status {
                 position = position.clone()
             ),
             Remark::Simplification(note) | Remark::NoElectionYet(note) => note.into(),
+            Remark::EarlierSlot { write, latest } => {
+                msg!("status.earlier_slot", write = write, latest = latest)
+            }
             Remark::Replies(ref replies) => replies.describe(),
             Remark::InDoubt(ref doubt) => describe_doubt(doubt),
             Remark::Dissent(dissent) => describe_dissent(dissent),
@@ -121,15 +132,7 @@ impl Status {
                 sentences(headline, render_capitalized(&body, lang))
             }
             Remark::WaitingMessages(count) => msg!("status.manual.waiting", count = count as u32),
-        });
-        remarks.reduce(sentences)
-    }
-
-    /// Returns the lines as plain text, separated by line breaks and without the advice.
-    pub fn to_plain_text(&self, lang: Lang) -> String {
-        let lines = self.text(lang).lines.into_iter();
-        let lines = lines.map(|line| render(&sentences(line.headline, line.body), lang));
-        lines.collect::<Vec<_>>().join("\n")
+        }
     }
 }
 
@@ -145,8 +148,15 @@ pub(super) fn describe_line(line: &StatusLine, vocabulary: &Vocabulary) -> Wordi
             msg!("status.idle.with_leader", node = *node, role = role),
         ),
         StatusLine::Condition(condition) => describe_condition(condition, vocabulary),
-        StatusLine::Elected { winner, condition } => (
-            msg!("status.idle.with_leader", node = *winner, role = role),
+        StatusLine::Elected {
+            election,
+            condition,
+        } => (
+            msg!(
+                "status.idle.with_leader",
+                node = election.tally.collector,
+                role = role
+            ),
             describe_census(condition),
         ),
         StatusLine::NoQuorumAnywhere => (msg!("status.blocked"), msg!("status.no_side")),
@@ -212,7 +222,7 @@ pub(super) fn describe_vote(view: &TallyView, vocabulary: &Vocabulary) -> Wordin
 }
 
 /// Describes a vote in progress, such as "Votes for x = 7: 2 of 5, 3 needed."
-fn describe_count(view: &TallyView, vocabulary: &Vocabulary) -> LocalizedMsg {
+pub(super) fn describe_count(view: &TallyView, vocabulary: &Vocabulary) -> LocalizedMsg {
     let mut title = view.title.clone();
     let count = view.tally.count_label();
     if vocabulary.names_collector {

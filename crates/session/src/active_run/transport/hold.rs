@@ -5,7 +5,7 @@
 //! is about the very state in which it will be followed.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::Micros;
+use quorate_core::ids::{ClientId, Micros};
 use quorate_core::key;
 use quorate_core::op::AdminCommand;
 
@@ -23,15 +23,15 @@ use crate::{Clock, PanelData, Simulation};
 /// A pause that lasts until the user acts or resumes playback.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Hold {
-    /// The simulated time until a blocked request times out. `None` if none will, but a repair can
-    /// still commit a write.
-    pub time_left: Option<Micros>,
+    /// The client whose blocked request times out next, and the simulated time until then. `None` if
+    /// none will, but a repair can still commit a write.
+    pub timeout: Option<(ClientId, Micros)>,
 }
 
 impl Hold {
     /// Returns the label of the button that ends the hold.
     pub fn resume_label(self) -> TextKey {
-        match self.time_left {
+        match self.timeout {
             Some(_) => key!("hold.time_out"),
             None => key!("hold.resume"),
         }
@@ -189,12 +189,12 @@ fn hold_at(simulation: &Simulation, standstill: &Standstill) -> Option<Hold> {
     };
     let mut timeouts = standstill.timeouts.iter();
     let timeout = timeouts.find(|(id, at)| *at > now && is_blocked(*id));
-    let time_left = timeout.map(|(_, at)| at.saturating_sub(now));
+    let timeout = timeout.map(|(id, at)| (id.client, at.saturating_sub(now)));
     let has_rescue = diagnosis
         .probed_requests
         .iter()
         .any(|probed| probed.rescue.is_some());
-    (time_left.is_some() || has_rescue).then_some(Hold { time_left })
+    (timeout.is_some() || has_rescue).then_some(Hold { timeout })
 }
 
 fn start_search(run: &Run, not_before: Micros, clock: Clock) -> HoldState {

@@ -53,7 +53,10 @@ fn film(user: &mut TestUser, intent: Intent) -> Film {
 }
 
 fn first_shot<'a>(film: &'a Film, status: &str) -> &'a Shot {
-    let shot = film.shots.iter().find(|shot| shot.status.contains(status));
+    let shot = film
+        .shots
+        .iter()
+        .find(|shot| shot.sentence.contains(status));
     shot.unwrap_or_else(|| panic!("the status never says {status}:\n{}", film.transcript()))
 }
 

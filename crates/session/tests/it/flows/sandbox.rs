@@ -56,7 +56,7 @@ fn explore_opens_idle_majority_vote() {
     assert_eq!(cluster(&user).nodes.len(), 5);
     assert!(!cluster(&user).has_leader);
     assert_ready(&user, "vote");
-    assert_eq!(user.session.hint(), None);
+    assert_eq!(user.session.suggestion(), None);
 }
 
 #[test]

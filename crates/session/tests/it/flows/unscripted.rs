@@ -329,7 +329,8 @@ impl Lecturer {
     }
 
     fn time_left(&self) -> Option<Micros> {
-        self.active().hold()?.time_left
+        let (_, time_left) = self.active().hold()?.timeout?;
+        Some(time_left)
     }
 
     /// Describes the demo for a failure message.

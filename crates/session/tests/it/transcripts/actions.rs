@@ -86,6 +86,10 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
             Intent::Select(Selection::Nodes(nodes(session, names)?)),
             Intent::PartitionSelection,
         ],
+        ["pick", names @ ..] => vec![
+            Intent::PartitionMode(true),
+            Intent::Select(Selection::Nodes(nodes(session, names)?)),
+        ],
         ["cut", first, second] => vec![
             Intent::ArmTool(PendingTool::Cut),
             Intent::Select(endpoint(session, first)?),
@@ -107,7 +111,7 @@ fn intents(session: &Session, words: &[&str]) -> Result<Vec<Intent>, String> {
         ["step", count] => vec![Intent::StepForward; number(count)? as usize],
         ["pause"] => vec![Intent::Play(false)],
         ["play"] => vec![Intent::Play(true)],
-        ["time-out"] => match active.hold().and_then(|hold| hold.time_left) {
+        ["time-out"] => match active.hold().and_then(|hold| hold.timeout) {
             Some(_) => vec![Intent::Play(true)],
             None => return Err("no timeout is offered".to_owned()),
         },

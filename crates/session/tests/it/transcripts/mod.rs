@@ -67,8 +67,8 @@ fn demos_match_their_transcripts() {
 }
 
 #[test]
-fn hints_match_their_transcripts() {
-    check_folder("hints");
+fn suggestions_match_their_transcripts() {
+    check_folder("suggestions");
 }
 
 #[test]

@@ -59,9 +59,15 @@ impl Evidence<'_> {
             StatusLine::Ready { leader } => {
                 ensure!(leader.is_none_or(is_leader), "the node does not lead");
             }
-            StatusLine::Elected { winner, condition } => {
+            StatusLine::Elected {
+                election,
+                condition,
+            } => {
                 check_condition(self.run, self.cluster, condition)?;
-                ensure!(is_leader(*winner), "the winner does not lead");
+                ensure!(
+                    is_leader(election.tally.collector),
+                    "the winner does not lead"
+                );
             }
             StatusLine::Condition(condition) => check_condition(self.run, self.cluster, condition)?,
             StatusLine::NoQuorumAnywhere => {

@@ -12,7 +12,7 @@ use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
 use quorate_view::flow::{Chart, ChartFocus, Tone, Vote};
 use quorate_view::spotlight::{Commit, Condition, RequestProgress, Severity, SideAvailability};
-use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status, status};
+use quorate_view::status::{Reader, Status, StatusKind, StatusLine, diagnosed_status, status};
 use quorate_view::{ClusterView, cluster_view};
 use serde_json::json;
 
@@ -244,7 +244,7 @@ fn check_screen(run: &Run, cluster: &ClusterView, changed_at: Option<u64>) -> Re
             );
         }
     }
-    let brief = status.brief_text(Lang::En).lines;
+    let brief = status.sentence(Reader::Audience, Lang::En).lines;
     ensure!(
         brief.len() <= cluster.sides.len(),
         "a side has two brief lines: {brief:?}"

@@ -1,0 +1,115 @@
+//! The sentence above the stage.
+
+use quorate_core::i18n::{render, t};
+use quorate_core::{key, msg};
+use quorate_protocol_api::quorum::majority;
+use quorate_view::Layer;
+use quorate_view::spotlight::{RequestProgress, Severity};
+use quorate_view::status::{LineText, Reader, Status, StatusLine, StatusText};
+
+use super::Player;
+use crate::suggestion::Suggestion;
+use crate::{ComparisonSide, View};
+
+/// What the screen says about one cluster.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Sentence {
+    /// The status that it condenses, without what is hidden.
+    pub status: Status,
+    /// In its advice, the names of buttons are between `**`.
+    pub text: StatusText,
+    /// It reports a violation, and is shown as a banner.
+    pub is_alarm: bool,
+    /// It stands in for words that would answer an open question.
+    pub is_question: bool,
+}
+
+impl Player {
+    /// Returns the sentence about the cluster on `side`, unless the status is hidden.
+    pub fn sentence(&self, side: ComparisonSide) -> Option<Sentence> {
+        let (active, lang) = (&self.active_run, self.lang());
+        let status = active.visible_status(side)?;
+        let reader = match self.view {
+            View::Present => Reader::Audience,
+            View::Explore | View::Guided => Reader::User,
+        };
+        let mut text = status.sentence(reader, lang);
+        let is_question = match status.lines[0] {
+            StatusLine::Quiz => true,
+            StatusLine::YourMove(_) => reader == Reader::Audience,
+            _ => false,
+        };
+        if is_question && reader == Reader::Audience {
+            text.lines = vec![self.audience_prompt()];
+        } else if self.is_showing_first_write(&status) {
+            text.lines[0].body = self.introduction();
+        }
+        if let Some(suggestion) = self.suggestion() {
+            text.advice = Some(render(&suggestion.describe(), lang));
+        }
+        let shows_violations = !active
+            .constraints()
+            .hidden_layers
+            .contains(Layer::Properties);
+        Some(Sentence {
+            is_alarm: shows_violations && status.severity() == Severity::Violation,
+            is_question,
+            status,
+            text,
+        })
+    }
+
+    /// Returns what to try next. Suggestions are about the present of the default sandbox.
+    pub fn suggestion(&self) -> Option<Suggestion> {
+        let active = &self.active_run;
+        let is_offered = self.explores_default_sandbox()
+            && !active.run().has_actions_ahead()
+            && !active.can_return_to_present();
+        is_offered.then(|| Suggestion::new(active))?
+    }
+
+    fn explores_default_sandbox(&self) -> bool {
+        self.view == View::Explore && self.waits_for_user() && self.active_run.is_default_sandbox()
+    }
+
+    /// Returns `true` while the first thing that has happened in the default sandbox is an undecided write.
+    fn is_showing_first_write(&self, status: &Status) -> bool {
+        let run = self.active_run.run();
+        let is_undecided = matches!(
+            &status.lines[..],
+            [StatusLine::Request {
+                command,
+                progress: RequestProgress::Sent | RequestProgress::Voting(_),
+                ..
+            }] if command.is_write()
+        );
+        is_undecided
+            && self.explores_default_sandbox()
+            && run.requests().nth(1).is_none()
+            && run.cursor().faults.last_change.is_none()
+    }
+
+    /// Returns the sentence of the first write, which states the rule that it is about to show.
+    pub(super) fn introduction(&self) -> String {
+        let total = self.active_run.panels().cluster.nodes.len() as u8;
+        let text = msg!(
+            "sentence.introduction",
+            count = majority(total),
+            total = total
+        );
+        render(&text, self.lang())
+    }
+
+    fn audience_prompt(&self) -> LineText {
+        let prompt = if self.active_run.constraints().chrome.offers_choices {
+            key!("presentation.show_of_hands")
+        } else {
+            key!("presentation.quiz_prompt")
+        };
+        LineText {
+            severity: Severity::Neutral,
+            headline: t(self.lang(), prompt).to_owned(),
+            body: String::new(),
+        }
+    }
+}

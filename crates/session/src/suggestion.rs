@@ -1,0 +1,145 @@
+//! What to try next in the default sandbox.
+//!
+//! A suggestion is a function of the run at the cursor: it names the first thing that has not happened in
+//! it yet. So it needs no state, and it fits whatever the user has done, undone or opened.
+
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::Command;
+use quorate_run::fault_history::ChangeKind;
+use quorate_run::{RequestState, Run, WriteFate};
+use quorate_sim::fault_state::FaultState;
+use quorate_view::spotlight::SideAvailability;
+use quorate_view::status::{Advice, Remark};
+use quorate_view::{ClusterView, Side};
+
+use crate::ActiveRun;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Suggestion {
+    Write,
+    Kill,
+    KillAnother,
+    Partition,
+    WriteOnMajority,
+    WriteOnMinority,
+    /// A partition blocks this write.
+    Rescue(Command),
+    Heal,
+    Read,
+    VoteNo,
+    Lesson,
+}
+
+impl Suggestion {
+    /// Returns `None` while the user should watch, and where the advice of the status is of more use.
+    pub(crate) fn new(active: &ActiveRun) -> Option<Suggestion> {
+        let (run, cluster) = (active.run(), &active.panels().cluster);
+        let waiting = cluster.clients.iter().find_map(|client| client.pending);
+        let status = &active.panels().status;
+        let is_in_doubt = |remark: &Remark| matches!(remark, Remark::InDoubt(_));
+        match waiting {
+            _ if status.remarks.iter().any(is_in_doubt) => None,
+            Some(_) if active.hold().is_none() => None,
+            _ if cluster.is_partitioned() => Suggestion::during_partition(run, cluster),
+            Some(_) => None,
+            None if cluster.running_nodes().is_empty() => None,
+            None if matches!(
+                status.advice,
+                Some(Advice::Rescue { .. } | Advice::Resolve(_))
+            ) =>
+            {
+                None
+            }
+            None => Suggestion::while_connected(run, cluster),
+        }
+    }
+
+    fn while_connected(run: &Run, cluster: &ClusterView) -> Option<Suggestion> {
+        let effects = run.trace().faults.during(0..run.position().step);
+        let has_had = |fault: fn(&FaultState) -> bool| effects.iter().any(|it| fault(&it.after));
+        let has_had_cut = has_had(|faults| !faults.cut_links.is_empty());
+        let faults = run.cursor().world.fault_state();
+        let has_only_crashes = faults.refusing.is_empty() && faults.cut_links.is_empty();
+        let is_healthy = has_only_crashes && faults.stopped().is_empty();
+        let last_change = run.cursor().faults.last_change;
+        let has_just_healed = last_change.is_some_and(|change| change.kind == ChangeKind::Heal);
+        let latest = requests_since_change(run).next();
+        Some(match latest {
+            _ if run.requests().next().is_none() => Suggestion::Write,
+            None if !is_healthy => Suggestion::Write,
+            Some(request) if !is_healthy => match request.write_fate() {
+                Some(WriteFate::Committed) if has_only_crashes => Suggestion::KillAnother,
+                _ if has_side(cluster, SideAvailability::Quorum) => Suggestion::Heal,
+                _ => return None,
+            },
+            None if has_just_healed => Suggestion::Read,
+            _ if !has_had(|faults| !faults.crashed.is_empty()) => Suggestion::Kill,
+            _ if !has_had_cut => Suggestion::Partition,
+            _ if !has_had(|faults| !faults.refusing.is_empty()) => Suggestion::VoteNo,
+            _ => Suggestion::Lesson,
+        })
+    }
+
+    fn during_partition(run: &Run, cluster: &ClusterView) -> Option<Suggestion> {
+        let majority = sides_with(cluster, SideAvailability::Quorum);
+        let minority = sides_with(cluster, SideAvailability::NoQuorum);
+        let write_on = |sides: &[&Side]| {
+            let shown = cluster.spotlight.requests.iter().map(|it| it.state);
+            requests_since_change(run).chain(shown).find(|request| {
+                let client = request.id.client.into();
+                request.command.is_write() && sides.iter().any(|side| side.contains(client))
+            })
+        };
+        if majority.is_empty() || minority.is_empty() {
+            return None;
+        }
+        Some(match (write_on(&majority), write_on(&minority)) {
+            (None, _) => Suggestion::WriteOnMajority,
+            (_, None) => Suggestion::WriteOnMinority,
+            (_, Some(write)) if write.answered.is_none() => Suggestion::Rescue(write.command),
+            _ => Suggestion::Heal,
+        })
+    }
+
+    /// Returns the text, in which the names of buttons are between `**`.
+    pub fn describe(self) -> LocalizedMsg {
+        match self {
+            Suggestion::Write => msg!("suggestion.write"),
+            Suggestion::Kill => msg!("suggestion.kill"),
+            Suggestion::KillAnother => msg!("suggestion.kill_another"),
+            Suggestion::Partition => msg!("suggestion.partition"),
+            Suggestion::WriteOnMajority => msg!("suggestion.write_majority"),
+            Suggestion::WriteOnMinority => msg!("suggestion.write_minority"),
+            Suggestion::Rescue(write) => msg!("suggestion.rescue", write = write),
+            Suggestion::Heal => msg!("suggestion.heal"),
+            Suggestion::Read => msg!("suggestion.read"),
+            Suggestion::VoteNo => msg!("suggestion.vote_no"),
+            Suggestion::Lesson => msg!("suggestion.lesson"),
+        }
+    }
+}
+
+fn has_side(cluster: &ClusterView, availability: SideAvailability) -> bool {
+    !sides_with(cluster, availability).is_empty()
+}
+
+/// Returns the sides with this availability on which a client can reach a running node.
+fn sides_with(cluster: &ClusterView, availability: SideAvailability) -> Vec<&Side> {
+    let sides = cluster.sides.iter().zip(&cluster.spotlight.scenes);
+    sides
+        .filter_map(|(side, scene)| {
+            let condition = scene.condition?;
+            let is_usable = !condition.running.is_empty() && !side.clients.is_empty();
+            (is_usable && condition.availability == availability).then_some(side)
+        })
+        .collect()
+}
+
+/// Returns the requests that were made since the last fault or repair, newest first.
+fn requests_since_change(run: &Run) -> impl Iterator<Item = RequestState> {
+    let since = run.cursor().faults.last_change.map(|change| change.step);
+    run.requests()
+        .rev()
+        .take_while(move |request| Some(request.invoke_step) > since)
+}

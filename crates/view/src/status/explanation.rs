@@ -1,0 +1,204 @@
+//! Circumstances without which the progress of a request would be misread.
+//!
+//! A count of "2 of 5" suggests that three nodes have not voted, but its collector may have been paused.
+//! An explanation takes the place of the count in the request's line.
+
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::{Command, RequestId};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::tally::{Subject, VoteKind};
+use quorate_protocol_api::view_model::{RoleKind, TallyView};
+use quorate_run::liveness::Obstacle;
+use quorate_run::tallies::Tallies;
+use quorate_run::{RequestState, Run};
+
+use super::reason_text::describe_votes;
+use super::text::request_name;
+use super::{StatusLine, Vocabulary};
+use crate::ClusterView;
+use crate::spotlight::{Commit, RequestProgress};
+
+#[derive(Clone, PartialEq, Debug)]
+pub(super) enum Explanation {
+    /// The node that counts is paused, so more votes may have been cast than it has counted.
+    CollectorPaused(NodeId),
+    /// The node that counted crashed before it had a quorum.
+    CollectorCrashed(NodeId),
+    /// The client waits for this node, or is sent to it as the leader, but its link is cut.
+    ClientCutOff { client: ClientId, node: NodeId },
+    /// The client waits for a node that takes itself for the leader, although `leader` has replaced it.
+    DeposedLeader { node: NodeId, leader: NodeId },
+    /// A promise has reported `value`, which the proposer must prefer to that of the request.
+    Adopted { proposer: NodeId, value: Command },
+    /// The quorum of this tally includes `nodes`, which crashed before it was complete.
+    VotersDown {
+        view: Box<TallyView>,
+        nodes: NodeSet,
+    },
+}
+
+impl Explanation {
+    /// Returns the explanations of the requests that `lines` report.
+    pub(super) fn of_lines(
+        run: &Run,
+        cluster: &ClusterView,
+        lines: &[StatusLine],
+    ) -> Vec<(RequestId, Explanation)> {
+        let explain = |line: &StatusLine| match line {
+            StatusLine::Request {
+                id,
+                progress,
+                doubt: None,
+                ..
+            } => Some((
+                *id,
+                Explanation::new(run, cluster, &run.request(*id)?, progress)?,
+            )),
+            _ => None,
+        };
+        lines.iter().filter_map(explain).collect()
+    }
+
+    fn new(
+        run: &Run,
+        cluster: &ClusterView,
+        request: &RequestState,
+        progress: &RequestProgress,
+    ) -> Option<Explanation> {
+        match progress {
+            RequestProgress::Voting(view) => {
+                stopped_collector(run, view).or_else(|| adopted_value(run, request))
+            }
+            RequestProgress::Waiting { node: Some(_) } => adopted_value(run, request),
+            RequestProgress::Waiting { node: None } => {
+                cut_client_link(run, cluster, request).or_else(|| adopted_value(run, request))
+            }
+            RequestProgress::Blocked(obstacle) => short_count(obstacle.as_ref())
+                .and_then(|view| stopped_collector(run, view))
+                .or_else(|| cut_client_link(run, cluster, request))
+                .or_else(|| deposed_leader(run, cluster, request)),
+            RequestProgress::TimedOut { obstacle, .. } => {
+                stopped_collector(run, short_count(obstacle.as_ref())?)
+            }
+            RequestProgress::Discarded { .. } => adopted_value(run, request),
+            RequestProgress::Committed(Commit::Quorum(view)) => {
+                cut_client_link(run, cluster, request).or_else(|| voters_down(run, view))
+            }
+            _ => None,
+        }
+    }
+
+    pub(super) fn describe(&self, command: Command, vocabulary: &Vocabulary) -> LocalizedMsg {
+        let request = request_name(command);
+        match *self {
+            Explanation::CollectorPaused(node) => {
+                msg!("status.collector_paused", node = node, request = request)
+            }
+            Explanation::CollectorCrashed(node) => {
+                msg!("status.collector_crashed", node = node, request = request)
+            }
+            Explanation::ClientCutOff { client, node } => {
+                msg!("status.client_cut_off", client = client, node = node)
+            }
+            Explanation::DeposedLeader { node, leader } => msg!(
+                "status.deposed_leader",
+                request = request,
+                node = node,
+                leader = leader,
+                role = vocabulary.leader
+            ),
+            Explanation::Adopted { proposer, value } => msg!(
+                "status.adopted",
+                node = proposer,
+                value = value,
+                request = request
+            ),
+            Explanation::VotersDown { ref view, nodes } => msg!(
+                "status.voters_down",
+                request = request,
+                votes = describe_votes(&view.tally),
+                nodes = nodes
+            ),
+        }
+    }
+}
+
+fn short_count(obstacle: Option<&Obstacle>) -> Option<&TallyView> {
+    match obstacle? {
+        Obstacle::TooFewVotes(view) => Some(view),
+        _ => None,
+    }
+}
+
+fn stopped_collector(run: &Run, view: &TallyView) -> Option<Explanation> {
+    let node = view.tally.collector;
+    let crash = run.trace().faults.at_step(view.step);
+    let is_paused = run.cursor().world.nodes[node.index()].status == NodeStatus::Paused;
+    if crash.is_some_and(|effect| effect.crashed().contains(node)) {
+        Some(Explanation::CollectorCrashed(node))
+    } else {
+        (is_paused && view.tally.outcome.is_open()).then_some(Explanation::CollectorPaused(node))
+    }
+}
+
+/// Returns the node from which the client of `request` expects the answer.
+fn awaited_node(cluster: &ClusterView, request: &RequestState) -> Option<NodeId> {
+    let (_, node, _) = cluster.clients.get(request.id.client.index())?.pending?;
+    request.answered.is_none().then_some(node)
+}
+
+/// A partition speaks for itself, so this is only about a link within the client's side.
+fn cut_client_link(
+    run: &Run,
+    cluster: &ClusterView,
+    request: &RequestState,
+) -> Option<Explanation> {
+    let client = request.id.client;
+    let awaited = awaited_node(cluster, request).filter(|_| cluster.components.len() == 1)?;
+    let leader = run
+        .newest_leader()
+        .filter(|_| run.tally_for(request.id).is_none());
+    let network = &run.cursor().world.network;
+    let mut needed = [awaited].into_iter().chain(leader);
+    let node = needed.find(|node| !network.is_connected(client.into(), (*node).into()))?;
+    Some(Explanation::ClientCutOff { client, node })
+}
+
+fn deposed_leader(run: &Run, cluster: &ClusterView, request: &RequestState) -> Option<Explanation> {
+    let node = awaited_node(cluster, request)?;
+    let leader = run.successor_of(&run.tally_for(request.id)?.tally)?;
+    let claims_to_lead = cluster.nodes[node.index()].view.kind == RoleKind::Leader;
+    (claims_to_lead && leader != node && cluster.sides.len() == 1)
+        .then_some(Explanation::DeposedLeader { node, leader })
+}
+
+fn adopted_value(run: &Run, request: &RequestState) -> Option<Explanation> {
+    let promises = run.tally_for(request.id)?.tally;
+    let Subject::Promises { round, slot } = promises.subject else {
+        return None;
+    };
+    let proposer = promises.collector;
+    let mut attempts = Tallies::new(run).attempts(proposer);
+    attempts.find_map(|record| match record.tally.subject {
+        Subject::Value {
+            kind: VoteKind::Accept,
+            term,
+            slot: proposed_in,
+            command: value,
+        } if (term, Some(proposed_in)) == (round, slot) && value != request.command => {
+            Some(Explanation::Adopted { proposer, value })
+        }
+        _ => None,
+    })
+}
+
+fn voters_down(run: &Run, view: &TallyView) -> Option<Explanation> {
+    let faults = &run.trace().faults.during(0..view.step).last()?.after;
+    let nodes = view.tally.counted_voters().intersection(faults.crashed);
+    (!nodes.is_empty()).then(|| Explanation::VotersDown {
+        view: Box::new(view.clone()),
+        nodes,
+    })
+}

@@ -1,0 +1,171 @@
+//! Condenses a status into the sentence above the stage: what has just happened, and what to do next.
+//!
+//! It leaves out what the stage shows anyway, such as a running count, so it changes seldom enough to
+//! be read. [`sentence_text`](super::sentence_text) words each of its clauses.
+
+use quorate_core::i18n::{Lang, render, render_capitalized};
+use quorate_core::localized::LocalizedMsg;
+use quorate_protocol_api::PropertyId;
+
+use super::sentence_text::{describe_clause, describe_side, describe_sides};
+use super::{Advice, LineText, Remark, Status, StatusLine, StatusText};
+use crate::spotlight::{Condition, Severity, SideAvailability};
+
+/// Who reads the sentence.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reader {
+    /// The user gets the answer to their last action, and one next step.
+    User,
+    /// An audience gets one clause for each side, and nothing else.
+    Audience,
+}
+
+/// A part of the sentence. Its lead is a verdict of a few words, such as "Blocked."
+pub(super) struct Clause {
+    pub severity: Severity,
+    pub lead: Option<LocalizedMsg>,
+    pub body: Option<LocalizedMsg>,
+}
+
+impl Clause {
+    fn plain(body: LocalizedMsg) -> Clause {
+        Clause {
+            severity: Severity::Neutral,
+            lead: None,
+            body: Some(body),
+        }
+    }
+
+    fn render(&self, lang: Lang) -> LineText {
+        let render = |part: &Option<LocalizedMsg>| {
+            let text = part.as_ref().map(|part| render_capitalized(part, lang));
+            text.unwrap_or_default()
+        };
+        LineText {
+            severity: self.severity,
+            headline: render(&self.lead),
+            body: render(&self.body),
+        }
+    }
+}
+
+impl Status {
+    /// Returns the sentence. Its lines are its clauses, and its advice is the next step.
+    pub fn sentence(&self, reader: Reader, lang: Lang) -> StatusText {
+        let clauses = match reader {
+            Reader::User => self.clauses_for_user(),
+            Reader::Audience => self.clauses_for_audience(),
+        };
+        let is_for_user = reader == Reader::User;
+        let mut remarks = self.remarks.iter();
+        let remark = remarks.find(|remark| is_for_user && remark.is_essential());
+        let advice = self.advice.as_ref().filter(|_| is_for_user);
+        let next_step = advice.and_then(Advice::next_step);
+        StatusText {
+            lines: clauses.iter().map(|clause| clause.render(lang)).collect(),
+            remarks: remark.map(|remark| render(&remark.describe(lang), lang)),
+            advice: next_step.map(|advice| render(&advice.to_message(self.is_sharded), lang)),
+        }
+    }
+
+    fn clauses_for_user(&self) -> Vec<Clause> {
+        let conditions: Vec<&Condition> = self.lines.iter().filter_map(condition).collect();
+        let is_news = |line: &&StatusLine| {
+            condition(line).is_none() && !matches!(line, StatusLine::Ready { .. })
+        };
+        let news: Vec<&StatusLine> = self.lines.iter().filter(is_news).collect();
+        let fault = self.last_fault.map(|it| Clause::plain(it.kind.describe()));
+        match (&news[..], &conditions[..], fault) {
+            ([], [it], _) if matches!(it.availability, SideAvailability::Recovered(_)) => {
+                vec![self.clause(&self.lines[0])]
+            }
+            ([], _, Some(fault)) => {
+                let verdicts = describe_sides(&conditions, &self.vocabulary);
+                [fault].into_iter().chain(verdicts).collect()
+            }
+            ([], _, None) => self.lines.iter().map(|line| self.clause(line)).collect(),
+            (.., fault) => {
+                let fault = fault.filter(|_| !self.answers_fault(news[0], &conditions));
+                let news = news.into_iter().map(|line| self.clause(line));
+                fault.into_iter().chain(news).collect()
+            }
+        }
+    }
+
+    /// Returns whether `line` is the consequence of the last fault, which then goes without saying.
+    fn answers_fault(&self, line: &StatusLine, conditions: &[&Condition]) -> bool {
+        let has_met_request = self.last_fault.is_some_and(|fault| fault.has_met_request);
+        !matches!(line, StatusLine::Request { .. }) || has_met_request && conditions.is_empty()
+    }
+
+    fn clauses_for_audience(&self) -> Vec<Clause> {
+        let lines = match &self.lines[..] {
+            // These are about the whole cluster, and follow a lost write.
+            [
+                _,
+                StatusLine::Violated { .. } | StatusLine::UnderLoad { .. },
+            ] => &self.lines[..1],
+            lines => lines,
+        };
+        let clause = |line: &StatusLine| match line {
+            // The stage shows the evidence, unless that is the order of two requests.
+            StatusLine::Violated { state, .. } if state.property.id != PropertyId::Linearizable => {
+                Clause {
+                    body: None,
+                    ..self.clause(line)
+                }
+            }
+            _ => self.clause(line),
+        };
+        lines.iter().map(clause).collect()
+    }
+
+    fn clause(&self, line: &StatusLine) -> Clause {
+        if let Some(condition) = condition(line) {
+            return describe_side(condition, &self.vocabulary);
+        }
+        let requests = self
+            .lines
+            .iter()
+            .filter(|it| matches!(it, StatusLine::Request { .. }));
+        let clause = describe_clause(line, requests.count() > 1, &self.vocabulary);
+        let follows_loss = matches!(line, StatusLine::Violated { .. })
+            && matches!(self.lines[0], StatusLine::Request { .. });
+        Clause {
+            body: self.explain(line).or(clause.body).filter(|_| !follows_loss),
+            ..clause
+        }
+    }
+}
+
+fn condition(line: &StatusLine) -> Option<&Condition> {
+    match line {
+        StatusLine::Condition(condition) => Some(condition),
+        _ => None,
+    }
+}
+
+impl Remark {
+    /// Returns `false` if the stage or the list of waiting messages says the same.
+    fn is_essential(&self) -> bool {
+        !matches!(self, Remark::ReadQuorum(_) | Remark::WaitingMessages(_))
+    }
+}
+
+impl Advice {
+    /// Returns the part of the advice that asks the user to do something, or says why nothing helps.
+    fn next_step(&self) -> Option<Advice> {
+        let mut step = self.clone();
+        match &mut step {
+            Advice::Available {
+                must_select,
+                tolerance,
+                serving,
+            } => {
+                *tolerance = None;
+                (*must_select && !serving.is_empty()).then_some(step)
+            }
+            _ => Some(step),
+        }
+    }
+}

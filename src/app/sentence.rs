@@ -1,0 +1,125 @@
+//! The words around the stage: the sentence, what interrupts it, and the full status behind it.
+
+use quorate_core::i18n::t;
+use quorate_core::key;
+use quorate_session::suggestion::Suggestion;
+use quorate_session::{ComparisonSide, Intent, View};
+use yew::prelude::*;
+
+use super::App;
+use crate::context::Button;
+use crate::plugin::Slot;
+use crate::shell::{FullStatus, SentenceView, prompt, toast_view};
+
+impl App {
+    /// Renders the row above the stage. Compared clusters have their sentences above their own stages.
+    pub(super) fn sentence_area(&self) -> Html {
+        let session = &self.session;
+        if session.view() == View::Present {
+            return Html::default();
+        }
+        let sentence = html! {
+            if session.active_run().second().is_none() { { self.sentence(ComparisonSide::First) } }
+        };
+        html! {
+            <section class="sentence-area" aria-label={t(session.lang(), key!("status.label"))}>
+                { self.slot(Slot::Status, sentence) }
+                { self.notices() }
+            </section>
+        }
+    }
+
+    /// Renders the text below the stage of a presentation: its caption, or else its sentences.
+    pub(super) fn presentation_footer(&self) -> Html {
+        let session = &self.session;
+        html! {
+            if session.view() == View::Present {
+                <section class="presentation-footer" aria-label={t(session.lang(), key!("status.label"))}>
+                    { self.slot(Slot::Status, self.prepared_text().unwrap_or_else(|| self.sentences())) }
+                    { self.notices() }
+                    { self.presentation_corner() }
+                </section>
+            }
+        }
+    }
+
+    /// Renders the sentence of each cluster.
+    pub fn sentences(&self) -> Html {
+        html! {
+            <>
+                { self.sentence(ComparisonSide::First) }
+                if self.session.active_run().second().is_some() { { self.sentence(ComparisonSide::Second) } }
+            </>
+        }
+    }
+
+    pub(super) fn sentence(&self, side: ComparisonSide) -> Html {
+        let session = &self.session;
+        let Some(mut sentence) = session.sentence(side) else {
+            return html! { <div class="sentence-row" data-testid="hidden-status" /> };
+        };
+        // Whatever asks for the user's attention takes the place of the suggestion.
+        if session.toasts().latest().is_some() || session.active_run().pointer().picks_nodes() {
+            (sentence.text.remarks, sentence.text.advice) = (None, None);
+        }
+        let lesson = self.links.first_lesson.as_ref().filter(|_| {
+            sentence.text.advice.is_some() && session.suggestion() == Some(Suggestion::Lesson)
+        });
+        let kind = if sentence.is_question {
+            "quiz"
+        } else {
+            sentence.status.kind().as_str()
+        };
+        let has_details = session.view() == View::Explore && self.parent.is_none();
+        html! {
+            <div class={classes!("sentence-row", sentence.is_alarm.then_some("alarm"))}>
+                <SentenceView text={sentence.text} {kind}>
+                    if let Some(link) = lesson {
+                        { " " }{ self.context().button(link.id, "link", link.label, link.intent.clone()) }
+                    }
+                </SentenceView>
+                if !has_details && !sentence.is_question {
+                    <details class="status-reasons">
+                        <summary data-testid="status-why">{ t(session.lang(), key!("status.why")) }</summary>
+                        <div data-testid="status-reasons">{ self.full_status(side) }</div>
+                    </details>
+                }
+            </div>
+        }
+    }
+
+    pub(super) fn full_status(&self, side: ComparisonSide) -> Option<Html> {
+        let active = self.session.active_run();
+        Some(html! {
+            <FullStatus status={active.visible_status(side)?}
+                chosen_request={active.on_side(side).panels().chosen_request}
+                is_interactive={side == active.own_side() && self.parent.is_none()} />
+        })
+    }
+
+    /// Renders the latest toast, the prompt of the armed tool, and the way out of a pause.
+    fn notices(&self) -> Html {
+        let active = self.session.active_run();
+        let context = self.context();
+        // The button for a timeout is on the stage, beside the client that waits.
+        let hold = active.hold().filter(|hold| hold.timeout.is_none());
+        html! {
+            <div class="notices">
+                { toast_view(self.session.toasts().latest(), &context) }
+                { prompt(active, context.lang) }
+                if active.can_return_to_present() {
+                    <div class="prompt" data-testid="rewound">
+                        <span role="alert">{ context.t(key!("requests.rewound")) }</span>
+                        <Button id="return-to-present" class="primary" intent={Intent::ReturnToPresent}>
+                            { context.t(key!("requests.back")) }
+                        </Button>
+                    </div>
+                } else if let Some(hold) = hold {
+                    <div class="prompt" data-testid="hold">
+                        <Button id="hold-resume" intent={Intent::Play(true)}>{ context.t(hold.resume_label()) }</Button>
+                    </div>
+                }
+            </div>
+        }
+    }
+}

@@ -1,0 +1,54 @@
+//! The full status, of which the sentence is a summary: its lines, the row of requests and the advice.
+
+use quorate_core::i18n::Lang;
+use quorate_core::op::RequestId;
+use quorate_view::spotlight::Severity;
+use quorate_view::status::Status;
+use yew::prelude::*;
+
+use super::request_row::RequestRowView;
+use super::sentence::{clause_view, sentence_separator};
+use crate::context::use_app_context;
+use crate::widgets::non_breaking;
+
+#[derive(Properties, PartialEq)]
+pub struct FullStatusProps {
+    pub status: Status,
+    /// The request that is shown at the user's choice.
+    #[prop_or_default]
+    pub chosen_request: Option<RequestId>,
+    /// The status is that of the active run, so that its requests can be chosen.
+    #[prop_or_default]
+    pub is_interactive: bool,
+}
+
+#[component]
+pub fn FullStatus(props: &FullStatusProps) -> Html {
+    let lang = use_app_context().lang;
+    let text = props.status.text(lang);
+    html! {
+        <div class="full-status" data-testid="full-status">
+            for line in &text.lines {
+                <p>{ clause_view(line, ["full-headline", "full-body"], lang) }</p>
+            }
+            <p class="muted" data-testid="full-advice">{ props.status.detail(lang).as_deref().map(non_breaking) }</p>
+            <RequestRowView row={props.status.requests.clone()} chosen={props.chosen_request}
+                is_interactive={props.is_interactive} />
+        </div>
+    }
+}
+
+/// Returns the status for screen readers. The advice is omitted while votes arrive, because the
+/// status is then announced again with each one.
+pub fn status_announcement(status: &Status, lang: Lang) -> String {
+    let text = status.text(lang);
+    let advice = text
+        .advice
+        .filter(|_| status.severity() != Severity::Pending);
+    let lines = text.lines.into_iter();
+    let sentences = lines
+        .flat_map(|line| [line.headline, line.body])
+        .chain(text.remarks)
+        .chain(advice);
+    sentences.collect::<Vec<_>>().join(sentence_separator(lang))
+}

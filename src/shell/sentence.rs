@@ -1,0 +1,155 @@
+//! The sentence above the stage, and the notices beside it.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::key;
+use quorate_render::text_metrics::text_width;
+use quorate_session::Intent;
+use quorate_session::toast::{Toast, ToastKind};
+use quorate_view::spotlight::Severity;
+use quorate_view::status::{LineText, StatusText};
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::context::{AppContext, Button, use_app_context};
+use crate::stage::measure::{font_scale, use_size};
+use crate::widgets::icons::{Icon, outline_icon};
+use crate::widgets::{inline_markup, non_breaking};
+
+/// `sentence.css` chooses the largest type, up to this size at a [`font_scale`] of 1, of which `data-lines`
+/// lines fit.
+const MAX_FONT_PX: f64 = 20.6;
+const LINE_HEIGHT: f64 = 1.3;
+const MAX_LINES: u8 = 4;
+/// The size of the remark and the suggestion, relative to the clauses.
+const NOTE_SCALE: f64 = 0.85;
+/// The part of a line that words fill, given bold type and ragged ends.
+const LINE_FILL: f64 = 0.92;
+
+/// The test ids of the lead and the body of each clause.
+const CLAUSE_TEST_IDS: [[&str; 2]; 3] = [
+    ["status-headline", "status-body"],
+    ["second-headline", "second-body"],
+    ["third-headline", "third-body"],
+];
+
+#[derive(Properties, PartialEq)]
+pub struct SentenceProps {
+    pub text: StatusText,
+    /// The `data-kind`, for tests.
+    #[prop_or_default]
+    pub kind: Option<&'static str>,
+    /// Follows the suggestion.
+    #[prop_or_default]
+    pub children: Html,
+}
+
+/// A sentence in a box of fixed height. A long one gets smaller type, so that the stage never moves.
+#[component]
+pub fn SentenceView(props: &SentenceProps) -> Html {
+    let lang = use_app_context().lang;
+    let node = use_node_ref();
+    let text = &props.text;
+    let size = use_size(node.clone());
+    // The type changes only with the size, and asking for it makes the browser restyle the page.
+    let scale = *use_memo(size, |size| {
+        size.map_or(1.0, |_| font_scale(node.cast::<Element>().as_ref()))
+    });
+    let line_count = size.map_or(1, |(width, height)| {
+        line_count(text, (width / scale, height / scale))
+    });
+    let clauses = text.lines.iter().zip(CLAUSE_TEST_IDS);
+    html! {
+        <div class="sentence" ref={node} data-testid="status-line" data-kind={props.kind}
+            data-lines={line_count.to_string()}>
+            <p>
+                { for clauses.map(|(clause, test_ids)| clause_view(clause, test_ids, lang)) }
+                <small data-testid="status-detail">
+                    if let Some(remarks) = &text.remarks {
+                        <span data-testid="status-remarks">{ non_breaking(remarks) }</span>{ sentence_separator(lang) }
+                    }
+                    { text.advice.as_deref().map(inline_markup) }
+                    { props.children.clone() }
+                </small>
+            </p>
+        </div>
+    }
+}
+
+/// Returns the fewest lines in which `text` fits a box of this size in pixels.
+fn line_count(text: &StatusText, (width, height): (f64, f64)) -> u8 {
+    let clauses = text.lines.iter().flat_map(|it| [&it.headline, &it.body]);
+    let notes = text.remarks.iter().chain(&text.advice);
+    let width_em: f64 = clauses
+        .map(|part| text_width(part, 1.0))
+        .chain(notes.map(|note| text_width(note, NOTE_SCALE)))
+        .sum();
+    let fits = |count: &u8| {
+        let lines = f64::from(*count);
+        let font_px = MAX_FONT_PX.min(height / lines / LINE_HEIGHT);
+        width_em * font_px <= width * lines * LINE_FILL
+    };
+    (1..MAX_LINES).find(fits).unwrap_or(MAX_LINES)
+}
+
+pub(super) fn clause_view(
+    clause: &LineText,
+    [lead_id, body_id]: [&'static str; 2],
+    lang: Lang,
+) -> Html {
+    html! {
+        <span class={classes!("clause", severity_class(clause.severity))}>
+            <b data-testid={lead_id}>{ non_breaking(&clause.headline) }</b>{ sentence_separator(lang) }
+            <span data-testid={body_id}>{ non_breaking(&clause.body) }</span>{ sentence_separator(lang) }
+        </span>
+    }
+}
+
+fn severity_class(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Neutral => "is-neutral",
+        Severity::Success => "is-success",
+        Severity::Pending => "is-pending",
+        Severity::Failure => "is-failure",
+        Severity::Violation => "is-violation",
+    }
+}
+
+/// Renders a toast with its optional action, such as undo.
+pub fn toast_view(toast: Option<&Toast>, context: &AppContext) -> Html {
+    let content = toast.map(|toast| {
+        let action = toast.action.clone().map(|(label, intent)| {
+            html! { <Button id="notice-action" class="small" {intent}>{ context.t(label) }</Button> }
+        });
+        let text = render(&toast.text, context.lang);
+        html! {
+            <>
+                // A narrow screen cuts the text off.
+                <span title={text.clone()}>{ &text }</span>
+                { action }
+                <Button id="notice-close" class="quiet tiny" intent={Intent::CloseToast(toast.id)}
+                    label={context.t(key!("dialog.close"))}>
+                    { outline_icon(Icon::Close) }
+                </Button>
+            </>
+        }
+    });
+    let class = toast.map(|toast| match toast.kind {
+        ToastKind::Info => "info",
+        ToastKind::Error => "error",
+        ToastKind::Violation => "violation",
+    });
+    html! {
+        <div class={classes!("notice", class)} role="status" aria-live="polite" data-testid="notice"
+            hidden={content.is_none()}>
+            { content }
+        </div>
+    }
+}
+
+/// Returns the sentence separator. Chinese full stops include their own spacing.
+pub fn sentence_separator(lang: Lang) -> &'static str {
+    match lang {
+        Lang::En => " ",
+        Lang::Zh => "",
+    }
+}
