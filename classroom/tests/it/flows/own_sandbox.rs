@@ -151,7 +151,6 @@ fn run_that_replaces_the_sandbox_from_elsewhere_says_so_and_can_be_undone() {
         assert!(text.contains("replaced your own"), "{intents:?}: {text}");
         let (_, undo) = toast.action.clone().expect("the notice has a button");
         user.dispatch(undo);
-        user.dispatch(Intent::DismissHints);
         user.dispatch(EXPLORE);
         assert_eq!(describe(&mut user), expected, "{intents:?}");
     }

@@ -198,7 +198,7 @@ fn refusal_or_a_missing_leader_is_explained() {
             "lock-fencing",
             "its fencing token was lower than the store's highest",
         ),
-        ("paxos-backoff", "already had a chosen value"),
+        ("paxos-backoff", "had to propose that instead of x = 7"),
         ("redis-min-replicas", "could reach too few replicas"),
     ] {
         let mut run = open(&catalog::by_id(id).expect("the scenario exists")).expect("it is valid");

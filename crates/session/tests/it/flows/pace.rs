@@ -52,12 +52,9 @@ fn film(user: &mut TestUser, intent: Intent) -> Film {
     Film::record(user)
 }
 
-fn first_shot<'a>(film: &'a Film, status: &str) -> &'a Shot {
-    let shot = film
-        .shots
-        .iter()
-        .find(|shot| shot.sentence.contains(status));
-    shot.unwrap_or_else(|| panic!("the status never says {status}:\n{}", film.transcript()))
+fn first_shot<'a>(film: &'a Film, text: &str) -> &'a Shot {
+    let shot = film.shots.iter().find(|shot| shot.sentence.contains(text));
+    shot.unwrap_or_else(|| panic!("the sentence never says {text}:\n{}", film.transcript()))
 }
 
 fn shown_tally(panels: &PanelData) -> Option<&Tally> {
@@ -104,7 +101,10 @@ fn election_is_won_within_7_seconds_and_stays_on_the_stage() {
         let old_leader = leader(&user).unwrap();
         let film = film(&mut user, kill(old_leader.0));
         let winner = leader(&user).unwrap();
-        let won = first_shot(&film, &format!("{} is the leader", winner.display_number()));
+        let won = first_shot(
+            &film,
+            &format!("Elected. Node {} got", winner.display_number()),
+        );
         let election = shown_tally(&won.panels[0]).unwrap();
         assert!(won.is_dwell(), "{seed}");
         assert_eq!((election.collector, election.yes.len()), (winner, 3));

@@ -6,6 +6,7 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
+use quorate_session::suggestion::Suggestion;
 use quorate_session::{Intent, PendingTool, PointerMode, Selection, Tool, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
@@ -56,7 +57,7 @@ fn explore_opens_idle_majority_vote() {
     assert_eq!(cluster(&user).nodes.len(), 5);
     assert!(!cluster(&user).has_leader);
     assert_ready(&user, "vote");
-    assert_eq!(user.session.suggestion(), None);
+    assert_eq!(user.session.suggestion(), Some(Suggestion::Write));
 }
 
 #[test]
