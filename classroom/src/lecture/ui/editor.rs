@@ -123,7 +123,7 @@ pub(super) fn append(addition: Addition) -> Intent {
 fn first_steps(lists_lessons: bool, context: &AppContext) -> Html {
     html! {
         <>
-            <div class="lecture-empty" data-testid="lecture-empty">
+            <div class={classes!("lecture-empty", (!lists_lessons).then_some("alone"))} data-testid="lecture-empty">
                 <p>{ inline_markup(context.t(key!("lecture.empty"))) }</p>
                 { add_buttons(lists_lessons, context) }
                 <p>{ context.t(key!("lecture.built_in")) }</p>
