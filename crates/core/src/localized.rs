@@ -52,6 +52,8 @@ pub enum MsgArg {
     Message(Box<LocalizedMsg>),
     /// Text that is inserted untranslated, such as a name from a file.
     Verbatim(String),
+    /// Text from a file that has its own translation.
+    Translated(Box<LocalizedString>),
 }
 
 /// Creates a [`LocalizedMsg`](crate::localized::LocalizedMsg) from a message key and named
@@ -126,12 +128,13 @@ arg_from! {
     Micros => |duration| MsgArg::Duration(duration);
     &str => |text| MsgArg::Verbatim(text.to_owned());
     String => |text| MsgArg::Verbatim(text);
+    LocalizedString => |text| MsgArg::Translated(Box::new(text));
     TextKey => |key| MsgArg::Message(Box::new(key.into()));
     LocalizedMsg => |message| MsgArg::Message(Box::new(message));
 }
 
 /// User-supplied text in English and Chinese. A missing translation is the empty string.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LocalizedString {
     #[serde(default, skip_serializing_if = "String::is_empty")]

@@ -15,6 +15,7 @@ use quorate_protocol_api::view_model::{Counting, MessageKind, Phase, ProtocolInf
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{Protocol, Slot, param, phase, protocol_info};
 
+use super::glossary::Glossary;
 use super::tally::awaited_calls;
 use super::{Message, PROTOCOL_ID, ScriptedProtocol, SharedProgram, Volatile};
 use crate::ast::Symbol;
@@ -62,6 +63,7 @@ fn build(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
         retry_writes,
         write_once,
         program,
+        glossary: Glossary::read(&source),
     })
 }
 
@@ -120,8 +122,9 @@ impl Inspect for ScriptedProtocol {
             role.and_then(|(_, role)| Some(display_string(&memory.combined_heap(durable)?, role)));
         let role = role.as_deref();
         let is_calling = awaited_calls(memory).next().is_some();
+        let label = |text: &str| self.glossary.translate(text);
         NodeReport {
-            role: role.map_or(msg!("editor.role"), verbatim),
+            role: role.map_or(msg!("editor.role"), label),
             kind: if role == Some("leader") || is_calling {
                 RoleKind::Coordinator
             } else {
@@ -133,10 +136,8 @@ impl Inspect for ScriptedProtocol {
                 let stored =
                     keys.find_map(|key| Some((key, self.local_value(durable, volatile, key)?)));
                 match stored {
-                    Some((key, value)) => {
-                        verbatim(&format!("{} = {value} · {printed}", key.letter()))
-                    }
-                    None => verbatim(printed),
+                    Some((key, value)) => label(&format!("{} = {value} · {printed}", key.letter())),
+                    None => label(printed),
                 }
             }),
         }

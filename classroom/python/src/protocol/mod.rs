@@ -10,6 +10,7 @@
 //! Quorum rules and failure assumptions are up to the program. Membership is fixed.
 
 mod fields;
+mod glossary;
 mod inspect;
 mod source;
 mod tally;
@@ -45,6 +46,7 @@ pub struct ScriptedProtocol {
     /// for agreement.
     pub write_once: bool,
     pub program: SharedProgram,
+    pub glossary: glossary::Glossary,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]

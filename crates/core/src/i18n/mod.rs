@@ -159,7 +159,8 @@ fn plural_count(arg: &MsgArg) -> i64 {
         | MsgArg::Command(_)
         | MsgArg::Duration(_)
         | MsgArg::Message(_)
-        | MsgArg::Verbatim(_) => 1,
+        | MsgArg::Verbatim(_)
+        | MsgArg::Translated(_) => 1,
     }
 }
 
@@ -184,6 +185,7 @@ fn push_arg(out: &mut String, arg: &MsgArg, lang: Lang) {
         MsgArg::Duration(duration) => out.push_str(&format_duration(*duration, lang)),
         MsgArg::Message(message) => out.push_str(&render(message, lang)),
         MsgArg::Verbatim(text) => out.push_str(text),
+        MsgArg::Translated(text) => out.push_str(text.in_lang(lang)),
     }
 }
 
