@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
-use quorate_core::op::RequestId;
+use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::TallyView;
@@ -53,7 +53,7 @@ impl Run {
             kind: VoteKind::Copy,
             term,
             slot,
-            ..
+            command,
         } = tally.subject
         else {
             return None;
@@ -66,6 +66,10 @@ impl Run {
                     && record.tally.subject.slot() > Some(slot)
             })
             .max_by_key(|record| record.tally.subject.slot())?;
+        // An entry of the initial state has no request, but knows its term.
+        if let Command::Opaque { term: entry_term } = command {
+            return (entry_term < term).then_some(later);
+        }
         let invoke_step = self.operation(tally.request?)?.invoke_step;
         let is_inherited = history.attempts_since(invoke_step, step).any(|record| {
             let earlier = &record.tally;

@@ -85,16 +85,22 @@ impl StoryBuilder {
         let Some((_, marker)) = context.markers().next() else {
             return;
         };
+        let is_staged = is_staging(context, action);
         if let (Action::FireTimer { node, .. }, Some(timer)) = (action, context.event.timer)
-            && context.event.is_manual
+            && (context.event.is_manual || is_staged)
         {
             return self.add_fired_timer(context, node, timer);
         }
         let Some(mut note) = marker_note(context.run, marker) else {
             return;
         };
+        if is_staged {
+            note.kind = NoteKind::Other;
+        }
         let mut topic = Topic::Faults;
         match action {
+            // The arrow ends in a cross.
+            Action::Drop(_) if is_staged && !context.event.is_manual => return,
             _ if self.cast.sides != sides_before => {
                 note = Note::new(NoteKind::Network, everyone(context.run), note.text);
                 if self.cast.sides.len() > 1 {
@@ -295,6 +301,17 @@ fn restart_note(nodes: NodeSet) -> Note {
         nodes,
         msg!("sequence.restart", nodes = nodes),
     )
+}
+
+/// Returns `true` if the action is how a prepared run arranges the timing that its story needs, and
+/// not a fault that the user has injected.
+fn is_staging(context: EventContext<'_>, action: Action) -> bool {
+    let is_timing = matches!(
+        action,
+        Action::FireTimer { .. } | Action::Drop(_) | Action::Delay { .. } | Action::DeliverNow(_)
+    );
+    let mut plan = context.run.initial_scenario().schedule.iter();
+    is_timing && plan.any(|planned| planned.at == context.event.at && planned.action == action)
 }
 
 /// Combines two notes into one, or returns `None` if they cannot be combined.

@@ -155,7 +155,11 @@ impl<'a> SideTallies<'a> {
                     count.is_some_and(|count| count.tally.collector == tally.collector)
                 }
                 Some(_) => false,
-                None => !is_noop(record) && self.internal.iter().any(|it| it.step == step),
+                None => {
+                    !is_noop(record)
+                        && has_own_count(run, record)
+                        && self.internal.iter().any(|it| it.step == step)
+                }
             };
             tally.outcome.is_success()
                 && !matches!(tally.subject, Subject::Replies { .. })
@@ -355,12 +359,18 @@ impl<'a> SideTallies<'a> {
     }
 }
 
+/// Returns `false` for a log entry that was committed through a later one.
+fn has_own_count(run: &Run, record: &TallyRecord) -> bool {
+    !record.tally.outcome.is_success() || run.deciding_entry(&record.tally, record.step).is_none()
+}
+
 /// Returns the internal votes of the running nodes, newest first. The votes of a node disappear when
 /// it crashes, but must not uncover the finished ones that its last success had replaced.
 fn internal_attempts<'a>(tallies: &Tallies<'a>, nodes: NodeSet) -> Vec<&'a TallyRecord> {
     let attempts = |nodes: NodeSet| {
         let records = nodes.iter().flat_map(|node| tallies.attempts(node));
-        records.filter(|record| record.tally.request.is_none())
+        records
+            .filter(|record| record.tally.request.is_none() && has_own_count(tallies.run, record))
     };
     let running = nodes.intersection(tallies.run.running_nodes());
     let successes =
