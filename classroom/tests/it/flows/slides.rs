@@ -112,6 +112,21 @@ fn exports_hide_answer_to_open_question() {
 }
 
 #[test]
+fn exports_hide_the_advice_that_an_exercise_hides() {
+    let user = open_with_query(&[("lesson", "majority"), ("challenge", "1")]);
+    let active = user.session.active_run();
+    let has_advice = |hides_advice| {
+        let options = RenderOptions {
+            hides_advice,
+            ..RenderOptions::up_to_cursor(active.run(), Lang::En)
+        };
+        export(active.run(), ExportFormat::Stage, options).contains("nodes fail")
+    };
+    assert!(has_advice(false));
+    assert!(!has_advice(active.hidden().includes_advice()));
+}
+
+#[test]
 fn picture_export_opens_while_a_question_is_unanswered() {
     let mut user = open_with_query(&[("lesson", "partitions")]);
     user.dispatch(Intent::Files(FilesIntent::Export(ExportKind::Stage)));

@@ -93,9 +93,18 @@ impl Animation {
             lang,
             layout,
             pending_quiz_at,
+            hides_advice,
             ..
         } = self.context;
-        stage::picture(&self.run, diagnosis, layout, lang, kind, pending_quiz_at)
+        stage::picture(
+            &self.run,
+            diagnosis,
+            layout,
+            lang,
+            kind,
+            pending_quiz_at,
+            hides_advice,
+        )
     }
 
     /// Returns the time to read the caption, unless an earlier frame has given it.

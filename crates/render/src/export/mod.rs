@@ -70,6 +70,8 @@ pub struct RenderOptions {
     pub collapse_background: bool,
     /// The time at which an unanswered quiz question is asked. The export then hides the answer.
     pub pending_quiz_at: Option<Micros>,
+    /// The status has no advice, which would give away the solution of an exercise.
+    pub hides_advice: bool,
     /// Whose count the flowchart shows.
     pub focus: ChartFocus,
 }
@@ -88,6 +90,7 @@ impl RenderOptions {
             layout: LayoutName::default(),
             collapse_background: true,
             pending_quiz_at: None,
+            hides_advice: false,
             focus: ChartFocus::default(),
         }
     }
@@ -133,6 +136,7 @@ pub fn export_picture(run: &Run, format: ExportFormat, options: RenderOptions) -
                 options.lang,
                 stage::FrameKind::Still,
                 options.pending_quiz_at,
+                options.hides_advice,
             ))
         }
         ExportFormat::Sequence

@@ -201,6 +201,8 @@ pub struct ExportContext {
     pub window: TimeWindow,
     /// The time at which an unanswered quiz question is asked.
     pub pending_quiz_at: Option<Micros>,
+    /// The status has no advice, which would give away the solution of an exercise.
+    pub hides_advice: bool,
     /// How far a GIF, which simulates a run of its own, may go beyond what has been simulated.
     pub animation_end: Option<Micros>,
 }
@@ -258,6 +260,7 @@ impl ExportOptions {
             focus: context.focus,
             collapse_background: self.collapse_background,
             pending_quiz_at: context.pending_quiz_at,
+            hides_advice: context.hides_advice,
         }
     }
 

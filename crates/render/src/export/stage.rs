@@ -56,9 +56,13 @@ pub fn picture(
     lang: Lang,
     kind: FrameKind,
     pending_quiz_at: Option<Micros>,
+    hides_advice: bool,
 ) -> Picture {
     let mut cluster = diagnosed_cluster_view(run, Some(diagnosis));
     let mut status = status(run, &cluster, &run.properties());
+    if hides_advice {
+        status.advice = None;
+    }
     if let Some(quiz_time) = pending_quiz_at {
         status = status.before_answer(run.position().at >= quiz_time);
         cluster.spotlight.conceal_conditions();

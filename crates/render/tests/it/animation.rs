@@ -34,6 +34,7 @@ fn frames(scenario: &Scenario, to: Micros, captions: &[Caption]) -> Vec<Animatio
         layout: LayoutName::Ring,
         window: TimeWindow::default(),
         pending_quiz_at: None,
+        hides_advice: false,
         animation_end: None,
     };
     let from = Micros::ZERO;

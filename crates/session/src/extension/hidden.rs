@@ -29,6 +29,11 @@ impl Hidden {
         )
     }
 
+    /// Returns `true` if the status has no advice.
+    pub fn includes_advice(self) -> bool {
+        self != Hidden::Nothing
+    }
+
     /// Returns the part of `status` that may be shown at the time `now`.
     pub fn conceal(self, status: &Status, now: Micros) -> Status {
         let mut status = status.clone();
