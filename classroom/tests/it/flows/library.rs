@@ -424,3 +424,33 @@ fn late_close_of_replaced_dialog_leaves_new_dialog_open() {
     user.dispatch(Intent::CloseHelp);
     assert!(*user.session.modal() == dialogs::LECTURE_EDITOR);
 }
+
+#[test]
+fn lesson_opens_at_the_step_that_is_about_the_query() {
+    let user = open_with_query(&[]);
+    let first_lesson = |query| {
+        let mut entries = search(user.session.presets(), query).into_iter();
+        entries.find_map(|entry| match entry {
+            Entry::Lesson(step, _) => step.name(),
+            _ => None,
+        })
+    };
+    for (query, step) in [
+        ("three-phase commit", "two-phase-commit/3"),
+        ("部分同步", "timeouts/4"),
+        ("two-phase commit", "two-phase-commit/1"),
+    ] {
+        assert_eq!(first_lesson(query).as_deref(), Some(step));
+    }
+}
+
+#[test]
+fn each_built_in_lecture_is_found_by_its_title() {
+    let user = open_with_query(&[]);
+    for built_in in lecture::built_in::all() {
+        for lang in Lang::ALL {
+            let found = found(&user, built_in.lecture.title.in_lang(lang));
+            assert!(found.contains(&format!("lecture-{}", built_in.id)));
+        }
+    }
+}
