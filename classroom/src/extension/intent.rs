@@ -63,6 +63,11 @@ impl ExtensionIntent for ClassroomIntent {
     fn equals(&self, other: &dyn Any) -> bool {
         other.downcast_ref() == Some(self)
     }
+
+    /// A second click on Skip asks for the replay that the first has started.
+    fn interrupts_replay(&self) -> bool {
+        *self != ClassroomIntent::Learn(LearnIntent::Skip)
+    }
 }
 
 impl ClassroomIntent {

@@ -77,6 +77,12 @@ impl Scene<'_> {
         stops.find(|stop| *stop > self.slide_state())
     }
 
+    /// Returns the last stop before the cursor's time. Unlike a clicker, the card never takes back an answer.
+    pub(crate) fn previous_card_stop(self, presets: &Presets) -> Option<SlideStop> {
+        let mut stops = self.slide_stops(presets).into_iter();
+        stops.rfind(|stop| stop.at < self.active.now())
+    }
+
     pub(crate) fn previous_slide_stop(self, presets: &Presets) -> Option<SlideStop> {
         let mut stops = self.slide_stops(presets).into_iter();
         stops.rfind(|stop| *stop < self.slide_state())

@@ -85,7 +85,7 @@ impl Controller<'_> {
     /// Returns to the previous caption or to the question. An answer that was given stays.
     pub(crate) fn go_back_in_step(&mut self) {
         self.player.start_click();
-        if let Some(stop) = self.scene().previous_slide_stop(self.player.presets()) {
+        if let Some(stop) = self.scene().previous_card_stop(self.player.presets()) {
             self.player.jump_to(stop.at);
         }
     }

@@ -25,7 +25,7 @@ pub(crate) fn card(app: &App) -> Html {
         <aside class="lesson-card floating left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
             if let Some(position) = scene.position.filter(|_| is_visible) {
                 <LessonCard position={position.clone()}
-                    content={scene.card_content()} can_go_back={scene.previous_slide_stop(session.presets()).is_some()}
+                    content={scene.card_content()} can_go_back={scene.previous_card_stop(session.presets()).is_some()}
                     is_resting={scene.has_card_captions() && !session.active_run().is_playing()}
                     is_between_stops={scene.is_between_stops(session.presets())}
                     conclusion={articles::ui::conclusion(app)} />

@@ -267,7 +267,7 @@ fn challenge_leads_back_to_its_lesson_from_every_view() {
         }
         user.dispatch_learn(LearnIntent::StartChallenge(0));
         user.press_keys(keys);
-        assert_eq!(challenge_status(&user.session), ChallengeStatus::Unsolved);
+        assert!(user.session.scene().activity.challenge().is_some());
         user.dispatch_learn(LearnIntent::Return);
         assert_eq!(user.session.view(), View::Guided, "{keys:?}");
         let scene = user.session.scene();
@@ -275,4 +275,32 @@ fn challenge_leads_back_to_its_lesson_from_every_view() {
         assert_eq!(scene.position.unwrap().step_index, steps);
         assert!(scene.active.what_if().is_none());
     }
+}
+
+#[test]
+fn back_leaves_an_answered_question() {
+    let mut user = open_with_query(&[("lesson", "coordinator-failure")]);
+    user.go_to_question();
+    let asked_at = user.now();
+    user.dispatch_learn(LearnIntent::Guess(0));
+    user.dispatch_learn(LearnIntent::Skip);
+    while user.now() >= asked_at {
+        let before = user.now();
+        user.dispatch_learn(LearnIntent::Back);
+        assert!(user.now() < before);
+    }
+    assert!(user.session.scene().answer().is_some());
+}
+
+#[test]
+fn second_click_on_skip_does_not_stop_the_replay() {
+    let mut user = open_with_query(&[("lesson", "load-and-sharding"), ("step", "2")]);
+    user.go_to_question();
+    user.dispatch_learn(LearnIntent::Reveal);
+    MS_PER_CLOCK_READING.set(50.0);
+    user.dispatch_learn(LearnIntent::Skip);
+    assert!(user.session.active_run().is_replaying());
+    user.dispatch_learn(LearnIntent::Skip);
+    assert_eq!(user.toast_key(), None);
+    user.wait_for("the answer", |session| session.scene().is_answer_shown());
 }

@@ -9,6 +9,11 @@ use serde::{Deserialize, Serialize};
 /// A command for an extension.
 pub trait ExtensionIntent: Any + Debug {
     fn equals(&self, other: &dyn Any) -> bool;
+
+    /// Returns `false` if a replay that is under way should go on.
+    fn interrupts_replay(&self) -> bool {
+        true
+    }
 }
 
 impl PartialEq for dyn ExtensionIntent {

@@ -268,6 +268,9 @@ impl Session {
 /// Returns `true` unless `intent` is known not to change the run, or starts a replay of its own. A
 /// replay cannot continue once the run has changed.
 fn interrupts_replay(intent: &Intent) -> bool {
+    if let Intent::Extension(intent) = intent {
+        return intent.interrupts_replay();
+    }
     !matches!(
         intent,
         Intent::Play(_)
