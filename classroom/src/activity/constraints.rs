@@ -46,7 +46,7 @@ impl Scene<'_> {
         }
     }
 
-    /// Returns the activity's stop: a question or, once it is answered, the end of its outcome.
+    /// Returns the activity's stop, such as a question or, once it is answered, the end of its outcome.
     pub(crate) fn stop(self) -> Option<Stop> {
         match self.activity {
             Activity::Lesson => {
@@ -56,6 +56,10 @@ impl Scene<'_> {
                     None => step.has_question().then(|| Stop::at(step.question.ask_at)),
                 }
             }
+            Activity::Challenge(attempt) => attempt.pause_at.map(|at| Stop {
+                at,
+                pauses_at_violation: true,
+            }),
             Activity::Practice(practice) => practice.stop(),
             _ => None,
         }
@@ -103,8 +107,7 @@ impl Scene<'_> {
 
     fn is_busy(self) -> bool {
         let attempt = self.activity.challenge();
-        let revision = self.active.run().revision();
-        attempt.is_some_and(|attempt| attempt.is_stale(revision))
+        attempt.is_some_and(|attempt| attempt.is_stale(self.active.run()))
             || self.editor.is_pending()
             || self
                 .intersection

@@ -189,6 +189,7 @@ impl Controller<'_> {
                 position.answer_shown = true;
                 true
             }
+            (Activity::Challenge(attempt), _) if is_at_stop => attempt.pause_at.take().is_some(),
             (Activity::Practice(practice), _) => practice.follow_cursor(run),
             _ => false,
         };

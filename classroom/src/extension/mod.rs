@@ -33,6 +33,7 @@ use crate::homework::state::progress::{self, CompletedSet};
 use crate::landing::state::OpenPage;
 use crate::lecture::state::SlideControls;
 use crate::lecture::state::store::LectureStore;
+use crate::lesson::exercise::grader::ChallengeGrader;
 use crate::lesson::state::place::CoursePlace;
 use crate::lesson::state::position::{CoursePosition, LecturePosition};
 use crate::overlap::design::Design;
@@ -60,6 +61,8 @@ pub struct Classroom {
     pub(crate) place: CoursePlace,
     pub completed_lessons: CompletedSet,
     pub solved_tasks: CompletedSet,
+    /// Follows the challenge in the run with this id.
+    pub(crate) challenge_grader: Option<(RunId, ChallengeGrader)>,
     pub(crate) practice_jobs: RunningJobs,
     /// The jobs that are checking a program.
     pub(crate) check_jobs: Vec<JobId>,
@@ -84,6 +87,7 @@ impl Classroom {
             place: CoursePlace::load(&*storage),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),
             solved_tasks: CompletedSet::load(progress::TASKS_KEY, &*storage),
+            challenge_grader: None,
             practice_jobs: RunningJobs::default(),
             check_jobs: Vec::new(),
             fetched_step: 0,

@@ -78,13 +78,10 @@ impl Controller<'_> {
         self.adopt_document();
         if self.player.active_run.id() == run {
             // Typing, hints, checks and leaving a task are not undone together with an action.
-            let (state, run) = RunState::of_mut(&mut self.player.active_run);
+            let state = self.state_mut();
             state.editor = old.editor;
             if state.activity.task().is_some() {
                 state.activity = old.activity;
-            }
-            if let Activity::Challenge(attempt) = &mut state.activity {
-                attempt.follow_undo(run);
             }
         } else {
             let later = if is_undo { &old } else { self.state() };

@@ -4,7 +4,7 @@ use quorate_session::View;
 use quorate_session::extension::Event;
 
 use super::Controller;
-use crate::activity::{Activity, RunState, Scene};
+use crate::activity::Scene;
 use crate::lecture::state::SlideControls;
 
 impl Controller<'_> {
@@ -49,6 +49,7 @@ impl Controller<'_> {
         self.leave_figure_for_run();
         self.follow_rewind();
         has_changed |= self.arrive_at_stop();
+        has_changed |= self.grade_challenge();
         // A page only ever covers a paused run.
         if self.player.active_run.is_playing() {
             self.classroom.page = None;
@@ -81,17 +82,14 @@ impl Controller<'_> {
         }
     }
 
-    /// Advances the overlay's animation and the editor's timer, and grades a challenge.
+    /// Advances the overlay's animation and the editor's timer.
     fn tick(&mut self, frame_ms: f64) -> bool {
         if self.player.active_run.is_replaying() {
             return false;
         }
-        let (state, run) = RunState::of_mut(&mut self.player.active_run);
+        let state = self.state_mut();
         let overlay = state.intersection.as_mut();
         let mut has_changed = overlay.is_some_and(|overlay| overlay.tick(frame_ms));
-        if let Activity::Challenge(attempt) = &mut state.activity {
-            has_changed |= attempt.grade(run, (self.player.clock)());
-        }
         if state.editor.tick(frame_ms) {
             self.run_pending_draft();
             has_changed = true;

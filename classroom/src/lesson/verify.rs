@@ -14,8 +14,6 @@ use crate::lesson::exercise::challenge::ChallengeStatus;
 
 /// A solution must reach the goal within this time after its last action.
 const SOLUTION_TIMEOUT: Micros = Micros::from_millis(10_000);
-/// The simulated time between two checks of the goal.
-const POLL_INTERVAL: Micros = Micros::from_millis(100);
 
 /// Returns a message for each assertion or exercise of the lesson that fails verification.
 pub fn verify_lesson(lesson: &Lesson) -> Vec<LocalizedMsg> {
@@ -89,9 +87,7 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
         ChallengeStatus::Solved { actions } => {
             return Err(msg!("lesson.par_mismatch", count = actions as u32));
         }
-        ChallengeStatus::Unsolved | ChallengeStatus::ForbiddenAction(_) => {
-            return Err(msg!("lesson.unsolved"));
-        }
+        _ => return Err(msg!("lesson.unsolved")),
     }
     for omitted in 0..challenge.solution.len() {
         let mut shortened = challenge.solution.clone();
@@ -119,16 +115,8 @@ fn status_after(
         ..scenario
     })?;
     let last_action_time = actions.last().map_or(challenge.start_time, |last| last.at);
-    let mut status = ChallengeStatus::Unsolved;
-    let mut now = last_action_time;
-    while status == ChallengeStatus::Unsolved
-        && now <= last_action_time.saturating_add(SOLUTION_TIMEOUT)
-    {
-        run.advance_to(now);
-        status = challenge.evaluate(&run);
-        now = now.saturating_add(POLL_INTERVAL);
-    }
-    Ok(status)
+    run.advance_to(last_action_time.saturating_add(SOLUTION_TIMEOUT));
+    Ok(challenge.evaluate(&run))
 }
 
 /// Checks a step's assertions and answer options. Skips them if the deadline passes first.

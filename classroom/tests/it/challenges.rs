@@ -17,8 +17,6 @@ use serde_json::{Value, json};
 
 use crate::lessons::find_lesson;
 
-const GRADE_INTERVAL_MS: usize = 100;
-
 fn find_challenge(lesson: &str, index: usize) -> Challenge {
     let lesson = find_lesson(lesson);
     let challenge = lesson.challenges().nth(index);
@@ -47,14 +45,8 @@ fn grade(challenge: &Challenge, actions: &[(u64, Value)], until_ms: u64) -> Chal
     let mut run = open(&scenario).expect("the scenario is valid");
     let skipped = find_no_ops(&ScenarioFile::from_scenario(scenario), Deadline::NEVER);
     assert_eq!(skipped, []);
-    let mut verdicts = (actions[0].0..=until_ms)
-        .step_by(GRADE_INTERVAL_MS)
-        .map(|now_ms| {
-            run.advance_to(millis(now_ms));
-            challenge.evaluate(&run)
-        });
-    let verdict = verdicts.find(|verdict| *verdict != ChallengeStatus::Unsolved);
-    verdict.unwrap_or(ChallengeStatus::Unsolved)
+    run.advance_to(millis(until_ms));
+    challenge.evaluate(&run)
 }
 
 #[track_caller]

@@ -195,18 +195,22 @@ fn challenge_grades_user_actions() {
             ChallengeStatus::Unsolved
         );
     }
-    let solved = ChallengeStatus::Solved { actions: 4 };
-    assert_eq!(act_and_grade(Action::Kill(NodeId(3))), solved);
-    // Exceeding the target number of actions still counts as solved.
-    let solved = ChallengeStatus::Solved { actions: 5 };
-    assert_eq!(act_and_grade(Action::Kill(NodeId(2))), solved);
     let forbidden = ChallengeStatus::ForbiddenAction(ActionCategory::Pause);
     assert_eq!(act_and_grade(Action::Pause(NodeId(1))), forbidden);
     run.undo().expect("there is an action to undo");
+    // Exceeding the target number of actions still counts as solved, and later actions do not count.
+    let [revived, last, later] = [6, 3, 2].map(NodeId);
+    for action in [
+        Action::Restart(revived),
+        Action::Kill(revived),
+        Action::Kill(last),
+        Action::Pause(later),
+    ] {
+        run.act(action).expect("the action is valid");
+    }
     assert_eq!(
         challenge.evaluate(&run),
-        solved,
-        "undone actions do not count"
+        ChallengeStatus::Solved { actions: 6 }
     );
 }
 
@@ -247,17 +251,16 @@ fn no_challenge_is_solved_by_waiting() {
                 .extend(challenge.solution.iter().filter(is_request));
             scenario.schedule.sort_by_key(|timed| timed.at);
             let mut run = open(&scenario).expect("the scenario is valid");
-            let mut now = challenge.start_time;
-            while now
-                < challenge
+            run.advance_to(
+                challenge
                     .start_time
-                    .saturating_add(Micros::from_millis(10_000))
-            {
-                run.advance_to(now);
-                let result = challenge.evaluate(&run);
-                assert_eq!(result, ChallengeStatus::Unsolved, "{name} at {now:?}");
-                now = now.saturating_add(Micros::from_millis(200));
-            }
+                    .saturating_add(Micros::from_millis(10_000)),
+            );
+            assert_eq!(
+                challenge.evaluate(&run),
+                ChallengeStatus::Unsolved,
+                "{name}"
+            );
         }
     }
 }

@@ -3,12 +3,13 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
-use quorate_run::Run;
+use quorate_run::{Deadline, Run};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::assertions::{Assertions, PropertyStatus};
-use quorate_view::expect::check_assertions;
 use serde::{Deserialize, Serialize};
+
+use super::grader::ChallengeGrader;
 
 /// A goal to reach in a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -76,6 +77,8 @@ pub enum ChallengeStatus {
     Unsolved,
     /// The learner used a kind of action that the challenge does not allow.
     ForbiddenAction(ActionCategory),
+    /// The learner went back and acted before the challenge starts.
+    EarlyAction,
     /// The goal was reached with this many actions, which may differ from the par.
     Solved { actions: usize },
 }
@@ -110,37 +113,30 @@ impl Challenge {
         }
     }
 
-    /// Evaluates the run's current branch at the cursor.
-    ///
-    /// This may simulate ahead, which takes a few milliseconds. Call it after an event, not on
-    /// every frame.
+    /// Grades the run's current branch, which takes as long as simulating it.
     pub fn evaluate(&self, run: &Run) -> ChallengeStatus {
-        let now = run.position().at;
-        // The learner's actions are those in the run's schedule that are not in the challenge's own
-        // scenario.
-        let mut scripted = self.scenario.schedule.clone();
-        let mut used_categories = Vec::new();
-        for scheduled in run.scenario().schedule {
-            match scripted.iter().position(|scripted| *scripted == scheduled) {
-                Some(index) => drop(scripted.swap_remove(index)),
-                None if scheduled.at <= now => {
-                    used_categories.extend(self.category_of(scheduled.action));
+        let status = ChallengeGrader::new(self, run).grade(run, Deadline::NEVER);
+        status.expect("there is no deadline")
+    }
+
+    /// Returns the number of the learner's actions in `schedule`, without client requests, or the
+    /// verdict on the first that is not allowed.
+    pub(crate) fn count_actions(&self, schedule: &[TimedAction]) -> Result<usize, ChallengeStatus> {
+        let mut planned = self.scenario.schedule.clone();
+        let mut count = 0;
+        for entry in schedule {
+            if let Some(index) = planned.iter().position(|planned| planned == entry) {
+                planned.swap_remove(index);
+            } else if entry.at < self.start_time {
+                return Err(ChallengeStatus::EarlyAction);
+            } else if let Some(category) = self.category_of(entry.action) {
+                if !self.allowed_actions.contains(&category) {
+                    return Err(ChallengeStatus::ForbiddenAction(category));
                 }
-                None => {}
+                count += 1;
             }
         }
-        if let Some(forbidden) = used_categories
-            .iter()
-            .find(|category| !self.allowed_actions.contains(category))
-        {
-            return ChallengeStatus::ForbiddenAction(*forbidden);
-        }
-        let goal_is_active = self.goal.at.is_none_or(|start| now >= start);
-        if goal_is_active && check_assertions(run, &self.goal).is_empty() {
-            let actions = used_categories.len();
-            return ChallengeStatus::Solved { actions };
-        }
-        ChallengeStatus::Unsolved
+        Ok(count)
     }
 }
 

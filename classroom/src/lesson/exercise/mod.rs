@@ -2,4 +2,5 @@
 
 pub mod challenge;
 pub mod classify;
+pub(crate) mod grader;
 pub mod parameters;

@@ -1,33 +1,37 @@
 //! Challenges: the user takes over a lesson's run and must reach a goal.
 
 use quorate_content::Content;
-use quorate_run::Run;
+use quorate_core::ids::Micros;
+use quorate_run::{Deadline, Run, RunPosition};
 use serde::{Deserialize, Serialize};
 
 use super::position::saved_lesson;
+use crate::activity::{Activity, RunState};
+use crate::extension::Controller;
 use crate::lesson::exercise::challenge::ChallengeStatus;
+use crate::lesson::exercise::grader::ChallengeGrader;
 use crate::lesson::{Challenge, Lesson};
 
-/// The minimum real time between two gradings. Grading simulates ahead, which is too slow to do in
-/// every frame.
-const GRADE_INTERVAL_MS: f64 = 300.0;
+/// The real time that grading may take in one frame.
+const GRADING_SLICE_MS: f64 = 3.0;
+/// Playback does not pause for a response that takes longer.
+const MAX_RESPONSE_TIME: Micros = Micros::from_millis(2_000);
 
-/// The user's attempt at a challenge. It is graded repeatedly, until it has succeeded or failed.
+/// The user's attempt at a challenge.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct ChallengeAttempt {
     #[serde(with = "saved_lesson")]
     lesson: Content<Lesson>,
     /// The index into the lesson's challenges.
     index: usize,
+    /// The verdict on the current branch, as of the last complete grading.
     status: ChallengeStatus,
-    /// The number of actions in the schedule at the last grading.
-    action_count: usize,
-    /// The run's change counter at the last grading.
+    /// The end of the branch at that time, or `None` while a grading is under way.
     #[serde(skip)]
-    revision: u64,
-    /// The clock time of the last grading.
+    graded_to: Option<RunPosition>,
+    /// When the request that has started playback is answered.
     #[serde(skip)]
-    graded_at_ms: f64,
+    pub(crate) pause_at: Option<Micros>,
 }
 
 impl ChallengeAttempt {
@@ -37,9 +41,8 @@ impl ChallengeAttempt {
             lesson: lesson.clone(),
             index,
             status: ChallengeStatus::Unsolved,
-            action_count: 0,
-            revision: 0,
-            graded_at_ms: 0.0,
+            graded_to: None,
+            pause_at: None,
         })
     }
 
@@ -60,29 +63,67 @@ impl ChallengeAttempt {
         self.status == ChallengeStatus::Unsolved
     }
 
-    pub(crate) fn is_stale(&self, revision: u64) -> bool {
-        self.is_undecided() && self.revision != revision
+    pub(crate) fn is_stale(&self, run: &Run) -> bool {
+        self.graded_to != Some(run.end())
+    }
+}
+
+impl Controller<'_> {
+    /// Continues to grade the challenge on screen, if there is one. Returns `true` if its status has changed.
+    pub(crate) fn grade_challenge(&mut self) -> bool {
+        let active = &mut self.player.active_run;
+        let (id, is_replaying) = (active.id(), active.is_replaying());
+        let (state, run) = RunState::of_mut(active);
+        let cache = &mut self.classroom.challenge_grader;
+        let attempt = match &mut state.activity {
+            Activity::Challenge(attempt) if !is_replaying => attempt,
+            _ => {
+                *cache = None;
+                return false;
+            }
+        };
+        cache.take_if(|(graded, _)| *graded != id);
+        let (_, grader) =
+            cache.get_or_insert_with(|| (id, ChallengeGrader::new(attempt.challenge(), run)));
+        let status = grader.grade(run, Deadline::after(GRADING_SLICE_MS, self.player.clock));
+        attempt.graded_to = status.map(|_| run.end());
+        status.is_some_and(|status| std::mem::replace(&mut attempt.status, status) != status)
     }
 
-    /// Withdraws the result if undo has taken back an action that led to it. The undo steps from before a
-    /// reload are rebuilt from the latest document, so they all have its result.
-    pub(crate) fn follow_undo(&mut self, run: &Run) {
-        if run.schedule().len() < self.action_count {
-            self.status = ChallengeStatus::Unsolved;
+    /// Plays the paused run of a challenge after the student's action, if that leaves nothing else to do first.
+    /// A request plays until its response. Faults wait until there are as many as the solution has steps, so
+    /// that no message arrives and no timer expires between two clicks.
+    pub(crate) fn start_waiting_challenge(&mut self) {
+        if self.player.active_run.is_playing() {
+            return;
         }
+        let (state, run) = RunState::of_mut(&mut self.player.active_run);
+        let Activity::Challenge(attempt) = &mut state.activity else {
+            return;
+        };
+        let challenge = attempt.challenge();
+        let taken = &run.schedule()[..run.cursor().next_action_index];
+        let Ok(count) = challenge.count_actions(taken) else {
+            return;
+        };
+        if let Some(last) = taken
+            .last()
+            .filter(|last| last.action.as_request().is_some())
+        {
+            attempt.pause_at = response_time(run, last.at);
+        } else if count < challenge.solution.len() || run.position().at > challenge.start_time {
+            return;
+        }
+        self.player.active_run.play();
     }
+}
 
-    /// Grades `run` if a grading is due. Returns `true` if the attempt has just succeeded or
-    /// failed.
-    pub(crate) fn grade(&mut self, run: &Run, now_ms: f64) -> bool {
-        let revision = run.revision();
-        if !self.is_stale(revision) || now_ms - self.graded_at_ms < GRADE_INTERVAL_MS {
-            return false;
-        }
-        self.status = self.challenge().evaluate(run);
-        self.action_count = run.schedule().len();
-        self.revision = revision;
-        self.graded_at_ms = now_ms;
-        !self.is_undecided()
-    }
+/// Returns when the first request from the time `sent` on is answered, if that happens soon.
+fn response_time(run: &Run, sent: Micros) -> Option<Micros> {
+    let mut future = run.copy_to_cursor();
+    future.advance_bounded(sent.saturating_add(MAX_RESPONSE_TIME));
+    let request = future
+        .requests()
+        .find(|request| request.invoked_at >= sent)?;
+    Some(request.answered?.0)
 }

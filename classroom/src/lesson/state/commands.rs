@@ -252,17 +252,6 @@ impl Controller<'_> {
         }
     }
 
-    /// Starts the run of a challenge at the student's first action. It has waited while they read.
-    pub(crate) fn start_waiting_challenge(&mut self) {
-        let active = &self.player.active_run;
-        let attempt = self.state().activity.challenge();
-        let is_first_action =
-            attempt.is_some_and(|attempt| active.now() <= attempt.challenge().start_time);
-        if is_first_action && !active.is_playing() {
-            self.player.active_run.play();
-        }
-    }
-
     /// Restarts the current challenge and lets the model checker attempt it.
     fn search_challenge(&mut self) {
         let Some(index) = self

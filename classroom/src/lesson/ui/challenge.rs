@@ -39,6 +39,11 @@ pub(crate) fn challenge_banner(
             Some("forbidden"),
             true,
         ),
+        ChallengeStatus::EarlyAction => (
+            Some(msg!("exercise.too_early", time = challenge.start_time)),
+            Some("forbidden"),
+            true,
+        ),
         ChallengeStatus::Solved { actions } => (
             Some(success_message(actions, challenge)),
             Some("done"),

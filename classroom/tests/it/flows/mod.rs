@@ -8,6 +8,7 @@ mod course_place;
 mod design;
 mod document;
 mod download;
+mod exercises;
 mod figures;
 mod files;
 mod grading;

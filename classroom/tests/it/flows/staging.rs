@@ -313,17 +313,13 @@ fn slide_that_no_longer_fits_its_step_opens_with_a_warning() {
 }
 
 #[test]
-fn every_exercise_waits_until_the_student_acts() {
+fn every_exercise_waits_while_the_student_reads() {
     for lesson in lesson::all() {
         for (number, challenge) in (1..).zip(lesson.challenges()) {
             let mut user =
                 open_with_query(&[("lesson", &lesson.id), ("challenge", &number.to_string())]);
             user.wait_ms(1_000.0);
             assert_eq!(user.now(), challenge.start_time, "{}", lesson.id);
-            let running = user.session.active_run().panels().cluster.running_nodes();
-            let node = running.iter().next().expect("a node is up");
-            user.dispatch(Intent::ApplyAction(Action::Pause(node)));
-            assert!(user.session.active_run().is_playing(), "{}", lesson.id);
         }
     }
 }

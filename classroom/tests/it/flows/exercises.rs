@@ -1,0 +1,170 @@
+//! Solving the lessons' exercises as a student does, in real time.
+
+use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::landing::state::Page;
+use quorate_classroom::lesson::exercise::challenge::{ActionCategory, ChallengeStatus};
+use quorate_classroom::lesson::state::LearnIntent;
+use quorate_classroom::lesson::{self, Challenge};
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_session::playback::speed::Speed;
+use quorate_session::{Intent, Session};
+use quorate_sim::action::Action;
+use quorate_test_support::{millis, par_map};
+
+use crate::flows::student::Student as _;
+use crate::flows::user::{TestUser, open_with_query};
+
+/// The real time from one of the student's actions to the next.
+const REACTION_MS: f64 = 1_500.0;
+/// An action that a solution plans this long after the previous one depends on what happens in between.
+const DELIBERATE_WAIT: Micros = Micros::from_millis(200);
+/// The lesson whose exercises tell the student to step to the right moment.
+const STEPPING_LESSON: &str = "coordinator-failure";
+
+fn open_challenge(lesson: &str, number: usize) -> (TestUser, Challenge) {
+    let user = open_with_query(&[("lesson", lesson), ("challenge", &number.to_string())]);
+    let attempt = user.session.scene().activity.challenge();
+    let challenge = attempt.expect("a challenge is open").challenge().clone();
+    (user, challenge)
+}
+
+fn status(session: &Session) -> ChallengeStatus {
+    let attempt = session.scene().activity.challenge();
+    attempt.expect("a challenge is open").status()
+}
+
+/// Plays past `time`, pauses, and goes back to it on the timeline.
+fn watch_until(user: &mut TestUser, time: Micros) {
+    while user.now() < time {
+        user.dispatch(Intent::Play(true));
+        user.wait_for("the moment to act", |session| {
+            let active = session.active_run();
+            active.now() >= time || !active.is_playing()
+        });
+    }
+    user.dispatch(Intent::Play(false));
+    user.dispatch(Intent::GoToTime(time));
+}
+
+/// Performs the solution with pauses for thought, during which the app plays or waits as it chooses.
+fn perform_solution(user: &mut TestUser, challenge: &Challenge, steps_first: bool) {
+    let mut previous = challenge.solution[0].at;
+    let is_due = |user: &TestUser| {
+        let next = user.session.active_run().run().next_event_at();
+        next.is_some_and(|next| next <= previous)
+    };
+    while steps_first && is_due(user) {
+        user.dispatch(Intent::StepForward);
+    }
+    let mut acted_at = user.now();
+    for planned in &challenge.solution {
+        user.wait_ms(REACTION_MS);
+        let wait = planned.at.saturating_sub(previous);
+        if challenge.is_manual() {
+            user.wait_for("the last click's effect", |session| !session.is_advancing());
+        } else if wait >= DELIBERATE_WAIT {
+            watch_until(user, acted_at.saturating_add(wait));
+        }
+        (previous, acted_at) = (planned.at, user.now());
+        user.dispatch(Intent::ApplyAction(planned.action));
+    }
+}
+
+/// Lets the run play for up to a minute, and returns the verdict.
+fn await_verdict(user: &mut TestUser) -> ChallengeStatus {
+    for _ in 0..120 {
+        user.wait_ms(500.0);
+        if status(&user.session) != ChallengeStatus::Unsolved {
+            break;
+        }
+        user.dispatch(Intent::Play(true));
+    }
+    status(&user.session)
+}
+
+#[test]
+fn every_exercise_can_be_solved_by_hand_at_normal_and_at_maximum_speed() {
+    let mut cases = Vec::new();
+    for lesson in lesson::all() {
+        let challenges = (1..).zip(lesson.challenges());
+        for (number, _) in challenges.filter(|(_, challenge)| !challenge.is_impossible()) {
+            cases.extend([Speed::One, Speed::Max].map(|speed| (&*lesson.id, number, speed)));
+        }
+    }
+    let failures = par_map(cases, |(lesson, number, speed)| {
+        let (mut user, challenge) = open_challenge(lesson, number);
+        user.dispatch(Intent::Speed(speed));
+        perform_solution(&mut user, &challenge, lesson == STEPPING_LESSON);
+        let verdict = await_verdict(&mut user);
+        let actions = challenge.min_actions;
+        let is_solved = verdict == ChallengeStatus::Solved { actions };
+        (!is_solved).then(|| format!("{lesson}/{number} at {speed:?}: {verdict:?}"))
+    });
+    assert_eq!(failures.into_iter().flatten().collect::<Vec<_>>(), [""; 0]);
+}
+
+#[test]
+fn slow_student_causes_a_stale_read_without_touching_playback() {
+    let (mut user, challenge) = open_challenge("linearizability", 1);
+    for planned in &challenge.solution {
+        user.dispatch(Intent::ApplyAction(planned.action));
+        user.wait_ms(30_000.0);
+    }
+    assert_eq!(
+        status(&user.session),
+        ChallengeStatus::Solved { actions: 2 }
+    );
+}
+
+#[test]
+fn run_starts_when_the_student_has_taken_enough_actions() {
+    let (mut user, challenge) = open_challenge("joint-consensus", 1);
+    for (planned, plays) in challenge.solution.iter().zip([false, true]) {
+        user.dispatch(Intent::ApplyAction(planned.action));
+        assert_eq!(user.session.active_run().is_playing(), plays);
+    }
+}
+
+#[test]
+fn action_before_the_start_solves_nothing() {
+    let (mut user, _) = open_challenge("two-phase-commit", 1);
+    user.dispatch(Intent::GoToTime(millis(400)));
+    user.dispatch(Intent::Read(ClientId(1)));
+    assert_eq!(await_verdict(&mut user), ChallengeStatus::EarlyAction);
+}
+
+#[test]
+fn verdict_belongs_to_a_branch_and_not_to_the_cursor() {
+    let (mut user, challenge) = open_challenge("even-cluster-sizes", 1);
+    watch_until(&mut user, millis(900));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
+    let forbidden = ChallengeStatus::ForbiddenAction(ActionCategory::Crashes);
+    let first_branch = user.session.active_run().run().current_branch_id();
+    user.dispatch(Intent::GoToTime(challenge.start_time));
+    assert_eq!(status(&user.session), forbidden);
+
+    perform_solution(&mut user, &challenge, false);
+    let solved = ChallengeStatus::Solved { actions: 1 };
+    assert_eq!(await_verdict(&mut user), solved);
+    user.dispatch(Intent::GoToStart);
+    assert_eq!(status(&user.session), solved);
+    user.dispatch(Intent::SwitchBranch(first_branch));
+    assert_eq!(status(&user.session), forbidden);
+}
+
+#[test]
+fn practice_opens_each_exercise_without_moving_the_place_in_the_course() {
+    let mut user = open_with_query(&[]);
+    let place = user.session.classroom().course_place();
+    let lessons = lesson::all().iter().enumerate();
+    for (index, lesson) in lessons.filter(|(_, lesson)| lesson.has_exercise()) {
+        user.dispatch(Page::Practice.into());
+        user.dispatch_learn(LearnIntent::StartExercise(index));
+        let scene = user.session.scene();
+        let position = scene.position.expect("a lesson is open");
+        assert_eq!(position.lesson.id, lesson.id);
+        assert!(scene.activity.challenge().is_some() || position.exercise.is_open);
+        assert_eq!(user.session.classroom().page, None);
+        assert!(user.session.classroom().course_place() == place);
+    }
+}
