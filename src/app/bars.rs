@@ -32,12 +32,11 @@ impl App {
         }
     }
 
-    /// Returns the name of the run, unless the protocol picker or the bar of a tour already shows it.
+    /// Returns the name of the run, unless the protocol picker already shows it.
     fn run_title(&self) -> Option<String> {
         let session = &self.session;
         let protocol = t(session.lang(), session.active_run().panels().protocol.name);
-        let is_needed = self.explores_run() && session.tour().is_none();
-        is_needed
+        self.explores_run()
             .then(|| session.run_name())
             .filter(|name| name != protocol)
     }

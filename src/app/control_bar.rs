@@ -77,7 +77,7 @@ impl App {
                 if self.session.view() == View::Guided { { self.clock() } }
                 <TimelineView handle={self.timeline.clone()} now={panels.position.at} end={panels.end.at} />
                 if branch_count > 1 {
-                    <Button id="branches" class="quiet" intent={Intent::OpenTool(Tool::Branches)}
+                    <Button id="branches" class="quiet branches" intent={Intent::OpenTool(Tool::Branches)}
                         hint={context.t(key!("playback.branches"))}>
                         { outline_icon(Icon::Branches) }
                         <span class="sr-only">{ context.t(key!("branches.title")) }</span>

@@ -23,7 +23,8 @@ pub(crate) struct PlaybackControlsProps {
 pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     let context = &use_app_context();
     html! {
-        <div class="controls" role="toolbar" aria-label={context.t(key!("playback.label"))}>
+        <div class="controls" role="toolbar" aria-label={context.t(key!("playback.label"))}
+            data-is-moving={(props.main_button == MainButton::Pause).to_string()}>
             <Button id="step-back" class="quiet" intent={Intent::StepBack} label={context.t(key!("playback.back"))}>
                 { outline_icon(Icon::Back) }
             </Button>

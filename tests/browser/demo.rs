@@ -10,7 +10,7 @@ use crate::dom::{
     wait_for_frames, wait_for_run,
 };
 use crate::input::{
-    choose, click, click_element, click_node, set_max_speed, write, write_and_time_out,
+    choose, click, click_element, click_node, open_tab, set_max_speed, write, write_and_time_out,
 };
 use crate::page::{HEIGHT_PX, Page};
 
@@ -177,6 +177,7 @@ async fn held_write_fails_if_it_times_out_and_commits_after_a_restart() {
 #[wasm_bindgen_test]
 async fn partition_and_both_verdicts_stay_in_view() {
     let _page = Page::open_explore().await;
+    open_tab("sequence").await;
     click("layout-ring").await;
     grow_to_seven_nodes().await;
     for (protocol, decided) in [

@@ -89,10 +89,21 @@ pub async fn play_at_max_speed() {
     click("play").await;
 }
 
+/// Shows a tab of the side panel, which is closed at first.
+pub async fn open_tab(name: &str) {
+    if locate("panel").is_empty() {
+        click("panel-open").await;
+    }
+    click(&format!("tab-{name}")).await;
+}
+
 pub async fn pause() {
     let button = find("play").await;
-    if !locate("run[data-playing=true]").is_empty() {
+    if !locate("run [data-is-moving=true]").is_empty() {
         click_element(&button);
+    } else if !locate("run[data-playing=true]").is_empty() {
+        // A run that rests at its end has no Pause button.
+        press(&["End"]);
     }
     expect_playing(false).await;
 }

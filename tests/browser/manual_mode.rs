@@ -7,7 +7,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlElement;
 
 use crate::dom::{expect_none, expect_verdict, find, find_text, wait_until};
-use crate::input::{choose, click, click_element, click_node, press, set_max_speed};
+use crate::input::{choose, click, click_element, click_node, open_tab, press, set_max_speed};
 use crate::page::Page;
 
 async fn open_raft() -> Page {
@@ -27,7 +27,7 @@ async fn forgotten_vote_elects_two_leaders() {
         click_element(&minus.expect("the field has a minus button"));
         expect_none(&format!("node-{node}")).await;
     }
-    click("tab-settings").await;
+    open_tab("settings").await;
     click("rule-forget_vote").await;
     find("rule-forget_vote[data-checked=true]").await;
 

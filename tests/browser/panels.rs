@@ -11,7 +11,8 @@ use crate::dom::{
     run_state, text_of, wait_for_frames, wait_for_run,
 };
 use crate::input::{
-    choose, click, click_node, edit_text_area, pause, press, press_on, set_max_speed, type_into,
+    choose, click, click_node, edit_text_area, open_tab, pause, press, press_on, set_max_speed,
+    type_into,
 };
 use crate::page::Page;
 
@@ -37,6 +38,7 @@ async fn stage_bounds() -> [f64; 4] {
 #[wasm_bindgen_test]
 async fn selection_shows_the_inspect_tab_without_moving_the_stage() {
     let _page = Page::open("?view=explore").await;
+    click("panel-open").await;
     find_text(SELECTED_TAB, "Sequence").await;
     let docked = stage_bounds().await;
     click_node(2).await;
@@ -65,7 +67,7 @@ async fn arrow_keys_switch_tabs() {
 #[wasm_bindgen_test]
 async fn d_opens_the_sequence_diagram() {
     let _page = Page::open_explore().await;
-    click("tab-check").await;
+    open_tab("check").await;
     press(&["d"]);
     find("panel[data-panel=sequence]").await;
     click("panel-close").await;
@@ -92,11 +94,11 @@ async fn protocols_commit_a_write_and_show_their_documentation() {
         set_max_speed().await;
         choose_protocol(protocol).await;
         click("write-A").await;
-        click("tab-check").await;
+        open_tab("check").await;
         find("history-row[data-status=committed]").await;
 
         pause().await;
-        click("tab-settings").await;
+        open_tab("settings").await;
         for section in ["protocol-description", "simplifications"] {
             click(&format!("{section} summary")).await;
             expect_prose(&format!("{section}[open]"), 81).await;
@@ -115,7 +117,7 @@ async fn disabled_rule_causes_a_violation_in_a_partition_and_the_run_stops_there
     let _page = Page::open_single_write(Ring).await;
     press(&["s", "1", "2", "Enter"]);
     expect_components("3 4 5|1 2").await;
-    click("tab-settings").await;
+    open_tab("settings").await;
     click("rule-count_replies_only").await;
     set_max_speed().await;
     expect_verdict("violated").await;
@@ -124,7 +126,7 @@ async fn disabled_rule_causes_a_violation_in_a_partition_and_the_run_stops_there
     expect_components("3 4 5|1 2").await;
     find_text("status-body", "only nodes 1 and 2 had it").await;
 
-    click("tab-check").await;
+    open_tab("check").await;
     // The entry includes an explanation.
     expect_prose(VIOLATION, 41).await;
     let step = run_state().step;
@@ -151,7 +153,7 @@ async fn rejected_expression_goes_away_with_its_error() {
     let scenario =
         r#"{"version": 2, "protocol": "register", "params": {"write_quorums": "1 and 2"}}"#;
     let _page = Page::open_scenario(scenario, Ring).await;
-    click("tab-settings").await;
+    open_tab("settings").await;
     let field = async || find(FIELD).await.unchecked_into::<HtmlTextAreaElement>();
     edit_text_area(&field().await, "1 and");
     find_text(ERROR, "Column 6").await;

@@ -13,8 +13,8 @@ use crate::dom::{
     run_state, text_of, texts, wait_for, wait_for_frames, wait_for_run, wait_until,
 };
 use crate::input::{
-    center_of, choose, click, click_element, pause, play_at_max_speed, pointer_event, press,
-    press_on,
+    center_of, choose, click, click_element, open_tab, pause, play_at_max_speed, pointer_event,
+    press, press_on,
 };
 use crate::page::Page;
 
@@ -43,7 +43,11 @@ async fn click_menu_item(locator: &str) {
 async fn in_branches_dialog(steps: impl Future<Output = ()>) {
     let history = window().history().expect("the window has a history");
     let entry = history.state();
-    click("branches").await;
+    // The button appears only once there are two branches.
+    match locate("branches").first() {
+        Some(button) => click_element(button),
+        None => press(&["v"]),
+    }
     steps.await;
     click("run dialog[open] [data-testid=close-dialog]").await;
     expect_none("run dialog[open]").await;
@@ -126,7 +130,7 @@ async fn setting_can_be_undone_and_redone() {
         let switch = locate(RULE).pop().expect("the settings are open");
         switch.unchecked_into::<HtmlInputElement>().checked()
     };
-    click("tab-settings").await;
+    open_tab("settings").await;
     click_element(&find(RULE).await);
     wait_for_run("another run", |run| run.hash != before.hash).await;
     assert!(is_checked());

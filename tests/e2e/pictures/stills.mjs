@@ -73,13 +73,14 @@ async function writeOnBothSides(page) {
 
 async function screenParts(page) {
   await openSandbox(page, STANDARD);
+  await click(page, "panel-open");
   await writeOnce(page);
   for (const [selector, text, offsets] of [
     [".top-bar", "Top bar", "top: 5px; left: 650px"],
-    [".tools", "Toolbar", "top: 7px; left: 420px"],
+    [".sentence-area", "Sentence", "top: 7px; right: 16px"],
     [".stage", "Stage", "bottom: 100px; right: 16px"],
-    [".side-panel", "Side panel", "bottom: 60px; right: 24px"],
-    [".sentence-area", "Sentence", "top: 10px; right: 16px"],
+    [".side-panel", "Details", "bottom: 60px; right: 24px"],
+    [".control-bar", "Toolbar", "top: 10px; left: 600px"],
   ]) {
     await outline(page, page.locator(selector), { text, offsets });
   }
@@ -99,7 +100,7 @@ async function partition(page) {
   await openSandbox(page, STANDARD);
   await writeOnce(page);
   await writeOnBothSides(page);
-  return capture(page, page.locator(".workspace"));
+  return captureWorkspace(page);
 }
 
 async function lectureEditor(page) {

@@ -66,7 +66,7 @@ test("reduced motion disables autoplay and CSS animations", async ({ page }) => 
   await expect(page.getByTestId("lesson-title")).toBeVisible();
   await expectPaused(page);
   await page.getByTestId("explore").click();
-  await page.getByTestId("play").click();
+  await page.getByTestId("write-A").click();
   await waitForRun(page, ({ step }) => step > 0);
   await openSettings(page);
   const animatedTags = await page.evaluate(() => {

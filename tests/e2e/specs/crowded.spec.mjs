@@ -11,6 +11,7 @@ import {
   press,
   setMaxSpeed,
   submitField,
+  toolbarControl,
   waitForStableLayout,
 } from "../support/app.mjs";
 import { LANDSCAPE_PHONE, LAPTOP, PHONE } from "../support/data.mjs";
@@ -42,8 +43,9 @@ async function finishOnPhone(page, article, run) {
 test("a phone in landscape says that Flow has no room, and shows the whole status", async ({ page }) => {
   await blockWrite(page);
   await page.setViewportSize(LANDSCAPE_PHONE);
-  await expectText(page.getByTestId("layout-chart"), "no room");
+  await expectText(await toolbarControl(page, "layout-chart"), "no room");
   await expectPressed(page, "layout-ring");
+  await press(page, "Escape");
   expect(await findObscuredContent(page)).toEqual([]);
   await page.setViewportSize(LAPTOP);
   await expectPressed(page, "layout-chart");

@@ -12,6 +12,7 @@ import {
   openPaused,
   openScenario,
   openShareDialog,
+  openTab,
   press,
   readRun,
   repeat,
@@ -82,7 +83,7 @@ test.describe("the copied flowchart", () => {
       await press(page, "l");
       await expect(page.locator(".quorum")).toContainText(CHINESE_TEXT);
     }
-    await page.getByTestId("tab-sequence").click();
+    await openTab(page, "sequence");
     await page.getByTestId("copy-mermaid").click();
     await page.getByTestId("flow-copy").click();
     await expect(page.getByTestId("copy-mermaid")).not.toContainText("Mermaid");

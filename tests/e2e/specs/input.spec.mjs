@@ -5,7 +5,6 @@ import {
   EXPLORE,
   expect,
   expectPaused,
-  expectPlaying,
   nodeCenter,
   openApp,
   openPaused,
@@ -81,7 +80,9 @@ test("a branch keeps the name that is being typed when its dialog closes", async
 
 test("Pause does not restart a run that has stopped since the button was drawn", async ({ page }) => {
   await openApp(page, EXPLORE);
-  await expectPlaying(page);
+  // Its heartbeats never end.
+  await page.getByTestId("cluster-protocol").selectOption("raft");
+  await expect(page.getByTestId("play")).toHaveText("Pause");
   // Nothing is rendered within one task.
   await page.getByTestId("play").evaluate((button) => {
     document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "Home", bubbles: true }));

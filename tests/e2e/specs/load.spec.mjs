@@ -122,6 +122,7 @@ test("a link to a run plays without the deferred code, and the search opens afte
   await page.goto(SINGLE_WRITE);
   await expect(page.getByRole("button", { name: "Retry" })).toBeVisible();
   await expectText(page.getByTestId("status-headline"), "Committed");
+  await page.getByTestId("panel-open").click();
   await expect(page.getByTestId("sequence")).toHaveCount(0);
   pageErrors.splice(0);
 

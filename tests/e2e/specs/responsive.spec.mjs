@@ -143,10 +143,10 @@ for (const { name, details, viewports, axe } of TIERS) {
 test("the stage gets its share of the viewport's height", SOAK, async ({ page }) => {
   for (const [view, viewport, minShare] of [
     ["learn", LAPTOP, 0.75],
-    ["explore", LAPTOP, 0.5],
+    ["explore", LAPTOP, 0.75],
     ["present", LAPTOP, 0.65],
     ["learn", PHONE, 0.4],
-    ["explore", PHONE, 0.4],
+    ["explore", PHONE, 0.65],
     ["learn", LANDSCAPE_PHONE, 0.4],
     ["explore", LANDSCAPE_PHONE, 0.4],
   ]) {

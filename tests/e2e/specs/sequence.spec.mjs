@@ -4,6 +4,7 @@ import { expectAccessible } from "../support/accessibility.mjs";
 import {
   openApp,
   openScenario,
+  openTab,
   pause,
   readRun,
   setMaxSpeed,
@@ -33,7 +34,7 @@ const SCENARIO = {
 async function playScenario(page) {
   await openApp(page);
   await openScenario(page, SCENARIO);
-  await page.getByTestId("tab-sequence").click();
+  await openTab(page, "sequence");
   await page.getByTestId("sequence-every-message").click();
   await setMaxSpeed(page);
   await expect(page.getByRole("option", { name: "3 of 5: committed (x = 3)" })).toBeAttached();
@@ -191,7 +192,7 @@ test("the diagram keeps up on a machine so slow that every frame renders late", 
     params: { nodes: 31 },
     clients: { count: 8, request_interval: "10ms" },
   });
-  await page.getByTestId("tab-sequence").click();
+  await openTab(page, "sequence");
   await page.getByTestId("sequence-every-message").click();
   await page.getByTestId("speed").selectOption("4×");
   await waitForRun(page, ({ at }) => at > 300_000);

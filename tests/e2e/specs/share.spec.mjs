@@ -133,7 +133,7 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
   await recipient.goto("about:blank");
   await openApp(recipient, singleBranchLink);
   await expectRun(recipient, { hash: shared.hash });
-  await expect(recipient.getByTestId("branches")).toHaveText("Branches");
+  await expect(recipient.getByTestId("branches")).toHaveCount(0);
 
   // Returning from another run restores the branches too.
   await openExample(page, "peer");

@@ -1,14 +1,27 @@
-// At every width, each control of the toolbar is in its row or in its menu, and the bars fit.
+// At every width, each control of the toolbar is in its row or in its menu, the bars fit, and
+// their controls never move.
 
 import { expectAccessible } from "../support/accessibility.mjs";
-import { expectPressed, openPaused, press, tabTo, waitForFrames } from "../support/app.mjs";
+import {
+  clickTool,
+  EXPLORE,
+  expectPressed,
+  openApp,
+  openPaused,
+  press,
+  submitField,
+  tabTo,
+  waitForFrames,
+  waitForStableLayout,
+} from "../support/app.mjs";
 import { LAPTOP, PHONE, readRepositoryFile } from "../support/data.mjs";
 import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findObscuredContent, findUnreachableControls } from "../support/layout.mjs";
 
 const [MIN_WIDTH, MAX_WIDTH] = [320, 1920];
 const REM_PX = 16;
-const PINNED = ["tool-kill", "tool-partition", "heal"];
+const SHORT_TOOLBAR_REM = 82;
+const PINNED = ["tool-kill", "play", "panel-open"];
 
 const matches = (text, pattern) => [...text.matchAll(pattern)].map(([, group]) => group);
 
@@ -43,12 +56,7 @@ async function findCrossing(page, limit, low, high) {
 /** Returns widths at intervals of `step`, and those on both sides of each threshold. */
 async function widthsToCheck(page, step) {
   const edges = widthThresholds("px");
-  // The toolbar crosses its own thresholds twice, because the side panel shortens it in a wide window.
-  const [docked] = matches(readRepositoryFile("src/browser/prefs.rs"), /width > (\d+)px/g).map(Number);
-  for (const rem of widthThresholds("rem")) {
-    edges.push(await findCrossing(page, rem * REM_PX, MIN_WIDTH, docked));
-    edges.push(await findCrossing(page, rem * REM_PX, docked, MAX_WIDTH));
-  }
+  edges.push(await findCrossing(page, SHORT_TOOLBAR_REM * REM_PX, MIN_WIDTH, MAX_WIDTH));
   const widths = edges.flatMap((width) => [width, width + 1]);
   for (let width = MIN_WIDTH; width <= MAX_WIDTH; width += step) widths.push(width);
   return widths.sort((a, b) => a - b);
@@ -83,8 +91,6 @@ async function expectToolbarFits(page) {
     await press(page, "Escape");
     await expect(tools.locator(".menu-list")).toBeHidden();
   }
-  // An open panel needs no button to open it.
-  if (await page.getByTestId("panel").isVisible()) reachable.push("panel-open");
   expect(
     all.filter((id) => !reachable.includes(id)),
     "unreachable controls",
@@ -128,31 +134,83 @@ test("the keyboard chooses a control in the menu, which then closes and keeps th
   await expect(more).toBeHidden();
 });
 
-test("PBFT's toolbar needs no menu on a laptop, also when Kill turns into Restart", async ({ page }) => {
+test("the toolbars of Raft and PBFT need no menu on a laptop", async ({ page }) => {
   await resize(page, LAPTOP.width);
   await openPaused(page);
-  await page.getByTestId("cluster-protocol").selectOption("pbft");
-  await page.getByTestId("node-1").click();
-  await page.getByTestId("tool-kill").click();
-  await expect(page.getByTestId("tool-kill")).toHaveText("Restart");
-  await waitForFrames(page, 2);
-  await expect(page.getByTestId("more-tools")).toBeHidden();
+  for (const protocol of ["raft", "pbft"]) {
+    await page.getByTestId("cluster-protocol").selectOption(protocol);
+    await waitForFrames(page, 2);
+    await expect(page.getByTestId("more-tools")).toBeHidden();
+  }
 });
 
-test("on a phone, at most three bars stand above the stage of any protocol", async ({ page }) => {
+/** Returns the place of each control in the toolbar and the top bar, but for those that come and go. */
+const controlBounds = (page) =>
+  page.locator(":is(.tools, .top-bar) :is(button, select, input):visible").evaluateAll((controls) =>
+    controls
+      .filter((control) => !["branches", "properties-open"].includes(control.dataset.testid))
+      .map((control) => {
+        const { x, y, width } = control.getBoundingClientRect();
+        return `${control.dataset.testid} ${[x, y, width].map(Math.round)}`;
+      }),
+  );
+
+for (const viewport of [LAPTOP, PHONE]) {
+  test(`no control moves at ${viewport.width} px, whatever the user does`, async ({ page }) => {
+    await page.setViewportSize(viewport);
+    await openApp(page, EXPLORE);
+    await expect(page.getByTestId("branches")).toHaveCount(0);
+    await waitForStableLayout(page);
+    const before = await controlBounds(page);
+    for (const keys of [
+      ["r"],
+      ["Space", "ArrowRight", "ArrowRight", "ArrowRight", "Home"],
+      ["k"],
+      ["Escape", "3", "k"],
+      ["Escape", "s", "4", "5"],
+      ["Enter", "Shift+K"],
+      ["Escape", "d"],
+    ]) {
+      await press(page, ...keys);
+      await waitForFrames(page, 2);
+      expect(await controlBounds(page), keys.join(" ")).toEqual(before);
+    }
+    await expect(page.getByTestId("branches")).toBeVisible();
+  });
+}
+
+test("a warning moves no control", async ({ page }) => {
+  await resize(page, LAPTOP.width);
+  await openApp(page, EXPLORE);
+  await page.getByTestId("cluster-protocol").selectOption("register");
+  await waitForStableLayout(page);
+  const before = await controlBounds(page);
+  await submitField(page, "cluster-read", "2");
+  await expect(page.getByTestId("properties-open")).toBeVisible();
+  expect(await controlBounds(page)).toEqual(before);
+});
+
+test("on a phone, Members opens within the menu", async ({ page }) => {
   await page.setViewportSize(PHONE);
-  await openPaused(page);
-  const picker = page.getByTestId("cluster-protocol");
-  const choices = await picker.evaluate((select) => [...select.options].map((option) => option.value));
-  const firstNode = page.getByTestId("node-1");
-  // A Python program has its editor in place of the toolbar.
-  for (const choice of choices.filter((choice) => choice !== "python")) {
-    await picker.selectOption(choice);
+  await openApp(page, EXPLORE);
+  await page.getByTestId("cluster-protocol").selectOption("raft");
+  await clickTool(page, "tool-members");
+  await page.getByRole("button", { name: "Remove node 2" }).click();
+  await expect(page.getByTestId("more-tools")).toHaveAttribute("aria-expanded", "false");
+  await expect(page.getByTestId("node-2")).toHaveAttribute("aria-label", /not a member/);
+});
+
+test("on a laptop, the sentence and the stage have at least 540 px", async ({ page }) => {
+  await page.setViewportSize(LAPTOP);
+  await openApp(page, "./");
+  await expect(page.getByTestId("panel")).toHaveCount(0);
+  for (const protocol of ["vote", "raft", "paxos", "register", "pbft"]) {
+    await page.getByTestId("cluster-protocol").selectOption(protocol);
     await waitForFrames(page, 2);
-    const bars = [page.locator(".sections"), picker, page.locator(".size-controls"), page.getByTestId("tools")];
-    const [node, ...boxes] = await Promise.all([firstNode, ...bars].map((element) => element.boundingBox()));
-    const above = boxes.filter((box) => box.y < node.y);
-    const startsRow = (box, index) => index === 0 || box.y >= above[index - 1].y + above[index - 1].height;
-    expect(above.filter(startsRow).length, choice).toBeLessThanOrEqual(3);
+    const sentence = await page.locator(".sentence-area").boundingBox();
+    const stage = await page.getByTestId("stage").boundingBox();
+    expect(sentence.y).toBeLessThan(stage.y);
+    expect(sentence.height + stage.height, protocol).toBeGreaterThanOrEqual(540);
+    expect(stage.width).toBe(LAPTOP.width);
   }
 });

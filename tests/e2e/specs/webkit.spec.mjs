@@ -28,6 +28,7 @@ async function playDemo(page, url, screenshotPath) {
     await page.click(`${byTestId("cluster-nodes")} ~ button`);
     await expectText(`node-${node}`, `${node}`);
   }
+  await click("panel-open");
   await click("write-A");
   await expectText("status-body", "x = 1 got 4 of 7");
 

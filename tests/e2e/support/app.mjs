@@ -57,10 +57,10 @@ export async function toolbarControl(page, testId) {
 
 export const clickTool = async (page, testId) => (await toolbarControl(page, testId)).click();
 
-/** Shows a tab of the side panel, which is closed by default on narrow screens. */
+/** Shows a tab of the side panel, which is closed at first. */
 export async function openTab(page, name) {
   const tab = page.getByTestId(`tab-${name}`);
-  if (!(await tab.isVisible())) await clickTool(page, "panel-open");
+  if (!(await tab.isVisible())) await page.getByTestId("panel-open").click();
   await tab.click();
 }
 
@@ -239,7 +239,10 @@ export async function expectTimeFrozen(page) {
 export async function pause(page) {
   // Checks and clicks in one task: if the run stopped by itself in between, the button would say Play.
   await page.getByTestId("play").evaluate((button) => {
-    if (document.querySelector("[data-testid=run]").dataset.playing === "true") button.click();
+    if (button.closest("[data-is-moving=true]")) button.click();
+    // A run that rests at its end has no Pause button.
+    else if (button.closest("[data-playing=true]"))
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "End", bubbles: true }));
   });
   await expectPaused(page);
 }
@@ -247,7 +250,11 @@ export async function pause(page) {
 /** The position of "Max" among the options of the speed control. */
 const MAX_SPEED_INDEX = 5;
 
-export const setMaxSpeed = (page) => page.getByTestId("speed").selectOption({ index: MAX_SPEED_INDEX });
+export async function setMaxSpeed(page) {
+  const speed = page.getByTestId("speed");
+  // A short toolbar hides it, and shows a copy in its menu.
+  await speed.selectOption({ index: MAX_SPEED_INDEX }, { force: true });
+}
 
 /** Skips a lesson's captions and animations until the element with this test id is on the card. */
 const skipUntil = (page, testId) =>
