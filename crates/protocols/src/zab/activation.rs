@@ -5,8 +5,9 @@ use quorate_core::op::LogCommand;
 use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
-use super::{LIVENESS_TIMEOUT, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab, Zxid};
-use crate::common::log::Log;
+use super::{
+    LIVENESS_TIMEOUT, Log, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab, Zxid,
+};
 
 impl StepContext<'_, Zab> {
     pub(super) fn last_zxid(&self) -> Zxid {

@@ -6,8 +6,11 @@ use quorate_protocol_api::fact::{EntryId, Fact};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::{ProtocolEvent, Slot};
 
-use super::{MAX_UNCOMMITTED, Message, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab};
-use crate::common::log::{DEFAULT_COMPACTION_THRESHOLD, Entry};
+use super::{
+    Entry, MAX_UNCOMMITTED, Message, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab,
+    epoch_start,
+};
+use crate::common::log::DEFAULT_COMPACTION_THRESHOLD;
 
 impl StepContext<'_, Zab> {
     /// On an active leader, proposes a client request unless it is a duplicate.
@@ -33,10 +36,15 @@ impl StepContext<'_, Zab> {
 
     /// Appends a proposal in the leader's epoch and counts the leader's own acknowledgment.
     pub(super) fn append_proposal(&mut self, log_command: LogCommand) -> Entry {
+        let (epoch, log) = (self.durable.accepted_epoch, &self.durable.log);
         let entry = Entry {
-            term: self.durable.accepted_epoch,
+            term: epoch,
             log_command,
-            extra: (),
+            extra: if log.last_term() == epoch {
+                epoch_start(log)
+            } else {
+                log.end()
+            },
         };
         self.append(entry.clone());
         let me = self.me.index();
@@ -70,8 +78,8 @@ impl StepContext<'_, Zab> {
     pub(super) fn acknowledge(&mut self, leader: NodeId, ack: fn(Slot) -> MessageBody) {
         let (epoch, end) = self.last_zxid();
         if self.is_voter() {
-            let body = ack(end);
-            self.out.send(leader, Message { epoch, body });
+            let message = self.message(ack(end));
+            self.out.send(leader, Message { epoch, ..message });
         }
     }
 

@@ -5,8 +5,7 @@ use quorate_protocol_api::fields;
 use quorate_protocol_api::fields::{InspectorField, ListFields, PerNode, epoch_label};
 
 use super::inspect::zxid_label;
-use super::{Durable, Message, MessageBody, Role, Volatile, Zab};
-use crate::common::log::Log;
+use super::{Durable, Log, Message, MessageBody, Role, Volatile, Zab, epoch_start};
 
 impl ListFields for Zab {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {
@@ -44,18 +43,18 @@ impl ListFields for Zab {
         fields.extend(match &message.body {
             MessageBody::CurrentEpoch | MessageBody::NewEpoch | MessageBody::Sync(..) => Vec::new(),
             MessageBody::Notification(zxid) | MessageBody::AckEpoch(zxid) => fields! {
-                "lastZxid": "zab.field.last_zxid" => zxid_label(*zxid),
+                "lastZxid": "zab.field.last_zxid" => zxid_label(*zxid, message.epoch_start),
             },
             MessageBody::NewLeader(history) => history_fields(history),
             MessageBody::Propose(slot, entry) => fields! {
-                "zxid": "zab.field.zxid" => zxid_label((entry.term, slot + 1)),
+                "zxid": "zab.field.zxid" => zxid_label((entry.term, slot + 1), entry.extra),
                 "value": "field.proposed_value" => entry.log_command.command,
             },
             MessageBody::AckLeader(end)
             | MessageBody::Ack(end)
             | MessageBody::Commit(end)
             | MessageBody::SyncReply(.., end) => fields! {
-                "zxid": "zab.field.zxid" => zxid_label((message.epoch, *end)),
+                "zxid": "zab.field.zxid" => zxid_label((message.epoch, *end), message.epoch_start),
             },
             MessageBody::Ping { commit_index, .. } => fields! {
                 "lastCommitted": "zab.field.last_committed" => *commit_index,
@@ -69,6 +68,6 @@ impl ListFields for Zab {
 fn history_fields(history: &Log) -> Vec<InspectorField> {
     fields! {
         "history": "zab.field.history" => history.to_view(history.snapshot().end, epoch_label),
-        "lastZxid": "zab.field.last_zxid" => zxid_label((history.last_term(), history.end())),
+        "lastZxid": "zab.field.last_zxid" => zxid_label((history.last_term(), history.end()), epoch_start(history)),
     }
 }

@@ -13,7 +13,7 @@ use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::tally::{Subject, Tally};
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{
-    PropertyId, choices, message_report, param, phase, protocol_info, rule,
+    PropertyId, Slot, choices, message_report, param, phase, protocol_info, rule,
 };
 
 use super::{
@@ -85,7 +85,6 @@ impl Inspect for Zab {
                 key!("zab.simplified.yield"),
                 key!("zab.simplified.late_join"),
                 key!("zab.simplified.no_op"),
-                key!("zab.simplified.counter"),
                 key!("zab.simplified.history"),
                 key!("zab.simplified.early_apply"),
                 key!("zab.simplified.sessions"),
@@ -134,13 +133,18 @@ impl Inspect for Zab {
         Some(durable.log.to_view(volatile.commit_index, epoch))
     }
 
-    fn describe_message(&self, Message { epoch, body }: &Message) -> MessageReport {
+    fn describe_message(&self, message: &Message) -> MessageReport {
+        let Message {
+            epoch,
+            epoch_start,
+            body,
+        } = message;
         match body {
             MessageBody::Notification(last_zxid) => message_report!(
                 Poll,
                 ELECT,
                 "zab.message.notification",
-                zxid = zxid_label(*last_zxid)
+                zxid = zxid_label(*last_zxid, *epoch_start)
             ),
             MessageBody::CurrentEpoch => {
                 message_report!(Ack, ELECT, "zab.message.current_epoch", epoch = *epoch)
@@ -161,13 +165,13 @@ impl Inspect for Zab {
                 Ack,
                 BROADCAST,
                 "zab.message.ack",
-                zxid = zxid_label((*epoch, *end))
+                zxid = zxid_label((*epoch, *end), *epoch_start)
             ),
             MessageBody::Commit(end) => message_report!(
                 Proposal,
                 BROADCAST,
                 "zab.message.commit",
-                zxid = zxid_label((*epoch, *end))
+                zxid = zxid_label((*epoch, *end), *epoch_start)
             ),
             MessageBody::Ping { .. } => message_report!(Notice, BACKGROUND, "zab.message.ping"),
             MessageBody::Forward(_, command) => {
@@ -209,6 +213,8 @@ impl Inspect for Zab {
     }
 }
 
-pub(super) fn zxid_label((epoch, end): Zxid) -> LocalizedMsg {
-    msg!("zab.zxid", epoch = epoch, end = end)
+/// Formats a zxid as in ZooKeeper. The no-op that starts an epoch has the counter 0.
+pub(super) fn zxid_label((epoch, end): Zxid, epoch_start: Slot) -> LocalizedMsg {
+    let counter = end.saturating_sub(epoch_start + 1);
+    msg!("zab.zxid", epoch = epoch, counter = counter)
 }

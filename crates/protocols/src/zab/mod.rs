@@ -38,7 +38,7 @@ use quorate_protocol_api::{
 };
 
 use crate::StepContext;
-use crate::common::log::{Entry, Log};
+use crate::common::log;
 use crate::common::state_machine::KvStateMachine;
 pub use inspect::{DEFINITION, build};
 
@@ -77,8 +77,20 @@ pub struct Defects {
 }
 
 /// The end of a history as `(epoch of the last proposal, length)`. A greater value is more up to
-/// date. Unlike in ZooKeeper, the counter does not restart in each epoch.
+/// date. ZooKeeper counts from the start of the epoch instead, which gives the same order, and is
+/// how a zxid is displayed.
 type Zxid = (u32, Slot);
+
+/// A proposal, with the slot in which its epoch starts.
+pub type Entry = log::Entry<Slot>;
+type Log = log::Log<Slot>;
+
+/// Returns the slot in which the last epoch of a history starts.
+fn epoch_start(history: &Log) -> Slot {
+    let last = history.end().checked_sub(1);
+    let last = last.and_then(|slot| history.get(slot));
+    last.map_or(history.snapshot().extra, |entry| entry.extra)
+}
 
 /// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -131,6 +143,8 @@ pub struct Message {
     /// The sender's accepted epoch. When the message acknowledges a history or a proposal, this is
     /// instead the epoch of the sender's last zxid.
     pub epoch: u32,
+    /// The slot from which the zxid in `body` is counted. It is only displayed.
+    pub epoch_start: Slot,
     pub body: MessageBody,
 }
 
@@ -216,7 +230,7 @@ impl Protocol for Zab {
 
     fn initial_durable(&self) -> Durable {
         let accepted_epoch = 0;
-        let log = Log::new(self.sessions, ());
+        let log = Log::new(self.sessions, 0);
         Durable {
             accepted_epoch,
             log,
@@ -289,18 +303,25 @@ impl Protocol for Zab {
 }
 
 impl StepContext<'_, Zab> {
+    fn message(&self, body: MessageBody) -> Message {
+        Message {
+            epoch: self.durable.accepted_epoch,
+            epoch_start: epoch_start(&self.durable.log),
+            body,
+        }
+    }
+
     fn send(&mut self, to: NodeId, body: MessageBody) {
-        let epoch = self.durable.accepted_epoch;
-        self.out.send(to, Message { epoch, body });
+        let message = self.message(body);
+        self.out.send(to, message);
     }
 
     fn broadcast(&mut self, body: MessageBody) {
-        let epoch = self.durable.accepted_epoch;
-        let message = Message { epoch, body };
+        let message = self.message(body);
         self.out.broadcast(self.me, self.config.nodes, &message);
     }
 
-    fn on_message(&mut self, from: NodeId, Message { epoch, body }: Message) {
+    fn on_message(&mut self, from: NodeId, Message { epoch, body, .. }: Message) {
         let is_leading = matches!(
             self.volatile.role,
             Role::Prospective { .. } | Role::Leader { .. }

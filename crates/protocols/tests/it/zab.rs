@@ -2,8 +2,7 @@
 
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::Input;
-use quorate_protocols::common::log::Entry;
-use quorate_protocols::zab::{Defects, Message, MessageBody, ReadMode, Timer, Zab};
+use quorate_protocols::zab::{Defects, Entry, Message, MessageBody, ReadMode, Timer, Zab};
 
 use crate::single_node::TestNode;
 
@@ -20,7 +19,11 @@ const ZAB: Zab = Zab {
 const LEADER: u8 = 2;
 
 fn message(epoch: u32, body: MessageBody) -> Message {
-    Message { epoch, body }
+    Message {
+        epoch,
+        epoch_start: 0,
+        body,
+    }
 }
 
 /// Returns the NEWLEADER message of the first epoch.
@@ -44,7 +47,7 @@ fn only_a_follower_of_the_sender_acknowledges_or_commits() {
     let entry = Entry {
         term: 1,
         log_command: LogCommand::NOOP,
-        extra: (),
+        extra: 0,
     };
     for body in [
         MessageBody::Propose(1, entry),
