@@ -43,7 +43,7 @@ impl ListFields for WorkQueue {
                 "job": "queue.field.job" => job.command,
                 "jobId": "queue.field.job_id" => slot + 1,
             },
-            Message::Applied(slot) | Message::Ack(slot) => {
+            Message::Applied(slot, _) | Message::Ack(slot) => {
                 fields! { "jobId": "queue.field.job_id" => slot + 1 }
             }
         }

@@ -12,7 +12,7 @@ use quorate_protocol_api::{
     PropertyId, message_report, param, phase, protocol_info, rule, unsafe_setting,
 };
 
-use super::{Durable, Message, Timer, Volatile, WorkQueue};
+use super::{Application, Durable, Message, Timer, Volatile, WorkQueue};
 
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     family: Family::Practice,
@@ -124,7 +124,15 @@ impl Inspect for WorkQueue {
             Message::Apply(_, job) => {
                 message_report!(Notice, WORK, "queue.message.apply", command = job.command)
             }
-            Message::Applied(_) => message_report!(Ack, CONFIRM, "queue.message.applied"),
+            Message::Applied(_, Application::First) => {
+                message_report!(Ack, CONFIRM, "queue.message.applied")
+            }
+            Message::Applied(_, Application::Skipped) => {
+                message_report!(Ack, CONFIRM, "queue.message.skipped")
+            }
+            Message::Applied(_, Application::Repeated) => {
+                message_report!(Ack, CONFIRM, "queue.message.repeated")
+            }
             Message::Ack(_) => message_report!(Ack, CONFIRM, "queue.message.ack"),
         }
     }

@@ -83,9 +83,19 @@ pub enum Message {
     /// Consumer to store: apply this job's effect.
     Apply(Slot, LogCommand),
     /// Store to consumer: the effect has been applied.
-    Applied(Slot),
+    Applied(Slot, Application),
     /// Consumer to broker: the job is complete.
     Ack(Slot),
+}
+
+/// What the store has done with a job. It is only displayed.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Application {
+    First,
+    /// The job is a duplicate, and has had no effect.
+    Skipped,
+    /// The job or its request has now taken effect twice.
+    Repeated,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -296,10 +306,10 @@ impl StepContext<'_, WorkQueue> {
                 self.out.set_timer(Timer::Process, PROCESSING_TIME);
             }
             Message::Apply(slot, job) => {
-                self.on_apply(slot, job);
-                self.out.send(from, Message::Applied(slot));
+                let application = self.on_apply(slot, job);
+                self.out.send(from, Message::Applied(slot, application));
             }
-            Message::Applied(slot) => {
+            Message::Applied(slot, _) => {
                 if self
                     .volatile
                     .job
@@ -333,12 +343,13 @@ impl StepContext<'_, WorkQueue> {
         }
     }
 
-    fn on_apply(&mut self, slot: Slot, job: LogCommand) {
+    fn on_apply(&mut self, slot: Slot, job: LogCommand) -> Application {
         let durable = &mut *self.durable;
         let is_duplicate = slot < durable.next_expected;
         if is_duplicate && !self.config.no_deduplication {
-            return;
+            return Application::Skipped;
         }
+        let is_repeated = is_duplicate || durable.applied_requests.contains(&job);
         if is_duplicate {
             durable.applied_twice = Some(job.command);
         } else if !self.config.sessions {
@@ -349,5 +360,10 @@ impl StepContext<'_, WorkQueue> {
         let below = durable.next_expected;
         self.out.persist();
         self.out.emit(ProtocolEvent::Compacted { below });
+        if is_repeated {
+            Application::Repeated
+        } else {
+            Application::First
+        }
     }
 }
