@@ -150,6 +150,11 @@ pub trait Inspect: Protocol {
         None
     }
 
+    /// Returns whether a lease ends when `timer` expires.
+    fn is_lease_timer(&self, _timer: Self::Timer) -> bool {
+        false
+    }
+
     /// Returns whether `timer` serves only to start elections, on any node.
     fn is_election_timer(&self, _timer: Self::Timer) -> bool {
         false

@@ -567,6 +567,15 @@ macro_rules! any_protocol {
                 }
             }
 
+            fn is_lease_timer(&self, timer: AnyTimer) -> bool {
+                match (self, timer) {
+                    $((Self::$name(protocol), AnyTimer::$name(timer)) => {
+                        protocol.is_lease_timer(timer)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
             fn is_election_timer(&self, timer: AnyTimer) -> bool {
                 match (self, timer) {
                     $((Self::$name(protocol), AnyTimer::$name(timer)) => {

@@ -293,6 +293,7 @@ forward! {
         fn rejection_reason() -> Option<LocalizedMsg>;
         fn timer_label(timer: DynTimer => get) -> LocalizedMsg;
         fn timer_effect(volatile: &DynValue => get, timer: DynTimer => get) -> Option<LocalizedMsg>;
+        fn is_lease_timer(timer: DynTimer => get) -> bool;
         fn is_election_timer(timer: DynTimer => get) -> bool;
         fn max_election_timeout(
             me: NodeId,

@@ -135,6 +135,10 @@ impl Inspect for FencedLock {
         }
     }
 
+    fn is_lease_timer(&self, timer: Timer) -> bool {
+        timer == Timer::Lease
+    }
+
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
             Timer::Lease => msg!("lock.timer.lease"),

@@ -126,6 +126,7 @@ impl StoryBuilder {
         let sent = self.group_sent_messages(context);
         let cause = self.add_arrival(context, &sent);
         self.add_action(context);
+        self.add_lease_note(context);
         self.add_verdicts(context, cause);
         self.add_marker_notes(context, cause);
         self.add_dropped_messages(context);

@@ -223,6 +223,21 @@ impl StoryBuilder {
         self.add_actors(place.story, actor);
     }
 
+    /// Adds a note if a lease has expired, whether or not that sends a message. Without it, the crash
+    /// or pause of the holder would seem to free the lock.
+    pub(super) fn add_lease_note(&mut self, context: EventContext<'_>) {
+        let protocol = context.run.protocol();
+        if let SimEvent::TimerFired(node, timer) = context.event.kind
+            && protocol.is_lease_timer(timer)
+        {
+            let actor = Endpoint::Node(node);
+            let note = Note::new(NoteKind::Timeout, actor, protocol.timer_label(timer));
+            let place = self.add_note(context, Topic::Other, None, note);
+            // The next grant must not move up past the note.
+            self.add_actors(place.story, actor.into());
+        }
+    }
+
     /// Adds a note if a timeout causes `group` to be sent: a client's retry or the start of an
     /// election. Without the note, the messages would appear to have no cause.
     pub(super) fn add_timeout_note(
