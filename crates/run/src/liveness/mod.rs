@@ -310,6 +310,15 @@ impl<'a> Situation<'a> {
         self.run.protocol.info().has_leader && !has_leader
     }
 
+    /// Returns whether even a leader would have too few nodes for the request. Otherwise, a count would
+    /// suggest that a read asks a quorum, or that a write needs as many nodes as an election.
+    fn would_leader_lack(&self, shortage: QuorumShortage) -> bool {
+        let intersections = self.run.protocol.info().intersections;
+        let mut commit_quorums = intersections.iter().map(|rule| &rule.second.quorum);
+        self.request.command.is_write()
+            && commit_quorums.any(|quorum| !quorum.is_met(shortage.reachable))
+    }
+
     fn too_few_nodes(&self, shortage: QuorumShortage) -> Obstacle {
         let stored = self.tally.as_ref().zip(self.request.fate);
         if stored.is_some_and(|(view, write)| view.tally.is_quorum(write.holders)) {
@@ -318,8 +327,7 @@ impl<'a> Situation<'a> {
             && shortage.access == Access::Partial(PartialAccess::BlockedByWriteBack)
         {
             Obstacle::NoWriteBack(shortage)
-        } else if !self.request.command.is_write() && self.lacks_leader() {
-            // A count would suggest that the read asks a quorum, which it may not.
+        } else if self.lacks_leader() && !self.would_leader_lack(shortage) {
             Obstacle::NoLeader
         } else {
             Obstacle::TooFewNodes(shortage)
