@@ -52,12 +52,6 @@ impl NodeLabels {
     pub fn details(&self) -> impl Iterator<Item = &LocalizedMsg> {
         self.term.iter().chain(&self.promise)
     }
-
-    /// Returns the role followed by the details, such as "leader, term 2".
-    pub fn role_with_details(&self) -> LocalizedMsg {
-        let join = |first, second| msg!("stage.and", first = first, second = second);
-        self.details().cloned().fold(self.role.clone(), join)
-    }
 }
 
 impl UnappliedWrite {

@@ -268,12 +268,11 @@ impl NodePainter<'_> {
             }
         });
         let leaders = members().filter(|node| node.view.kind == RoleKind::Leader);
+        let leaders = leaders.filter(|_| self.cluster.shows(Layer::Roles));
         let leaders = leaders.map(|node| {
-            msg!(
-                "stage.summary.role",
-                node = node.id,
-                role = node.labels.role_with_details()
-            )
+            let join = |first, second| msg!("stage.and", first = first, second = second);
+            let role = self.details(node).fold(node.labels.role.clone(), join);
+            msg!("stage.summary.role", node = node.id, role = role)
         });
         let parts: Vec<String> = values
             .chain(leaders)

@@ -68,23 +68,26 @@ impl NodePainter<'_> {
         let parts = match node.status {
             NodeStatus::Down => [Some(down_label(node).into()), None],
             NodeStatus::Paused => [Some(msg!("stage.paused")), role],
-            _ if node.is_byzantine() => [
-                Some(node.labels.role.clone()),
-                Some(msg!("stage.equivocates")),
-            ],
+            _ if node.is_byzantine() => [role, Some(msg!("stage.equivocates"))],
             _ if node.is_refusing => [Some(msg!("stage.refusing")), None],
             NodeStatus::Up => [role, None],
         };
-        let term = node.labels.term.iter();
-        let term = term.filter(|_| self.cluster.shows(Layer::Terms));
-        let details = term.chain(&node.labels.promise).cloned();
-        let details = details.filter(|_| node.standing != Standing::Witness);
+        let details = self
+            .details(node)
+            .filter(|_| node.standing != Standing::Witness);
         // Nothing else matters about a node outside the cluster, unless it disrupts it with elections.
         let is_involved = node.standing.is_member() || node.view.kind == RoleKind::Candidate;
         let parts = parts.into_iter().flatten().chain(details);
         let parts = parts.filter(|_| is_involved);
         let parts = parts.chain(node.standing.label());
         parts.map(|part| render(&part, self.lang)).collect()
+    }
+
+    /// Returns what follows a node's role, such as its term.
+    pub(super) fn details(&self, node: &NodeDetail) -> impl Iterator<Item = LocalizedMsg> {
+        let term = node.labels.term.iter();
+        let term = term.filter(|_| self.cluster.shows(Layer::Terms));
+        term.chain(&node.labels.promise).cloned()
     }
 
     /// Returns the node's role, unless it is the one that most nodes have.

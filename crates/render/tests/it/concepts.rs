@@ -14,8 +14,9 @@ use quorate_render::viewport::Viewport;
 use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
+use quorate_sim::scenario::parse::scenario_file;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
-use quorate_view::{Standing, cluster_view};
+use quorate_view::{Layer, Standing, cluster_view};
 
 fn laptop() -> Viewport {
     Viewport::from_pixels(888.0, 460.0)
@@ -378,5 +379,36 @@ fn legend_explains_the_marks_of_a_liar_also_after_its_crash() {
     for action in [Action::Equivocate { node, to }, Action::Kill(node)] {
         run.act(action).expect("the action is valid");
         assert_eq!(listed(&run), marks);
+    }
+}
+
+#[test]
+fn hidden_roles_and_terms_are_on_no_label_of_a_node() {
+    let byzantine =
+        r#", {"at": "300ms", "action": {"equivocate": {"node": 1, "to": [{"node": 3}]}}}"#;
+    for (nodes, fault) in [(5, ""), (41, ""), (3, byzantine)] {
+        let scenario = format!(
+            r#"{{"version": 2, "protocol": "raft", "params": {{"nodes": {nodes}, "timers": "staggered"}},
+            "plan": [{{"at": "100ms", "action": {{"fire_timer": {{"node": 1, "timer": 0}}}}}}{fault}]}}"#
+        );
+        let file = scenario_file(scenario.as_bytes()).expect("the scenario is valid");
+        let mut run = open_scenario(&file.scenario());
+        run.advance_to(millis(400));
+        for (layer, word) in [(Layer::Roles, "leader"), (Layer::Terms, "term 1")] {
+            let is_shown = |hidden: &[Layer]| {
+                let mut cluster = cluster_view(&run);
+                cluster.hidden_layers = hidden.iter().copied().collect();
+                let layout = StageLayout::for_cluster(laptop(), Arrangement::Ring, &cluster, true);
+                let groups = StageFrame::draw(&run, &cluster, &layout, Lang::En).groups;
+                let labels = groups
+                    .iter()
+                    .filter(|it| matches!(it.kind, GroupKind::Tag | GroupKind::Summary));
+                texts(labels.flat_map(|it| &it.shapes))
+                    .join("|")
+                    .contains(word)
+            };
+            assert!(is_shown(&[]), "{word} with {nodes} nodes");
+            assert!(!is_shown(&[layer]), "{word} with {nodes} nodes");
+        }
     }
 }
