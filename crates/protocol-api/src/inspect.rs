@@ -128,6 +128,11 @@ pub trait Inspect: Protocol {
         None
     }
 
+    /// Returns the entries or the snapshot that a message brings to its recipient's log.
+    fn log_transfer(&self, _message: &Self::Message) -> Option<LogTransfer> {
+        None
+    }
+
     /// Names what a tally counts.
     fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
         tally.title()
@@ -206,6 +211,40 @@ pub struct LogView {
     pub term_label: fn(u32) -> LocalizedMsg,
     /// The node knows that all slots below this one are committed.
     pub commit_index: Slot,
+}
+
+/// A part of a log that a message carries.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LogTransfer {
+    Entries {
+        first_slot: Slot,
+        first: Command,
+        count: u32,
+    },
+    /// The state that results from all slots below `end`.
+    Snapshot { end: Slot },
+}
+
+impl LogTransfer {
+    pub fn entry(slot: Slot, command: Command) -> LogTransfer {
+        LogTransfer::Entries {
+            first_slot: slot,
+            first: command,
+            count: 1,
+        }
+    }
+
+    /// Returns `None` if there are no entries.
+    pub fn entries(entries: impl IntoIterator<Item = (Slot, Command)>) -> Option<LogTransfer> {
+        let mut entries = entries.into_iter();
+        let (first_slot, first) = entries.next()?;
+        let count = 1 + entries.count() as u32;
+        Some(LogTransfer::Entries {
+            first_slot,
+            first,
+            count,
+        })
+    }
 }
 
 /// A protocol's description of one message.

@@ -8,7 +8,7 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::doubt::KeyReport;
 use quorate_protocol_api::extensions::{ChainView, DecisionLabels, SourceView};
 use quorate_protocol_api::fields::{InspectorField, ListFields};
-use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::inspect::{Inspect, LogTransfer, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::placement::{Access, KeyPlacement};
 use quorate_protocol_api::replica_choice::ReplicaChoice;
 use quorate_protocol_api::rules::DecisionPoint;
@@ -571,6 +571,15 @@ macro_rules! any_protocol {
                 match (self, timer) {
                     $((Self::$name(protocol), AnyTimer::$name(timer)) => {
                         protocol.is_lease_timer(timer)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn log_transfer(&self, message: &AnyMessage) -> Option<LogTransfer> {
+                match (self, message) {
+                    $((Self::$name(protocol), AnyMessage::$name(message)) => {
+                        protocol.log_transfer(message)
                     })*
                     _ => unreachable!("{SAME_PROTOCOL}"),
                 }

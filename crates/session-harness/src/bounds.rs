@@ -83,6 +83,7 @@ impl<'a> RenderedStage<'a> {
         let mut problems = Vec::new();
         let marks = self.marks(&mut problems);
         self.check_overlaps(&marks, &mut problems);
+        self.check_logs(&marks, &mut problems);
         self.check_regions(&marks, &mut problems);
         self.check_voters(&mut problems);
         self.check_lines(&mut problems);
@@ -160,6 +161,38 @@ impl<'a> RenderedStage<'a> {
             }
             if !stage.inflate(-disc.r).contains(disc.center) {
                 problems.push(format!("{node:?} leaves the stage"));
+            }
+        }
+    }
+
+    /// A text of the logs lies within one box or outside of all, and clear of every other text and mark.
+    fn check_logs(&self, marks: &[Mark], problems: &mut Vec<String>) {
+        let groups = self.groups.iter();
+        let groups =
+            groups.filter(|group| matches!(group.kind, GroupKind::Log | GroupKind::LogGrid));
+        let shapes = groups.clone().flat_map(|group| &group.shapes);
+        let boxes = shapes.filter_map(|shape| match shape {
+            Shape::Path(Outline::Rect(bounds, _), _) => Some(*bounds),
+            _ => None,
+        });
+        let boxes: Vec<Rect> = boxes.collect();
+        let texts: Vec<_> = groups.flat_map(texts).collect();
+        for (index, (text, rect)) in texts.iter().enumerate() {
+            let is_cut = |bounds: &Rect| bounds.overlaps(*rect) && !bounds.contains_rect(*rect);
+            if boxes.iter().any(is_cut) || !self.layout.viewport.bounds().contains_rect(*rect) {
+                problems.push(format!("“{text}” does not fit"));
+            }
+            let mut later = texts[index + 1..].iter();
+            if let Some((other, _)) = later.find(|(_, other)| other.overlaps(*rect)) {
+                problems.push(format!("“{text}” overlaps “{other}”"));
+            }
+        }
+        for rect in texts.iter().map(|(_, rect)| rect).chain(&boxes) {
+            if let Some(mark) = marks.iter().find(|mark| mark.bounds.overlaps(*rect)) {
+                problems.push(format!("the logs overlap {}", mark.name));
+            }
+            if let Some((node, _)) = self.discs().find(|(_, it)| rect.distance(it.center) < it.r) {
+                problems.push(format!("the logs overlap {node:?}"));
             }
         }
     }

@@ -19,6 +19,7 @@ use crate::blocktree::blocktree;
 use crate::flow::FlowView;
 use crate::focus::focus;
 use crate::load::LoadView;
+use crate::logs::LogFacts;
 use crate::manual::ManualView;
 use crate::node_labels::NodeLabeler;
 use crate::received_values::received_values;
@@ -92,6 +93,7 @@ pub fn cluster_view_showing(
         load: LoadView::new(run, &clients, &sides, shards.as_ref()),
         shards,
         received_values: received_values(run, &nodes),
+        log_facts: LogFacts::new(run, &nodes, &requests, info.decision_verb),
         blocktree: blocktree(run, &sides),
         nodes,
         clients,

@@ -19,6 +19,7 @@ mod history;
 mod layers;
 pub mod lies;
 pub mod load;
+pub mod logs;
 pub mod manual;
 mod narration;
 mod node;
@@ -64,6 +65,7 @@ pub use history::{
 };
 pub use layers::{Layer, Layers};
 use load::LoadView;
+use logs::LogFacts;
 use manual::ManualView;
 pub use narration::{NarrationStop, is_caption_outdated, narrate};
 pub use node_labels::{NodeLabels, UnappliedWrite, describe_lease};
@@ -248,7 +250,8 @@ pub struct ClusterView {
     pub has_read_quorums: bool,
     /// The protocol's word for its leader.
     pub leader_name: TextKey,
-    /// The protocol's word for a node's commit index, if each log marks it.
+    pub log_facts: LogFacts,
+    /// The protocol's word for a node's commit index, if it has its own.
     pub commit_mark: Option<TextKey>,
     /// Whether election timers are shown even while they are far from expiring.
     pub shows_election_timers: bool,

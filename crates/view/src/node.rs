@@ -173,6 +173,7 @@ fn log_view_model(log: &LogView) -> LogViewModel {
     };
     let entries = (log.first_slot..).zip(&log.entries).skip(skip);
     LogViewModel {
+        snapshot_end: log.first_slot,
         first_slot: log.first_slot + skip as Slot,
         entries: entries.map(entry).collect(),
         commit_index: log.commit_index,

@@ -14,7 +14,6 @@ use quorate_core::{key, msg};
 use quorate_render::geometry::Rect;
 use quorate_render::layout::StageLayout;
 use quorate_session::Intent;
-use quorate_view::ClusterView;
 use web_sys::{HtmlElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
@@ -24,23 +23,20 @@ use crate::figure::{Cell, Grid};
 #[derive(PartialEq, Properties)]
 pub(super) struct LogInputsProps {
     pub grid: Grid,
-    pub cluster: Rc<ClusterView>,
 }
 
 /// Renders fields over the logs of a live run, if all their entries are visible.
 #[component]
 pub(super) fn LogInputs(props: &LogInputsProps) -> Html {
     let layout = use_context::<Rc<StageLayout>>().expect("the stage provides its layout");
-    log_inputs(&props.grid, &layout, &props.cluster).unwrap_or_default()
+    log_inputs(&props.grid, &layout).unwrap_or_default()
 }
 
-fn log_inputs(grid: &Grid, layout: &StageLayout, cluster: &ClusterView) -> Option<Html> {
-    let log_grid = layout.log_grid?.fitted_to(cluster);
+fn log_inputs(grid: &Grid, layout: &StageLayout) -> Option<Html> {
+    let log_grid = layout.log_grid.as_ref()?;
     let places = editable_cells(grid).map(|cell| {
-        let row = layout
-            .node(cell.node)
-            .filter(|_| cell.column < log_grid.columns)?;
-        Some((cell, log_grid.cell(cell.column, row)))
+        let row = layout.node(cell.node)?;
+        Some((cell, log_grid.cell_of(cell.column as u32, row)?))
     });
     let places = places.collect::<Option<Vec<_>>>()?;
     Some(html! { <GridInputs grid={grid.clone()} {places} scale={layout.viewport.scale} /> })

@@ -39,7 +39,7 @@ pub(crate) fn log_inputs(app: &App) -> Option<Html> {
         return None;
     }
     let grid = session.scene().editable_logs()?;
-    Some(html! { <LogInputs {grid} cluster={active.panels().cluster.clone()} /> })
+    Some(html! { <LogInputs {grid} /> })
 }
 
 /// Renders the questions before the guarantees, of which none is tested until a figure's run starts.

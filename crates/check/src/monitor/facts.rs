@@ -93,6 +93,11 @@ impl Monitor {
         self.facts.is_chosen(protocol, slot, value)
     }
 
+    /// Returns the identity of the first entry that was decided in a slot, if the protocol reports one.
+    pub fn decided_id(&self, slot: Slot) -> Option<EntryId> {
+        self.facts.identities.get(slot).map(|(_, id)| id)
+    }
+
     /// Returns the highest slot whose value is chosen although no honest node has learned that.
     pub fn unlearned_choice(&self) -> Option<(Slot, LogCommand)> {
         let is_learned =

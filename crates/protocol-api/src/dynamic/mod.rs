@@ -16,7 +16,7 @@ use crate::definition::ProtocolDefinition;
 use crate::doubt::KeyReport;
 use crate::extensions::{ChainView, DecisionLabels, SourceView};
 use crate::fields::{InspectorField, ListFields};
-use crate::inspect::{Inspect, LogView, MessageReport, NodeReport};
+use crate::inspect::{Inspect, LogTransfer, LogView, MessageReport, NodeReport};
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::placement::{Access, KeyPlacement};
@@ -294,6 +294,7 @@ forward! {
         fn timer_label(timer: DynTimer => get) -> LocalizedMsg;
         fn timer_effect(volatile: &DynValue => get, timer: DynTimer => get) -> Option<LocalizedMsg>;
         fn is_lease_timer(timer: DynTimer => get) -> bool;
+        fn log_transfer(message: &DynValue => get) -> Option<LogTransfer>;
         fn is_election_timer(timer: DynTimer => get) -> bool;
         fn max_election_timeout(
             me: NodeId,

@@ -56,6 +56,8 @@ pub struct NodeViewModel {
 /// The displayed tail of a log.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LogViewModel {
+    /// The slots below this one are compacted.
+    pub snapshot_end: Slot,
     /// The slot of the first element of `entries`.
     pub first_slot: Slot,
     pub entries: Vec<LogEntryView>,

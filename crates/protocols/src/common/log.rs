@@ -9,7 +9,7 @@ use quorate_core::msg;
 use quorate_core::op::{LogCommand, RequestId};
 use quorate_protocol_api::fact::TermEntry;
 use quorate_protocol_api::fields::entry_item;
-use quorate_protocol_api::inspect::LogView;
+use quorate_protocol_api::inspect::{LogTransfer, LogView};
 use quorate_protocol_api::writes::WriteForm;
 use quorate_protocol_api::{Outbox, Protocol, ProtocolEvent, Slot, SlotContent};
 
@@ -35,6 +35,15 @@ impl<Extra> Entry<Extra> {
             log_command: self.log_command,
         }
     }
+}
+
+/// Describes a message with consecutive `entries`.
+pub(crate) fn transfer_of<Extra>(
+    first_slot: Slot,
+    entries: &[Entry<Extra>],
+) -> Option<LogTransfer> {
+    let commands = entries.iter().map(|entry| entry.log_command.command);
+    LogTransfer::entries((first_slot..).zip(commands))
 }
 
 /// The state that results from a compacted prefix of the log.

@@ -10,7 +10,7 @@ use std::ops::Range;
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, LogCommand, Response};
-use quorate_protocol_api::inspect::LogView;
+use quorate_protocol_api::inspect::{LogTransfer, LogView};
 use quorate_protocol_api::writes::WriteForm;
 use quorate_protocol_api::{Outbox, Protocol, ProtocolEvent, Slot, SlotContent};
 
@@ -32,6 +32,17 @@ pub struct Entry<Ballot> {
 pub struct Snapshot {
     pub end: Slot,
     state_machine: KvStateMachine,
+}
+
+/// Describes a message that brings a node up to date.
+pub(crate) fn transfer_of(
+    snapshot: Option<&Snapshot>,
+    entries: impl Iterator<Item = (Slot, LogCommand)>,
+) -> Option<LogTransfer> {
+    match snapshot {
+        Some(snapshot) => Some(LogTransfer::Snapshot { end: snapshot.end }),
+        None => LogTransfer::entries(entries.map(|(slot, value)| (slot, value.command))),
+    }
 }
 
 /// One node's log. `Ballot` is the protocol's ballot or term type.

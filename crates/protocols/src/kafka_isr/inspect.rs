@@ -6,7 +6,9 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::{Family, ProtocolDefinition, ProtocolPreset};
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
-use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport,
+};
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::tally::Tally;
@@ -14,7 +16,7 @@ use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, Slot, message_report, param, phase, protocol_info, rule};
 
 use super::{Defects, Durable, KafkaIsr, Message, Role, SESSION_TIMEOUT, Timer, Volatile};
-use crate::common::log::command_label;
+use crate::common::log::{command_label, transfer_of};
 
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
 
@@ -135,6 +137,20 @@ impl Inspect for KafkaIsr {
                 msg!("log.epoch", epoch = epoch)
             })
         })
+    }
+
+    fn log_transfer(&self, message: &Message) -> Option<LogTransfer> {
+        match message {
+            Message::FetchResponse {
+                base_offset,
+                entries,
+                ..
+            } => transfer_of(*base_offset, entries),
+            Message::InstallSnapshot { snapshot, .. } => {
+                Some(LogTransfer::Snapshot { end: snapshot.end })
+            }
+            _ => None,
+        }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {

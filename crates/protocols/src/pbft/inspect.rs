@@ -6,7 +6,9 @@ use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::{Family, ProtocolDefinition, ProtocolPreset};
 use quorate_protocol_api::extensions::DecisionLabels;
-use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport,
+};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
@@ -16,6 +18,7 @@ use quorate_protocol_api::{
 };
 
 use super::{Defects, Durable, Message, Pbft, Timer, Volatile, rules};
+use crate::common::slots::transfer_of;
 
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     family: Family::Byzantine,
@@ -139,6 +142,24 @@ impl Inspect for Pbft {
     fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {
         let log = &durable.log;
         Some(log.to_view(|view| view.0, view_label))
+    }
+
+    fn log_transfer(&self, message: &Message) -> Option<LogTransfer> {
+        match message {
+            Message::PrePrepare {
+                slot, log_command, ..
+            } => Some(LogTransfer::entry(*slot, log_command.command)),
+            Message::StateTransfer {
+                snapshot,
+                certificates,
+            } => {
+                let values = certificates
+                    .iter()
+                    .map(|(slot, it)| (*slot, it.log_command));
+                transfer_of(snapshot.as_deref(), values)
+            }
+            _ => None,
+        }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {

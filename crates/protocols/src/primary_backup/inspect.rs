@@ -5,7 +5,9 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::{Family, ProtocolDefinition, ProtocolPreset};
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
-use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport,
+};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
@@ -19,7 +21,7 @@ use super::{
     Defects, Durable, ELECTION_TIMEOUT, Electorate, Message, MessageBody, PrimaryBackup,
     ReadConcern, Role, Timer, Volatile,
 };
-use crate::common::log::command_label;
+use crate::common::log::{command_label, transfer_of};
 
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     family: Family::Practice,
@@ -195,6 +197,17 @@ impl Inspect for PrimaryBackup {
                 .log
                 .to_view(volatile.commit_index, |term| msg!("log.term", term = term))
         })
+    }
+
+    fn log_transfer(&self, message: &Message) -> Option<LogTransfer> {
+        match &message.body {
+            MessageBody::Entries {
+                first_slot,
+                entries,
+                ..
+            } => transfer_of(*first_slot, entries),
+            _ => None,
+        }
     }
 
     fn describe_message(&self, Message { term, body }: &Message) -> MessageReport {

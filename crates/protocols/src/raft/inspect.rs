@@ -7,7 +7,7 @@ use quorate_core::op::{AdminCommand, Command};
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
 use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, response_deadline,
+    BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport, response_deadline,
 };
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::quorum::majority;
@@ -20,7 +20,7 @@ use quorate_protocol_api::{PropertyId, Slot, message_report, phase, protocol_inf
 use super::log::{Entry, Log};
 use super::membership::Membership;
 use super::{Durable, Message, Raft, ReadMode, Role, Timer, Volatile, VoteReason};
-use crate::common::log::command_label;
+use crate::common::log::{command_label, transfer_of};
 
 const PHASES: [Phase; 4] = [
     phase!(raft, elect),
@@ -130,6 +130,20 @@ impl Inspect for Raft {
             changes: membership_changes(&durable.log),
             ..durable.log.to_view(volatile.commit_index, term_label)
         })
+    }
+
+    fn log_transfer(&self, message: &Message) -> Option<LogTransfer> {
+        match message {
+            Message::AppendEntries {
+                prev_log_index,
+                entries,
+                ..
+            } => transfer_of(*prev_log_index, entries),
+            Message::InstallSnapshot { snapshot, .. } => {
+                Some(LogTransfer::Snapshot { end: snapshot.end })
+            }
+            _ => None,
+        }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {

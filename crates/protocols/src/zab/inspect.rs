@@ -5,7 +5,9 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::definition::{Family, ProtocolDefinition, ProtocolPreset};
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
-use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport,
+};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
@@ -131,6 +133,15 @@ impl Inspect for Zab {
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         let epoch = |epoch| msg!("log.epoch", epoch = epoch);
         Some(durable.log.to_view(volatile.commit_index, epoch))
+    }
+
+    fn log_transfer(&self, message: &Message) -> Option<LogTransfer> {
+        match &message.body {
+            MessageBody::Propose(slot, entry) => {
+                Some(LogTransfer::entry(*slot, entry.log_command.command))
+            }
+            _ => None,
+        }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {

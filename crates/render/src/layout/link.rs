@@ -120,10 +120,30 @@ impl StageLayout {
     }
 
     fn log_arc(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
-        let (Some(_), Endpoint::Node(from), Endpoint::Node(to)) = (self.log_grid, from, to) else {
-            return None;
+        let grid = self.log_grid.as_ref()?;
+        let client_link = |node: NodeId, client| {
+            let port = grid.port(node, self.node(node)?);
+            Some(grid.client_link(port, *self.clients.get(&client)?))
         };
-        Some(logs::message_arc(self.node(from)?, self.node(to)?))
+        match (from, to) {
+            (Endpoint::Node(from), Endpoint::Node(to)) => {
+                Some(logs::link_arc(self.node(from)?, self.node(to)?))
+            }
+            (Endpoint::Node(node), Endpoint::Client(client)) => client_link(node, client),
+            (Endpoint::Client(client), Endpoint::Node(node)) => {
+                let QuadBezier {
+                    start,
+                    control,
+                    end,
+                } = client_link(node, client)?;
+                Some(QuadBezier {
+                    start: end,
+                    control,
+                    end: start,
+                })
+            }
+            (Endpoint::Client(_), Endpoint::Client(_)) => None,
+        }
     }
 
     /// Returns the curve between the anchors of two endpoints.

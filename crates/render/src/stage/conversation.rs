@@ -14,6 +14,7 @@ use super::ShapeGroup;
 use super::free_space::{FreeSpace, Place};
 use crate::geometry::{Point, Rect, point};
 use crate::layout::StageLayout;
+use crate::layout::logs::LogGrid;
 use crate::text_metrics::{shortenings, text_width};
 
 pub const FONT_SIZE: f64 = 14.0;
@@ -23,8 +24,6 @@ const ONE_LINE: f64 = 28.0;
 const TWO_LINES: f64 = 40.0;
 /// More messages than this are easier to find in the list.
 const MAX_MESSAGES: usize = 12;
-/// Where messages go in a row of the log layout, as a fraction of the width. Logs rarely reach it.
-const LOG_COLUMN: f64 = 0.75;
 
 /// A button on the stage.
 #[derive(Clone, PartialEq, Debug)]
@@ -130,8 +129,8 @@ impl Placer<'_> {
         if let Some(chart) = charts.find(|chart| chart.routing.collector == Some(node)) {
             return Some(in_row(chart.collector.center()));
         }
-        if layout.log_grid.is_some() {
-            return Some(Place::new(self.in_log_row(center), 200.0, 4.0));
+        if let Some(grid) = &layout.log_grid {
+            return Some(Place::new(in_lane(grid, center), 200.0, 4.0));
         }
         let centers = layout.nodes.iter().map(|disc| disc.center);
         let middle = centers.fold(Point::default(), |sum, center| sum + center)
@@ -162,9 +161,9 @@ impl Placer<'_> {
             let label = shortenings(&label).into_iter().chain([route]).find(fits)?;
             let bounds = self.space.take(place, size(&label, ONE_LINE))?;
             (None, label, bounds)
-        } else if layout.log_grid.is_some() {
+        } else if let Some(grid) = &layout.log_grid {
             let label = format!("{route}  {label}");
-            let place = Place::new(self.in_log_row(center), 260.0, 4.0);
+            let place = Place::new(in_lane(grid, center), 260.0, 4.0);
             let bounds = self.space.take(place, size(&label, ONE_LINE))?;
             (None, label, bounds)
         } else {
@@ -187,10 +186,12 @@ impl Placer<'_> {
             bounds,
         })
     }
+}
 
-    fn in_log_row(&self, node_center: Point) -> Point {
-        point(LOG_COLUMN * self.layout.viewport.width, node_center.y)
-    }
+/// Returns the middle of the log layout's lane, in a node's row.
+fn in_lane(grid: &LogGrid, node_center: Point) -> Point {
+    let (left, right) = grid.lane();
+    point(left.midpoint(right), node_center.y)
 }
 
 fn size(label: &str, height: f64) -> Point {

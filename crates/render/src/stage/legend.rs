@@ -49,10 +49,7 @@ pub(crate) fn sections(run: &Run, cluster: &ClusterView, layout: LayoutName) -> 
         (key!("legend.nodes"), nodes),
         (key!("legend.flowchart"), when(is_chart, boxes)),
         (key!("legend.count"), count(cluster, is_chart)),
-        (
-            key!("legend.logs"),
-            when(is_logs, || logs::legend_entries(cluster)),
-        ),
+        (key!("legend.logs"), when(is_logs, logs::legend_entries)),
         (
             key!("legend.blocks"),
             when(cluster.blocktree.is_some(), blocktree::legend_entries),

@@ -20,7 +20,7 @@ use quorate_view::shards::keys_in_transit;
 use quorate_view::{InFlightMessage, Layer, in_flight_messages};
 
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
-use super::{Foreground, countdowns, flow, keys};
+use super::{Foreground, countdowns, flow, keys, logs};
 use crate::geometry::outline::{MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::StageLayout;
@@ -123,6 +123,12 @@ impl MessageLayer {
             self.positions =
                 flow::messages::draw(&mut self.picture, run, &self.messages, labels, context);
             return;
+        }
+        if context.layout.log_grid.is_some() && !is_load_test {
+            self.refresh_labels(&run.labels(), context.lang);
+            let in_lane = logs::messages::take(&mut self.messages);
+            self.positions =
+                logs::messages::draw(&mut self.picture, run, &in_lane, &self.labels, context);
         }
         let mut paths = BTreeMap::new();
         let mut queues = BTreeMap::new();

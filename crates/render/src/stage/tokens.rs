@@ -16,6 +16,7 @@ const CHIP_FONT_SIZE: f64 = 15.0;
 /// The relative size of a pill that has yet to leave its sender.
 const FOLDED_SCALE: f64 = 0.2;
 const DOT_RADIUS: f64 = 6.3;
+pub(super) const TRAIL_WIDTH: f64 = 2.6;
 pub(super) const HEARTBEAT_RADIUS: f64 = 3.2;
 pub(super) const HEARTBEAT_PAINT: Paint = Paint::fill(ColorToken::Inactive).with_opacity(0.7);
 

@@ -330,16 +330,16 @@ fn learner_is_shown_as_removed_although_it_never_hears_of_that() {
 fn legend_lists_only_the_marks_that_a_run_can_show() {
     let rare = [
         key!("legend.timer"),
-        key!("legend.commit_mark"),
+        key!("legend.cell.rival"),
         key!("legend.node.witness"),
         key!("legend.node.absent"),
     ];
-    let [timer, commit_mark, witness, absent] = rare;
+    let [timer, cell, witness, absent] = rare;
     for (id, expected) in [
-        ("zab-sync", vec![timer]),
-        ("raft-joint-consensus", vec![absent, timer]),
-        ("kafka-isr-shrinks", vec![timer, commit_mark]),
-        ("redis-sentinel", vec![witness, timer]),
+        ("zab-sync", vec![timer, cell]),
+        ("raft-joint-consensus", vec![absent, timer, cell]),
+        ("kafka-isr-shrinks", vec![timer, cell]),
+        ("redis-sentinel", vec![witness, timer, cell]),
         ("lock-fencing", vec![]),
     ] {
         let mut run = example(id);

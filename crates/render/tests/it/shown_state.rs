@@ -7,12 +7,12 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_render::layout::logs::{LogCell, SlotState, log_table};
 use quorate_run::{MessageId, PropertyState, PropertyStatus, Run, open};
 use quorate_sim::action::Action;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::random_actions::{LOST_DISKS, OUTAGES, REQUESTS, RandomActions};
 use quorate_test_support::{EXTRA_PROTOCOLS, all_protocols, tier};
+use quorate_view::logs::{EntryState, SlotState};
 use quorate_view::{
     ClusterView, DeliveryStatus, FaultInterval, NodeDetail, cluster_view, message_detail, timeline,
 };
@@ -40,28 +40,30 @@ fn has_fault(faults: &[FaultInterval], node: Option<NodeId>, keys: &[TextKey]) -
     faults.iter().any(matches)
 }
 
-/// Returns the log cells whose displayed state contradicts an entry that some node has committed.
-fn inconsistent_log_cells(cluster: &ClusterView) -> Vec<LogCell> {
-    let logs = || {
-        cluster
-            .nodes
-            .iter()
-            .filter_map(|node| node.view.log.as_ref())
-    };
-    let is_inconsistent = |cell: &LogCell| {
-        let mut committed_logs = logs().filter(|log| log.commit_index > cell.slot);
-        let Some(committed) = committed_logs.find_map(|log| log.get(cell.slot)) else {
-            return false;
-        };
-        let is_same_command = committed.command == cell.command;
-        match cell.state {
-            SlotState::Committed => !is_same_command,
-            SlotState::Conflicting => is_same_command && committed.term == cell.term,
-            SlotState::Uncommitted => false,
+/// Checks that an entry looks committed exactly if its node knows that, and that no slot looks like a
+/// conflict if the nodes `agree`.
+fn check_logs(cluster: &ClusterView, agree: bool) {
+    let logs = cluster
+        .nodes
+        .iter()
+        .filter_map(|node| Some((node.id, node.view.log.as_ref()?)));
+    for (node, log) in logs {
+        for slot in log.first_slot..log.end() {
+            let view = cluster.log_slot(slot);
+            assert!(!agree || view.state != SlotState::Conflict, "slot {slot}");
+            let Some((_, entry, state)) = view.entries.iter().find(|it| it.0 == node) else {
+                assert_eq!(log.get(slot), None);
+                continue;
+            };
+            let is_solid = matches!(
+                state,
+                EntryState::Committed | EntryState::Conflict { is_known: true }
+            );
+            assert_eq!(is_solid, slot < log.commit_index, "slot {slot} of {node:?}");
+            let has_rival = view.entries.iter().any(|it| it.1.command != entry.command);
+            assert!(!has_rival || view.state != SlotState::Open, "slot {slot}");
         }
-    };
-    let cells = log_table(cluster, 32).cells.into_iter();
-    cells.filter(is_inconsistent).collect()
+    }
 }
 
 proptest! {
@@ -93,13 +95,8 @@ proptest! {
         let cut = cluster.faults.iter().any(|fault| fault.cut);
         prop_assert_eq!(has_fault(&faults, None, &cuts), cut, "{:?}", faults);
         let agreement_holds = |state: &PropertyState| state.property.id == PropertyId::Agreement && state.status == PropertyStatus::Holds;
-        if run.properties().iter().any(agreement_holds) && cluster.blocktree.is_none() {
-            prop_assert_eq!(inconsistent_log_cells(&cluster), []);
-        }
-        for cell in log_table(&cluster, 32).cells {
-            let log = cluster.nodes[cell.node.index()].view.log.as_ref();
-            let entry = log.and_then(|log| log.get(cell.slot));
-            prop_assert_eq!(entry.map(|entry| entry.command), Some(cell.command));
+        if cluster.blocktree.is_none() {
+            check_logs(&cluster, run.properties().iter().any(agreement_holds));
         }
         // A message shown as in flight can be dropped.
         let ids = (0..run.messages_sent()).map(MessageId);

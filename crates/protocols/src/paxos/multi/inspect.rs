@@ -6,11 +6,14 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::DecisionLabels;
-use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport,
+};
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, message_report, phase};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
+use crate::common::slots::transfer_of;
 use crate::paxos::MAX_ELECTION_PERCENT;
 use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, accepted_label, promise_label, property_text};
 
@@ -73,6 +76,21 @@ impl Inspect for MultiPaxos {
             |ballot| ballot.round,
             |round| msg!("log.ballot", round = round),
         ))
+    }
+
+    fn log_transfer(&self, message: &Message) -> Option<LogTransfer> {
+        match message {
+            Message::Accept {
+                slot, log_command, ..
+            } => Some(LogTransfer::entry(*slot, log_command.command)),
+            Message::Decided { snapshot, entries } => {
+                let values = entries
+                    .iter()
+                    .map(|(slot, entry)| (*slot, entry.log_command));
+                transfer_of(snapshot.as_deref(), values)
+            }
+            _ => None,
+        }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {

@@ -4,12 +4,15 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport,
+};
 use quorate_protocol_api::message_report;
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{ProtocolInfo, RoleKind};
 
 use super::{CoordinatorVote, Durable, Message, Timer, Volatile};
+use crate::common::slots::transfer_of;
 use crate::vote::MAX_ELECTION_PERCENT;
 use crate::vote::inspect::{COLLECT, COMMIT, shared_info, tally_title, voter_report};
 
@@ -55,6 +58,21 @@ impl Inspect for CoordinatorVote {
                 .log
                 .to_view(|term| term, |term| msg!("log.term", term = term)),
         )
+    }
+
+    fn log_transfer(&self, message: &Message) -> Option<LogTransfer> {
+        match message {
+            Message::Propose {
+                slot, log_command, ..
+            } => Some(LogTransfer::entry(*slot, log_command.command)),
+            Message::Decided { snapshot, entries } => {
+                let values = entries
+                    .iter()
+                    .map(|(slot, entry)| (*slot, entry.log_command));
+                transfer_of(snapshot.as_deref(), values)
+            }
+            _ => None,
+        }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {

@@ -181,10 +181,13 @@ impl FlowLayout {
 }
 
 impl StageLayout {
-    /// Fills the collectors' boxes with the nodes whose attempts are shown.
+    /// Fills the collectors' boxes with the nodes whose attempts are shown, or fits the columns to the logs.
     pub fn focus_on(&mut self, cluster: &ClusterView, focus: ChartFocus) {
         for chart in self.flow.iter_mut().flat_map(|flow| &mut flow.charts) {
             chart.routing = cluster.chart_routing(chart.side, focus).unwrap_or_default();
+        }
+        if let Some(grid) = &mut self.log_grid {
+            grid.fit(cluster);
         }
     }
 

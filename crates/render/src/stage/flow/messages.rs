@@ -21,7 +21,7 @@ use crate::stage::DrawContext;
 use crate::stage::markers::{draw_lost, message_color};
 use crate::stage::messages::CachedLabel;
 use crate::stage::tokens::{
-    HEARTBEAT_PAINT, HEARTBEAT_RADIUS, PILL_FONT_SIZE, PILL_PADDING, Token,
+    HEARTBEAT_PAINT, HEARTBEAT_RADIUS, PILL_FONT_SIZE, PILL_PADDING, TRAIL_WIDTH, Token,
 };
 use crate::text_metrics::first_fitting;
 
@@ -36,7 +36,6 @@ const UNFOLDING_DISTANCE: f64 = 14.0;
 const SEATING_SHARE: f64 = 0.2;
 const MAX_SEATING_LIFT: f64 = 64.0;
 const MAX_PILL_WIDTH: f64 = 150.0;
-const TRAIL_WIDTH: f64 = 2.6;
 
 /// The part that a message plays in a chart.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -18,7 +18,7 @@ pub(super) fn phrases(wordings: &[LocalizedMsg], lang: Lang) -> impl Iterator<It
 
 /// Returns the name with which the label of a message starts. That of a field keeps its value, as in
 /// "success = true".
-pub(super) fn message_name(label: &str) -> &str {
+pub(in crate::stage) fn message_name(label: &str) -> &str {
     let end = label.find([' ', ',', '，', '(', '（', ':', '：']);
     match end.map(|end| label.split_at(end)) {
         Some((name, rest)) if !rest.starts_with(" = ") => name,

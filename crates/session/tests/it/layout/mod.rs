@@ -3,6 +3,7 @@
 
 mod conversation;
 mod flow_random;
+mod logs;
 mod messages;
 mod partitions;
 mod states;

@@ -1,0 +1,236 @@
+//! The columns of the log layout, and the paths through its lane.
+//!
+//! A column is usually one slot. Slots that are compacted, or too old to fit, share one.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use quorate_core::ids::NodeId;
+use quorate_core::op::{Command, RequestId};
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::view_model::LogViewModel;
+use quorate_view::ClusterView;
+
+use crate::geometry::cubic::CubicBezier;
+use crate::geometry::{Point, QuadBezier, Rect, point};
+use crate::layout::Disc;
+
+const MAX_CELL_HEIGHT: f64 = 50.0;
+/// The height of the label of a commit index, below its cell.
+pub(crate) const MARK_LABEL_HEIGHT: f64 = 14.0;
+/// The lowest cell that gives up some height for that label.
+const MIN_LABELED_CELL_HEIGHT: f64 = 34.0;
+/// The gap between columns: this share of their distance, within these limits.
+const GAP_SHARE: f64 = 0.09;
+const GAPS: (f64, f64) = (5.0, 9.0);
+const MAX_PITCH: f64 = 136.0;
+/// The narrowest column that fits a short command, or the word "snapshot".
+const MIN_PITCH: f64 = 64.0;
+/// The lane gives way to this many columns.
+const MIN_CAPACITY: usize = 4;
+/// The narrowest column that fits a term.
+const MIN_FIGURE_PITCH: f64 = 20.0;
+/// The logs of a figure are shown in full up to this length.
+const MAX_FIGURE_ENTRIES: Slot = 12;
+/// The width that the lane keeps: this share of the rows, within these limits.
+const LANE_SHARE: f64 = 0.3;
+const LANE_WIDTHS: (f64, f64) = (96.0, 190.0);
+/// The distance from the middle of a message to the entries, and to the end of the lane.
+const LANE_MARGIN: f64 = 42.0;
+/// How much farther a message swings out for each row that it passes.
+const SWING_PER_ROW: f64 = 62.0;
+
+/// The grid in which log entries are drawn.
+#[derive(Clone, PartialEq, Debug)]
+pub struct LogGrid {
+    /// The entries and the lane.
+    pub bounds: Rect,
+    /// The place of the key to the cells.
+    pub(crate) key: Rect,
+    pub(crate) row_height: f64,
+    pub(crate) cell_height: f64,
+    /// The distance between columns.
+    pitch: f64,
+    /// The slots of each column. Together, they cover all logs from their start.
+    pub columns: Vec<Range<Slot>>,
+    /// The end of each node's log, and its commit index.
+    logs: Vec<(Slot, Slot)>,
+    /// The requests whose messages carry their number.
+    pub(crate) retries: Vec<RequestId>,
+}
+
+impl LogGrid {
+    pub(super) fn new(bounds: Rect, row_height: f64, key: Rect) -> LogGrid {
+        let labeled = row_height - MARK_LABEL_HEIGHT - 4.0;
+        let cell_height = if labeled >= MIN_LABELED_CELL_HEIGHT {
+            labeled.min(MAX_CELL_HEIGHT)
+        } else {
+            row_height * 0.84
+        };
+        LogGrid {
+            bounds,
+            key,
+            row_height,
+            cell_height,
+            pitch: MAX_PITCH,
+            columns: Vec::new(),
+            logs: Vec::new(),
+            retries: Vec::new(),
+        }
+    }
+
+    /// Chooses the columns for the cluster's logs.
+    pub(in crate::layout) fn fit(&mut self, cluster: &ClusterView) {
+        let all = cluster.nodes.iter().map(|node| node.view.log.as_ref());
+        let logs: Vec<&LogViewModel> = all.clone().flatten().collect();
+        let lane = (LANE_SHARE * self.bounds.w).clamp(LANE_WIDTHS.0, LANE_WIDTHS.1);
+        let room = self.bounds.w - lane;
+        let mut entries = logs.iter().flat_map(|log| &log.entries);
+        let is_figure = entries.any(|entry| matches!(entry.command, Command::Opaque { .. }))
+            && logs.iter().all(|log| log.end() <= MAX_FIGURE_ENTRIES);
+        let (capacity, min_pitch) = if is_figure {
+            (self.bounds.w / MIN_FIGURE_PITCH - 1.0, MIN_FIGURE_PITCH)
+        } else {
+            (room / MIN_PITCH, MIN_PITCH)
+        };
+        self.columns = columns(&logs, (capacity as usize).max(MIN_CAPACITY));
+        let count = self.columns.len() as f64;
+        // One more entry fits into the lane, where the user can type it.
+        let limit = MAX_PITCH.min(self.bounds.w / (count + 1.0));
+        self.pitch = (room / count.max(1.0)).max(min_pitch).min(limit);
+        let ends = |log: &LogViewModel| (log.end(), log.commit_index);
+        self.logs = all.map(|log| log.map_or((0, 0), ends)).collect();
+        self.retries.clone_from(&cluster.log_facts.retries);
+    }
+
+    /// Returns whether there is room for a label below each cell.
+    pub(crate) fn has_mark_labels(&self) -> bool {
+        self.row_height - self.cell_height > MARK_LABEL_HEIGHT
+    }
+
+    /// Returns a column's cell in a node's row.
+    pub(crate) fn cell(&self, column: usize, row: Disc) -> Rect {
+        // In a low row, the cell makes way for the label.
+        let spare = (self.row_height - self.cell_height) / 2.0;
+        let lift = if self.has_mark_labels() {
+            (MARK_LABEL_HEIGHT + 2.0 - spare).max(0.0)
+        } else {
+            0.0
+        };
+        Rect {
+            x: self.left_of(column),
+            y: row.center.y - self.cell_height / 2.0 - lift,
+            w: self.cell_width(),
+            h: self.cell_height,
+        }
+    }
+
+    /// Returns the cell of a slot that has a column of its own, or that follows the longest log.
+    pub fn cell_of(&self, slot: Slot, row: Disc) -> Option<Rect> {
+        let column = self.column_of(slot);
+        let is_alone = match self.columns.get(column) {
+            Some(slots) => slots.len() == 1,
+            None => slot == self.columns.last().map_or(0, |last| last.end),
+        };
+        is_alone.then(|| self.cell(column, row))
+    }
+
+    pub(crate) fn column_of(&self, slot: Slot) -> usize {
+        self.columns.partition_point(|slots| slots.end <= slot)
+    }
+
+    pub(crate) fn left_of(&self, column: usize) -> f64 {
+        self.bounds.x + column as f64 * self.pitch
+    }
+
+    pub(crate) fn cell_width(&self) -> f64 {
+        self.pitch - (GAP_SHARE * self.pitch).clamp(GAPS.0, GAPS.1)
+    }
+
+    /// Returns the x coordinate of the gap that follows the slots below `end`.
+    pub(crate) fn gap_after(&self, end: Slot) -> f64 {
+        let column = self.columns.partition_point(|slots| slots.start < end);
+        self.left_of(column) - (self.pitch - self.cell_width()) / 2.0
+    }
+
+    pub(crate) fn end_of(&self, node: NodeId) -> Slot {
+        self.logs[node.index()].0
+    }
+
+    pub(crate) fn commit_index(&self, node: NodeId) -> Slot {
+        self.logs[node.index()].1
+    }
+
+    /// Returns the point after a node's last entry, where its messages start and end.
+    pub(crate) fn port(&self, node: NodeId, row: Disc) -> Point {
+        point(
+            self.gap_after(self.end_of(node)) + 2.0,
+            self.cell(0, row).center().y,
+        )
+    }
+
+    /// Returns the range of x coordinates in which a message is clear of the entries and the cards.
+    pub(crate) fn lane(&self) -> (f64, f64) {
+        let right = self.bounds.right() - LANE_MARGIN;
+        let left = self.left_of(self.columns.len()) + LANE_MARGIN;
+        (left.min(right), right)
+    }
+
+    /// Returns the path between two rows. It swings out into the lane, and the farther the more rows it passes.
+    pub(crate) fn path(&self, from: Point, to: Point) -> CubicBezier {
+        let (left, right) = self.lane();
+        let rows = self.bounds.h / self.row_height;
+        let swing = ((right - left) / (rows - 2.0).max(1.0)).min(SWING_PER_ROW);
+        let passed = ((from.y - to.y).abs() / self.row_height - 1.0).max(0.0);
+        // The middle of the curve is made of an eighth of each end, and three quarters of this.
+        let x = (left + passed * swing - (from.x + to.x) / 8.0) / 0.75;
+        CubicBezier([from, point(x, from.y), point(x, to.y), to])
+    }
+
+    /// Returns the link from a node's `port` through the lane to a client's card.
+    pub(crate) fn client_link(&self, port: Point, card: Rect) -> QuadBezier {
+        let (left, right) = self.lane();
+        let x = if card.y > self.bounds.bottom() {
+            card.center().x.clamp(left, right)
+        } else {
+            (left + right) / 2.0
+        };
+        let control = point(x, port.y);
+        let end = if card.y > self.bounds.bottom() {
+            card.inflate(-3.0).clamp(control)
+        } else {
+            point(card.x, card.center().y)
+        };
+        QuadBezier {
+            start: port,
+            control,
+            end,
+        }
+    }
+}
+
+/// Returns at most `capacity` columns, which show as many of the last entries of each log as possible.
+/// A snapshot ends with a column.
+fn columns(logs: &[&LogViewModel], capacity: usize) -> Vec<Range<Slot>> {
+    let mut ends: BTreeSet<Slot> = logs
+        .iter()
+        .flat_map(|log| [log.snapshot_end, log.end()])
+        .collect();
+    ends.remove(&0);
+    while ends.len() > capacity {
+        ends.pop_first();
+    }
+    let mut longest_first = logs.to_vec();
+    longest_first.sort_by_key(|log| std::cmp::Reverse(log.end()));
+    let max_depth = logs.iter().map(|log| log.entries.len()).max();
+    for depth in 1..=max_depth.unwrap_or_default() as Slot {
+        for log in &longest_first {
+            let end = log.end().checked_sub(depth);
+            if ends.len() < capacity {
+                ends.extend(end.filter(|end| *end > 0 && *end >= log.first_slot));
+            }
+        }
+    }
+    let starts = [0].into_iter().chain(ends.iter().copied());
+    starts.zip(&ends).map(|(start, end)| start..*end).collect()
+}

@@ -1,0 +1,164 @@
+//! The cells of a log. As in the flowchart, green is known to be committed, and yellow with a question
+//! mark has yet to learn its outcome.
+
+use std::ops::Range;
+
+use quorate_core::i18n::{Lang, format_command, render, t};
+use quorate_core::op::{Command, RequestId};
+use quorate_core::{key, msg};
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::view_model::LogEntryView;
+use quorate_view::logs::EntryState;
+
+use super::indices;
+use crate::geometry::outline::Outline;
+use crate::geometry::{Rect, point};
+use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
+use crate::stage::marks::{Fill, centered_text};
+use crate::text_metrics::{MIN_FONT_SIZE, ellipsize, first_fitting};
+
+const TITLE_SIZE: f64 = 16.0;
+const PADDING: f64 = 2.0;
+/// The lowest cell with two lines.
+const MIN_STACKED_HEIGHT: f64 = 30.0;
+/// The narrowest cell in which the start of a command says more than its term.
+const MIN_COMMAND_WIDTH: f64 = 44.0;
+
+pub(super) struct Cell {
+    pub state: EntryState,
+    /// The wordings of the first line, longest first.
+    titles: Vec<String>,
+    /// Those of the second line.
+    details: Vec<String>,
+    /// The term alone, for a cell in which no title fits.
+    term: Option<u32>,
+}
+
+impl Cell {
+    pub(super) fn entry(
+        entry: &LogEntryView,
+        state: EntryState,
+        retry: Option<RequestId>,
+        lang: Lang,
+    ) -> Cell {
+        let term = render(&entry.term_label, lang);
+        let mut titles: Vec<String> = entry.change.iter().map(|it| render(it, lang)).collect();
+        let mut details = vec![term.clone(), entry.term.to_string()];
+        if matches!(entry.command, Command::Opaque { .. }) {
+            titles.push(term.clone());
+            details.clear();
+        } else if titles.is_empty() {
+            titles.push(format_command(entry.command, lang));
+        }
+        if let Some(id) = retry {
+            let request = msg!("logs.request", number = id.number);
+            let both = msg!("stage.and", first = term.as_str(), second = request.clone());
+            details.splice(..0, [both, request].map(|it| render(&it, lang)));
+        }
+        if matches!(state, EntryState::Stored | EntryState::Rival) && !details.is_empty() {
+            titles.iter_mut().for_each(|title| title.push('?'));
+        }
+        Cell {
+            state,
+            titles,
+            details,
+            term: Some(entry.term),
+        }
+    }
+
+    pub(super) fn snapshot(end: Slot, lang: Lang) -> Cell {
+        Cell {
+            state: EntryState::Committed,
+            titles: vec![t(lang, key!("logs.snapshot")).to_owned()],
+            details: vec![render(&indices(0..end), lang)],
+            term: None,
+        }
+    }
+
+    /// Returns the cell for entries that have no room for their own.
+    pub(super) fn several(slots: Range<Slot>, state: EntryState, lang: Lang) -> Cell {
+        Cell {
+            state,
+            titles: vec!["…".to_owned()],
+            details: vec![render(&indices(slots), lang)],
+            term: None,
+        }
+    }
+
+    pub(super) fn shapes(&self, bounds: Rect) -> Vec<Shape> {
+        let mut shapes = vec![plate(self.state, bounds)];
+        let ink = fill(self.state).ink();
+        let room = bounds.w - 2.0 * PADDING;
+        let mut center = bounds.center();
+        let title = self.title(bounds);
+        let detail = first_fitting(self.details.iter().cloned(), MIN_FONT_SIZE + 1.0, room);
+        let detail = detail.filter(|_| title.is_some() && bounds.h >= MIN_STACKED_HEIGHT);
+        let spacing = (0.2 * bounds.h).clamp(7.0, 9.0);
+        center.y -= if detail.is_some() { spacing } else { 0.0 };
+        let term = self.term.map(|term| {
+            (
+                term.to_string(),
+                (0.8 * bounds.w.min(bounds.h)).clamp(MIN_FONT_SIZE, TITLE_SIZE),
+            )
+        });
+        if let Some((text, size)) = title.or(term) {
+            shapes.push(centered_text(center, &text, size, ink));
+        }
+        if let Some((text, size)) = detail {
+            shapes.push(Shape::Text {
+                position: center + point(0.0, 2.0 * spacing + 0.36 * size),
+                text,
+                style: TextStyle::new(size, Anchor::Middle, ink).halo(0.0),
+            });
+        }
+        shapes.extend(strike(self.state, Rect::from_center(center, room, 0.0)));
+        shapes
+    }
+
+    fn title(&self, bounds: Rect) -> Option<(String, f64)> {
+        let room = bounds.w - 2.0 * PADDING;
+        let size = (0.42 * bounds.h).clamp(MIN_FONT_SIZE, TITLE_SIZE);
+        first_fitting(self.titles.iter().cloned(), size, room).or_else(|| {
+            let last = self.titles.last().filter(|_| room >= MIN_COMMAND_WIDTH)?;
+            Some((ellipsize(last, MIN_FONT_SIZE, room), MIN_FONT_SIZE))
+        })
+    }
+}
+
+fn fill(state: EntryState) -> Fill {
+    match state {
+        EntryState::Committed => Fill::Solid(ColorToken::Success),
+        EntryState::Stored | EntryState::Rival => Fill::Pale(ColorToken::Pending),
+        EntryState::Obsolete => Fill::Pale(ColorToken::Inactive),
+        EntryState::Conflict { is_known: true } => Fill::Solid(ColorToken::Danger),
+        EntryState::Conflict { is_known: false } => Fill::Pale(ColorToken::Danger),
+    }
+}
+
+/// Returns a cell without its text.
+pub(super) fn plate(state: EntryState, bounds: Rect) -> Shape {
+    let paint = fill(state).paint(ColorToken::Inactive, 1.5);
+    let shorter = bounds.w.min(bounds.h);
+    let paint = match state {
+        EntryState::Rival => rival_paint(paint, (0.14 * shorter).min(3.0)),
+        _ => paint,
+    };
+    Shape::Path(Outline::Rect(bounds, (0.2 * shorter).min(7.0)), paint)
+}
+
+/// Adds the border of rivals. It is not red, since nothing has gone wrong.
+pub(super) fn rival_paint(paint: Paint, width: f64) -> Paint {
+    paint
+        .with_stroke(ColorToken::Foreground, width)
+        .dashed(&[5.0, 3.0])
+}
+
+/// Returns the line through the middle of `bounds`, if the entry is obsolete.
+pub(super) fn strike(state: EntryState, bounds: Rect) -> Option<Shape> {
+    let [from, to] = [bounds.x, bounds.right()].map(|x| point(x, bounds.center().y));
+    let line = Shape::Path(
+        Outline::line(from, to),
+        Paint::line(ColorToken::Foreground, 1.3),
+    );
+    (state == EntryState::Obsolete).then_some(line)
+}

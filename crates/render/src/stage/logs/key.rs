@@ -1,0 +1,120 @@
+//! Explains the cells: in a key below the rows, and in the legend.
+
+use quorate_core::i18n::render;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::{key, msg};
+use quorate_view::logs::{EntryState, SlotState};
+
+use super::cells::{plate, strike};
+use super::{LogPainter, commit_mark, header};
+use crate::geometry::outline::Outline;
+use crate::geometry::{Rect, point};
+use crate::layout::logs::KEY_LINE_HEIGHT;
+use crate::legend::{self, LegendEntry};
+use crate::picture::{Anchor, ColorToken, TextStyle};
+use crate::stage::ShapeGroup;
+use crate::text_metrics::text_width;
+
+const FONT_SIZE: f64 = 13.0;
+const SWATCH_SIZE: (f64, f64) = (22.0, 13.0);
+const TEXT_OFFSET: f64 = 28.0;
+/// The space after an item's text.
+const ITEM_GAP: f64 = 10.0;
+
+impl LogPainter<'_> {
+    /// Explains the `states` that are on the stage, in the longest wording that fits.
+    pub(super) fn draw_key(&self, group: &mut ShapeGroup, mut states: Vec<EntryState>) {
+        states.sort();
+        states.dedup_by_key(|state| self.explanations(*state));
+        let arranged = [0, 1].map(|wording| self.arrange_key(&states, wording));
+        let [long, short] = arranged;
+        let items = if long.len() == states.len() {
+            long
+        } else {
+            short
+        };
+        for (state, swatch, text) in items {
+            group.shapes.push(plate(state, swatch));
+            group.shapes.extend(strike(state, swatch));
+            let baseline = point(swatch.x + TEXT_OFFSET, swatch.center().y + 4.5);
+            let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Foreground);
+            group.text(baseline, text, style);
+        }
+    }
+
+    /// Returns the items that fit, each with the bounds of its swatch.
+    fn arrange_key(
+        &self,
+        states: &[EntryState],
+        wording: usize,
+    ) -> Vec<(EntryState, Rect, String)> {
+        let area = self.grid.key;
+        let mut cursor = point(area.x, area.y + KEY_LINE_HEIGHT / 2.0 + 2.0);
+        let mut items = Vec::new();
+        for state in states {
+            let text = render(&self.explanations(*state)[wording], self.lang);
+            let width = TEXT_OFFSET + text_width(&text, FONT_SIZE);
+            if cursor.x + width > area.right() {
+                cursor = point(area.x, cursor.y + KEY_LINE_HEIGHT);
+            }
+            if cursor.y > area.bottom() {
+                break;
+            }
+            let (w, h) = SWATCH_SIZE;
+            items.push((
+                *state,
+                Rect::from_center(cursor + point(w / 2.0, 0.0), w, h),
+                text,
+            ));
+            cursor.x += width + ITEM_GAP;
+        }
+        items
+    }
+
+    /// Returns the long and the short explanation of a state.
+    fn explanations(&self, state: EntryState) -> [LocalizedMsg; 2] {
+        let decided = self.cluster.log_facts.decision_verb;
+        match state {
+            EntryState::Committed => [
+                msg!("logs.key.committed", decided = decided),
+                msg!("logs.key.committed.short", decided = decided),
+            ],
+            EntryState::Stored => [msg!("logs.key.stored"), msg!("logs.key.stored.short")],
+            EntryState::Rival => [msg!("logs.key.rival"), msg!("logs.slot.rivals")],
+            EntryState::Obsolete => [msg!("logs.key.obsolete"), msg!("logs.key.obsolete.short")],
+            EntryState::Conflict { .. } => [
+                msg!("logs.key.conflict", decided = decided),
+                msg!("logs.slot.conflict"),
+            ],
+        }
+    }
+}
+
+pub(in crate::stage) fn legend_entries() -> Vec<LegendEntry> {
+    let bounds = legend::BOUNDS.inflate(-8.0);
+    let cell = |meaning, state| {
+        LegendEntry::new(meaning, |picture| {
+            picture.shapes.push(plate(state, bounds));
+            picture.shapes.extend(strike(state, bounds));
+        })
+    };
+    let mut committed = cell(key!("legend.cell.committed"), EntryState::Committed);
+    let x = bounds.right() + 4.0;
+    let mark = commit_mark(point(x, bounds.y), point(x, bounds.bottom() + 5.0));
+    committed.picture.shapes.push(mark);
+    let band = LegendEntry::new(key!("legend.slot.committed"), |picture| {
+        let paint = header::fill(SlotState::Committed).paint(ColorToken::Inactive, 1.2);
+        picture.draw(Outline::Rect(bounds, 6.0), paint);
+    });
+    vec![
+        band,
+        committed,
+        cell(key!("legend.cell.stored"), EntryState::Stored),
+        cell(key!("legend.cell.rival"), EntryState::Rival),
+        cell(key!("legend.cell.obsolete"), EntryState::Obsolete),
+        cell(
+            key!("legend.cell.conflict"),
+            EntryState::Conflict { is_known: true },
+        ),
+    ]
+}

@@ -1,0 +1,154 @@
+//! Tests the log layout: its labels, its columns, and where its messages go.
+
+use quorate_core::i18n::Lang;
+use quorate_core::ids::NodeId;
+use quorate_protocol_api::inspect::LogTransfer;
+use quorate_render::geometry::Point;
+use quorate_render::stage::StageFrame;
+use quorate_run::catalog;
+use quorate_sim::action::Action;
+use quorate_sim::scenario::file::LayoutName;
+use quorate_test_support::{millis, open_scenario, scenario_with};
+use quorate_view::logs::{EntryState, SlotState, transfer_in};
+use quorate_view::{Layer, cluster_view, in_flight_messages};
+
+use super::bounds::DrawingArea;
+use super::problems::{LAPTOP, PHONE, Problems, area};
+use super::states::Demo;
+
+const BESIDE_CARD: DrawingArea = area(960.0, 490.0, None);
+const SANDBOX: DrawingArea = area(1366.0, 490.0, Some(30.0));
+const AREAS: [DrawingArea; 4] = [BESIDE_CARD, SANDBOX, LAPTOP, PHONE];
+
+#[test]
+fn rivals_and_figures_keep_their_places() {
+    let mut problems = Problems::default();
+    for id in [
+        "raft-figure-8",
+        "raft-logs-figure-7",
+        "raft-joint-consensus",
+        "mongodb-w1",
+    ] {
+        let mut run = open_scenario(&catalog::by_id(id).expect("the example exists"));
+        for ms in (0..3_000).step_by(150) {
+            run.advance_to(millis(ms));
+            let mut cluster = cluster_view(&run);
+            problems.check(id, &run, &cluster, LayoutName::Logs, &AREAS);
+            cluster.hidden_layers = cluster.hidden_layers.with(Layer::Counts);
+            problems.check(id, &run, &cluster, LayoutName::Logs, &AREAS);
+        }
+    }
+    problems.assert_none(1_000);
+}
+
+#[test]
+fn follower_that_is_far_behind_stays_in_view() {
+    let mut problems = Problems::default();
+    for (nodes, threshold) in [(3, "4"), (5, "8"), (9, "128")] {
+        let scenario = scenario_with("raft", &[("snapshot_threshold", threshold)]);
+        let mut demo = Demo::open_like(&scenario, nodes).expect("Raft allows this size");
+        let leader = cluster_view(&demo.run)
+            .coordinator
+            .expect("a leader was elected");
+        let follower = NodeId((leader.0 + 1) % nodes);
+        demo.act(Action::Kill(follower));
+        for _ in 0..40 {
+            demo.write(0);
+            demo.wait(300);
+            let cluster = cluster_view(&demo.run);
+            problems.check(
+                &format!("{nodes} nodes"),
+                &demo.run,
+                &cluster,
+                LayoutName::Logs,
+                &AREAS,
+            );
+            let layout = SANDBOX.layout(&cluster, LayoutName::Logs);
+            let grid = layout.log_grid.expect("the logs fit");
+            for (node, row) in cluster.nodes.iter().zip(layout.nodes) {
+                let log = node.view.log.as_ref().expect("every node has a log");
+                let is_compacted = log.entries.is_empty();
+                assert!(
+                    is_compacted || grid.cell_of(log.end() - 1, row).is_some(),
+                    "{:?}",
+                    grid.columns
+                );
+            }
+        }
+    }
+    problems.assert_none(900);
+}
+
+#[test]
+fn both_rivals_are_marked_and_two_commits_are_a_conflict() {
+    let mut run = open_scenario(&catalog::by_id("raft-figure-8").expect("the example exists"));
+    let mut second_slot = |ms| {
+        run.advance_to(millis(ms));
+        let cluster = cluster_view(&run);
+        let slot = cluster.log_slot(1);
+        let states = slot.entries.iter().map(|(.., state)| *state);
+        (slot.state, states.collect::<Vec<_>>())
+    };
+    assert_eq!(
+        second_slot(750),
+        (SlotState::Rivals, vec![EntryState::Rival; 3])
+    );
+    let (state, entries) = second_slot(1_310);
+    assert_eq!(state, SlotState::Committed);
+    assert_eq!(entries.first(), Some(&EntryState::Committed));
+    assert_eq!(entries.last(), Some(&EntryState::Obsolete));
+    // The only node that knew of the first commit has crashed.
+    assert_eq!(second_slot(2_300).0, SlotState::Conflict);
+}
+
+#[test]
+fn entry_ends_in_its_cell_and_replies_at_the_leader() {
+    for protocol in ["raft", "zab", "kafka_isr", "primary_backup"] {
+        let mut demo = Demo::open(protocol, 5).expect("the protocol allows five nodes");
+        demo.write(0);
+        let (mut entries, mut replies) = (0, 0);
+        let mut messages = Vec::new();
+        for _ in 0..400 {
+            demo.wait(1);
+            in_flight_messages(&demo.run, &mut messages);
+            messages.retain(|it| it.progress > 0.94 && !it.background && it.from.node().is_some());
+            if messages.is_empty() {
+                continue;
+            }
+            let cluster = cluster_view(&demo.run);
+            let layout = BESIDE_CARD.layout(&cluster, LayoutName::Logs);
+            let grid = layout.log_grid.as_ref().expect("the logs fit");
+            let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En);
+            for message in &messages {
+                let Some(row) = message.to.node().and_then(|node| layout.node(node)) else {
+                    continue;
+                };
+                let mut positions = frame.moving.positions.iter();
+                let (_, position) = positions
+                    .find(|(id, _)| *id == message.message)
+                    .expect("it is drawn");
+                let Point { x, y } = *position;
+                if let Some(LogTransfer::Entries { first_slot, .. }) =
+                    transfer_in(&demo.run, message.message)
+                {
+                    let cell = grid.cell_of(first_slot, row).expect("the slot is in view");
+                    assert!(
+                        cell.contains(*position),
+                        "{protocol}: {position:?} is not in {cell:?}"
+                    );
+                    entries += 1;
+                } else {
+                    assert!(
+                        x > grid.bounds.x && (y - row.center.y).abs() < row.r,
+                        "{protocol}"
+                    );
+                    replies += 1;
+                }
+            }
+        }
+        assert!(
+            entries > 0 && (replies > 0 || protocol == "primary_backup"),
+            "{protocol}"
+        );
+    }
+}

@@ -1,0 +1,222 @@
+//! What each entry of the nodes' logs is worth: what its node knows, and what is committed in fact.
+
+use std::collections::BTreeMap;
+
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::NodeId;
+use quorate_core::op::{Command, RequestId};
+use quorate_protocol_api::fact::EntryId;
+use quorate_protocol_api::inspect::{Inspect as _, LogTransfer};
+use quorate_protocol_api::view_model::{LogEntryView, LogViewModel};
+use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
+use quorate_protocol_api::{MessageBody, Protocol as _, Slot, SlotContent};
+use quorate_run::{MessageId, RequestState, Run};
+
+use crate::cluster::messages_since;
+use crate::{ClusterView, NodeDetail};
+
+/// What the run knows about the logs, and no single node does.
+#[derive(Clone, PartialEq, Debug)]
+pub struct LogFacts {
+    /// The protocol's word for "committed".
+    pub decision_verb: TextKey,
+    /// The recent requests that their clients have sent again after a timeout.
+    pub retries: Vec<RequestId>,
+    /// The entries that hold those requests.
+    retried_entries: Vec<(NodeId, Slot, RequestId)>,
+    /// The decisions for the slots on display. They outlast a commit index that a crash has erased.
+    decisions: BTreeMap<Slot, Decision>,
+    /// An entry keeps the term in which it was created. Otherwise, a value can be accepted again in a
+    /// later term, and is still the same.
+    are_terms_fixed: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+struct Decision {
+    command: Command,
+    /// `None` if the command alone identifies the entry.
+    term: Option<u32>,
+}
+
+impl Decision {
+    fn matches(self, entry: &LogEntryView) -> bool {
+        self.command == entry.command && self.term.is_none_or(|term| term == entry.term)
+    }
+}
+
+/// The state of an entry in one node's log.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum EntryState {
+    /// The node knows that the entry is committed.
+    Committed,
+    /// The node has yet to learn the outcome.
+    Stored,
+    /// Another node has another entry in this slot, and neither is committed.
+    Rival,
+    /// Another entry is committed in this slot.
+    Obsolete,
+    /// The entry is one of two that were committed in this slot. The node may not know that it was.
+    Conflict { is_known: bool },
+}
+
+/// The state of a slot in fact.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SlotState {
+    Open,
+    /// The nodes have different entries, and none is committed.
+    Rivals,
+    Committed,
+    /// Two different entries were committed.
+    Conflict,
+}
+
+/// One slot of all logs.
+pub struct SlotView<'a> {
+    pub state: SlotState,
+    pub entries: Vec<(NodeId, &'a LogEntryView, EntryState)>,
+}
+
+impl LogFacts {
+    pub(crate) fn new(
+        run: &Run,
+        nodes: &[NodeDetail],
+        recent: &[RequestState],
+        decision_verb: TextKey,
+    ) -> LogFacts {
+        let mut facts = LogFacts {
+            decision_verb,
+            retries: Vec::new(),
+            retried_entries: Vec::new(),
+            decisions: BTreeMap::new(),
+            are_terms_fixed: run.protocol().write_storage() == WriteStorage::Log,
+        };
+        if logs(nodes).next().is_some() {
+            let retried = recent.iter().filter(|request| is_retried(run, request));
+            facts.retries = retried.map(|request| request.id).collect();
+        }
+        for (node, log) in logs(nodes) {
+            for slot in log.first_slot..log.end() {
+                facts.add_entry(run, node.id, slot);
+            }
+        }
+        facts
+    }
+
+    fn add_entry(&mut self, run: &Run, node: NodeId, slot: Slot) {
+        if self.retries.is_empty() && self.decisions.contains_key(&slot) {
+            return;
+        }
+        let (protocol, monitor) = (run.protocol(), &run.cursor().monitor);
+        let durable = &run.cursor().world.nodes[node.index()].durable;
+        let SlotContent::Value(value) = protocol.slot_content(durable, slot) else {
+            return;
+        };
+        let retry = value.request.filter(|id| self.retries.contains(id));
+        self.retried_entries
+            .extend(retry.map(|id| (node, slot, id)));
+        let chosen = || monitor.is_chosen(protocol, slot, value).then_some(value);
+        if let Some(decided) = monitor.decided_value(slot).or_else(chosen) {
+            let term = match monitor.decided_id(slot) {
+                Some(EntryId::Term(term)) => Some(term),
+                Some(EntryId::Checkpoint(_)) | None => None,
+            };
+            let command = decided.command;
+            self.decisions.insert(slot, Decision { command, term });
+        }
+    }
+
+    /// Returns the request in a node's entry, if its client has sent it again.
+    pub fn retry_in(&self, node: NodeId, slot: Slot) -> Option<RequestId> {
+        let mut entries = self.retried_entries.iter();
+        let found = entries.find(|entry| (entry.0, entry.1) == (node, slot));
+        found.map(|(.., id)| *id)
+    }
+
+    fn identify(&self, entry: &LogEntryView) -> Decision {
+        Decision {
+            command: entry.command,
+            term: self.are_terms_fixed.then_some(entry.term),
+        }
+    }
+}
+
+impl ClusterView {
+    /// Compares the nodes' entries in a slot.
+    pub fn log_slot(&self, slot: Slot) -> SlotView<'_> {
+        let facts = &self.log_facts;
+        let held = || logs(&self.nodes).filter_map(|(node, log)| Some((node, log, log.get(slot)?)));
+        let knows =
+            |node: &NodeDetail, log: &LogViewModel| slot < log.commit_index && !node.is_byzantine();
+        let known = || {
+            held()
+                .filter(|(node, log, _)| knows(node, log))
+                .map(|(.., entry)| entry)
+        };
+        let mut decisions: Vec<Decision> = known().map(|entry| facts.identify(entry)).collect();
+        decisions.extend(facts.decisions.get(&slot));
+        decisions.dedup();
+        let is_contradicted = |entry: &LogEntryView| decisions.iter().any(|it| !it.matches(entry));
+        let first = held().next().map(|(.., entry)| facts.identify(entry));
+        let state = if known().any(is_contradicted) {
+            SlotState::Conflict
+        } else if !decisions.is_empty()
+            || logs(&self.nodes).any(|(node, log)| knows(node, log) || slot < log.snapshot_end)
+        {
+            SlotState::Committed
+        } else if held().any(|(.., entry)| first.is_some_and(|first| !first.matches(entry))) {
+            SlotState::Rivals
+        } else {
+            SlotState::Open
+        };
+        let entries = held().map(|(node, log, entry)| {
+            let is_known = slot < log.commit_index;
+            let is_decided = decisions.iter().any(|it| it.matches(entry));
+            let entry_state = match state {
+                SlotState::Conflict if is_decided => EntryState::Conflict { is_known },
+                _ if is_contradicted(entry) => EntryState::Obsolete,
+                _ if is_known => EntryState::Committed,
+                SlotState::Rivals => EntryState::Rival,
+                _ => EntryState::Stored,
+            };
+            (node.id, entry, entry_state)
+        });
+        SlotView {
+            state,
+            entries: entries.collect(),
+        }
+    }
+}
+
+/// Returns what a message brings to its recipient's log.
+pub fn transfer_in(run: &Run, id: MessageId) -> Option<LogTransfer> {
+    match &run.trace().message(id.0)?.body {
+        MessageBody::Protocol(message) => run.protocol().log_transfer(message),
+        MessageBody::Request { .. } | MessageBody::Response { .. } => None,
+    }
+}
+
+/// Returns the request that a client's message makes.
+pub fn request_in(run: &Run, id: MessageId) -> Option<RequestId> {
+    match run.trace().message(id.0)?.body {
+        MessageBody::Request { id, .. } => Some(id),
+        MessageBody::Protocol(_) | MessageBody::Response { .. } => None,
+    }
+}
+
+fn logs(nodes: &[NodeDetail]) -> impl Iterator<Item = (&NodeDetail, &LogViewModel)> {
+    nodes
+        .iter()
+        .filter_map(|node| Some((node, node.view.log.as_ref()?)))
+}
+
+fn is_retried(run: &Run, request: &RequestState) -> bool {
+    let end = request.answered.map_or(run.position().at, |(at, _)| at);
+    let messages = messages_since(run, request.invoke_step + 1);
+    messages
+        .take_while(|message| message.sent_at <= end)
+        .any(|message| {
+            let event = || run.trace().event(message.send_step);
+            matches!(message.body, MessageBody::Request { id, .. } if id == request.id)
+                && event().is_some_and(|event| event.is_client_timer())
+        })
+}
