@@ -348,11 +348,7 @@ pub(crate) fn message_kind(run: &Run, message: &RecordedMessage) -> (MessageKind
         is_background,
         ..
     } = recorded_message_view(run, message);
-    let trace = run.trace();
-    let trigger = || match trace.event(message.send_step)?.kind {
-        SimEvent::Arrived(number) => trace.message(number),
-        _ => None,
-    };
+    let trigger = || arrival_in(run, message.send_step);
     let is_plain_reply = matches!(message.body, MessageBody::Protocol(_))
         && matches!(kind, MessageKind::Ack | MessageKind::Notice);
     // A new leader may repeat responses that were delivered long ago.
@@ -373,6 +369,14 @@ pub(crate) fn message_kind(run: &Run, message: &RecordedMessage) -> (MessageKind
 /// Returns the index of a message's label in [`Run::labels`].
 pub(crate) fn label_index(run: &Run, message: &RecordedMessage) -> u16 {
     run.intern_label(message, || recorded_message_view(run, message).label)
+}
+
+/// Returns the message whose arrival is the event of a step.
+pub(crate) fn arrival_in(run: &Run, step: u64) -> Option<&RecordedMessage> {
+    match run.trace().event(step)?.kind {
+        SimEvent::Arrived(number) => run.trace().message(number),
+        _ => None,
+    }
 }
 
 /// Returns the number of the first message that was sent from `step` on, or of the next one to be

@@ -204,6 +204,16 @@ impl StoryBuilder {
         if let Some(topic) = topic {
             return (topic, cause.place);
         }
+        // A vote for a new leader is what makes a node refuse the heartbeats of the old one.
+        if let Some((_, heartbeat)) = context.arrival()
+            && group.kind == MessageKind::Rejection
+            && let topic @ Topic::Elections(_) = self.last_topic_at(heartbeat.key.to)
+            && self
+                .stories_since_fault()
+                .any(|(_, story)| story.topic == topic)
+        {
+            return (topic, None);
+        }
         // A timer sends the messages, either again or to further recipients.
         let earlier = self.find_row(None, |row| {
             row.label == group.label && row.senders.intersects(group.senders)

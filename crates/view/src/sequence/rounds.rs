@@ -1,7 +1,9 @@
 //! Finds the row for messages: the round that they are part of, or the one that they repeat.
 
 use quorate_core::ids::EndpointSet;
+use quorate_core::msg;
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::record::RecordedMessage;
 use quorate_run::{MessageId, Run};
 
@@ -11,7 +13,7 @@ use super::story::Topic;
 use super::{
     Detail, MAX_SEPARATE_NODES, MessageGroup, NoteKind, Retries, RowContent, SequenceArrow,
 };
-use crate::cluster::recorded_message_view;
+use crate::cluster::{arrival_in, message_kind, recorded_message_view};
 use crate::lies::Lie;
 
 /// The number of rows at the end of a story that are searched.
@@ -202,7 +204,12 @@ impl MessageGroup {
         let from = message.key.from;
         let to = message.key.to;
         MessageGroup {
-            label: view.label,
+            // A summary leaves the heartbeat out, so its refusal would seem to answer the row above.
+            label: if view.kind == MessageKind::Rejection && answers_heartbeat(run, message) {
+                msg!("sequence.heartbeat_reply", label = view.label)
+            } else {
+                view.label
+            },
             kind: view.kind,
             is_reply: false,
             arrows: vec![SequenceArrow {
@@ -264,6 +271,12 @@ impl MessageGroup {
             && !self.shares_link_with(other)
             && self.arrows.len() < MAX_ARROWS_PER_ROW
     }
+}
+
+fn answers_heartbeat(run: &Run, reply: &RecordedMessage) -> bool {
+    arrival_in(run, reply.send_step).is_some_and(|cause| {
+        cause.key.from == reply.key.to && message_kind(run, cause) == (MessageKind::Notice, true)
+    })
 }
 
 impl Retries {
