@@ -189,12 +189,26 @@ impl NodeLabeler<'_> {
                 matches!(write.fate, WriteFate::Discarded | WriteFate::Lost)
                     && (write.since_step > last_action || is_shown(request))
                     && write.peak_holders.contains(node)
+                    && !self.has_missed_abort(node, request)
                     && !self.has_applied(node, request.command)
                     && !self.hides_outcome(node, request)
             })
         });
         lost.min_by_key(|request| !is_shown(request))
             .map(|request| request.command)
+    }
+
+    /// Returns whether a write has ended with its collector giving up, where `node` could not hear that.
+    fn has_missed_abort(&self, node: NodeId, write: &RequestState) -> bool {
+        let is_given_up = write
+            .fate
+            .is_some_and(|it| it.fate == WriteFate::Discarded && it.replaced_by.is_none());
+        let network = &self.run.cursor().world.network;
+        let is_cut_off = |view: TallyView| {
+            let collector = view.tally.collector;
+            collector != node && !network.is_connected(collector.into(), node.into())
+        };
+        is_given_up && self.run.tally_for(write.id).is_some_and(is_cut_off)
     }
 
     /// Returns whether `node` is not running while a write is in doubt. Its label must not reveal

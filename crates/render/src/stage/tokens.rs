@@ -55,6 +55,15 @@ impl Token {
         }
     }
 
+    /// Returns how far the token has unfolded at `distance` from its sender. The pills of one
+    /// broadcast start close together, so wide ones take longer.
+    pub(super) fn unfolded_after(&self, distance: f64) -> f64 {
+        match self {
+            Token::Pill { text, size, .. } => (2.0 * distance / text_width(text, *size)).min(1.0),
+            Token::Chip { .. } | Token::Dot(_) => 1.0,
+        }
+    }
+
     /// Draws the token. A pill grows to its full size as it is `unfolded` from 0 to 1.
     pub(super) fn draw(&self, picture: &mut Picture, center: Point, unfolded: f64) {
         match self {

@@ -79,6 +79,8 @@ pub struct Voter {
     pub ask: Option<Passage>,
     /// The edge to the count.
     pub vote: Option<Vote>,
+    /// That edge has carried a yes, or may still do so.
+    pub may_agree: bool,
     /// The words beside that edge.
     pub vote_label: Wordings,
     pub tone: Tone,

@@ -3,13 +3,15 @@
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_core::op::Command;
 use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::Counting;
 use quorate_run::{MessageId, Run};
 
 use super::builder::ChartBuilder;
-use super::{ChartFocus, seating};
-use crate::ClusterView;
+use super::{ChartFocus, Passage, seating};
+use crate::{ClusterView, NodeDetail};
 
 /// The nodes, clients and links that the boxes and edges of a chart stand for.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -28,10 +30,20 @@ pub struct Routing {
     pub is_count_shared: bool,
     /// The last phase whose round is over. Its votes no longer count.
     pub past_phase: Option<usize>,
+    /// Where every node counts, the phase of the count. The others may already vote in the next one.
+    pub shared_phase: Option<usize>,
     /// The voters hold a proposed value back until they learn its outcome.
     pub is_tentative: bool,
     /// The step in which the count has decided, and the command.
     pub decision: Option<(u64, Command)>,
+    /// The voters that have yet to learn of that decision, if only periodic messages will tell them.
+    pub uninformed: NodeSet,
+    /// The step in which the election was won. The winner's later messages are no part of it.
+    pub election_step: Option<u64>,
+    /// The voters that are down, and whose edge already ends in a cross.
+    pub missed: NodeSet,
+    /// Once the count is over, the step in which each voter has sent its answer, indexed by node.
+    pub answer_steps: Vec<Option<u64>>,
     /// One row of seats for each threshold of the count, with the voter of each seat.
     pub seats: Vec<Vec<NodeId>>,
     /// The nodes whose votes have taken their seats.
@@ -47,11 +59,10 @@ impl ClusterView {
     pub fn chart_routing(&self, side: usize, focus: ChartFocus) -> Option<Routing> {
         let chart = ChartBuilder::new(self, side, focus)?;
         let collector = chart.collector_node();
-        let without_data = self.nodes.iter().filter(|node| !node.stores_data);
         let mut routing = Routing {
             collector,
             hub: collector.or_else(|| self.next_contact(side)),
-            bystanders: without_data.map(|node| node.id).collect(),
+            bystanders: self.nodes_where(|node| !node.stores_data),
             cut_off: chart.cut_off(),
             client: chart.request().map(|request| request.state.id.client),
             is_count_shared: chart.flow.counting == Counting::EveryNode,
@@ -70,8 +81,20 @@ impl ClusterView {
         };
         let decided = tally.subject.command().filter(|_| tally.is_decision());
         routing.past_phase = traffic.earlier_rounds.last().map(|round| round.phase);
+        routing.shared_phase = routing.is_count_shared.then_some(tally.phase);
         routing.is_tentative = tally.subject.slot().is_some();
         routing.decision = decided.map(|command| (shown.step, command));
+        if routing.decision.is_some() && traffic.announcement.is_none() {
+            routing.uninformed = self.nodes_where(|node| node.labels.is_undecided());
+        }
+        routing.election_step = (tally.outcome == TallyOutcome::Elected).then_some(shown.step);
+        routing.missed = self.nodes_where(|node| {
+            node.status == NodeStatus::Down && traffic.exchange(node.id).ask == Passage::Lost
+        });
+        if !tally.outcome.is_open() {
+            let exchanges = self.nodes.iter().map(|node| traffic.exchange(node.id));
+            routing.answer_steps = exchanges.map(|it| it.answer_send_step).collect();
+        }
         // A grid shows its votes in the places of the voters.
         if self.grid_width.is_none() {
             routing.seats = tally.counts().into_iter().map(row).collect();
@@ -79,6 +102,11 @@ impl ClusterView {
         routing.seated = tally.yes.union(tally.no).union(late.into_iter().collect());
         routing.has_fixed_seats = tally.quorum_sets().is_some();
         Some(routing)
+    }
+
+    fn nodes_where(&self, predicate: impl Fn(&NodeDetail) -> bool) -> NodeSet {
+        let nodes = self.nodes.iter().filter(|node| predicate(node));
+        nodes.map(|node| node.id).collect()
     }
 }
 

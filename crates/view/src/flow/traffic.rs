@@ -11,11 +11,11 @@ use quorate_protocol_api::view_model::{Counting, MessageKind, TallyView};
 use quorate_protocol_api::{MessageBody, Protocol as _};
 use quorate_run::record::{RecordedMessage, TallyRecord};
 use quorate_run::{RequestState, Run};
-use quorate_sim::observer::SimEvent;
 
 use super::Passage;
 use crate::cluster::{
-    MAX_MESSAGES_SEARCHED, first_message_of, message_kind, messages_since, recorded_message_view,
+    MAX_MESSAGES_SEARCHED, arrival_in, first_message_of, message_kind, messages_since,
+    recorded_message_view,
 };
 use crate::lies::Lie;
 use crate::{DeliveryStatus, LossReason};
@@ -50,6 +50,8 @@ pub(super) struct Exchange {
     pub answer: Passage,
     /// What the answer says, if there is one.
     pub answer_kind: Option<MessageKind>,
+    /// The step in which the answer was sent, if there is one.
+    pub answer_send_step: Option<u64>,
     /// The step in which the answer has arrived, if it has.
     pub answer_step: u64,
     /// Why the last of the collector's lost messages was lost.
@@ -253,6 +255,7 @@ impl Exchange {
         };
         if furthest(self.answer, passage) == passage {
             (self.answer, self.answer_kind) = (passage, Some(kind));
+            self.answer_send_step = Some(answer.send_step);
             if passage == Passage::Delivered {
                 self.answer_step = answer.status_step;
             }
@@ -326,14 +329,6 @@ fn leads_to(earlier: &Tally, later: &Tally) -> bool {
         _ => later.request.is_some() && earlier.request == later.request,
     };
     is_same_series && earlier.outcome.is_success() && earlier.phase < later.phase
-}
-
-/// Returns the message whose arrival is the event of a step.
-fn arrival_in(run: &Run, step: u64) -> Option<&RecordedMessage> {
-    match run.trace().event(step)?.kind {
-        SimEvent::Arrived(number) => run.trace().message(number),
-        _ => None,
-    }
 }
 
 /// Returns [`messages_since`] `first_step`, followed by those that were sent just before `last_step`

@@ -13,7 +13,7 @@ use quorate_sim::observer::SimEvent;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
 use quorate_view::flow::{Chart, ChartFocus, Passage, Seats, Tone, Vote, Wordings};
 use quorate_view::request_row::rewind_to_outcome;
-use quorate_view::{cluster_view, cluster_view_showing};
+use quorate_view::{UnappliedWrite, cluster_view, cluster_view_showing};
 
 use crate::write_status::{self, act, request_at, wait, write_command};
 
@@ -491,4 +491,24 @@ fn proposer_says_that_it_has_adopted_another_value() {
         english(&chart.request.expect("a client waits").label),
         "write x = 2"
     );
+}
+
+#[test]
+fn only_nodes_that_can_hear_an_abort_strike_its_value_out() {
+    let params = [
+        ("mode", "leaderless"),
+        ("nodes", "5"),
+        ("give_up_ms", "1000"),
+    ];
+    let mut run = settled_run("vote", &params);
+    write(&mut run, 0, NodeId(0), 1);
+    play_until(&mut run, has_two_votes_for_a_value);
+    let (client, node) = (ClientId(1), NodeId(1));
+    act(&mut run, Action::PlaceClient { client, node });
+    act(&mut run, Action::Isolate(NodeId(0)));
+    write(&mut run, 1, node, 2);
+    wait(&mut run, 1_500);
+    let nodes = cluster_view(&run).nodes.into_iter();
+    let struck = nodes.filter(|node| matches!(node.labels.write, Some(UnappliedWrite::Lost(_))));
+    assert_eq!(Vec::from_iter(struck.map(|node| node.id)), [NodeId(0)]);
 }

@@ -244,7 +244,7 @@ impl StageLayout {
                 let clearance = (chart.collector.w / 2.0 + MIN_SIDE_PORT_REACH).max(offset.abs());
                 let x = chart.center_x() + clearance.min(chart.bounds.w / 2.0).copysign(offset);
                 let start = card.clamp(point(x, card.bottom()));
-                let end = shoulder(node, x, true);
+                let end = shoulder(node, x + offset.signum(), true);
                 let beside = |y| point(x, y);
                 Some(CubicBezier([
                     start,

@@ -1,16 +1,19 @@
 //! Writes the labels of a flowchart's edges. Each takes the first of its places that is still free.
 
 use quorate_core::i18n::render;
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_view::Layer;
-use quorate_view::flow::{Passage, RequestEdges, Vote, Voter};
+use quorate_view::flow::{RequestEdges, Vote, Voter};
 
 use super::{ChartPainter, text};
 use crate::geometry::outline::Outline;
 use crate::geometry::route::Route;
 use crate::geometry::{Point, Rect, point};
+use crate::layout::flow::ChartLayout;
 use crate::picture::{Anchor, ColorToken, Paint, Shape};
+use crate::text_metrics::{MIN_FONT_SIZE, text_width};
 
 const LABEL_SIZE: f64 = 14.0;
 const SMALL_LABEL_SIZE: f64 = 13.0;
@@ -21,8 +24,10 @@ const GAP: f64 = 12.0;
 const MESSAGE_CLEARANCE: f64 = 40.0;
 /// Beside a box, less room than this would leave only the shortest wordings.
 const MIN_ROOM_BESIDE_BOX: f64 = 140.0;
-/// How far along its edge the name of the answers lies.
-const ANSWER_POSITION: f64 = 0.6;
+const SHORT_LABEL_WIDTH: f64 = 66.0;
+const MIN_ROOM_BESIDE_EDGE: f64 = 110.0;
+/// The space between the edge of a vote and a label beside it.
+const CHIP_CLEARANCE: f64 = 26.0;
 
 /// A place for a label. One that is centered lies across edges, and has a plate that hides them.
 #[derive(Clone, Copy)]
@@ -83,6 +88,11 @@ impl Labels {
     }
 }
 
+/// Returns whether the names of messages fit beside the collector, and need not lie across edges.
+pub(super) fn has_labels_beside_boxes(chart: &ChartLayout) -> bool {
+    (chart.bounds.w - chart.collector.w) / 2.0 - GAP >= MIN_ROOM_BESIDE_BOX
+}
+
 impl ChartPainter<'_> {
     pub(super) fn edge_labels(&self) -> Vec<Shape> {
         let (chart, places) = (&self.chart, self.places);
@@ -111,8 +121,7 @@ impl ChartPainter<'_> {
         if self.nodes.cluster.shows(Layer::MessageNames) {
             let ink = ColorToken::Foreground;
             labels.add(&self.ask_texts(), &self.ask_slots(side), LABEL_SIZE, ink);
-            let mut slots = Vec::from_iter(self.answer_slot(side));
-            slots.extend(self.vote_slots(side));
+            let slots = self.answer_slots(side);
             labels.add(&self.answer_texts(), &slots, LABEL_SIZE, ink);
         }
         if chart.count.is_one_of_many {
@@ -123,6 +132,7 @@ impl ChartPainter<'_> {
             let slots = self.vote_slots(-side);
             labels.add(&texts, &slots, SMALL_LABEL_SIZE, ColorToken::Muted);
         }
+        self.add_own_line_label(&mut labels);
         labels.shapes
     }
 
@@ -194,25 +204,26 @@ impl ChartPainter<'_> {
         self.slots(beside_box, side, span)
     }
 
-    /// Returns the place on the outermost edge toward `side` that can carry a yes. Beside any other
+    /// Returns the places at the outermost edge toward `side` that can carry a yes. At any other
     /// edge, the label would claim a vote that was never cast.
-    fn answer_slot(&self, side: f64) -> Option<Slot> {
-        let can_answer = |voter: &&Voter| {
-            let has_failed = matches!(voter.ask, None | Some(Passage::Lost | Passage::Moot))
-                || matches!(voter.vote, None | Some(Vote::No | Vote::Lost));
-            !has_failed && Some(voter.node) != self.chart.collector.node
+    fn answer_slots(&self, side: f64) -> Vec<Slot> {
+        let places = self.places;
+        if places.frame.is_some() {
+            return self.vote_slots(side);
+        }
+        let mut voters = Vec::from_iter(&self.chart.voters);
+        if side > 0.0 {
+            voters.reverse();
+        }
+        let Some(index) = voters.iter().position(|voter| voter.may_agree) else {
+            return Vec::new();
         };
-        let mut voters = self.chart.voters.iter().filter(can_answer);
-        let voter = if side > 0.0 {
-            voters.next_back()
-        } else {
-            voters.next()
-        };
-        let voter = voter.filter(|_| self.places.frame.is_none())?;
-        let edge = self.layout.vote_edge(self.places, voter.node);
-        let center = edge.prefix(ANSWER_POSITION * edge.length()).end();
-        let margin = (self.places.bounds.w / 2.0) - (center.x - self.places.center_x()).abs();
-        Some(Slot::across(center, 2.0 * margin))
+        let edge = self.layout.vote_edge(places, voters[index].node);
+        let at = |share: f64| edge.prefix(share * edge.length()).end();
+        let beside = Slot::beside(at(0.3), CHIP_CLEARANCE, places.limit(side));
+        let beside = beside.filter(|slot| index == 0 && slot.bounds.w >= MIN_ROOM_BESIDE_EDGE);
+        let across = [0.6, 0.45].map(|share| self.slot_across(at(share)));
+        beside.into_iter().chain(across).collect()
     }
 
     /// Returns the places for a label of the edges to the count, preferably toward `side`.
@@ -282,7 +293,10 @@ impl ChartPainter<'_> {
         let x = places.limit(places.inward);
         let y = places.collector.y - LABEL_HEIGHT * 0.75;
         let limit = places.center_x() + places.inward * MESSAGE_CLEARANCE;
-        let mut slots = Vec::from_iter(Slot::beside(point(x, y), 0.0, limit));
+        // The label of the request may leave room only for the short wording.
+        let limits = [limit, x - places.inward * SHORT_LABEL_WIDTH].into_iter();
+        let beside = limits.filter_map(|limit| Slot::beside(point(x, y), 0.0, limit));
+        let mut slots = Vec::from_iter(beside);
         slots.extend(self.ask_slots(places.inward));
         labels.add(
             &self.texts(&texts),
@@ -290,6 +304,28 @@ impl ChartPainter<'_> {
             SMALL_LABEL_SIZE,
             ColorToken::Danger,
         );
+    }
+
+    /// Names the line from the collector to its own diamond, if that has no room for a role.
+    fn add_own_line_label(&self, labels: &mut Labels) {
+        let texts = self.texts(&[msg!("flow.same_node")]);
+        let lacks_room = |node: &NodeId| {
+            let tag = self.layout.labels[node.index()].tag;
+            tag.is_some_and(|tag| tag.w < text_width(&texts[0], MIN_FONT_SIZE))
+        };
+        let Some(node) = self.chart.collector.node.filter(lacks_room) else {
+            return;
+        };
+        let line = self.layout.ask_edge(self.places, node);
+        let center = line.prefix(0.6 * line.length()).end();
+        let slot = self.slot_across(center);
+        labels.add(&texts, &[slot], SMALL_LABEL_SIZE, ColorToken::Accent);
+    }
+
+    /// Returns the widest slot around `center` that stays within the chart.
+    fn slot_across(&self, center: Point) -> Slot {
+        let offset = (center.x - self.places.center_x()).abs();
+        Slot::across(center, self.places.bounds.w - 2.0 * offset)
     }
 
     fn add_vote_label(&self, labels: &mut Labels, voter: &Voter) {

@@ -6,9 +6,10 @@
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::{MessageId, Run};
-use quorate_view::flow::message_phase;
+use quorate_view::flow::{Routing, message_phase};
 use quorate_view::{InFlightMessage, Layer};
 
+use super::edge_labels::has_labels_beside_boxes;
 use super::edges::CROSS_DISTANCE;
 use super::text;
 use crate::geometry::cubic::CubicBezier;
@@ -27,11 +28,10 @@ use crate::text_metrics::first_fitting;
 
 /// With more messages than this, all are plain dots without trails.
 const MAX_DETAILED_MESSAGES: usize = 40;
+const MAX_VOTERS_WITH_TOKENS: u8 = 15;
 const PLAIN_MARKER_RADIUS: f64 = 3.6;
 /// The distance from the end of its edge at which a message waits for a paused node.
 const QUEUE_DISTANCE: f64 = 20.0;
-/// The distance over which a pill unfolds, so that those of one broadcast do not cover each other.
-const UNFOLDING_DISTANCE: f64 = 14.0;
 /// The share of its time in which a vote goes from the end of its edge to its seat.
 const SEATING_SHARE: f64 = 0.2;
 const MAX_SEATING_LIFT: f64 = 64.0;
@@ -95,11 +95,12 @@ pub(in crate::stage) fn draw(
             None => (Paint::fill(router.color(one)), PLAIN_MARKER_RADIUS),
             Some(labels) => {
                 let token = router.token(one, labels.get(usize::from(message.label)));
-                if !context.reduced_motion && one.chart.frame.is_none() {
+                if !context.reduced_motion && has_room_for_trails(one.chart) {
                     let paint = Paint::line(token.color(), TRAIL_WIDTH);
                     picture.draw(Outline::Path(trail.svg_path()), paint);
                 }
-                tokens.push((token, position, (covered / UNFOLDING_DISTANCE).min(1.0)));
+                let unfolded = token.unfolded_after(covered);
+                tokens.push((token, position, unfolded));
                 continue;
             }
         };
@@ -115,6 +116,11 @@ pub(in crate::stage) fn draw(
         token.draw(picture, position, unfolded);
     }
     positions
+}
+
+/// A trail would strike out a label that lies across its edge, and a frame has no edges.
+fn has_room_for_trails(chart: &ChartLayout) -> bool {
+    chart.frame.is_none() && has_labels_beside_boxes(chart)
 }
 
 /// Returns the way from the end of an edge to a seat. It leads over the seats in between.
@@ -166,7 +172,7 @@ impl<'a> Router<'a> {
         };
         // The edge toward the other side has its own cross.
         let is_over = message.lost.is_some() && self.layout.are_separated(message.from, message.to);
-        let is_incidental = message.background || self.is_of_past_round(chart, message);
+        let is_incidental = self.is_incidental(&chart.routing, message);
         (!is_over).then_some(RoutedMessage {
             message: *message,
             chart,
@@ -179,9 +185,35 @@ impl<'a> Router<'a> {
         })
     }
 
-    fn is_of_past_round(&self, chart: &ChartLayout, message: &InFlightMessage) -> bool {
+    fn is_incidental(&self, routing: &Routing, message: &InFlightMessage) -> bool {
+        let (Endpoint::Node(from), Endpoint::Node(to)) = (message.from, message.to) else {
+            return message.background || self.is_of_past_round(routing, message);
+        };
+        let send_step = self.send_step(message);
+        let is_after = |step: Option<u64>| step.is_some_and(|step| send_step > Some(step));
+        if message.background {
+            let brings_result =
+                routing.uninformed.contains(to) && self.follows_decision(routing, message);
+            !brings_result
+        } else if routing.collector == Some(from) {
+            routing.missed.contains(to)
+                || is_after(routing.election_step)
+                || self.is_of_past_round(routing, message)
+        } else {
+            let is_ahead = |phase| message_phase(self.run, message.message) > Some(phase);
+            is_after(routing.answer_steps.get(from.index()).copied().flatten())
+                || routing.shared_phase.is_some_and(is_ahead)
+                || self.is_of_past_round(routing, message)
+        }
+    }
+
+    fn send_step(&self, message: &InFlightMessage) -> Option<u64> {
+        Some(self.run.trace().message(message.message.0)?.send_step)
+    }
+
+    fn is_of_past_round(&self, routing: &Routing, message: &InFlightMessage) -> bool {
         // A rejection can end the current round, whichever phase it names.
-        chart.routing.past_phase.is_some_and(|past| {
+        routing.past_phase.is_some_and(|past| {
             message.kind != MessageKind::Rejection
                 && message_phase(self.run, message.message).is_some_and(|phase| phase <= past)
         })
@@ -303,7 +335,9 @@ impl<'a> Router<'a> {
             MessageKind::Poll | MessageKind::Ack if message.to.node().is_some() => {
                 ColorToken::Accent
             }
-            MessageKind::Proposal | MessageKind::Notice if self.follows_decision(routed) => {
+            MessageKind::Proposal | MessageKind::Notice
+                if self.follows_decision(&routed.chart.routing, message) =>
+            {
                 ColorToken::Success
             }
             _ => message_color(message),
@@ -311,15 +345,25 @@ impl<'a> Router<'a> {
     }
 
     /// Returns whether the collector has sent a message on deciding, or later.
-    fn follows_decision(&self, routed: &RoutedMessage) -> bool {
-        let routing = &routed.chart.routing;
-        let sent = self.run.trace().message(routed.message.message.0);
-        routed.message.from.node() == routing.collector
-            && (routing.decision.zip(sent)).is_some_and(|((step, _), sent)| sent.send_step >= step)
+    fn follows_decision(&self, routing: &Routing, message: &InFlightMessage) -> bool {
+        let is_later = |(step, _)| self.send_step(message) >= Some(step);
+        message.from.node() == routing.collector && routing.decision.is_some_and(is_later)
+    }
+
+    /// Returns whether the pills or chips of a message's broadcast would cover each other.
+    fn is_crowded(&self, routed: &RoutedMessage) -> bool {
+        let InFlightMessage { from, to, .. } = routed.message;
+        if self.layout.are_separated(from, to) {
+            return routed.chart.routing.cut_off.len() > 1;
+        }
+        from.node().and(to.node()).is_some() && routed.chart.nodes.len() > MAX_VOTERS_WITH_TOKENS
     }
 
     fn token(&self, routed: &RoutedMessage, label: Option<&CachedLabel>) -> Token {
         let (message, routing) = (&routed.message, &routed.chart.routing);
+        if self.is_crowded(routed) {
+            return Token::Dot(self.color(routed));
+        }
         if let (Part::Vote, Endpoint::Node(voter)) = (routed.part, message.from) {
             let is_yes = message.kind != MessageKind::Rejection;
             return Token::Chip { voter, is_yes };
