@@ -62,8 +62,10 @@ fn activity_matches_view(session: &Session) {
         "the current slide of the lecture does not exist"
     );
     let step_scenario = scene.step().map(|step| &step.scenario);
+    // A text slide covers an idle cluster.
+    let is_text = lecture.is_some() && step_scenario.is_none();
     assert!(
-        !is_step_run || step_scenario == Some(&**active.initial_scenario()),
+        !is_step_run || is_text || step_scenario == Some(&**active.initial_scenario()),
         "the run is not that of its step"
     );
     assert!(
