@@ -194,7 +194,7 @@ impl StageLayout {
 
     /// Returns a place next to a card where its buttons cover nothing that can be clicked, or else the
     /// card itself.
-    fn floating_buttons(&self, client: ClientId) -> Option<Rect> {
+    pub(crate) fn floating_buttons(&self, client: ClientId) -> Option<Rect> {
         let card = *self
             .clients
             .get(&client)

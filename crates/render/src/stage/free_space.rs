@@ -44,10 +44,15 @@ impl FreeSpace {
             let shapes = group.shapes.iter();
             shapes.filter_map(|shape| covered_area(shape, group.kind))
         });
+        let floating = layout
+            .clients
+            .keys()
+            .filter(|_| layout.viewport.has_floating_buttons);
+        let buttons = floating.filter_map(|client| layout.floating_buttons(*client));
         FreeSpace {
             stage: layout.viewport.bounds().inflate(-CLEARANCE),
             min_height: layout.viewport.button_height(),
-            taken: marks.collect(),
+            taken: marks.chain(buttons).collect(),
         }
     }
 
