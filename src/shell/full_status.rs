@@ -1,6 +1,7 @@
 //! The full status, of which the sentence is a summary: its lines, the row of requests and the advice.
 
 use quorate_core::i18n::Lang;
+use quorate_core::key;
 use quorate_core::op::RequestId;
 use quorate_view::spotlight::Severity;
 use quorate_view::status::Status;
@@ -24,10 +25,13 @@ pub struct FullStatusProps {
 
 #[component]
 pub fn FullStatus(props: &FullStatusProps) -> Html {
-    let lang = use_app_context().lang;
+    let context = use_app_context();
+    let lang = context.lang;
     let text = props.status.text(lang);
     html! {
-        <div class="full-status" data-testid="full-status">
+        // It can scroll, so it must be focusable.
+        <div class="full-status" role="group" tabindex="0" aria-label={context.t(key!("status.label"))}
+            data-testid="full-status">
             for line in &text.lines {
                 <p>{ clause_view(line, ["full-headline", "full-body"], lang) }</p>
             }

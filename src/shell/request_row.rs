@@ -1,20 +1,14 @@
-//! The row of requests in the status bar.
+//! The row of requests in the full status.
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::render;
 use quorate_core::key;
 use quorate_core::op::RequestId;
-use quorate_render::text_metrics::text_width;
 use quorate_session::{Intent, Panel};
-use quorate_view::request_row::{EntryTone, RequestEntry, RequestRow};
+use quorate_view::request_row::{EntryTone, RequestRow};
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};
-use crate::stage::measure::use_size;
 
-/// The height of `.request-row`, from which its font size follows.
-const ROW_HEIGHT_EM: f64 = 1.8;
-/// The padding and the border of an entry, and the arrow before it.
-const ENTRY_SPACING_EM: f64 = 2.3;
 /// A longer row cannot be taken in at a glance.
 const MAX_ENTRIES: usize = 7;
 
@@ -28,15 +22,10 @@ pub(super) struct RequestRowProps {
 #[component]
 pub(super) fn RequestRowView(props: &RequestRowProps) -> Html {
     let context = use_app_context();
-    let node = use_node_ref();
     let lang = context.lang;
     let disabled = !props.is_interactive;
-    let size = use_size(node.clone());
-    let row = props.row.clone().folded_until(|row| {
-        row.entries.len() <= MAX_ENTRIES
-            && size
-                .is_none_or(|(width, height)| width_em(row, lang) * height / ROW_HEIGHT_EM <= width)
-    });
+    let row = props.row.clone();
+    let row = row.folded_until(|row| row.entries.len() <= MAX_ENTRIES);
     let entries = row.entries.iter().map(|entry| {
         let pressed = props.chosen == Some(entry.id);
         let (intent, hint) = if pressed {
@@ -54,7 +43,7 @@ pub(super) fn RequestRowView(props: &RequestRowProps) -> Html {
         }
     });
     html! {
-        <ul ref={node} class={classes!("request-row", row.is_ordered.then_some("ordered"))} data-testid="requests"
+        <ul class={classes!("request-row", row.is_ordered.then_some("ordered"))} data-testid="requests"
             aria-label={context.t(key!("requests.label"))}>
             if let Some(label) = row.folded_label() {
                 <li class="folded">
@@ -67,17 +56,6 @@ pub(super) fn RequestRowView(props: &RequestRowProps) -> Html {
             <>{ for entries }</>
         </ul>
     }
-}
-
-fn width_em(row: &RequestRow, lang: Lang) -> f64 {
-    let width = |text| text_width(&render(&text, lang), 1.0);
-    let of_entry = |entry: &RequestEntry| width(entry.title()) + width(entry.summary());
-    let widths = row
-        .entries
-        .iter()
-        .map(of_entry)
-        .chain(row.folded_label().map(width));
-    widths.map(|width| width + ENTRY_SPACING_EM).sum()
 }
 
 pub(crate) fn tone_class(tone: EntryTone) -> &'static str {
