@@ -9,11 +9,11 @@ use quorate_core::op::Command;
 use quorate_run::fault_history::ChangeKind;
 use quorate_run::{RequestState, Run, WriteFate};
 use quorate_sim::fault_state::FaultState;
-use quorate_view::spotlight::SideAvailability;
+use quorate_view::spotlight::{RequestProgress, SideAvailability};
 use quorate_view::status::{Advice, Remark};
-use quorate_view::{ClusterView, Side};
+use quorate_view::{ClientDetail, ClusterView, Side};
 
-use crate::ActiveRun;
+use crate::PanelData;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Suggestion {
@@ -33,25 +33,31 @@ pub enum Suggestion {
 
 impl Suggestion {
     /// Returns `None` while the user should watch, and where the advice of the status is of more use.
-    pub(crate) fn new(active: &ActiveRun) -> Option<Suggestion> {
-        let (run, cluster) = (active.run(), &active.panels().cluster);
-        let waiting = cluster.clients.iter().find_map(|client| client.pending);
-        let status = &active.panels().status;
+    pub(crate) fn new(run: &Run, panels: &PanelData) -> Option<Suggestion> {
+        let PanelData {
+            cluster, status, ..
+        } = panels;
         let is_in_doubt = |remark: &Remark| matches!(remark, Remark::InDoubt(_));
-        match waiting {
-            _ if status.remarks.iter().any(is_in_doubt) => None,
-            Some(_) if active.hold().is_none() => None,
-            _ if cluster.is_partitioned() => Suggestion::during_partition(run, cluster),
-            Some(_) => None,
-            None if cluster.running_nodes().is_empty() => None,
-            None if matches!(
-                status.advice,
-                Some(Advice::Rescue { .. } | Advice::Resolve(_))
-            ) =>
-            {
-                None
-            }
-            None => Suggestion::while_connected(run, cluster),
+        let is_blocked = |client: &ClientDetail| {
+            let mut requests = cluster.spotlight.requests.iter();
+            requests.any(|it| {
+                it.state.id.client == client.id
+                    && matches!(it.progress, RequestProgress::Blocked(_))
+            })
+        };
+        let mut waiting = cluster.clients.iter().filter(|it| it.pending.is_some());
+        let has_remedy = matches!(
+            status.advice,
+            Some(Advice::Rescue { .. } | Advice::Resolve(_))
+        );
+        if status.remarks.iter().any(is_in_doubt) || !waiting.clone().all(is_blocked) {
+            None
+        } else if cluster.is_partitioned() {
+            Suggestion::during_partition(run, cluster)
+        } else if waiting.next().is_some() || has_remedy || cluster.running_nodes().is_empty() {
+            None
+        } else {
+            Suggestion::while_connected(run, cluster)
         }
     }
 

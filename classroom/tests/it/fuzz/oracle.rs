@@ -44,16 +44,14 @@ impl Detour {
     /// Returns the parts of the screen that may differ. docs/reference.md lists the same parts.
     fn may_lose(self) -> &'static [Part] {
         match self {
-            // A hold belongs to playback, which finds it again when it resumes. Some suggestions
-            // depend on it.
-            Detour::Back => &[Part::Hold, Part::Suggestion],
-            Detour::Reload => &[Part::Hold, Part::Suggestion, Part::Panel],
+            // A hold belongs to playback, which finds it again when it resumes.
+            Detour::Back => &[Part::Hold],
+            Detour::Reload => &[Part::Hold, Part::Panel],
             // Undo leaves the user's attention where it is.
-            Detour::Undo => &[Part::Hold, Part::Suggestion, Part::Selection, Part::Panel],
+            Detour::Undo => &[Part::Hold, Part::Selection, Part::Panel],
             // A link has the run and its author's texts, and nothing about the sender's way there.
             Detour::Link => &[
                 Part::Hold,
-                Part::Suggestion,
                 Part::Selection,
                 Part::Panel,
                 Part::Side,

@@ -12,7 +12,6 @@ use quorate_sim::scenario::file::LayoutName;
 pub enum Part {
     /// The stage, the status and the sequence diagram.
     Stage,
-    Suggestion,
     /// The button of a request at which playback has paused by itself.
     Hold,
     /// The scenario of the current branch, and the cursor.
@@ -95,7 +94,6 @@ fn read_visualizer(session: &Session) -> Screen {
     let side = (active.selected_side(), active.compared_branch());
     Screen::from([
         (Part::Stage, stage.join("\n")),
-        (Part::Suggestion, text(session.suggestion())),
         (Part::Hold, text(active.hold())),
         (
             Part::Run,

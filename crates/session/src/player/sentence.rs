@@ -65,7 +65,7 @@ impl Player {
         let is_offered = self.explores_default_sandbox()
             && !active.run().has_actions_ahead()
             && !active.can_return_to_present();
-        is_offered.then(|| Suggestion::new(active))?
+        is_offered.then(|| Suggestion::new(active.run(), active.panels()))?
     }
 
     fn explores_default_sandbox(&self) -> bool {

@@ -250,6 +250,7 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
         .chain(lines.iter().find_map(|line| simplification(run, line)))
         .chain(lines.iter().find_map(|line| no_election_yet(run, line)))
         .chain(unlearned_choice(run))
+        .chain(committed_anyway(run, lines))
         .chain(earlier_slot(run).filter(|_| cluster.load.is_none()))
         .chain(replies.map(Remark::Replies))
         .chain(dissent.map(Remark::Dissent))
@@ -298,6 +299,18 @@ fn unlearned_choice(run: &Run) -> Option<Remark> {
         command: value.command,
         position: run.protocol().labels().slot_label(slot),
     })
+}
+
+/// Explains a client's "ok" beside lines that all report the lack of a quorum.
+fn committed_anyway(run: &Run, lines: &[StatusLine]) -> Option<Remark> {
+    let lacks_quorum = |line: &StatusLine| match line {
+        StatusLine::Condition(it) => it.availability == SideAvailability::NoQuorum,
+        line => *line == StatusLine::NoQuorumAnywhere,
+    };
+    let request = run.requests().next_back()?;
+    let write = request.fate.filter(|it| it.fate == WriteFate::Committed)?;
+    let is_later = write.commit_step? > run.cursor().faults.last_change?.step + 1;
+    (is_later && lines.iter().all(lacks_quorum)).then_some(Remark::CommittedAnyway(request.command))
 }
 
 /// Explains a write that seems lost, because it has committed after the write that replaces it.

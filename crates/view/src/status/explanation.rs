@@ -9,14 +9,14 @@ use quorate_core::msg;
 use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::{Subject, VoteKind};
-use quorate_protocol_api::view_model::{RoleKind, TallyView};
+use quorate_protocol_api::view_model::TallyView;
 use quorate_run::liveness::Obstacle;
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 
+use super::StatusLine;
 use super::reason_text::describe_votes;
 use super::text::request_name;
-use super::{StatusLine, Vocabulary};
 use crate::ClusterView;
 use crate::spotlight::{Commit, RequestProgress};
 
@@ -28,8 +28,8 @@ pub(super) enum Explanation {
     CollectorCrashed(NodeId),
     /// The client waits for this node, or is sent to it as the leader, but its link is cut.
     ClientCutOff { client: ClientId, node: NodeId },
-    /// The client waits for a node that takes itself for the leader, although `leader` has replaced it.
-    DeposedLeader { node: NodeId, leader: NodeId },
+    /// The client waits for a node that is paused.
+    RecipientPaused { client: ClientId, node: NodeId },
     /// A promise has reported `value`, which the proposer must prefer to that of the request.
     Adopted { proposer: NodeId, value: Command },
     /// The quorum of this tally includes `nodes`, which crashed before it was complete.
@@ -78,7 +78,7 @@ impl Explanation {
             RequestProgress::Blocked(obstacle) => short_count(obstacle.as_ref())
                 .and_then(|view| stopped_collector(run, view))
                 .or_else(|| cut_client_link(run, cluster, request))
-                .or_else(|| deposed_leader(run, cluster, request)),
+                .or_else(|| paused_recipient(cluster, request).filter(|_| obstacle.is_none())),
             RequestProgress::TimedOut { obstacle, .. } => {
                 stopped_collector(run, short_count(obstacle.as_ref())?)
             }
@@ -90,7 +90,7 @@ impl Explanation {
         }
     }
 
-    pub(super) fn describe(&self, command: Command, vocabulary: &Vocabulary) -> LocalizedMsg {
+    pub(super) fn describe(&self, command: Command) -> LocalizedMsg {
         let request = request_name(command);
         match *self {
             Explanation::CollectorPaused(node) => {
@@ -102,13 +102,9 @@ impl Explanation {
             Explanation::ClientCutOff { client, node } => {
                 msg!("status.client_cut_off", client = client, node = node)
             }
-            Explanation::DeposedLeader { node, leader } => msg!(
-                "status.deposed_leader",
-                request = request,
-                node = node,
-                leader = leader,
-                role = vocabulary.leader
-            ),
+            Explanation::RecipientPaused { client, node } => {
+                msg!("status.recipient_paused", client = client, node = node)
+            }
             Explanation::Adopted { proposer, value } => msg!(
                 "status.adopted",
                 node = proposer,
@@ -166,12 +162,11 @@ fn cut_client_link(
     Some(Explanation::ClientCutOff { client, node })
 }
 
-fn deposed_leader(run: &Run, cluster: &ClusterView, request: &RequestState) -> Option<Explanation> {
+fn paused_recipient(cluster: &ClusterView, request: &RequestState) -> Option<Explanation> {
+    let client = request.id.client;
     let node = awaited_node(cluster, request)?;
-    let leader = run.successor_of(&run.tally_for(request.id)?.tally)?;
-    let claims_to_lead = cluster.nodes[node.index()].view.kind == RoleKind::Leader;
-    (claims_to_lead && leader != node && cluster.sides.len() == 1)
-        .then_some(Explanation::DeposedLeader { node, leader })
+    let is_paused = cluster.nodes[node.index()].status == NodeStatus::Paused;
+    is_paused.then_some(Explanation::RecipientPaused { client, node })
 }
 
 fn adopted_value(run: &Run, request: &RequestState) -> Option<Explanation> {

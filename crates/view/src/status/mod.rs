@@ -156,6 +156,8 @@ pub enum Remark {
         write: Command,
         latest: Command,
     },
+    /// This write has committed after the fault that has left no quorum.
+    CommittedAnyway(Command),
     Replies(DifferentReplies),
     InDoubt(Doubt),
     Dissent(Dissent),

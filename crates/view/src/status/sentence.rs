@@ -60,7 +60,11 @@ impl Status {
         let mut remarks = self.remarks.iter();
         let remark = remarks.find(|remark| is_for_user && remark.is_essential());
         let advice = self.advice.as_ref().filter(|_| is_for_user);
-        let next_step = advice.and_then(Advice::next_step);
+        let is_about_write = self
+            .lines
+            .iter()
+            .any(|line| matches!(line, StatusLine::Request { command, .. } if command.is_write()));
+        let next_step = advice.and_then(|advice| advice.next_step(is_about_write));
         StatusText {
             lines: clauses.iter().map(|clause| clause.render(lang)).collect(),
             remarks: remark.map(|remark| render(&remark.describe(lang), lang)),
@@ -154,7 +158,7 @@ impl Remark {
 
 impl Advice {
     /// Returns the part of the advice that asks the user to do something, or says why nothing helps.
-    fn next_step(&self) -> Option<Advice> {
+    fn next_step(&self, is_about_write: bool) -> Option<Advice> {
         let mut step = self.clone();
         match &mut step {
             Advice::Available {
@@ -165,6 +169,7 @@ impl Advice {
                 *tolerance = None;
                 (*must_select && !serving.is_empty()).then_some(step)
             }
+            Advice::Settled(_) => is_about_write.then_some(step),
             _ => Some(step),
         }
     }

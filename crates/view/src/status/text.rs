@@ -69,7 +69,7 @@ impl Status {
             return None;
         };
         let (_, explanation) = self.explanations.iter().find(|(of, _)| of == id)?;
-        Some(explanation.describe(*command, &self.vocabulary))
+        Some(explanation.describe(*command))
     }
 
     /// Returns the line below the others as plain text: the remarks and the advice.
@@ -108,6 +108,9 @@ impl Remark {
             Remark::Simplification(note) | Remark::NoElectionYet(note) => note.into(),
             Remark::EarlierSlot { write, latest } => {
                 msg!("status.earlier_slot", write = write, latest = latest)
+            }
+            Remark::CommittedAnyway(write) => {
+                msg!("status.committed_anyway", request = request_name(write))
             }
             Remark::Replies(ref replies) => replies.describe(),
             Remark::InDoubt(ref doubt) => describe_doubt(doubt),
