@@ -49,7 +49,7 @@ export const playUntil = (page, locator) =>
     return WAIT_STEP_MS;
   });
 
-/** Returns a locator that matches once the status bar contains `text`. */
+/** Returns a locator that matches once the sentence contains `text`. */
 export const statusWith = (page, text) => page.getByTestId("status-line").filter({ hasText: text });
 
 /** Returns a PNG of the smallest rectangle that contains the elements, or of the window if there are none. */
