@@ -125,6 +125,12 @@ impl Inspect for PrimaryBackup {
             },
             witnesses: self.voters().difference(NodeSet::all(self.nodes)),
             leader_name: key!("primary_backup.role.primary"),
+            // A write that only the primary has is lost in a failover, so it is not final.
+            decision_verb: if self.required_acks == 0 {
+                key!("decided_name.acknowledged")
+            } else {
+                key!("decided_name.committed")
+            },
             refusal_reason: Some(key!("status.refusal.few_replicas")),
             ..protocol_info!(self, primary_backup)
         }

@@ -231,7 +231,15 @@ impl<'a> BlockTreePainter<'a> {
     }
 
     fn draw_block(&self, placement: &BlockPlacement, block: &BlockView) -> ShapeGroup {
-        let (paint, text_color) = block_style(placement.branch, self.is_private(placement));
+        let mut tips = self.tips_containing(block).into_iter();
+        let state = if self.is_private(placement) {
+            BlockState::Private
+        } else if tips.any(|tip| tip.confirmed >= block.height) {
+            BlockState::Final
+        } else {
+            BlockState::Public
+        };
+        let (paint, text_color) = block_style(placement.branch, state);
         let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Block);
         group.draw(block_outline(placement), paint);
         let size = placement.size * 0.4;
@@ -244,43 +252,59 @@ impl<'a> BlockTreePainter<'a> {
     }
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BlockState {
+    Private,
+    Public,
+    /// It is finalized, or deep enough for its payments to be confirmed.
+    Final,
+}
+
 /// Returns the paint of a block and the color of its text.
-fn block_style(branch: ChainBranch, is_private: bool) -> (Paint, ColorToken) {
+fn block_style(branch: ChainBranch, state: BlockState) -> (Paint, ColorToken) {
     let color = branch_color(branch);
+    let outlined = Paint::fill(ColorToken::Background).with_stroke(color, 2.4);
     match branch {
         ChainBranch::Abandoned => {
             let outlined = Paint::fill(ColorToken::InactiveSoft).with_stroke(color, 2.0);
             (outlined.dashed(&[5.0, 4.0]), ColorToken::Inactive)
         }
-        _ if is_private => {
-            let outlined = Paint::fill(ColorToken::Background).with_stroke(color, 2.4);
-            (outlined.dashed(&[6.0, 5.0]), color)
-        }
-        _ => (Paint::fill(color), ColorToken::Background),
+        _ if state == BlockState::Final => (Paint::fill(color), ColorToken::Background),
+        _ if state == BlockState::Private => (outlined.dashed(&[6.0, 5.0]), color),
+        _ => (outlined, color),
     }
 }
 
 pub(super) fn legend_entries() -> Vec<LegendEntry> {
     let blocks = [
-        (key!("legend.block.trunk"), ChainBranch::Trunk, false),
+        (
+            key!("legend.block.final"),
+            ChainBranch::Trunk,
+            BlockState::Final,
+        ),
+        (
+            key!("legend.block.trunk"),
+            ChainBranch::Trunk,
+            BlockState::Public,
+        ),
         (
             key!("legend.block.competing"),
             ChainBranch::Competing(0),
-            false,
+            BlockState::Public,
         ),
         (
             key!("legend.block.private"),
             ChainBranch::Competing(1),
-            true,
+            BlockState::Private,
         ),
         (
             key!("legend.block.abandoned"),
             ChainBranch::Abandoned,
-            false,
+            BlockState::Public,
         ),
     ];
-    let entry = |(meaning, branch, is_private)| {
-        let (paint, ink) = block_style(branch, is_private);
+    let entry = |(meaning, branch, state)| {
+        let (paint, ink) = block_style(branch, state);
         LegendEntry::new(meaning, |picture| {
             picture.draw(
                 Outline::Rect(Rect::from_center(legend::CENTER, 34.0, 34.0), 7.0),

@@ -270,7 +270,7 @@ fn lost_write_is_reported_where_it_was_acknowledged_and_where_it_is_discarded() 
     advance_ms(&mut run, 3_000);
     assert_eq!(
         has_loss(&run),
-        ["> x = 3: committed, later lost", "x = 3 is lost"]
+        ["> x = 3: acknowledged, later lost", "x = 3 is lost"]
     );
 }
 
