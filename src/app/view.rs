@@ -3,7 +3,7 @@
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::download::{DownloadIntent, Part};
-use quorate_session::{ComparisonSide, Intent, Selection, View};
+use quorate_session::{ComparisonSide, Intent, PendingTool, Selection, View};
 use yew::prelude::*;
 
 use super::App;
@@ -203,6 +203,7 @@ impl App {
                 has_conversation={self.offers_manual_mode() && side == active.selected_side()}
                 has_action_bar={self.parent.is_some()} selected_key={active.selected_key()}
                 has_tool={active.pointer().armed().is_some()} played_node={chrome.played_node}
+                is_cutting={active.pointer().armed() == Some(PendingTool::Cut)}
                 incoming_message={chrome.incoming_message} fade={session.stage_fade()} paused={!active.is_playing()}
                 reduced_motion={session.reduced_motion()} {held_client}
                 overlay={self.slot(Slot::StageOverlay, Html::default())} />

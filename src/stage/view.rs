@@ -47,6 +47,9 @@ pub struct StageViewProps {
     /// The kill or cut tool is armed.
     #[prop_or_default]
     pub has_tool: bool,
+    /// The cut tool is armed.
+    #[prop_or_default]
+    pub is_cutting: bool,
     /// The progress from 0 to 1 while the picture of the former sides fades out.
     #[prop_or_default]
     pub fade: Option<f64>,
@@ -102,7 +105,8 @@ pub fn StageView(props: &StageViewProps) -> Html {
         key: props.selected_key,
     };
     let stage_layout = use_layout(props, size, focus);
-    let network = use_memo(NetworkView::new(cluster, selected_node), NetworkView::clone);
+    let network = NetworkView::new(cluster, selected_node).cutting(props.is_cutting);
+    let network = use_memo(network, NetworkView::clone);
     let link_groups = use_memo(
         (stage_layout.clone(), network.clone(), lang),
         |(stage_layout, network, lang)| network.draw(stage_layout, *lang),

@@ -11,7 +11,7 @@ use quorate_session::{Hidden, Panel, Player};
 
 use super::{Activity, Scene};
 use crate::lesson::staging::{Staging, StepPanel};
-use crate::lesson::ui::panels::{HISTORY_PANEL, OVERLAP_PANEL, PLOT_PANEL};
+use crate::lesson::ui::panels::{HISTORY_PANEL, PLOT_PANEL};
 use crate::lesson::without_markup;
 use crate::overlap::state::IntersectionOverlay;
 use crate::practice::state::Practice;
@@ -21,10 +21,13 @@ impl Scene<'_> {
         let is_practice = self.activity.practice().is_some();
         let presets = player.presets();
         let staging = self.staging();
+        let is_open = self.hidden().question_time().is_some();
         Constraints {
             stop: self.stop(),
             hidden: self.hidden(),
-            hidden_layers: staging.map(Staging::hidden_layers).unwrap_or_default(),
+            hidden_layers: staging
+                .map(|it| it.hidden_layers(is_open))
+                .unwrap_or_default(),
             sequence_start: staging.map(Staging::sequence_start).unwrap_or_default(),
             scenario: self.scenario_kind(),
             acts_in_place: is_practice,
@@ -121,11 +124,10 @@ impl Scene<'_> {
             return None;
         }
         match staging.panel {
-            StepPanel::None | StepPanel::Steps => None,
+            StepPanel::None | StepPanel::Steps | StepPanel::Overlap => None,
             // A load test has too many lanes and messages to be read from a distance.
             StepPanel::Sequence => (!self.active.run().is_load_test()).then_some(Panel::Sequence),
             StepPanel::History => Some(Panel::Extension(HISTORY_PANEL, 0)),
-            StepPanel::Overlap => Some(Panel::Extension(OVERLAP_PANEL, 0)),
             StepPanel::Experiment => {
                 let is_due = self.answer().is_some() || !staging.step.has_question();
                 is_due.then_some(Panel::Extension(PLOT_PANEL, 0))

@@ -72,6 +72,9 @@ pub struct Slide {
     /// The layers that the slide leaves out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hide: Vec<Layer>,
+    /// Overrides the layers that the step holds back until its question has been answered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hide_until_answer: Vec<Layer>,
     /// Shows the quorum intersection demo instead of the run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[serde(rename = "overlap")]
@@ -104,6 +107,7 @@ impl Slide {
             layout: None,
             panel: None,
             hide: Vec::new(),
+            hide_until_answer: Vec::new(),
             shows_intersection: false,
             captions: Vec::new(),
             shortest_version: None,
@@ -126,6 +130,7 @@ impl Slide {
             layout: staging.step.layout.or(lesson.layout),
             panel: Some(staging.panel),
             hide: staging.hidden.to_vec(),
+            hide_until_answer: staging.hidden_until_answer.to_vec(),
             minutes: Some(STEP_MINUTES),
             ..Slide::new(content)
         })
@@ -145,6 +150,10 @@ impl Slide {
         }
         if let Some(hide) = step.hide.take().filter(|_| self.hide.is_empty()) {
             self.hide = hide;
+        }
+        let held_back = std::mem::take(&mut step.hide_until_answer);
+        if self.hide_until_answer.is_empty() {
+            self.hide_until_answer = held_back;
         }
     }
 

@@ -170,6 +170,9 @@ pub struct LessonStep {
     /// Replaces the lesson's list of hidden layers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hide: Option<Vec<Layer>>,
+    /// Further layers, which appear once the question has been answered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hide_until_answer: Vec<Layer>,
     /// Speaker notes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notes: Option<LocalizedString>,
@@ -194,6 +197,7 @@ impl LessonStep {
             captions: Vec::new(),
             panel: None,
             hide: None,
+            hide_until_answer: Vec::new(),
             notes: None,
             experiment: None,
             example: None,

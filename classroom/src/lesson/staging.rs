@@ -21,7 +21,7 @@ pub enum StepPanel {
     History,
     /// The chain of phases beside a flowchart.
     Steps,
-    /// The two latest quorums of the run, pulled apart.
+    /// Nothing, but the stage shows two quorums on the ring, whatever the layout and the hidden layers.
     Overlap,
     /// The plot of the step's experiment. It appears with the answer.
     Experiment,
@@ -35,6 +35,7 @@ pub struct Staging<'a> {
     pub captions: &'a [Caption],
     pub panel: StepPanel,
     pub hidden: &'a [Layer],
+    pub hidden_until_answer: &'a [Layer],
     /// The run may continue that of an earlier slide.
     has_earlier_history: bool,
 }
@@ -47,8 +48,10 @@ impl<'a> Staging<'a> {
             captions: &step.captions,
             panel: step.panel.unwrap_or(StepPanel::None),
             hidden: step.hide.as_deref().unwrap_or(&lesson.hide),
+            hidden_until_answer: &step.hide_until_answer,
             has_earlier_history: false,
         }
+        .with_layout_of_panel()
     }
 
     /// Returns `None` for a text slide. A slide hides only the layers that it lists itself.
@@ -59,7 +62,7 @@ impl<'a> Staging<'a> {
             SlideContent::Custom(_) | SlideContent::Text(_) => None,
         };
         let layout = slide.layout.or(step.layout);
-        Some(Staging {
+        let staging = Staging {
             step,
             layout: layout.or_else(|| lesson?.layout).unwrap_or_default(),
             captions: match &slide.captions[..] {
@@ -68,13 +71,36 @@ impl<'a> Staging<'a> {
             },
             panel: slide.panel.or(step.panel).unwrap_or(StepPanel::Sequence),
             hidden: &slide.hide,
+            hidden_until_answer: match &slide.hide_until_answer[..] {
+                [] => &step.hide_until_answer,
+                own => own,
+            },
             has_earlier_history: lesson.is_none(),
-        })
+        };
+        Some(staging.with_layout_of_panel())
     }
 
-    pub fn hidden_layers(self) -> Layers {
+    fn with_layout_of_panel(mut self) -> Staging<'a> {
+        if self.panel == StepPanel::Overlap {
+            self.layout = LayoutName::Ring;
+        }
+        self
+    }
+
+    /// Returns the layers to leave out, which are more while the question `is_open`.
+    pub fn hidden_layers(self, is_open: bool) -> Layers {
         let steps = (self.panel != StepPanel::Steps).then_some(Layer::Steps);
-        self.hidden.iter().copied().chain(steps).collect()
+        let is_needed = |layer: Layer| {
+            self.hidden_until_answer.contains(&layer)
+                || self.panel == StepPanel::Overlap && layer == Layer::Counts
+        };
+        let always = self
+            .hidden
+            .iter()
+            .copied()
+            .filter(|layer| !is_needed(*layer));
+        let for_now = self.hidden_until_answer.iter().copied().filter(|_| is_open);
+        for_now.fold(always.chain(steps).collect(), Layers::holding_back)
     }
 
     /// Returns the time of the first caption, if that comes before the question.

@@ -2,7 +2,6 @@
 //! steps analyzes any quorum system that the user designs.
 
 pub mod design;
-pub mod of_run;
 pub mod picture;
 pub mod state;
 pub(crate) mod ui;

@@ -4,7 +4,7 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_render::geometry::outline::Outline;
-use quorate_render::geometry::{Point, QuadBezier, Rect, point};
+use quorate_render::geometry::{Point, QuadBezier, Rect, point, polygon_contains};
 use quorate_render::layout::{Arrangement, Disc, StageLayout};
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup, StageFrame};
@@ -48,6 +48,7 @@ struct Mark {
     name: String,
     bounds: Rect,
     owner: GroupOwner,
+    kind: GroupKind,
 }
 
 pub struct RenderedStage<'a> {
@@ -87,13 +88,15 @@ impl<'a> RenderedStage<'a> {
         self.check_regions(&marks, &mut problems);
         self.check_voters(&mut problems);
         self.check_lines(&mut problems);
+        self.check_quorum_regions(&mut problems);
         problems
     }
 
     /// Returns the cards and labels, and checks the text inside each.
     fn marks(&self, problems: &mut Vec<String>) -> Vec<Mark> {
         use GroupKind::{
-            Body, KeyCard, Note, Quorum, ServiceQueue, Summary, Tag, Tally, Throughput,
+            Body, KeyCard, Note, Quorum, RegionName, ServiceQueue, SharedLabel, Summary, Tag,
+            Tally, Throughput, Warning,
         };
         let mut marks = Vec::new();
         for group in &self.groups {
@@ -101,7 +104,8 @@ impl<'a> RenderedStage<'a> {
             let is_box = matches!(
                 group.kind,
                 KeyCard | Note | Quorum | ServiceQueue | Summary | Tag | Tally | Throughput
-            ) || group.kind == Body && !is_node;
+            ) || matches!(group.kind, RegionName | SharedLabel | Warning)
+                || group.kind == Body && !is_node;
             let (true, Some(Shape::Path(Outline::Rect(bounds, _), _))) =
                 (is_box, group.shapes.first())
             else {
@@ -121,6 +125,7 @@ impl<'a> RenderedStage<'a> {
                 name: format!("“{}”", texts.first().map_or("", |(text, _)| text)),
                 bounds: bounds.inflate(-0.1),
                 owner: group.owner,
+                kind: group.kind,
             });
         }
         marks
@@ -138,6 +143,7 @@ impl<'a> RenderedStage<'a> {
                 name,
                 bounds,
                 owner,
+                ..
             },
         ) in marks.iter().enumerate()
         {
@@ -230,7 +236,9 @@ impl<'a> RenderedStage<'a> {
                 (to.y - from.y).max(2.0 * CRACK_HALF_WIDTH),
             );
             let crack = Rect::from_center(from.lerp(*to, 0.5), w, h);
-            for mark in marks.iter().filter(|mark| mark.bounds.overlaps(crack)) {
+            // A warning may be about both sides.
+            let own = marks.iter().filter(|mark| mark.kind != GroupKind::Warning);
+            for mark in own.filter(|mark| mark.bounds.overlaps(crack)) {
                 problems.push(format!("{} overlaps a crack", mark.name));
             }
         }
@@ -260,6 +268,7 @@ impl<'a> RenderedStage<'a> {
                     !labels.is_undecided()
                         && tallies.any(|it| it.tally.is_decision() || it.is_write_committed())
                 }
+                ColorToken::Danger => tallies.any(|it| it.conflicting_commands().next().is_some()),
                 _ => false,
             };
             let load = self.cluster.load.as_ref();
@@ -267,6 +276,35 @@ impl<'a> RenderedStage<'a> {
             let is_filled = ![ColorToken::Panel, ColorToken::Background].contains(&paint.fill);
             if is_filled && !is_justified && !is_saturated {
                 problems.push(format!("{node:?} has a color for no reason"));
+            }
+        }
+    }
+
+    /// The region or the rings of each count must enclose its voters, and no other node.
+    fn check_quorum_regions(&self, problems: &mut Vec<String>) {
+        let mut groups = self.groups.iter();
+        let Some(group) = groups.find(|group| group.kind == GroupKind::QuorumRegions) else {
+            return;
+        };
+        let counts = self
+            .cluster
+            .spotlight
+            .pair
+            .iter()
+            .flat_map(|pair| &pair.counts);
+        for (shown, is_dashed) in counts.zip([false, true]) {
+            let encloses = |center: Point| {
+                group.shapes.iter().any(|shape| match shape {
+                    Shape::Path(_, paint) if paint.dashes.is_empty() == is_dashed => false,
+                    Shape::Path(Outline::Polygon(corners), _) => polygon_contains(corners, center),
+                    Shape::Path(Outline::Markers(_, _, centers), _) => centers.contains(&center),
+                    _ => false,
+                })
+            };
+            let inside = self.discs().filter(|(_, disc)| encloses(disc.center));
+            let inside: NodeSet = inside.map(|(node, _)| node).collect();
+            if inside != shown.tally.counted_voters() {
+                problems.push(format!("the region of {:?} has {inside:?}", shown.tally));
             }
         }
     }

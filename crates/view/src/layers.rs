@@ -36,18 +36,34 @@ pub enum Layer {
     Steps,
 }
 
-/// A set of layers.
+/// A set of layers to leave out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Layers(u16);
+pub struct Layers {
+    all: u16,
+    held_back: u16,
+}
 
 impl Layers {
     pub fn contains(self, layer: Layer) -> bool {
         self.with(layer) == self
     }
 
+    /// Returns whether a layer is left out only until a question is answered, and so keeps its room.
+    pub fn holds_back(self, layer: Layer) -> bool {
+        self.held_back & 1 << layer as u16 != 0
+    }
+
     #[must_use]
-    pub fn with(self, layer: Layer) -> Layers {
-        Layers(self.0 | 1 << layer as u16)
+    pub fn with(mut self, layer: Layer) -> Layers {
+        self.all |= 1 << layer as u16;
+        self
+    }
+
+    /// Adds a layer until the answer, unless it is left out anyway.
+    #[must_use]
+    pub fn holding_back(mut self, layer: Layer) -> Layers {
+        self.held_back |= 1 << layer as u16 & !self.all;
+        self.with(layer)
     }
 }
 

@@ -5,11 +5,10 @@ use quorate_app::inspector::history_chart::HistoryChart;
 use quorate_core::key;
 use yew::prelude::*;
 
+use crate::experiments;
 use crate::extension::ClassroomSession as _;
-use crate::{experiments, overlap};
 
 pub(crate) const HISTORY_PANEL: &str = "history";
-pub(crate) const OVERLAP_PANEL: &str = "overlap";
 pub(crate) const PLOT_PANEL: &str = "plot";
 
 /// Renders the panel with this name, if it is one of a step's.
@@ -22,10 +21,6 @@ pub(crate) fn panel(app: &App, name: &str) -> Option<Html> {
             let chart = html! { if !history.is_empty() { <HistoryChart {history} /> } };
             (key!("learn.panel.history"), chart)
         }
-        OVERLAP_PANEL => (
-            key!("learn.panel.overlap"),
-            overlap::ui::latest_quorums(app),
-        ),
         PLOT_PANEL => {
             let index = scene.step()?.experiment()?;
             let question = experiments::EXPERIMENTS[index].question;

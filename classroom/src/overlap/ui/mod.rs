@@ -5,7 +5,6 @@ mod card;
 mod design;
 mod picture;
 pub mod rules;
-mod still;
 mod summary;
 
 use quorate_app::app::App;
@@ -25,7 +24,6 @@ use self::picture::IntersectionPicture;
 use crate::extension::ClassroomSession as _;
 use crate::overlap::state::{IntersectionIntent, QuorumPicker, TutorialStep};
 
-pub(crate) use self::still::latest_quorums;
 pub(crate) use self::summary::summary;
 
 pub(crate) fn overlay(app: &App) -> Option<Html> {

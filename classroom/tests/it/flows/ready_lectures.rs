@@ -118,7 +118,7 @@ fn borrowed_step_looks_as_it_does_in_its_lesson() {
         let staging = user.session.scene().staging().expect("a step is shown");
         let captions = staging.captions.to_vec();
         (
-            staging.hidden_layers(),
+            staging.hidden_layers(false),
             staging.panel,
             staging.layout,
             captions,

@@ -5,10 +5,9 @@ use quorate_classroom::lesson::exercise::challenge::{ActionCategory, ChallengeSt
 use quorate_classroom::lesson::staging::{Staging, StepPanel};
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::step::CardContent;
-use quorate_classroom::overlap::of_run::latest_quorums;
 use quorate_classroom::{lecture, lesson};
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
 use quorate_run::Deadline;
 use quorate_session::{Intent, Panel};
@@ -189,27 +188,29 @@ fn sequence_diagram_starts_with_the_first_caption() {
 }
 
 #[test]
-fn overlap_panel_has_the_quorums_of_the_write_and_the_read() {
-    let request = |at, command, replicas: [u8; 2]| {
-        let request =
-            json!({"client": "A", "node": replicas[0], "command": command, "replicas": replicas});
-        json!({"at": at, "action": {"request": request}})
-    };
-    let plan = [
-        request("100ms", json!({"write": {"key": "x", "value": 7}}), [1, 2]),
-        request("1s", json!({"read": {"key": "x"}}), [3, 2]),
-    ];
-    let scenario = json!({"protocol": "register", "params": {"nodes": 3}, "plan": plan});
-    let scenario = serde_json::from_value(scenario).expect("the scenario parses");
-    let mut run = quorate_run::open(&scenario).expect("the scenario is valid");
-    let mut members_at = |ms| {
-        run.advance_to(Micros::from_millis(ms));
-        let pair = latest_quorums(&run, &quorate_view::cluster_view(&run))?;
-        Some(pair.groups.map(|group| group.members))
-    };
-    assert_eq!(members_at(900), None);
-    let expected = [[0, 1], [1, 2]].map(|nodes| NodeSet::from_iter(nodes.map(NodeId)));
-    assert_eq!(members_at(2_000), Some(expected));
+fn overlap_panel_shows_the_counts_on_the_ring() {
+    let mut user = open(&lesson_with(
+        json!({"panel": "overlap", "hide": ["counts"]}),
+    ));
+    rest(&mut user);
+    let active = user.session.active_run();
+    assert_eq!(active.layout(), LayoutName::Ring);
+    assert!(active.panels().cluster.shows(Layer::Counts));
+}
+
+#[test]
+fn counts_can_wait_for_the_answer_in_every_layout() {
+    for layout in ["ring", "chart", "logs"] {
+        let fields = json!({"layout": layout, "hide_until_answer": ["counts"]});
+        let mut lesson = lesson_with(fields);
+        lesson["steps"][0]["question"]["ask_at"] = json!("1500ms");
+        let mut user = open(&lesson);
+        let question = screen(&mut user);
+        assert!(!question.contains("2 of 3"), "{question}");
+        user.dispatch_learn(LearnIntent::Guess(1));
+        let answer = screen(&mut user);
+        assert!(answer.contains("2 of 3"), "{answer}");
+    }
 }
 
 #[test]
@@ -253,7 +254,9 @@ fn lecture_of(slide: Value) -> lecture::Lecture {
 fn slide_overrides_its_step_and_does_not_inherit_what_is_hidden() {
     let first = &lesson::all()[0];
     let in_lesson = Staging::in_lesson(first, &first.steps[0]);
-    assert!(in_lesson.hidden_layers().contains(Layer::Terms) && !in_lesson.captions.is_empty());
+    assert!(
+        in_lesson.hidden_layers(false).contains(Layer::Terms) && !in_lesson.captions.is_empty()
+    );
 
     let plain = lecture_of(json!({"content": "replication/1"}));
     let staging = Staging::on_slide(&plain.slides[0]).expect("the step exists");
@@ -262,7 +265,7 @@ fn slide_overrides_its_step_and_does_not_inherit_what_is_hidden() {
         (in_lesson.layout, in_lesson.captions)
     );
     assert_eq!(staging.panel, StepPanel::Sequence);
-    assert!(!staging.hidden_layers().contains(Layer::Terms));
+    assert!(!staging.hidden_layers(false).contains(Layer::Terms));
 
     let own = lecture_of(json!({
         "content": "replication/1", "layout": "logs", "panel": "none", "hide": ["roles"],
@@ -274,7 +277,7 @@ fn slide_overrides_its_step_and_does_not_inherit_what_is_hidden() {
         (LayoutName::Logs, StepPanel::None)
     );
     assert_eq!(staging.captions, own.slides[0].captions);
-    assert!(staging.hidden_layers().contains(Layer::Roles));
+    assert!(staging.hidden_layers(false).contains(Layer::Roles));
 }
 
 #[test]
@@ -289,7 +292,7 @@ fn lecture_keeps_the_staging_of_an_inline_step_when_it_is_saved() {
         (LayoutName::Logs, StepPanel::History)
     );
     assert_eq!(staging.start(), Micros::from_millis(7));
-    assert!(staging.hidden_layers().contains(Layer::Terms));
+    assert!(staging.hidden_layers(false).contains(Layer::Terms));
 }
 
 #[test]

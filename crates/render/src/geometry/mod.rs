@@ -1,5 +1,6 @@
 //! 2D geometry primitives. The y axis points down, so angles increase clockwise.
 
+pub(crate) mod belt;
 pub mod cubic;
 pub mod outline;
 pub mod route;
@@ -304,7 +305,7 @@ pub(crate) fn segments_intersect(a: Point, b: Point, c: Point, d: Point) -> bool
 }
 
 /// Tests whether `p` is inside `polygon` by ray casting (the even-odd rule).
-pub(crate) fn polygon_contains(polygon: &[Point], p: Point) -> bool {
+pub fn polygon_contains(polygon: &[Point], p: Point) -> bool {
     let mut inside = false;
     for (i, &a) in polygon.iter().enumerate() {
         let b = polygon[(i + 1) % polygon.len()];

@@ -94,6 +94,8 @@ pub struct StageLayout {
     /// The nodes of each data center, which have a ring of their own.
     datacenter_nodes: Vec<NodeSet>,
     pub tally_areas: Vec<TallyArea>,
+    /// The place of the earlier card of a pair, if there is room to the left of the only ring.
+    pub(crate) earlier_card: Option<Rect>,
     /// Groups of nodes that are too small for labels, each with the place of its summary.
     pub summaries: Vec<(NodeSet, Rect)>,
     /// The rings that are too large for straight links, each with its center.
@@ -129,8 +131,10 @@ impl StageLayout {
             has_replica_buttons: cluster.can_choose_replicas && viewport.has_buttons(),
             ..viewport
         };
-        let has_cards =
-            cluster.shows(Layer::Counts) || cluster.load.is_some() || cluster.shards.is_some();
+        let has_cards = cluster.shows(Layer::Counts)
+            || cluster.hidden_layers.holds_back(Layer::Counts)
+            || cluster.load.is_some()
+            || cluster.shards.is_some();
         let blank = StageLayout {
             datacenter_nodes: cluster.datacenters.clone(),
             grid_width: cluster.grid_width.map(usize::from),
@@ -183,6 +187,7 @@ impl StageLayout {
             datacenters: Vec::new(),
             datacenter_nodes: Vec::new(),
             tally_areas: Vec::new(),
+            earlier_card: None,
             summaries: Vec::new(),
             large_rings: Vec::new(),
             grids: Vec::new(),

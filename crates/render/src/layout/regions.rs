@@ -25,6 +25,8 @@ const MIN_TWO_COLUMN_WIDTH: f64 = 800.0;
 /// The same for a region that is too low to have a tally below a client.
 const MIN_LOW_TWO_COLUMN_WIDTH: f64 = 660.0;
 const MAX_TWO_COLUMN_NODES: u8 = 31;
+/// The space above the card of a pair, for its name.
+const TAB_HEIGHT: f64 = 26.0;
 const TRAY_HEIGHT: f64 = 62.0;
 /// The width of a client in the tray, relative to that of a node.
 const TRAY_CLIENT_CELLS: f64 = 2.0;
@@ -38,6 +40,8 @@ struct Parts {
     clients: Vec<Rect>,
     ring: Rect,
     tallies: Rect,
+    /// A second place for a card, across the ring from `tallies`.
+    opposite: Option<Rect>,
 }
 
 impl StageLayout {
@@ -80,6 +84,7 @@ impl StageLayout {
             );
             let parts = self.divide(Rect::from_center(bounds.center(), w, h), side);
             self.set_clients(&side.clients, parts.clients);
+            self.earlier_card = parts.opposite.filter(|_| self.sides.len() == 1);
             self.tally_areas.push(TallyArea {
                 collectors: side.nodes,
                 bounds: parts.tallies,
@@ -180,7 +185,16 @@ impl StageLayout {
             let (ring, tallies) = rest.split_left(rest.w - COLUMN_WIDTH - 2.0 * GAP);
             let ring = Rect::from_center(ring.center(), ring.w - 2.0 * GAP, ring.h);
             let clients = place(left);
+            let centered = left.center().y - TALLY_HEIGHT / 2.0;
+            let card = Rect {
+                y: centered.max(bottom_of(&clients, left) + TAB_HEIGHT),
+                // The region of a nearby node must not seem to belong to this card.
+                w: left.w - GAP,
+                h: TALLY_HEIGHT,
+                ..left
+            };
             return Parts {
+                opposite: (card.bottom() <= left.bottom()).then_some(card),
                 clients,
                 ring,
                 tallies,
@@ -199,6 +213,7 @@ impl StageLayout {
                 clients,
                 ring,
                 tallies,
+                opposite: None,
             };
         }
         let clients = place(Rect { h: 0.0, ..area });
@@ -209,6 +224,7 @@ impl StageLayout {
             clients,
             ring,
             tallies,
+            opposite: None,
         }
     }
 

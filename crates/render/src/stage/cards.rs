@@ -6,7 +6,8 @@ use quorate_core::op::Key;
 use quorate_view::{ClusterView, Layer};
 
 use super::marks::centered_text;
-use super::{GroupKind, GroupOwner, ShapeGroup, flow, keys, load, tallies};
+use super::tallies::PlacedTally;
+use super::{GroupKind, GroupOwner, ShapeGroup, flow, keys, load};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
 use crate::layout::{StageLayout, TallyArea};
@@ -33,10 +34,9 @@ pub(super) struct CardPlaces {
 }
 
 impl CardPlaces {
-    /// Divides an area. A load test shows no tallies or conditions. If there is room for only one card,
+    /// Divides an area that `tallies` want to share. A load test shows no tallies or conditions. If there is room for only one card,
     /// the keys give way to a tally, since the status names those without a quorum.
-    pub(super) fn new(cluster: &ClusterView, area: TallyArea) -> CardPlaces {
-        let tallies = tallies::with_cards(cluster, area).len();
+    pub(super) fn new(cluster: &ClusterView, area: TallyArea, tallies: usize) -> CardPlaces {
         let mut places = CardPlaces::default();
         let has_keys = cluster.shards.is_some();
         let has_counts = cluster.shows(Layer::Counts);
@@ -79,12 +79,16 @@ impl CardPlaces {
 pub(super) fn draw(
     cluster: &ClusterView,
     layout: &StageLayout,
+    placed: &[PlacedTally],
     selected: Option<Key>,
     lang: Lang,
 ) -> Vec<ShapeGroup> {
     let mut groups = Vec::new();
     for area in &layout.tally_areas {
-        let places = CardPlaces::new(cluster, *area);
+        let tallies = placed
+            .iter()
+            .filter(|it| area.bounds.contains(it.bounds.center()));
+        let places = CardPlaces::new(cluster, *area, tallies.count());
         let conditions = places.conditions.iter();
         groups.extend(conditions.filter_map(|&(side, bounds)| {
             draw_condition(cluster, side, bounds, lang)

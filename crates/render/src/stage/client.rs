@@ -5,7 +5,7 @@ use quorate_core::i18n::{Lang, format_assignment, format_command, render, t};
 use quorate_core::op::{Command, Response};
 use quorate_core::{key, msg};
 use quorate_view::ClientDetail;
-use quorate_view::spotlight::Caveat;
+use quorate_view::spotlight::{Caveat, Spotlight};
 
 use super::marks::centered_text;
 use super::{GroupKind, GroupOwner, ShapeGroup};
@@ -24,7 +24,7 @@ const MAX_QUEUE_COUNT: usize = 99;
 
 pub(crate) fn draw(
     client: &ClientDetail,
-    caveat: Option<Caveat>,
+    spotlight: &Spotlight,
     layout: &StageLayout,
     lang: Lang,
 ) -> Vec<ShapeGroup> {
@@ -37,7 +37,10 @@ pub(crate) fn draw(
     body.shapes.push(card(bounds));
     let command = client.pending.map(|(command, ..)| command);
     let command = command.or(client.last_result.map(|(command, _)| command));
-    let (replies, color) = reply(client, caveat, lang);
+    let (replies, mut color) = reply(client, spotlight.caveat(client.id), lang);
+    if color == ColorToken::Success && command.is_some_and(|it| spotlight.is_in_conflict(it)) {
+        color = ColorToken::Danger;
+    }
     let letter = client.id.letter().to_string();
     let center = text_area.center();
     let brief = command.map(|command| format!("{letter}: {}", format_command(command, lang)));

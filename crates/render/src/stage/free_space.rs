@@ -1,5 +1,7 @@
 //! Finds room on the stage for boxes that have no reserved place.
 
+use std::iter::once;
+
 use super::{GroupKind, ShapeGroup};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
@@ -59,22 +61,38 @@ impl FreeSpace {
     /// Takes the free box of this size that is nearest to the preferred point. It is at least as high
     /// as the clients' buttons, which suit the pointing device.
     pub(super) fn take(&mut self, place: Place, size: Point) -> Option<Rect> {
+        self.take_where(place, point(size.x, size.y.max(self.min_height)), |_| true)
+    }
+
+    pub(super) fn reserve(&mut self, bounds: Rect) {
+        self.taken.push(bounds);
+    }
+
+    /// Takes the nearest free box of exactly this size that `is_suitable`.
+    pub(super) fn take_where(
+        &mut self,
+        place: Place,
+        size: Point,
+        is_suitable: impl Fn(Rect) -> bool,
+    ) -> Option<Rect> {
         let Place { preferred, reach } = place;
-        let (width, height) = (size.x, size.y.max(self.min_height));
-        let moved = |offset: Point| Rect::from_center(preferred + offset, width, height);
+        let moved = |offset: Point| Rect::from_center(preferred + offset, size.x, size.y);
         let surroundings = moved(reach).union(moved(reach * -1.0));
         let marks = self.taken.iter().map(|it| it.inflate(CLEARANCE));
         let nearby: Vec<Rect> = marks.filter(|it| it.overlaps(surroundings)).collect();
         let is_free = |bounds: Rect| {
             self.stage.contains_rect(bounds) && !nearby.iter().any(|it| it.overlaps(bounds))
         };
+        // Trying the near positions first rules out most of the others by their distance alone.
         let steps = |reach: f64| {
-            (-STEPS..=STEPS).map(move |step| reach * f64::from(step) / f64::from(STEPS))
+            let count = STEPS.min(reach.ceil() as i32);
+            let indices = (1..=count).flat_map(|step| [-step, step]);
+            once(0.0).chain(indices.map(move |step| reach * f64::from(step) / f64::from(count)))
         };
         let mut best: Option<Point> = None;
         for offset in steps(reach.y).flat_map(|y| steps(reach.x).map(move |x| point(x, y))) {
             let is_nearer = best.is_none_or(|best| offset.dot(offset) < best.dot(best));
-            if is_nearer && is_free(moved(offset)) {
+            if is_nearer && is_free(moved(offset)) && is_suitable(moved(offset)) {
                 best = Some(offset);
             }
         }
@@ -89,6 +107,7 @@ fn covered_area(shape: &Shape, kind: GroupKind) -> Option<Rect> {
     let is_background = matches!(
         kind,
         GroupKind::Region
+            | GroupKind::QuorumRegions
             | GroupKind::Datacenter
             | GroupKind::Grid
             | GroupKind::PartitionLine

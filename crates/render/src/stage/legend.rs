@@ -16,7 +16,8 @@ use super::marks::{
 use super::node::Label;
 use super::tally_text::{NOT_ASKED_FILL, UNREACHABLE};
 use super::{
-    Badge, MESSAGE_RADIUS, blocktree, countdowns, flow, links, logs, markers, partitions, tallies,
+    Badge, MESSAGE_RADIUS, blocktree, countdowns, flow, links, logs, markers, pair, partitions,
+    tallies,
 };
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
@@ -255,6 +256,7 @@ fn count(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
             Seat::named(UNREACHABLE, NOT_ASKED_FILL),
         ),
     ];
+    entries.extend(when(!is_chart, pair::legend_entries));
     entries.extend(is_chart.then(|| seat(key!("legend.seat.late"), flow::late_seat(NodeId(1)))));
     entries
 }

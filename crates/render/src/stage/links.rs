@@ -10,10 +10,11 @@ use quorate_core::{key, msg};
 use quorate_sim::action::LinkOverride;
 use quorate_view::{ClusterView, LinkFault, NodeDetail};
 
+use super::pair::shown_pair;
 use super::{GroupKind, GroupOwner, ShapeGroup, grid, partitions};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, QuadBezier, Rect, point};
-use crate::layout::StageLayout;
+use crate::layout::{Arrangement, StageLayout};
 use crate::legend::{self, LegendEntry};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::text_metrics::MIN_FONT_SIZE;
@@ -49,6 +50,10 @@ pub struct NetworkView {
     non_members: NodeSet,
     /// A node whose links are drawn even in a large cluster.
     selected: Option<NodeId>,
+    /// The stage shows a pair of counts, whose regions would be hard to see among the links.
+    has_pair: bool,
+    /// The user is choosing a link to cut.
+    is_cutting: bool,
 }
 
 /// The combined fault state of both directions of a link.
@@ -62,6 +67,8 @@ enum LinkCondition {
 
 /// With more faulty links than this, only some cuts have a mark, to avoid clutter.
 const MAX_CUT_MARKS: usize = 10;
+/// In a larger ring, idle links are drawn only on demand.
+const MAX_IDLE_LINK_NODES: usize = 5;
 /// Larger clusters have thinner links.
 const MAX_BOLD_LINK_NODES: usize = 15;
 
@@ -123,7 +130,19 @@ impl NetworkView {
             unlinked_groups: cluster.unlinked_groups.clone(),
             non_members: non_members.map(|node| node.id).collect(),
             selected,
+            has_pair: shown_pair(cluster, selected).is_some(),
+            is_cutting: false,
         }
+    }
+
+    /// Sets whether the user is choosing a link to cut, and so needs to see the idle ones.
+    #[must_use]
+    pub fn cutting(self, is_cutting: bool) -> NetworkView {
+        NetworkView { is_cutting, ..self }
+    }
+
+    fn is_beside_regions(&self, layout: &StageLayout) -> bool {
+        self.has_pair && layout.arrangement == Arrangement::Ring
     }
 
     /// Returns the links that are drawn and respond to clicks, without duplicates.
@@ -143,8 +162,14 @@ impl NetworkView {
     }
 
     fn mesh(&self, layout: &StageLayout) -> impl Iterator<Item = LinkEnds> {
+        let is_cluttered =
+            layout.nodes.len() > MAX_IDLE_LINK_NODES || self.is_beside_regions(layout);
+        let shows_all = self.is_cutting || !is_cluttered || layout.arrangement != Arrangement::Ring;
         let links = layout.links(self.selected).into_iter();
         links
+            .filter(move |(a, b)| {
+                shows_all || self.selected.is_some_and(|it| [*a, *b].contains(&it))
+            })
             .filter(|(a, b)| self.is_in_use(*a, *b))
             .map(|(a, b)| (a.into(), b.into()))
             .chain(self.spare_links.iter().copied())
@@ -190,7 +215,8 @@ impl NetworkView {
             healthy,
             Paint::line(ColorToken::Border, width),
         );
-        for (twin, links) in self.twin_links.iter().enumerate() {
+        let twins = self.twin_links.iter().enumerate();
+        for (twin, links) in twins.filter(|_| !self.is_beside_regions(layout)) {
             let links = links
                 .iter()
                 .copied()

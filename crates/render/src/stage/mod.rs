@@ -24,6 +24,8 @@ mod markers;
 pub mod marks;
 mod messages;
 mod node;
+mod pair;
+mod pair_labels;
 pub mod partitions;
 mod tag;
 mod tallies;
@@ -42,10 +44,12 @@ use crate::picture::{Paint, Shape, TextStyle};
 pub use badge::Badge;
 pub use foreground::Foreground;
 pub use frame::StageFrame;
+use free_space::FreeSpace;
 pub use links::NetworkView;
 pub use messages::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 use node::NodePainter;
 pub use node::down_label;
+use pair_labels::PairLabeler;
 pub use tally_text::tally_text;
 
 /// The object that a shape group belongs to.
@@ -97,6 +101,14 @@ pub enum GroupKind {
     EmptyCount,
     /// The lines from a tally's collector to its voters, and the halos of a quorum.
     Spokes,
+    /// The regions around the nodes of two counts that explain each other.
+    QuorumRegions,
+    /// The name of such a region.
+    RegionName,
+    /// The label of a node that is in both.
+    SharedLabel,
+    /// What is wrong with the two counts.
+    Warning,
     /// The card of a tally that has not reached its quorum.
     Tally,
     /// The card of a tally that has.
@@ -153,6 +165,8 @@ impl GroupKind {
                 | GroupKind::EdgeLabels
                 | GroupKind::Seats
                 | GroupKind::Spokes
+                | GroupKind::QuorumRegions
+                | GroupKind::RegionName
                 | GroupKind::Log
                 | GroupKind::LogGrid
                 | GroupKind::BlockEdges
@@ -179,6 +193,10 @@ impl GroupKind {
             GroupKind::Seats => "flow-seats",
             GroupKind::EmptyCount => "flow-count",
             GroupKind::Spokes => "spokes",
+            GroupKind::QuorumRegions => "quorum-regions",
+            GroupKind::RegionName => "region-name",
+            GroupKind::SharedLabel => "shared-label",
+            GroupKind::Warning => "pair-warning",
             GroupKind::Tally => "tally",
             GroupKind::Quorum => "tally quorum",
             GroupKind::Condition => "condition",
@@ -283,8 +301,10 @@ pub fn draw_cluster(
     if let Some(flow) = &layout.flow {
         return flow::draw(&painter, flow);
     }
-    let placed = tallies::place(cluster, layout, focus.selected);
-    let mut groups = Vec::new();
+    let pair = pair::shown_pair(cluster, focus.selected);
+    let regions = pair.and_then(|pair| pair::regions(pair, layout));
+    let placed = tallies::place(cluster, layout, focus.selected, regions.as_ref());
+    let mut groups = Vec::from_iter(regions.iter().map(|regions| pair::draw(regions, layout)));
     groups.extend(logs::draw_logs(layout, cluster, lang));
     groups.extend(blocktree::draw(layout, cluster.blocktree.as_ref(), lang));
     groups.extend(
@@ -292,14 +312,25 @@ pub fn draw_cluster(
             .iter()
             .flat_map(|tally| tallies::draw(tally, cluster, layout, lang)),
     );
-    groups.extend(cards::draw(cluster, layout, focus.key, lang));
+    groups.extend(cards::draw(cluster, layout, &placed, focus.key, lang));
     let summaries = layout.summaries.iter();
     groups.extend(summaries.filter_map(|(nodes, place)| painter.draw_summary(*nodes, *place)));
+    let first_body = groups.len();
     let clients = cluster.clients.iter();
-    groups.extend(clients.flat_map(|client| {
-        client::draw(client, cluster.spotlight.caveat(client.id), layout, lang)
-    }));
+    groups
+        .extend(clients.flat_map(|client| client::draw(client, &cluster.spotlight, layout, lang)));
     let nodes = cluster.nodes.iter();
     groups.extend(nodes.flat_map(|node| painter.draw(node, tallies::node_fill(&placed, node))));
+    if let Some((pair, regions)) = pair.zip(regions.as_ref()) {
+        let labeler = PairLabeler {
+            pair,
+            regions,
+            cluster,
+            layout,
+            lang,
+            space: FreeSpace::new(layout, groups.iter()),
+        };
+        groups.splice(first_body..first_body, labeler.draw(&placed));
+    }
     groups
 }

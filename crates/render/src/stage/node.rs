@@ -12,9 +12,12 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_view::flow::Wordings;
 use quorate_view::load::NodeLoadView;
+use quorate_view::spotlight::Relation;
 use quorate_view::{ClusterView, Layer, NodeDetail, Standing, UnappliedWrite};
 
 use super::marks::{Fill, NodeForm, NodeMark, centered_text, chip_paint};
+use super::pair::shown_pair;
+use super::pair_labels::has_voted_twice;
 use super::{Badge, Focus, GroupKind, GroupOwner, ShapeGroup, blocktree, keys, load};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
@@ -62,12 +65,19 @@ impl NodePainter<'_> {
             _ if !node.standing.is_member() => Fill::Absent,
             _ if node.status == NodeStatus::Down => Fill::Hatched,
             Some(load) if load.is_saturated() => Fill::Pale(ColorToken::Danger),
+            // Its mask must stand out from the nodes that it has deceived.
+            _ if node.is_byzantine() && fill == Fill::Solid(ColorToken::Danger) => Fill::Empty,
             _ => fill,
         };
+        // Either of its values would deny the other.
+        let is_two_faced = node.is_byzantine()
+            && shown_pair(self.cluster, self.focus.selected)
+                .is_some_and(|pair| has_voted_twice(pair, self.cluster, node.id));
         let value = match load {
             Some(load) => load
                 .service_time
                 .map(|time| msg!("load.service_time", time = time)),
+            None if is_two_faced => None,
             None => node.labels.value.clone(),
         };
         let value = value.map(|value| render(&value, self.lang));
@@ -83,6 +93,7 @@ impl NodePainter<'_> {
         groups.extend(places.tag.and_then(|place| self.draw_tag(node, place)));
         groups.extend(match (load, places.note, mark.value.as_deref()) {
             (Some(_), ..) if node.status == NodeStatus::Down => None,
+            _ if is_two_faced => None,
             (Some(load), Some(place), _) => Some(load::draw_queue_bar(
                 node.id,
                 load,
@@ -222,7 +233,13 @@ impl NodePainter<'_> {
                 let rest = value.and_then(|value| caption.strip_prefix(value));
                 let rest = rest.filter(|rest| !rest.starts_with(|c: char| c.is_ascii_digit()));
                 let text = rest.unwrap_or(&caption).trim_start_matches([' ', '·']);
-                self.draw_plain_note(node, place, text, ColorToken::Muted)
+                // The versions decide a read.
+                let pair = shown_pair(self.cluster, self.focus.selected);
+                let ink = match pair.map(|pair| pair.relation) {
+                    Some(Relation::Read) => ColorToken::Foreground,
+                    _ => ColorToken::Muted,
+                };
+                self.draw_plain_note(node, place, text, ink)
             }
         }
     }

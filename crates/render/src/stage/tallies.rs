@@ -7,10 +7,12 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::tally::Requirement;
 use quorate_run::WriteFate;
 use quorate_view::flow::{Tone, node_tone};
+use quorate_view::spotlight::QuorumPair;
 use quorate_view::{ClusterView, NodeDetail, ShownTally};
 
 use super::cards::CardPlaces;
 use super::marks::Fill;
+use super::pair::{Region, RegionStyle, shown_pair};
 use super::tally_text::{NOT_ASKED_FILL, tally_mark, voter_fill};
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
@@ -24,6 +26,10 @@ pub(super) struct PlacedTally<'a> {
     pub bounds: Rect,
     /// The nodes that are marked as its voters.
     pub voters: NodeSet,
+    /// Its position in the pair, and the style of its region, if it has one.
+    pub region: Option<(usize, RegionStyle)>,
+    /// Regions take the place of its spokes and halos.
+    is_beside_regions: bool,
 }
 
 /// Returns the tallies that have a place. When every node counts votes, the `selected` node's own
@@ -32,20 +38,22 @@ pub(super) fn place<'a>(
     cluster: &'a ClusterView,
     layout: &StageLayout,
     selected: Option<NodeId>,
+    regions: Option<&[Region; 2]>,
 ) -> Vec<PlacedTally<'a>> {
-    let side = |shown: &ShownTally| layout.side_of(shown.tally.collector.into());
+    let pair = shown_pair(cluster, selected);
     let mut placed = Vec::new();
     for area in &layout.tally_areas {
-        let mut tallies = with_cards(cluster, *area);
-        let cards = CardPlaces::new(cluster, *area).tallies;
-        while tallies.len() > cards.len() {
-            tallies.remove(least_important(&tallies));
-        }
-        for (shown, bounds) in tallies.iter().zip(cards) {
-            let rivals = tallies.iter().filter(|other| side(other) == side(shown));
-            let is_past = is_moot(shown) || rivals.into_iter().any(|other| succeeds(other, shown));
+        let own = with_cards(cluster, *area);
+        for (shown, bounds) in assign_cards(cluster, layout, *area, &own, pair) {
+            // The other count of a pair does not color the nodes, to which nothing has happened.
+            let is_past = !own.iter().any(|other| is_same(other, shown))
+                || is_moot(shown)
+                || own
+                    .iter()
+                    .any(|other| other.side == shown.side && succeeds(other, shown));
+            let index = pair.and_then(|pair| index_in(pair, shown));
             let own = selected.and_then(|node| shown.as_counted_by(node));
-            let shown = own.map_or(Cow::Borrowed(*shown), Cow::Owned);
+            let shown = own.map_or(Cow::Borrowed(shown), Cow::Owned);
             let voters = if is_past {
                 NodeSet::EMPTY
             } else {
@@ -55,15 +63,70 @@ pub(super) fn place<'a>(
                 shown,
                 bounds,
                 voters,
+                region: index
+                    .zip(regions)
+                    .map(|(index, regions)| (index, regions[index].style)),
+                is_beside_regions: regions.is_some(),
             });
         }
     }
     placed
 }
 
+/// Gives places to an area's `own` tallies, and those that are left to the rest of the pair. Its earlier
+/// count comes first, or goes to the other side of the ring.
+fn assign_cards<'a>(
+    cluster: &ClusterView,
+    layout: &StageLayout,
+    area: TallyArea,
+    own: &[&'a ShownTally],
+    pair: Option<&'a QuorumPair>,
+) -> Vec<(&'a ShownTally, Rect)> {
+    let is_missing = |count: &&ShownTally| {
+        let mut shown = own
+            .iter()
+            .flat_map(|it| [Some(*it), it.promises()])
+            .flatten();
+        let side = &cluster.sides[count.side];
+        side.nodes.difference(area.collectors).is_empty() && !shown.any(|it| is_same(it, count))
+    };
+    let mut tallies = own.to_vec();
+    let mut missing: Vec<_> = pair
+        .iter()
+        .flat_map(|pair| &pair.counts)
+        .filter(is_missing)
+        .collect();
+    let position = |shown: &ShownTally| pair.and_then(|pair| index_in(pair, shown));
+    let opposite = pair.map(|pair| &pair.counts[0]).zip(layout.earlier_card);
+    if opposite.is_some() {
+        tallies.retain(|shown| position(shown) != Some(0));
+        missing.retain(|shown| position(shown) != Some(0));
+    }
+    let cards = CardPlaces::new(cluster, area, tallies.len() + missing.len()).tallies;
+    while tallies.len() > cards.len() {
+        tallies.remove(least_important(&tallies));
+    }
+    tallies.extend(missing.into_iter().take(cards.len() - tallies.len()));
+    tallies.sort_by_key(|shown| (shown.side, position(shown).unwrap_or(usize::MAX)));
+    opposite
+        .into_iter()
+        .chain(tallies.into_iter().zip(cards))
+        .collect()
+}
+
+fn is_same(a: &ShownTally, b: &ShownTally) -> bool {
+    a.tally.is_same_attempt(&b.tally)
+}
+
+/// Returns which count of a pair is on the card of a tally, which includes its promises.
+fn index_in(pair: &QuorumPair, shown: &ShownTally) -> Option<usize> {
+    let position = |shown| pair.counts.iter().position(|count| is_same(count, shown));
+    position(shown).or_else(|| position(shown.promises()?))
+}
+
 /// Returns the tallies that want a card in an area. A program's call has one only while it waits:
 /// afterwards, its replies would be taken for the votes that the program has counted.
-pub(super) fn with_cards(cluster: &ClusterView, area: TallyArea) -> Vec<&ShownTally> {
+fn with_cards(cluster: &ClusterView, area: TallyArea) -> Vec<&ShownTally> {
     let spotlight = &cluster.spotlight;
     let wants_card = |shown: &&ShownTally| {
         let scene = &spotlight.scenes[shown.side];
@@ -130,7 +193,9 @@ pub(super) fn node_fill(placed: &[PlacedTally], node: &NodeDetail) -> Fill {
     let tones = current.map(|placed| (placed.shown.step, node_tone(node, Some(&placed.shown))));
     let tones = tones.filter(|(_, tone)| *tone != Tone::Neutral);
     let newest = tones.max_by_key(|(step, _)| *step);
-    let is_left_out = |placed: &PlacedTally| placed.shown.tally.not_asked.contains(node.id);
+    let is_left_out = |placed: &PlacedTally| {
+        !placed.is_beside_regions && placed.shown.tally.not_asked.contains(node.id)
+    };
     match newest.map_or_else(|| node_tone(node, None), |(_, tone)| tone) {
         Tone::Neutral if placed.iter().any(is_left_out) => NOT_ASKED_FILL,
         Tone::Neutral => Fill::Empty,
@@ -149,7 +214,24 @@ pub(super) fn draw(
     cluster: &ClusterView,
     layout: &StageLayout,
     lang: Lang,
-) -> [ShapeGroup; 2] {
+) -> impl Iterator<Item = ShapeGroup> {
+    let mut mark = tally_mark(&placed.shown, cluster, lang);
+    let style = placed.region.map(|(_, style)| style);
+    // Each of two leaders of one term has won, as far as its own count goes.
+    if let (Some(style), Fill::Solid(color)) = (style, &mut mark.verdict_fill) {
+        *color = style.color;
+    }
+    let kind = match mark.verdict_fill {
+        Fill::Solid(_) => GroupKind::Quorum,
+        _ => GroupKind::Tally,
+    };
+    let mut card = ShapeGroup::new(GroupOwner::Stage, kind);
+    card.shapes = mark.shapes_with(placed.bounds, style.map(RegionStyle::line));
+    let spokes = (!placed.is_beside_regions).then(|| draw_spokes(placed, cluster, layout));
+    spokes.into_iter().chain([card])
+}
+
+fn draw_spokes(placed: &PlacedTally, cluster: &ClusterView, layout: &StageLayout) -> ShapeGroup {
     let collector = placed.shown.tally.collector;
     let mut spokes = ShapeGroup::new(GroupOwner::Stage, GroupKind::Spokes);
     if let Fill::Pale(color) | Fill::Solid(color) = voter_fill(&placed.shown)
@@ -177,12 +259,5 @@ pub(super) fn draw(
         let discs = placed.voters.iter().filter_map(|node| layout.node(node));
         spokes.shapes.extend(discs.map(|disc| halo(disc, color)));
     }
-    let mark = tally_mark(&placed.shown, cluster, lang);
-    let kind = match mark.verdict_fill {
-        Fill::Solid(_) => GroupKind::Quorum,
-        _ => GroupKind::Tally,
-    };
-    let mut card = ShapeGroup::new(GroupOwner::Stage, kind);
-    card.shapes = mark.shapes(placed.bounds);
-    [spokes, card]
+    spokes
 }

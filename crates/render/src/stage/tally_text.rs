@@ -65,6 +65,9 @@ fn threshold_label(shown: &ShownTally, size: String) -> LocalizedMsg {
 pub(super) fn voter_fill(shown: &ShownTally) -> Fill {
     match shown.state() {
         _ if shown.verdict.is_destroyed() => Fill::Pale(ColorToken::Danger),
+        _ if matches!(shown.verdict, TallyVerdict::Conflict { .. }) => {
+            Fill::Solid(ColorToken::Danger)
+        }
         QuorumState::Decided => Fill::Solid(ColorToken::Success),
         QuorumState::Reached => Fill::Solid(ColorToken::Accent),
         _ if shown.tally.subject.is_election() => Fill::Pale(ColorToken::Accent),
@@ -77,9 +80,10 @@ pub(super) fn voter_fill(shown: &ShownTally) -> Fill {
 pub(super) fn verdict_fill(shown: &ShownTally) -> Fill {
     match shown.verdict {
         TallyVerdict::Counting | TallyVerdict::NotSwapped => Fill::Empty,
-        TallyVerdict::Reached | TallyVerdict::Elected | TallyVerdict::Committed => {
-            voter_fill(shown)
-        }
+        TallyVerdict::Reached
+        | TallyVerdict::Elected
+        | TallyVerdict::Committed
+        | TallyVerdict::Conflict { .. } => voter_fill(shown),
         TallyVerdict::DecidedLater => Fill::Pale(ColorToken::Success),
         TallyVerdict::Unsupported { .. }
         | TallyVerdict::Stored
@@ -89,8 +93,7 @@ pub(super) fn verdict_fill(shown: &ShownTally) -> Fill {
         | TallyVerdict::Rejected
         | TallyVerdict::Outvoted
         | TallyVerdict::Discarded
-        | TallyVerdict::Lost
-        | TallyVerdict::Conflict { .. } => Fill::Pale(ColorToken::Danger),
+        | TallyVerdict::Lost => Fill::Pale(ColorToken::Danger),
     }
 }
 

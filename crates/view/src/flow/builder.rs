@@ -165,7 +165,15 @@ impl<'a> ChartBuilder<'a> {
                 if let Some(response) = delivered.filter(|_| label.is_empty()) {
                     label.push(describe_response(response, Some(request.state.command)).label);
                 }
-                (traffic.reply, label, reply_tone(response))
+                let tone = match reply_tone(response) {
+                    Tone::Decided
+                        if self.cluster.spotlight.is_in_conflict(request.state.command) =>
+                    {
+                        Tone::Conflict
+                    }
+                    tone => tone,
+                };
+                (traffic.reply, label, tone)
             }
         };
         RequestEdges {

@@ -117,6 +117,8 @@ pub enum Tone {
     /// A node that has learned of a decision in which its vote did not count.
     Learned,
     Failed,
+    /// One of two values that have been decided in one slot.
+    Conflict,
 }
 
 #[derive(Clone, PartialEq, Debug)]

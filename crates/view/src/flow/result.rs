@@ -13,6 +13,7 @@ use quorate_run::WriteFate;
 use super::attempts::Request;
 use super::builder::ChartBuilder;
 use super::{CountBox, CountResult, Seats, Tone, Wordings, text};
+use crate::Layer;
 use crate::spotlight::{Condition, ShownTally, TallyVerdict};
 
 /// Returns the color of a tally's result. A program does not say what its replies amount to.
@@ -32,8 +33,8 @@ pub(super) fn tone(shown: &ShownTally) -> Tone {
         | TallyVerdict::Rejected
         | TallyVerdict::Outvoted
         | TallyVerdict::Discarded
-        | TallyVerdict::Lost
-        | TallyVerdict::Conflict { .. } => Tone::Failed,
+        | TallyVerdict::Lost => Tone::Failed,
+        TallyVerdict::Conflict { .. } => Tone::Conflict,
     }
 }
 
@@ -45,6 +46,13 @@ pub(super) fn is_decided_alone(tally: &Tally) -> bool {
 impl ChartBuilder<'_> {
     pub(super) fn count(&self) -> CountBox {
         let is_one_of_many = self.flow.counting == Counting::EveryNode;
+        if self.is_count_held_back() {
+            return CountBox {
+                text: vec![msg!("legend.count")],
+                seats: Seats::None,
+                is_one_of_many,
+            };
+        }
         if let Some(shown) = self.tally() {
             return CountBox {
                 text: text::count(shown, self.cluster.has_read_quorums),
@@ -97,7 +105,15 @@ impl ChartBuilder<'_> {
         }
     }
 
+    fn is_count_held_back(&self) -> bool {
+        self.cluster.hidden_layers.holds_back(Layer::Counts)
+    }
+
     pub(super) fn result(&self) -> CountResult {
+        if self.is_count_held_back() {
+            let (text, tone) = (vec![msg!("flow.count.held_back")], Tone::Open);
+            return CountResult { text, tone };
+        }
         let request = self.request();
         let (text, tone) = match (self.vote(), request) {
             (_, Some(request)) if request.is_stale_read => {

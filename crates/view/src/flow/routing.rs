@@ -11,7 +11,7 @@ use quorate_run::{MessageId, Run};
 
 use super::builder::ChartBuilder;
 use super::{ChartFocus, Passage, seating};
-use crate::{ClusterView, NodeDetail};
+use crate::{ClusterView, Layer, NodeDetail};
 
 /// The nodes, clients and links that the boxes and edges of a chart stand for.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -80,6 +80,7 @@ impl ClusterView {
             voters.flat_map(votes).collect()
         };
         let decided = tally.subject.command().filter(|_| tally.is_decision());
+        let decided = decided.filter(|command| !self.spotlight.is_in_conflict(*command));
         routing.past_phase = traffic.earlier_rounds.last().map(|round| round.phase);
         routing.shared_phase = routing.is_count_shared.then_some(tally.phase);
         routing.is_tentative = tally.subject.slot().is_some();
@@ -96,7 +97,7 @@ impl ClusterView {
             routing.answer_steps = exchanges.map(|it| it.answer_send_step).collect();
         }
         // A grid shows its votes in the places of the voters.
-        if self.grid_width.is_none() {
+        if self.grid_width.is_none() && !self.hidden_layers.holds_back(Layer::Counts) {
             routing.seats = tally.counts().into_iter().map(row).collect();
         }
         routing.seated = tally.yes.union(tally.no).union(late.into_iter().collect());

@@ -60,9 +60,9 @@ impl ChartBuilder<'_> {
             let is_older = |request: &Request| request.state.invoke_step < condition.cause.step;
             condition.cause.is_repair()
                 && condition.severity() < Severity::Failure
-                && self
-                    .tally()
-                    .is_none_or(|shown| result::tone(shown) != Tone::Failed)
+                && self.tally().is_none_or(|shown| {
+                    !matches!(result::tone(shown), Tone::Failed | Tone::Conflict)
+                })
                 && self.request().is_none_or(is_older)
         });
         if is_repaired

@@ -221,17 +221,24 @@ pub fn node_tone(node: &NodeDetail, shown: Option<&ShownTally>) -> Tone {
             Tone::Neutral
         };
     }
+    let holds =
+        |command: Command| node.labels.value == Some(msg!("value.command", command = command));
+    if shown.conflicting_commands().any(holds) {
+        return Tone::Conflict;
+    }
     let has_applied = match tally.subject {
         Subject::Value {
             command: command @ Command::Write { .. },
             ..
-        } => node.labels.value == Some(msg!("value.command", command = command)),
+        } => holds(command),
         Subject::Value { command, .. } => command.is_write() && tally.yes.contains(node.id),
         _ => false,
     };
     let is_decided = tally.is_decision() || shown.is_write_committed();
     if !has_applied || !is_decided || shown.verdict == TallyVerdict::NotSwapped {
         Tone::Neutral
+    } else if matches!(shown.verdict, TallyVerdict::Conflict { .. }) {
+        Tone::Conflict
     } else if tally.counted_voters().contains(node.id) || !shown.peers.is_empty() {
         Tone::Decided
     } else {

@@ -68,6 +68,11 @@ impl<'a> SideTallies<'a> {
         }
     }
 
+    /// Returns tallies that serve only to show a record of any side, and to find its conflict.
+    pub(super) fn without_requests(tallies: &'a Tallies<'a>) -> SideTallies<'a> {
+        SideTallies::new(tallies, &[], NodeSet::EMPTY, false)
+    }
+
     pub(super) fn of_request(&self, id: RequestId) -> Option<&'a TallyRecord> {
         let attempts = self.for_requests.iter().copied();
         let attempts = attempts.filter(|record| record.tally.request == Some(id));

@@ -5,12 +5,15 @@
 //!
 //! It is built in one direction: the `condition` of each side, what that side shows (`scene`) and the
 //! tallies that go with it (`choice`), and an account of each request (`account`, `progress`).
+//! Last comes the count that explains the one in focus (`pairing`).
 
 mod account;
 mod caveat;
 mod choice;
 mod condition;
 pub(crate) mod first_round;
+mod pair;
+mod pairing;
 mod progress;
 mod quorum;
 mod scene;
@@ -32,6 +35,8 @@ pub(crate) use caveat::missed_command;
 use choice::SideTallies;
 pub(crate) use condition::Assessor;
 pub use condition::{Condition, SideAvailability, Spread};
+pub use pair::{QuorumPair, Relation};
+use pairing::PairFinder;
 pub use progress::{Commit, DiscardCause, RequestProgress, Severity};
 pub use quorum::QuorumSize;
 use scene::SceneBuilder;
@@ -47,6 +52,8 @@ pub struct Spotlight {
     pub requests: Vec<RequestAccount>,
     /// At most two for each side: that of its topic, and then a rival or an election under way.
     pub tallies: Vec<ShownTally>,
+    /// A count in focus and the one that explains it, which need not be among `tallies`.
+    pub pair: Option<QuorumPair>,
     /// A vote that no client asked for and that can still succeed, whether or not a side shows it.
     pub(crate) ongoing_vote: Option<TallyView>,
     /// What qualifies the last result of a client, for the clients that have such a result.
@@ -78,6 +85,7 @@ impl Spotlight {
             tally.adopt(&requests);
         }
         Spotlight {
+            pair: find_pair(tallies, assessor, &scenes, &shown),
             scenes,
             requests,
             quorum_sizes: quorum::sizes(run, &shown),
@@ -139,6 +147,12 @@ impl Spotlight {
         self.scenes.iter().any(|scene| scene.is_momentary)
     }
 
+    /// Returns whether `command` is one of two that the stage shows as decided in one slot.
+    pub fn is_in_conflict(&self, command: Command) -> bool {
+        let mut tallies = self.tallies.iter();
+        tallies.any(|shown| shown.conflicting_commands().any(|other| other == command))
+    }
+
     pub fn caveat(&self, client: ClientId) -> Option<Caveat> {
         let found = self.caveats.iter().find(|(owner, _)| *owner == client);
         found.map(|(_, caveat)| *caveat)
@@ -181,6 +195,25 @@ fn build_scenes(
         }));
     }
     (scenes, all_shown, ongoing_vote)
+}
+
+fn find_pair(
+    tallies: &Tallies,
+    assessor: &Assessor,
+    scenes: &[Scene],
+    shown: &[ShownTally],
+) -> Option<QuorumPair> {
+    if assessor.info.intersections.is_empty() || tallies.run.is_load_test() {
+        return None;
+    }
+    let sides = (0..scenes.len()).filter(|side| scenes[*side].topic != Topic::Cluster);
+    let in_focus = sides.filter_map(|side| shown.iter().find(|shown| shown.side == side));
+    let finder = PairFinder {
+        tallies,
+        all: SideTallies::without_requests(tallies),
+        shown,
+    };
+    finder.find(in_focus)
 }
 
 /// A request belongs to the sides that have counted for it, or else to the one that handles it.

@@ -7,7 +7,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, LogCommand};
 use quorate_core::{key, msg};
-use quorate_protocol_api::tally::{Count, Requirement, Subject, Tally, TallyOutcome};
+use quorate_protocol_api::tally::{Count, Reply, Requirement, Subject, Tally, TallyOutcome};
 use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_run::liveness::{Obstacle, RequestLiveness};
 use quorate_run::{Run, WriteFate};
@@ -182,6 +182,15 @@ impl ShownTally {
         self.fate == Some(WriteFate::Committed) || self.is_chosen
     }
 
+    /// Returns both commands of a [`TallyVerdict::Conflict`], and otherwise none.
+    pub fn conflicting_commands(&self) -> impl Iterator<Item = Command> {
+        let commands = match self.verdict {
+            TallyVerdict::Conflict { with } => [self.tally.subject.command(), Some(with)],
+            _ => [None; 2],
+        };
+        commands.into_iter().flatten()
+    }
+
     /// Returns the title, with the collector if several nodes count.
     pub fn heading(&self) -> LocalizedMsg {
         let title = self.title.clone();
@@ -217,6 +226,9 @@ impl ShownTally {
         let result = match self.verdict {
             TallyVerdict::Counting => return count,
             TallyVerdict::Reached if tally.requirement == Requirement::Unknown => return count,
+            TallyVerdict::Reached if let Some(newest) = newest_reply(tally) => {
+                return msg!("stage.verdict.newest", command = newest);
+            }
             TallyVerdict::Conflict { with } => return msg!("stage.verdict.conflict", other = with),
             TallyVerdict::NotSwapped => return msg!("message.not_swapped"),
             TallyVerdict::Discarded => return msg!("stage.verdict.discarded"),
@@ -247,6 +259,21 @@ impl ShownTally {
             _ => msg!("stage.verdict", count = count, result = result),
         }
     }
+}
+
+/// Returns the newest value among the replies to a read, if they differ.
+fn newest_reply(tally: &Tally) -> Option<Command> {
+    let Subject::Query {
+        command: Command::Read { key },
+    } = tally.subject
+    else {
+        return None;
+    };
+    let value = tally.replies.iter().find_map(|(_, reply)| match *reply {
+        Reply::Value { value, is_stale } if !is_stale => value,
+        _ => None,
+    })?;
+    (!tally.stale_nodes().is_empty()).then_some(Command::Write { key, value })
 }
 
 /// Returns whether two tallies are for one request, slot and term, at any collector and in any phase.

@@ -73,7 +73,7 @@ fn two_quorums_for_one_slot_are_a_conflict_that_no_fault_displaces() {
             &run,
             0,
             "conflict: x = 3 and x = 2 both committed",
-            Tone::Failed,
+            Tone::Conflict,
         );
     }
 }

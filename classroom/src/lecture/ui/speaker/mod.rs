@@ -34,7 +34,6 @@ use yew::prelude::*;
 use crate::lecture::state::SPEAKER_QUERY;
 use crate::lecture::ui::title_at;
 use crate::lecture::{Lecture, Slide};
-use crate::lesson::staging::Staging;
 use crate::lesson::state::position::{CoursePosition, SavedPosition};
 use crate::lesson::{Lesson, LessonStep};
 
@@ -296,8 +295,9 @@ impl SpeakerView {
         let mut panels = PanelData::capture(self.run.as_ref()?, None);
         let staging = position.and_then(CoursePosition::staging);
         let layout = self.state.as_ref()?.layout;
-        let hidden_layers = staging.map(Staging::hidden_layers).unwrap_or_default();
-        Rc::make_mut(&mut panels.cluster).hidden_layers = hidden_layers;
+        let is_open = position.is_some_and(|position| position.answer.is_none());
+        let hidden_layers = staging.map(|it| it.hidden_layers(is_open && it.step.has_question()));
+        Rc::make_mut(&mut panels.cluster).hidden_layers = hidden_layers.unwrap_or_default();
         Some(html! {
             <StageView handle={self.stage.clone()} cluster={panels.cluster} selection={Selection::Nothing}
                 {layout} picks_nodes=false reduced_motion=false />

@@ -66,9 +66,8 @@ pub(super) fn draw(nodes: &NodePainter, flow: &FlowLayout) -> Vec<ShapeGroup> {
     let summaries = layout.summaries.iter();
     groups.extend(summaries.filter_map(|(members, place)| nodes.draw_summary(*members, *place)));
     let clients = cluster.clients.iter();
-    groups.extend(clients.flat_map(|client| {
-        client::draw(client, cluster.spotlight.caveat(client.id), layout, lang)
-    }));
+    groups
+        .extend(clients.flat_map(|client| client::draw(client, &cluster.spotlight, layout, lang)));
     for node in &cluster.nodes {
         let diamond = painters
             .iter()
@@ -88,6 +87,7 @@ pub(crate) fn fill(tone: Tone) -> Fill {
         Tone::Decided => Fill::Solid(ColorToken::Success),
         Tone::Learned => Fill::Pale(ColorToken::Success),
         Tone::Failed => Fill::Pale(ColorToken::Danger),
+        Tone::Conflict => Fill::Solid(ColorToken::Danger),
     }
 }
 
@@ -98,7 +98,7 @@ pub(crate) fn color(tone: Tone) -> ColorToken {
         Tone::Open | Tone::Pending => ColorToken::Pending,
         Tone::Reached => ColorToken::Accent,
         Tone::Decided | Tone::Learned => ColorToken::Success,
-        Tone::Failed => ColorToken::Danger,
+        Tone::Failed | Tone::Conflict => ColorToken::Danger,
     }
 }
 

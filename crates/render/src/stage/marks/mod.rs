@@ -58,7 +58,7 @@ impl Fill {
     }
 }
 
-fn pale(color: ColorToken) -> ColorToken {
+pub(super) fn pale(color: ColorToken) -> ColorToken {
     match color {
         ColorToken::Pending => ColorToken::Vote,
         ColorToken::Accent => ColorToken::AccentSoft,

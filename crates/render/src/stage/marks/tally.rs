@@ -88,6 +88,11 @@ impl SeatRow {
 impl TallyMark {
     /// Returns the card's shapes. Its first text is the title, and its last the verdict.
     pub fn shapes(&self, bounds: Rect) -> Vec<Shape> {
+        self.shapes_with(bounds, None)
+    }
+
+    /// Like [`Self::shapes`], but a `border` replaces the one in the color of the verdict.
+    pub(in crate::stage) fn shapes_with(&self, bounds: Rect, border: Option<Paint>) -> Vec<Shape> {
         let (color, band, ink) = match self.verdict_fill {
             Fill::Solid(color) => (color, color, ColorToken::Background),
             Fill::Pale(ColorToken::Pending) => (
@@ -112,7 +117,7 @@ impl TallyMark {
                 Outline::Rect(verdict.split_top(CORNER_RADIUS).0, 0.0),
                 Paint::fill(band),
             ),
-            Shape::Path(card, Paint::line(color, 2.0)),
+            Shape::Path(card, border.unwrap_or(Paint::line(color, 2.0))),
             fitted_text(
                 title,
                 shortenings(&self.title),

@@ -18,6 +18,7 @@ mod lines;
 mod losses;
 mod manual_mode;
 mod obstacles;
+mod pairs;
 mod random_run;
 mod read_back;
 mod scenes;

@@ -1,0 +1,101 @@
+//! Two counts that explain each other, and the nodes that they share.
+
+use quorate_core::ids::NodeSet;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_protocol_api::tally::Subject;
+
+use super::ShownTally;
+use crate::flow::Wordings;
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct QuorumPair {
+    /// The earlier one comes first.
+    pub counts: [ShownTally; 2],
+    pub relation: Relation,
+}
+
+/// What the counts of a pair have to do with each other.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Relation {
+    /// A write, and a read that must find it.
+    Read,
+    /// A commit, and an election or promises that must not lose it.
+    Succession,
+    /// They compete for one slot or term.
+    Rivals,
+    /// They are rivals, and both have won.
+    Conflict,
+}
+
+impl QuorumPair {
+    /// Returns the nodes whose votes each count has counted, whatever has become of them since.
+    pub fn members(&self) -> [NodeSet; 2] {
+        let tallies = self.counts.each_ref();
+        tallies.map(|shown| shown.tally.counted_voters())
+    }
+
+    pub fn shared(&self) -> NodeSet {
+        let [earlier, later] = self.members();
+        earlier.intersection(later)
+    }
+
+    /// Returns whether both are complete quorums that should share a node, and do not.
+    pub fn lacks_overlap(&self) -> bool {
+        let [earlier, later] = self.counts.each_ref().map(|shown| &shown.tally);
+        let is_relied_on = match self.relation {
+            // A change of membership hands the values over in another way.
+            Relation::Read | Relation::Succession => earlier.voters == later.voters,
+            Relation::Rivals => false,
+            Relation::Conflict => true,
+        };
+        is_relied_on && later.outcome.is_success() && earlier.yes.intersection(later.yes).is_empty()
+    }
+
+    /// Names the nodes of each count. Only those of a complete one are called a quorum.
+    pub fn names(&self) -> [Wordings; 2] {
+        let [earlier, later] = self.counts.each_ref().map(|shown| self.name(shown));
+        if earlier != later {
+            return [earlier, later];
+        }
+        self.counts.each_ref().map(|shown| {
+            let (title, node) = (earlier[0].clone(), shown.tally.collector);
+            vec![msg!("stage.tally.at_node", title = title, node = node)]
+        })
+    }
+
+    fn name(&self, shown: &ShownTally) -> Wordings {
+        let tally = &shown.tally;
+        let node = tally.collector;
+        let is_contest = matches!(self.relation, Relation::Rivals | Relation::Conflict);
+        let name = match (tally.subject, tally.outcome.is_success()) {
+            (Subject::Query { .. }, true) => msg!("pair.read_quorum"),
+            (Subject::Query { .. }, false) => msg!("tally.call"),
+            (Subject::Value { command, .. } | Subject::Store { command }, _) if !is_contest => {
+                let long = msg!("pair.write_quorum.of", command = command);
+                return vec![long, msg!("pair.write_quorum")];
+            }
+            (Subject::Value { command, .. }, true) => msg!("pair.quorum_for", command = command),
+            (Subject::Value { command, .. }, false) => msg!("tally.votes", command = command),
+            (Subject::Promises { .. }, true) if !is_contest => msg!("pair.promise_quorum"),
+            (Subject::Promises { .. }, _) => msg!("pair.promises_to", node = node),
+            (Subject::Election { .. } | Subject::Epoch { .. }, true) if !is_contest => {
+                msg!("pair.election_quorum")
+            }
+            (Subject::Election { .. } | Subject::Epoch { .. }, _) => {
+                msg!("pair.votes_for_node", node = node)
+            }
+            _ => shown.title.clone(),
+        };
+        vec![name]
+    }
+
+    /// Says what is wrong if both rivals have won.
+    pub fn conflict(&self) -> Option<LocalizedMsg> {
+        let later = &self.counts[1];
+        (self.relation == Relation::Conflict).then(|| match later.tally.subject {
+            Subject::Election { .. } => msg!("pair.conflict.elections"),
+            _ => msg!("pair.conflict.values", decided = later.decision_verb),
+        })
+    }
+}

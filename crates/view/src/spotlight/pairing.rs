@@ -1,0 +1,214 @@
+//! Finds the count that explains the one in focus. It follows from the reported tallies alone.
+
+use std::cmp::Reverse;
+
+use quorate_core::op::Command;
+use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome, VoteKind};
+use quorate_run::record::TallyRecord;
+use quorate_run::tallies::Tallies;
+
+use super::choice::SideTallies;
+use super::{QuorumPair, Relation, ShownTally};
+
+/// Limits a search of the tallies, so that its cost does not grow with the run.
+const MAX_RECORDS_SEARCHED: usize = 2_048;
+
+pub(super) struct PairFinder<'a> {
+    pub tallies: &'a Tallies<'a>,
+    pub all: SideTallies<'a>,
+    /// The tallies that are on the stage anyway.
+    pub shown: &'a [ShownTally],
+}
+
+impl<'a> PairFinder<'a> {
+    /// Returns the pair of one of the counts `in_focus`: a conflict, or else that of the newest.
+    pub(super) fn find(
+        &self,
+        in_focus: impl Iterator<Item = &'a ShownTally>,
+    ) -> Option<QuorumPair> {
+        let pairs = in_focus.filter_map(|main| Some((self.pair_of(main)?, main.step)));
+        let best = pairs.max_by_key(|(pair, step)| (pair.relation == Relation::Conflict, *step));
+        best.map(|(pair, _)| pair)
+    }
+
+    fn pair_of(&self, main: &ShownTally) -> Option<QuorumPair> {
+        let pair = match main.tally.subject {
+            Subject::Query { .. } | Subject::WriteBack { .. } => self.read(main),
+            Subject::Store { .. } | Subject::PreVote { .. } | Subject::Replies { .. } => None,
+            subject if subject.is_election() => self
+                .rivals(main)
+                .or_else(|| self.succession(main, main.side)),
+            _ => self
+                .conflict(main)
+                .or_else(|| self.succession(main.promises().unwrap_or(main), main.side))
+                .or_else(|| self.rivals(main)),
+        }?;
+        let [earlier, later] = pair.counts.each_ref().map(|shown| shown.tally.voters);
+        (!earlier.intersection(later).is_empty()).then_some(pair)
+    }
+
+    /// Pairs the replies to a read with the last write that had finished when it began.
+    fn read(&self, main: &ShownTally) -> Option<QuorumPair> {
+        let request = self.tallies.run.request(main.tally.request?)?;
+        let Command::Read { key } = request.command else {
+            return None;
+        };
+        let query = self.tallies.attempts(main.tally.collector).find(|record| {
+            let tally = &record.tally;
+            tally.request == Some(request.id) && matches!(tally.subject, Subject::Query { .. })
+        })?;
+        // Replies without a value only confirm a leader, which has the write itself.
+        if query.tally.replies.len() < query.tally.yes.len().into() {
+            return None;
+        }
+        let write = self.last_write(request.invoke_step, |write| {
+            write.subject.command().and_then(|command| command.key()) == Some(key)
+        })?;
+        Some(QuorumPair {
+            counts: [write, query].map(|record| self.show(record, main.side)),
+            relation: Relation::Read,
+        })
+    }
+
+    /// Pairs an election with the last commit before it, and promises with that of their slot.
+    fn succession(&self, main: &ShownTally, side: usize) -> Option<QuorumPair> {
+        let subject = main.tally.subject;
+        if subject.command().is_some() {
+            return None;
+        }
+        let commit = self.last_write(main.step, |write| {
+            subject.slot().is_none() || write.subject.slot() == subject.slot()
+        })?;
+        let later = ShownTally {
+            side,
+            ..main.clone()
+        };
+        Some(QuorumPair {
+            counts: [self.show(commit, side), later],
+            relation: Relation::Succession,
+        })
+    }
+
+    fn conflict(&self, main: &ShownTally) -> Option<QuorumPair> {
+        let other = self.all.conflict(&main.tally)?;
+        Some(self.contest(main, other, Relation::Conflict))
+    }
+
+    /// Pairs a count with the rival that has come furthest.
+    fn rivals(&self, main: &ShownTally) -> Option<QuorumPair> {
+        let own = &main.tally;
+        let since = self.start(own, main.step);
+        let is_current = |record: &TallyRecord| {
+            let other = &record.tally;
+            other.outcome.is_open()
+                || other.is_decision()
+                || other.subject == own.subject
+                || record.step >= since
+        };
+        let latest = own.voters.with(own.collector).iter().filter_map(|node| {
+            let mut attempts = self.tallies.attempts(node);
+            attempts.find(|record| are_rivals(own, &record.tally))
+        });
+        let other = latest.filter(|it| is_current(it)).max_by_key(|record| {
+            let tally = &record.tally;
+            let progress = (tally.subject.term(), tally.phase, tally.yes.len());
+            (tally.is_decision(), progress, Reverse(tally.collector))
+        })?;
+        let is_elected = |tally: &Tally| {
+            matches!(tally.subject, Subject::Election { .. })
+                && tally.outcome == TallyOutcome::Elected
+        };
+        let relation = if is_elected(own) && is_elected(&other.tally) {
+            Relation::Conflict
+        } else {
+            Relation::Rivals
+        };
+        Some(self.contest(main, other, relation))
+    }
+
+    fn contest(&self, main: &ShownTally, other: &TallyRecord, relation: Relation) -> QuorumPair {
+        // Where every node counts, the stage may already show the rival as another node counts it.
+        let is_same_vote = |shown: &&ShownTally| {
+            let (tally, other) = (&shown.tally, &other.tally);
+            tally.subject.command().is_some()
+                && (tally.subject, tally.request) == (other.subject, other.request)
+                && tally.is_decision() == other.is_decision()
+                && tally.collector != main.tally.collector
+        };
+        let on_stage = self.shown.iter().find(is_same_vote).cloned();
+        let rival = on_stage.unwrap_or_else(|| self.show(other, main.side));
+        let mut counts = [main.clone(), rival];
+        counts.sort_by_cached_key(|shown| {
+            let tally = &shown.tally;
+            let start = self.start(tally, shown.step);
+            (tally.subject.term(), start, tally.collector)
+        });
+        QuorumPair { counts, relation }
+    }
+
+    /// Returns the last commit of a write before `step` that `is_relevant`.
+    fn last_write(
+        &self,
+        step: u64,
+        is_relevant: impl Fn(&Tally) -> bool,
+    ) -> Option<&'a TallyRecord> {
+        let records = self.tallies.run.trace().tallies.before(step);
+        records.take(MAX_RECORDS_SEARCHED).find(|record| {
+            let tally = &record.tally;
+            tally.is_decision()
+                && tally.subject.command().is_some_and(Command::is_write)
+                && self.tallies.is_honest(tally.collector)
+                && is_relevant(tally)
+        })
+    }
+
+    /// Returns the step of a tally's request, or else that of its first vote. `step` is its last.
+    fn start(&self, tally: &Tally, step: u64) -> u64 {
+        let run = self.tallies.run;
+        if let Some(request) = tally.request.and_then(|id| run.request(id)) {
+            return request.invoke_step;
+        }
+        let records = run.trace().tallies.of_collector(tally.collector, step + 1);
+        let own = records.take_while(|record| record.tally.subject.term() == tally.subject.term());
+        let first = own.take(MAX_RECORDS_SEARCHED).last();
+        first.map_or(step, |record| record.step)
+    }
+
+    /// Returns a tally as the stage already shows it, or else for a place on `side`.
+    fn show(&self, record: &TallyRecord, side: usize) -> ShownTally {
+        let mut shown = self.shown.iter();
+        let on_stage = shown.find(|shown| shown.tally.is_same_attempt(&record.tally));
+        on_stage.cloned().unwrap_or_else(|| ShownTally {
+            side,
+            ..self.all.show(record)
+        })
+    }
+}
+
+/// Returns whether two attempts are for one term or slot, which only one of them may win.
+fn are_rivals(own: &Tally, other: &Tally) -> bool {
+    let is_other_node = own.collector != other.collector;
+    let value = |tally: &Tally| (tally.request, tally.subject.command());
+    let is_ballot = |tally: &Tally| {
+        matches!(
+            tally.subject,
+            Subject::Promises { .. }
+                | Subject::Value {
+                    kind: VoteKind::Accept,
+                    ..
+                }
+        )
+    };
+    let is_settled =
+        other.is_decision() && (own.is_decision() || other.subject.term() < own.subject.term());
+    match own.subject {
+        _ if other.yes.is_empty() || other.subject.command() == Some(Command::Noop) => false,
+        Subject::Election { .. } | Subject::Epoch { .. } | Subject::Promises { slot: None, .. } => {
+            is_other_node && other.subject == own.subject
+        }
+        subject if subject.slot().is_none() || subject.slot() != other.subject.slot() => false,
+        // Proposers preempt each other even if they have the same value, until it is chosen.
+        _ if is_ballot(own) && !is_settled => is_other_node,
+        _ => value(own) != value(other) && !(own.is_decision() && other.is_decision()),
+    }
+}
