@@ -49,6 +49,8 @@ pub(super) fn use_layout(
         cluster.flow.is_some(),
         cluster.grid_width,
         cluster.can_choose_replicas,
+        cluster.has_read_quorums,
+        cluster.load.is_some(),
         cluster.shows_election_timers,
         cluster.hidden_layers,
     );

@@ -6,8 +6,8 @@ use super::{LabelPlaces, StageLayout};
 use crate::geometry::{Point, QuadBezier, Rect, point};
 
 const HEIGHT: f64 = 17.0;
-/// The distance from the center of a marker to the edge of its label.
-const MARKER_GAP: f64 = 8.5;
+/// The space between a marker and its label.
+const MARKER_GAP: f64 = 1.0;
 /// A steep link is short if a label on it could move less than this.
 const MIN_TRAVEL: f64 = 4.5 * HEIGHT;
 
@@ -19,9 +19,10 @@ impl StageLayout {
         &self,
         [from, to]: [Endpoint; 2],
         path: QuadBezier,
-        marker: Point,
+        marker: Rect,
         width: f64,
     ) -> [Rect; 2] {
+        let (marker, taken) = (marker.center(), marker.inflate(MARKER_GAP));
         let label = |center| Rect::from_center(center, width, HEIGHT);
         // The label is clear of a box while its center is outside of the grown box.
         let grown = |rect: Rect, sign: f64| {
@@ -41,11 +42,11 @@ impl StageLayout {
         let is_flat = forward.x.abs() > 2.0 * forward.y.abs();
         let min_travel = if is_flat { 0.0 } else { MIN_TRAVEL };
         let center = if max - min >= min_travel {
-            let lift = point(0.0, MARKER_GAP + HEIGHT / 2.0);
+            let lift = point(0.0, (taken.h + HEIGHT) / 2.0);
             let (min, max) = travel(marker - lift);
             let above = marker - lift + forward * min.max(0.0).min(max);
             // Right below a node, there is no room above the marker.
-            let covers_marker = label(above).distance(marker) < MARKER_GAP / 2.0;
+            let covers_marker = label(above).distance(marker) < taken.h / 4.0;
             if covers_marker {
                 point(above.x, marker.y + lift.y)
             } else {
@@ -66,10 +67,7 @@ impl StageLayout {
             } else {
                 point(path.outward(region.center()).x.signum(), 0.0)
             };
-            let own = grown(
-                Rect::from_center(start, 2.0 * MARKER_GAP, 2.0 * MARKER_GAP),
-                1.0,
-            );
+            let own = grown(Rect::from_center(start, taken.w, taken.h), 1.0);
             let beside = start + outward * own.exit(start, outward);
             let covering = [sender, receiver]
                 .into_iter()

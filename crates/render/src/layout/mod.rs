@@ -109,6 +109,10 @@ pub struct StageLayout {
     grid_width: Option<usize>,
     /// The protocol wants its election timers shown.
     has_election_timers: bool,
+    /// See [`has_tokens`].
+    pub(crate) has_tokens: bool,
+    /// The voters hold a proposed value back until they learn its outcome.
+    pub(crate) has_tentative_values: bool,
     hidden_layers: Layers,
     /// The height that a card of a count, of the load or of the keys needs. It is 0 if there can be none.
     card_height: f64,
@@ -139,6 +143,8 @@ impl StageLayout {
             datacenter_nodes: cluster.datacenters.clone(),
             grid_width: cluster.grid_width.map(usize::from),
             has_election_timers: cluster.shows_election_timers,
+            has_tokens: has_tokens(cluster),
+            has_tentative_values: !cluster.has_read_quorums,
             hidden_layers: cluster.hidden_layers,
             card_height: if has_cards { TALLY_HEIGHT } else { 0.0 },
             ..StageLayout::blank(viewport, &cluster.sides, cluster.nodes.len(), &clients)
@@ -196,6 +202,8 @@ impl StageLayout {
             block_tree: None,
             grid_width: None,
             has_election_timers: false,
+            has_tokens: false,
+            has_tentative_values: false,
             hidden_layers: Layers::default(),
             card_height: TALLY_HEIGHT,
         }
@@ -328,4 +336,9 @@ impl StageLayout {
         links.dedup();
         links
     }
+}
+
+/// Returns whether the messages on a cluster's ring are pills and chips, as in its flowchart.
+pub(crate) fn has_tokens(cluster: &ClusterView) -> bool {
+    cluster.flow.is_some() && cluster.load.is_none() && cluster.nodes.len() <= MAX_MESH_NODES.into()
 }

@@ -21,7 +21,7 @@ use super::{
 };
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
-use crate::layout::Disc;
+use crate::layout::{Disc, has_tokens};
 use crate::legend::{BOUNDS, CENTER, DIAMOND, LINE, LegendEntry, LegendSection};
 use crate::picture::{ColorToken, Paint, Shape};
 use crate::text_metrics::MIN_FONT_SIZE;
@@ -55,7 +55,10 @@ pub(crate) fn sections(run: &Run, cluster: &ClusterView, layout: LayoutName) -> 
             key!("legend.blocks"),
             when(cluster.blocktree.is_some(), blocktree::legend_entries),
         ),
-        (key!("legend.messages"), messages(is_chart)),
+        (
+            key!("legend.messages"),
+            messages(is_chart || has_tokens(cluster)),
+        ),
         (key!("legend.links"), links),
     ];
     let sections = sections
@@ -261,7 +264,7 @@ fn count(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
     entries
 }
 
-fn messages(is_chart: bool) -> Vec<LegendEntry> {
+fn messages(has_tokens: bool) -> Vec<LegendEntry> {
     let kinds = [
         (MessageKind::Request, key!("legend.message.request")),
         (MessageKind::Proposal, key!("legend.message.proposal")),
@@ -281,7 +284,7 @@ fn messages(is_chart: bool) -> Vec<LegendEntry> {
     let lost = LegendEntry::new(key!("legend.message.lost"), |picture| {
         markers::draw_lost(picture, CENTER, 1.0);
     });
-    let mut entries = if is_chart {
+    let mut entries = if has_tokens {
         flow::message_legend()
     } else {
         markers.collect()

@@ -13,7 +13,12 @@ use crate::picture::{ColorToken, Paint, Picture};
 const MINOR_SCALE: f64 = 0.5;
 
 /// Draws the part of the path that a message has covered.
-pub(super) fn draw_trail(picture: &mut Picture, message: &InFlightMessage, path: QuadBezier) {
+pub(super) fn draw_trail(
+    picture: &mut Picture,
+    message: &InFlightMessage,
+    path: QuadBezier,
+    color: ColorToken,
+) {
     if message.background || message.queued {
         return;
     }
@@ -25,10 +30,7 @@ pub(super) fn draw_trail(picture: &mut Picture, message: &InFlightMessage, path:
         end: path.point_at(fraction),
     };
     let opacity = message.lost.map_or(1.0, f64::from);
-    picture.draw(
-        Outline::Curve(traveled),
-        trail_paint(message_color(message), opacity),
-    );
+    picture.draw(Outline::Curve(traveled), trail_paint(color, opacity));
 }
 
 pub(super) fn trail_paint(color: ColorToken, opacity: f64) -> Paint {

@@ -4,7 +4,8 @@
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 //!
 //! *Background* messages are periodic ones, such as heartbeats. *Queued* messages wait for a
-//! paused or busy node. A *marker* is the small symbol that represents a message.
+//! paused or busy node. A *marker* is the small symbol that represents a message, unless a small ring
+//! has room for the *token* that it has in a flowchart.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -20,10 +21,11 @@ use quorate_view::shards::keys_in_transit;
 use quorate_view::{InFlightMessage, Layer, in_flight_messages};
 
 use super::markers::{cross, draw_lost, draw_marker, draw_trail, marker_for, message_color};
+use super::tokens::{HEARTBEAT_PAINT, HEARTBEAT_RADIUS, Token};
 use super::{Foreground, countdowns, flow, keys, logs};
 use crate::geometry::outline::{MarkerShape, Outline};
 use crate::geometry::{Point, QuadBezier, Rect, point};
-use crate::layout::StageLayout;
+use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, Picture, TextStyle};
 use crate::text_metrics::text_width;
 
@@ -33,7 +35,11 @@ const LABEL_FONT_SIZE: f64 = 13.0;
 /// The margin of a label that holds no text.
 const LABEL_PADDING: f64 = 2.0;
 /// A label that would be further from its marker is left out, because it could belong to another.
-const MAX_LABEL_DISTANCE: f64 = 24.0;
+const MAX_LABEL_DISTANCE: f64 = 14.0;
+/// With more messages than this, their tokens would cover each other.
+const MAX_TOKENS: usize = 24;
+/// The distance over which a pill unfolds, so that those of one broadcast do not cover each other.
+const UNFOLDING_DISTANCE: f64 = 22.0;
 /// With more messages in flight than this, none are labeled.
 const MAX_LABELED_MESSAGES: usize = 60;
 /// Spacing of messages queued at a paused node.
@@ -78,7 +84,6 @@ pub(super) struct CachedLabel {
     /// The message that the text was rendered from.
     source: Option<LocalizedMsg>,
     pub text: String,
-    width: f64,
     /// The write that the label names, and its text.
     pub write: Option<(Command, String)>,
 }
@@ -88,6 +93,22 @@ struct PlacedMessage {
     message: InFlightMessage,
     path: QuadBezier,
     position: Point,
+    /// Takes the place of the marker where there is room.
+    token: Option<Token>,
+}
+
+impl PlacedMessage {
+    fn bounds(&self, marker_radius: f64) -> Rect {
+        let marker = point(marker_radius, marker_radius) * 2.0;
+        let size = self.token.as_ref().map_or(marker, Token::size);
+        Rect::from_center(self.position, size.x, size.y)
+    }
+
+    /// The pill of a request or a response says it all.
+    fn needs_label(&self) -> bool {
+        let InFlightMessage { from, to, .. } = self.message;
+        self.token.is_none() || from.node().and(to.node()).is_some()
+    }
 }
 
 impl MessageLayer {
@@ -148,9 +169,10 @@ impl MessageLayer {
         if self.messages.len() > MAX_LABELED_MESSAGES {
             self.draw_batched(&placed);
         } else {
+            self.refresh_labels(&run.labels(), context.lang);
+            self.choose_tokens(&mut placed, context.layout);
             self.draw_detailed(&placed, context);
             if !is_load_test && context.layout.shows(Layer::MessageNames) {
-                self.refresh_labels(&run.labels(), context.lang);
                 self.draw_labels(&mut placed, context);
             }
         }
@@ -201,20 +223,42 @@ impl MessageLayer {
         }
     }
 
+    fn choose_tokens(&self, placed: &mut [PlacedMessage], layout: &StageLayout) {
+        let is_moving = |message: &InFlightMessage| !message.background && !message.queued;
+        let count = placed.iter().filter(|it| is_moving(&it.message)).count();
+        if !layout.has_tokens || layout.arrangement != Arrangement::Ring || count > MAX_TOKENS {
+            return;
+        }
+        for PlacedMessage { message, token, .. } in placed {
+            let label = self.labels.get(usize::from(message.label));
+            *token = label
+                .filter(|_| is_moving(message) && message.lost.is_none())
+                .map(|label| Token::on_ring(message, label, layout.has_tentative_values));
+        }
+    }
+
     fn draw_detailed(&mut self, placed: &[PlacedMessage], context: DrawContext) {
-        if !context.reduced_motion {
-            for PlacedMessage { message, path, .. } in placed {
-                draw_trail(&mut self.picture, message, *path);
-            }
+        let picture = &mut self.picture;
+        for one in placed.iter().filter(|_| !context.reduced_motion) {
+            let color = one
+                .token
+                .as_ref()
+                .map_or(message_color(&one.message), Token::color);
+            draw_trail(picture, &one.message, one.path, color);
         }
         let r = marker_radius(context.layout);
-        for PlacedMessage {
-            message, position, ..
-        } in placed
-        {
-            match message.lost {
-                Some(visibility) => draw_lost(&mut self.picture, *position, visibility.into()),
-                None => draw_marker(&mut self.picture, message, *position, r),
+        for one in placed {
+            let (message, position) = (&one.message, one.position);
+            match (message.lost, &one.token) {
+                (Some(visibility), _) => draw_lost(picture, position, visibility.into()),
+                (None, Some(token)) => {
+                    let unfolded = position.distance(one.path.start) / UNFOLDING_DISTANCE;
+                    token.draw(picture, position, unfolded.min(1.0));
+                }
+                _ if message.background && context.layout.has_tokens => {
+                    picture.draw(Outline::Circle(position, HEARTBEAT_RADIUS), HEARTBEAT_PAINT);
+                }
+                _ => draw_marker(picture, message, position, r),
             }
         }
     }
@@ -236,7 +280,6 @@ impl MessageLayer {
                 let text = render(source, lang);
                 *label = CachedLabel {
                     source: Some(source.clone()),
-                    width: text_width(&text, LABEL_FONT_SIZE) + 8.0,
                     text,
                     write: named_write(source).map(|write| (write, format_command(write, lang))),
                 };
@@ -258,15 +301,11 @@ impl MessageLayer {
         let r = marker_radius(layout);
         let covers_marker = |label: Rect| {
             let mut others = placed.iter().filter(|other| !other.message.background);
-            others.any(|other| label.distance(other.position) < r)
+            others.any(|other| label.overlaps(other.bounds(r).inflate(-1.0)))
         };
         let mut drawn: Vec<(&InFlightMessage, Rect)> = Vec::new();
-        for PlacedMessage {
-            message,
-            path,
-            position,
-        } in placed.iter()
-        {
+        for one in placed.iter() {
+            let (message, marker) = (&one.message, one.bounds(r));
             // A label at a crack would cover the other side.
             let is_minor = layout.block_tree.is_some()
                 || message.background
@@ -277,19 +316,20 @@ impl MessageLayer {
                     && (other.from == message.from || other.to == message.to)
             });
             let label = self.labels.get(usize::from(message.label));
-            let Some(label) = label.filter(|_| is_selected(message) || !is_minor && !is_repeated)
-            else {
+            let is_wanted = is_selected(message) || !is_minor && !is_repeated && one.needs_label();
+            let Some(CachedLabel { text, .. }) = label.filter(|_| is_wanted) else {
                 continue;
             };
             let is_free = |bounds: &Rect| {
                 let text_bounds = bounds.inflate(-LABEL_PADDING);
                 !drawn.iter().any(|(_, other)| other.overlaps(*bounds))
-                    && bounds.distance(*position) <= MAX_LABEL_DISTANCE
+                    && bounds.overlaps(marker.inflate(MAX_LABEL_DISTANCE))
                     && !covers_marker(text_bounds)
                     && !context.foreground.overlaps(text_bounds)
             };
             let ends = [message.from, message.to];
-            let places = layout.message_label_places(ends, *path, *position, label.width);
+            let width = text_width(text, LABEL_FONT_SIZE) + 8.0;
+            let places = layout.message_label_places(ends, one.path, marker, width);
             let Some(bounds) = places.into_iter().find(is_free) else {
                 continue;
             };
@@ -300,13 +340,14 @@ impl MessageLayer {
             let plate = Paint::fill(ColorToken::Background).with_opacity(0.9 * opacity);
             self.picture
                 .draw(Outline::Rect(bounds, bounds.h / 2.0), plate);
-            let style = TextStyle::new(LABEL_FONT_SIZE, Anchor::Middle, message_color(message));
+            let color = one
+                .token
+                .as_ref()
+                .map_or(message_color(message), Token::color);
+            let style = TextStyle::new(LABEL_FONT_SIZE, Anchor::Middle, color);
             let baseline = bounds.center() + point(0.0, 0.36 * LABEL_FONT_SIZE);
-            self.picture.text(
-                baseline,
-                &label.text,
-                style.bold().halo(0.0).with_opacity(opacity),
-            );
+            self.picture
+                .text(baseline, text, style.bold().halo(0.0).with_opacity(opacity));
         }
     }
 }
@@ -388,5 +429,6 @@ fn place_message(
         message,
         path,
         position,
+        token: None,
     })
 }

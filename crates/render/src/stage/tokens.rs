@@ -1,8 +1,12 @@
 //! Draws a message as the thing that it becomes: a value as a pill, and a vote as a numbered chip.
 
 use quorate_core::ids::NodeId;
+use quorate_protocol_api::view_model::MessageKind;
+use quorate_view::InFlightMessage;
 
+use super::markers::message_color;
 use super::marks::{Fill, centered_text};
+use super::messages::CachedLabel;
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::picture::{ColorToken, Paint, Picture};
@@ -47,6 +51,45 @@ impl Token {
         }
     }
 
+    /// Returns the token of a message on a ring. A proposal `is_tentative` if its voters hold the value back.
+    pub(super) fn on_ring(
+        message: &InFlightMessage,
+        label: &CachedLabel,
+        is_tentative: bool,
+    ) -> Token {
+        let sender = message.from.node().filter(|_| message.to.node().is_some());
+        let color = match message.kind {
+            MessageKind::Poll => ColorToken::Accent,
+            _ => message_color(message),
+        };
+        let value = label.write.as_ref().map(|(_, value)| value);
+        match (message.kind, sender, value) {
+            (kind @ (MessageKind::Ack | MessageKind::Rejection), Some(voter), _) => Token::Chip {
+                voter,
+                is_yes: kind == MessageKind::Ack,
+            },
+            (MessageKind::Proposal, _, Some(value)) if is_tentative => {
+                Token::pill(&format!("{value}?"), color)
+            }
+            (MessageKind::Proposal | MessageKind::Request, _, Some(value)) => {
+                Token::pill(value, color)
+            }
+            (_, None, _) => Token::pill(&label.text, color),
+            // The names of a broadcast would cover each other, so one label has it.
+            _ => Token::Dot(color),
+        }
+    }
+
+    pub(super) fn size(&self) -> Point {
+        match self {
+            Token::Pill { text, size, .. } => {
+                point(text_width(text, *size) + 2.0 * PILL_PADDING, PILL_HEIGHT)
+            }
+            Token::Chip { .. } => CHIP_SIZE,
+            Token::Dot(_) => point(DOT_RADIUS, DOT_RADIUS) * 2.0,
+        }
+    }
+
     pub(super) fn color(&self) -> ColorToken {
         match *self {
             Token::Pill { color, .. } | Token::Dot(color) => color,
@@ -69,8 +112,7 @@ impl Token {
         match self {
             Token::Pill { text, size, color } => {
                 let scale = FOLDED_SCALE + (1.0 - FOLDED_SCALE) * unfolded;
-                let width = text_width(text, *size) + 2.0 * PILL_PADDING;
-                let bounds = Rect::from_center(center, scale * width, scale * PILL_HEIGHT);
+                let bounds = Rect::from_center(center, scale * self.size().x, scale * PILL_HEIGHT);
                 picture.draw(Outline::Rect(bounds, bounds.h / 2.0), Paint::fill(*color));
                 let text = centered_text(center, text, scale * size, ColorToken::Background);
                 picture.shapes.push(text);

@@ -13,8 +13,8 @@ use super::bounds::DrawingArea;
 use super::states::Demo;
 use super::{LAPTOP, PHONE, PROJECTOR};
 
-/// How far the text of a label may be from its marker.
-const MAX_DISTANCE: f64 = 40.0;
+/// How far the text of a label may be from the center of its marker, which can be a pill.
+const MAX_DISTANCE: f64 = 60.0;
 
 /// Plays the next 300 ms and returns the labels that were shown. Panics if one meets a node, a
 /// badge, a tag, a chip, a card or a marker.
@@ -32,6 +32,12 @@ fn watch_labels(demo: &mut Demo, area: DrawingArea) -> BTreeSet<String> {
             let (Shape::Text { text, .. }, Some(bounds)) = (shape, shape.text_bounds()) else {
                 continue;
             };
+            seen.insert(text.clone());
+            // The text of a pill or a chip is the message itself, and passes beneath the nodes.
+            let mut positions = frame.moving.positions.iter();
+            if positions.any(|(_, position)| position.distance(bounds.center()) < 2.0) {
+                continue;
+            }
             let bounds = bounds.inflate(-2.0);
             for group in frame.groups.iter().filter(|group| !group.kind.is_ground()) {
                 let meets = match group.shapes.first() {
@@ -55,7 +61,6 @@ fn watch_labels(demo: &mut Demo, area: DrawingArea) -> BTreeSet<String> {
             // The cross of a lost message has a label too, but no position.
             let has_loss = in_flight.iter().any(|message| message.lost.is_some());
             assert!(is_near || has_loss, "“{text}” is far from every message");
-            seen.insert(text.clone());
         }
     }
     seen
@@ -75,9 +80,8 @@ fn every_kind_of_message_in_a_write_is_labeled() {
                     area.size
                 );
             }
-            // Elsewhere, the client's link can be shorter than the label.
-            if nodes == 5 && area.size == LAPTOP.size {
-                assert!(seen.contains("write x = 2"), "{seen:?}");
+            for token in ["x = 2", "x = 2?", "3"] {
+                assert_eq!(seen.contains(token), nodes < 15, "{token}: {seen:?}");
             }
         }
     }
