@@ -238,6 +238,7 @@ fn color(body: &ShapeGroup) -> &'static str {
         ColorToken::SuccessSoft => " (pale green)",
         ColorToken::Accent => " (blue)",
         ColorToken::Vote => " (amber)",
+        ColorToken::Danger => " (solid red)",
         ColorToken::DangerSoft => " (red)",
         _ => "",
     }
