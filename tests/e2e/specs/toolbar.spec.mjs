@@ -26,7 +26,7 @@ const PINNED = ["tool-kill", "play", "panel-open"];
 const matches = (text, pattern) => [...text.matchAll(pattern)].map(([, group]) => group);
 
 /** The thresholds that base.css lists, such as "width <= 600px". */
-const THRESHOLDS = matches(readRepositoryFile("static/styles/base.css"), /^ +((?:width|height) <= \w+)/gm);
+const THRESHOLDS = matches(readRepositoryFile("static/styles/base.css"), /^ +((?:width|height) <= [\w.]+)/gm);
 const widthThresholds = (unit) => matches(THRESHOLDS.join(), new RegExp(`width <= (\\d+)${unit}`, "g")).map(Number);
 
 test("the style sheets and the app use only the listed thresholds", () => {
