@@ -40,9 +40,11 @@ async function finishOnPhone(page, article, run) {
   await waitForStableLayout(page);
 }
 
-test("a phone in landscape says that Flow has no room, and shows the whole status", async ({ page }) => {
+test("a phone in landscape has room for Flow, and a lower window says that it has none", async ({ page }) => {
   await blockWrite(page);
   await page.setViewportSize(LANDSCAPE_PHONE);
+  await expect(page.locator(".flow-collector")).toHaveCount(2);
+  await page.setViewportSize({ ...LANDSCAPE_PHONE, height: 310 });
   await expectText(await toolbarControl(page, "layout-chart"), "no room");
   await expectPressed(page, "layout-ring");
   await press(page, "Escape");

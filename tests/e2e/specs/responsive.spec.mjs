@@ -18,6 +18,7 @@ import {
   press,
   repeat,
   skipToQuestion,
+  toolbarControl,
   waitForStableLayout,
 } from "../support/app.mjs";
 import { LANDSCAPE_PHONE, LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
@@ -195,7 +196,7 @@ test.describe("on a touch screen", () => {
     await tapNode(5);
     await page.getByTestId("partition-confirm").tap();
     await expectPartitions(page, "1 2 3|4 5");
-    await page.getByTestId("heal").tap();
+    await (await toolbarControl(page, "heal")).tap();
     await expectPartitions(page, "1 2 3 4 5");
 
     const devtools = await context.newCDPSession(page);
