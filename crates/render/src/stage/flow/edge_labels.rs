@@ -25,7 +25,6 @@ const MESSAGE_CLEARANCE: f64 = 40.0;
 /// Beside a box, less room than this would leave only the shortest wordings.
 const MIN_ROOM_BESIDE_BOX: f64 = 140.0;
 const SHORT_LABEL_WIDTH: f64 = 66.0;
-const MIN_ROOM_BESIDE_EDGE: f64 = 110.0;
 /// The space between the edge of a vote and a label beside it.
 const CHIP_CLEARANCE: f64 = 26.0;
 
@@ -221,7 +220,7 @@ impl ChartPainter<'_> {
         let edge = self.layout.vote_edge(places, voters[index].node);
         let at = |share: f64| edge.prefix(share * edge.length()).end();
         let beside = Slot::beside(at(0.3), CHIP_CLEARANCE, places.limit(side));
-        let beside = beside.filter(|slot| index == 0 && slot.bounds.w >= MIN_ROOM_BESIDE_EDGE);
+        let beside = beside.filter(|_| index == 0);
         let across = [0.6, 0.45].map(|share| self.slot_across(at(share)));
         beside.into_iter().chain(across).collect()
     }
