@@ -328,6 +328,9 @@ impl<'a> ChartBuilder<'a> {
 
     fn rounds_or_term(&self, shown: &ShownTally, traffic: &VoteTraffic) -> Wordings {
         let mut wordings = text::rounds(&shown.tally, &traffic.earlier_rounds, &self.flow.steps);
+        if wordings.is_empty() && traffic.is_second_attempt {
+            wordings.push(msg!("flow.new_attempt"));
+        }
         let term = shown.tally.subject.term();
         let has_term = term > 0 && self.cluster.shows(Layer::Terms);
         wordings

@@ -79,8 +79,8 @@ pub struct Voter {
     pub ask: Option<Passage>,
     /// The edge to the count.
     pub vote: Option<Vote>,
-    /// That edge has carried a yes, or may still do so.
-    pub may_agree: bool,
+    /// The node has sent a yes on that edge.
+    pub has_agreed: bool,
     /// The words beside that edge.
     pub vote_label: Wordings,
     pub tone: Tone,

@@ -54,7 +54,7 @@ impl ChartBuilder<'_> {
         steps
     }
 
-    /// Recovery is lit by a repair until the next request, by a failover and by a retry.
+    /// Recovery is lit by a repair, a failover or a retry, until the count has succeeded.
     fn recovery_state(&self) -> StepState {
         let is_repaired = self.scene().condition.is_some_and(|condition| {
             let is_older = |request: &Request| request.state.invoke_step < condition.cause.step;
@@ -65,16 +65,18 @@ impl ChartBuilder<'_> {
                 })
                 && self.request().is_none_or(is_older)
         });
-        if is_repaired
-            || self
-                .attempt
-                .as_ref()
-                .is_some_and(|attempt| attempt.is_recovery)
-        {
+        let is_recovering = self.attempt.as_ref().is_some_and(|attempt| {
+            let has_succeeded = attempt
+                .tally()
+                .is_some_and(|it| it.tally.outcome.is_success());
+            (is_repaired || attempt.is_recovery) && !has_succeeded
+        });
+        if is_recovering {
             StepState::Active
-        } else if self
-            .vote()
-            .is_some_and(|(shown, traffic)| has_recovered(shown, traffic))
+        } else if is_repaired
+            || self
+                .vote()
+                .is_some_and(|(shown, traffic)| has_recovered(shown, traffic))
         {
             StepState::Done
         } else {

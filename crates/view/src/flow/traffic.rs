@@ -6,7 +6,7 @@ use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Response;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome, VoteKind};
 use quorate_protocol_api::view_model::{Counting, MessageKind, TallyView};
 use quorate_protocol_api::{MessageBody, Protocol as _};
 use quorate_run::record::{RecordedMessage, TallyRecord};
@@ -33,6 +33,8 @@ pub(super) struct VoteTraffic {
     pub started_at: Micros,
     /// The successful tallies that came before this one for the same request, oldest first.
     pub earlier_rounds: Vec<Tally>,
+    /// An earlier attempt for the same request was rejected.
+    pub is_second_attempt: bool,
     /// The label of the message that asks for votes.
     pub question: Option<LocalizedMsg>,
     /// The label of the message that the collector sent on reaching its quorum.
@@ -122,6 +124,9 @@ impl VoteTraffic {
                 }
             } else if leads_to(earlier, self.earlier_rounds.first().unwrap_or(tally)) {
                 self.earlier_rounds.insert(0, earlier.clone());
+            } else if earlier.outcome == TallyOutcome::Rejected {
+                self.is_second_attempt |=
+                    tally.request.is_some() && earlier.request == tally.request;
             }
         }
     }

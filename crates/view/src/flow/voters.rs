@@ -22,7 +22,7 @@ impl ChartBuilder<'_> {
             node: node.id,
             ask: None,
             vote: None,
-            may_agree: false,
+            has_agreed: false,
             vote_label: Vec::new(),
             tone: node_tone(node, self.tally()),
             remark: Vec::new(),
@@ -91,7 +91,7 @@ impl ChartBuilder<'_> {
             node: id,
             ask: Some(ask),
             vote: tally.voters.contains(id).then_some(vote),
-            may_agree: id != tally.collector && may_agree(node, vote, exchange),
+            has_agreed: id != tally.collector && (vote == Vote::Yes || exchange.is_yes()),
             vote_label: self.vote_label(node, tally, vote),
             tone: node_tone(node, Some(shown)),
             remark: if has_voted {
@@ -183,15 +183,6 @@ fn vote_of(node: NodeId, tally: &Tally, exchange: Exchange) -> Vote {
         Passage::Delivered if exchange.answer_kind == Some(MessageKind::Rejection) => Vote::No,
         Passage::Lost => Vote::Lost,
         _ => Vote::Missing,
-    }
-}
-
-fn may_agree(node: &NodeDetail, vote: Vote, exchange: Exchange) -> bool {
-    match vote {
-        Vote::Yes | Vote::Late => true,
-        Vote::No | Vote::Lost => false,
-        _ if exchange.answer_kind.is_some() => exchange.is_yes(),
-        _ => node.status != NodeStatus::Down && exchange.ask != Passage::Lost,
     }
 }
 

@@ -120,8 +120,12 @@ impl ChartPainter<'_> {
         if self.nodes.cluster.shows(Layer::MessageNames) {
             let ink = ColorToken::Foreground;
             labels.add(&self.ask_texts(), &self.ask_slots(side), LABEL_SIZE, ink);
-            let slots = self.answer_slots(side);
-            labels.add(&self.answer_texts(), &slots, LABEL_SIZE, ink);
+            let texts = self.answer_texts();
+            let width = texts
+                .first()
+                .map_or(0.0, |it| text_width(it, MIN_FONT_SIZE));
+            let slots = self.answer_slots(side, width);
+            labels.add(&texts, &slots, LABEL_SIZE, ink);
         }
         if chart.count.is_one_of_many {
             let texts = self.texts(&[
@@ -203,9 +207,9 @@ impl ChartPainter<'_> {
         self.slots(beside_box, side, span)
     }
 
-    /// Returns the places at the outermost edge toward `side` that can carry a yes. At any other
-    /// edge, the label would claim a vote that was never cast.
-    fn answer_slots(&self, side: f64) -> Vec<Slot> {
+    /// Returns the places at the outermost edge toward `side` on which a yes was sent. At any other
+    /// edge, the label would claim a vote that was never cast. It needs `width` to stand beside the edge.
+    fn answer_slots(&self, side: f64, width: f64) -> Vec<Slot> {
         let places = self.places;
         if places.frame.is_some() {
             return self.vote_slots(side);
@@ -214,13 +218,13 @@ impl ChartPainter<'_> {
         if side > 0.0 {
             voters.reverse();
         }
-        let Some(index) = voters.iter().position(|voter| voter.may_agree) else {
+        let Some(index) = voters.iter().position(|voter| voter.has_agreed) else {
             return Vec::new();
         };
         let edge = self.layout.vote_edge(places, voters[index].node);
         let at = |share: f64| edge.prefix(share * edge.length()).end();
         let beside = Slot::beside(at(0.3), CHIP_CLEARANCE, places.limit(side));
-        let beside = beside.filter(|_| index == 0);
+        let beside = beside.filter(|slot| index == 0 && slot.bounds.w >= width);
         let across = [0.6, 0.45].map(|share| self.slot_across(at(share)));
         beside.into_iter().chain(across).collect()
     }

@@ -33,8 +33,9 @@ const PLAIN_MARKER_RADIUS: f64 = 3.6;
 /// The distance from the end of its edge at which a message waits for a paused node.
 const QUEUE_DISTANCE: f64 = 20.0;
 /// The share of its time in which a vote goes from the end of its edge to its seat.
-const SEATING_SHARE: f64 = 0.2;
-const MAX_SEATING_LIFT: f64 = 64.0;
+const SEATING_SHARE: f64 = 0.08;
+const MAX_SEATING_LIFT: f64 = 16.0;
+const HOVER_HEIGHT: f64 = 20.0;
 const MAX_PILL_WIDTH: f64 = 150.0;
 
 /// The part that a message plays in a chart.
@@ -123,8 +124,10 @@ fn has_room_for_trails(chart: &ChartLayout) -> bool {
     chart.frame.is_none() && has_labels_beside_boxes(chart)
 }
 
-/// Returns the way from the end of an edge to a seat. It leads over the seats in between.
+/// Returns the way from the end of an edge to a seat. It leads over the seats in between, and ends just
+/// above its own, since a vote that sits there has been counted.
 fn way_to_seat(start: Point, seat: Point) -> QuadBezier {
+    let seat = seat - point(0.0, HOVER_HEIGHT);
     let lift = (0.6 * (seat.x - start.x).abs()).min(MAX_SEATING_LIFT);
     QuadBezier {
         start,
@@ -247,7 +250,14 @@ impl<'a> Router<'a> {
             };
             Some((self.layout.vote_edge(chart, from), part))
         } else if to == collector {
-            Some((self.layout.ask_edge(chart, from).reversed(), Part::Other))
+            // A rival's question would be taken for the collector's own.
+            let is_question = matches!(message.kind, MessageKind::Poll | MessageKind::Proposal);
+            let part = if is_question {
+                Part::Incidental
+            } else {
+                Part::Other
+            };
+            Some((self.layout.ask_edge(chart, from).reversed(), part))
         } else if from != collector {
             None
         } else if chart.nodes.contains(to) {
