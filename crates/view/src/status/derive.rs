@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Key};
+use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Subject;
@@ -18,7 +18,7 @@ use crate::cluster::RECENT_REQUESTS;
 use crate::shards::KeyReach;
 use crate::spotlight::{
     Caveat, RequestAccount, RequestProgress, Scene, Severity, ShownTally, SideAvailability,
-    TallyVerdict, Topic,
+    TallyVerdict, Topic, response_step,
 };
 
 pub(super) const MAX_LINES: usize = 2;
@@ -250,7 +250,7 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
         .chain(lines.iter().find_map(|line| simplification(run, line)))
         .chain(lines.iter().find_map(|line| no_election_yet(run, line)))
         .chain(unlearned_choice(run))
-        .chain(committed_anyway(run, lines))
+        .chain(unreported_outcome(run, lines))
         .chain(earlier_slot(run).filter(|_| cluster.load.is_none()))
         .chain(replies.map(Remark::Replies))
         .chain(dissent.map(Remark::Dissent))
@@ -301,16 +301,32 @@ fn unlearned_choice(run: &Run) -> Option<Remark> {
     })
 }
 
-/// Explains a client's "ok" beside lines that all report the lack of a quorum.
-fn committed_anyway(run: &Run, lines: &[StatusLine]) -> Option<Remark> {
-    let lacks_quorum = |line: &StatusLine| match line {
-        StatusLine::Condition(it) => it.availability == SideAvailability::NoQuorum,
-        line => *line == StatusLine::NoQuorumAnywhere,
+/// Returns the outcome of a write that the last fault or repair has interrupted, if the lines only
+/// describe the cluster and so suggest another.
+fn unreported_outcome(run: &Run, lines: &[StatusLine]) -> Option<Remark> {
+    let availability = |line: &StatusLine| match line {
+        StatusLine::Condition(condition) => Some(condition.availability),
+        StatusLine::NoQuorumAnywhere => Some(SideAvailability::NoQuorum),
+        _ => None,
     };
+    let sides: Vec<_> = lines.iter().map(availability).collect::<Option<_>>()?;
     let request = run.requests().next_back()?;
-    let write = request.fate.filter(|it| it.fate == WriteFate::Committed)?;
-    let is_later = write.commit_step? > run.cursor().faults.last_change?.step + 1;
-    (is_later && lines.iter().all(lacks_quorum)).then_some(Remark::CommittedAnyway(request.command))
+    let write = request.fate?;
+    let fault_step = run.cursor().faults.last_change?.step;
+    let was_open = response_step(run, &request).is_none_or(|step| step > fault_step)
+        || write.since_step > fault_step + 1;
+    let is_told = matches!(request.answered, Some((_, Response::Failed)));
+    match write.fate {
+        _ if !was_open || run.doubt_about(&request).is_some() => None,
+        WriteFate::Committed if sides.iter().all(|it| *it == SideAvailability::NoQuorum) => {
+            Some(Remark::CommittedAnyway(request.command))
+        }
+        WriteFate::Discarded if !is_told => Some(Remark::DiscardedUnnoticed {
+            client: request.id.client,
+            write: request.command,
+        }),
+        _ => None,
+    }
 }
 
 /// Explains a write that seems lost, because it has committed after the write that replaces it.

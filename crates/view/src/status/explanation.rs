@@ -30,6 +30,8 @@ pub(super) enum Explanation {
     ClientCutOff { client: ClientId, node: NodeId },
     /// The client waits for a node that is paused.
     RecipientPaused { client: ClientId, node: NodeId },
+    /// The client has given up on a value that is already chosen, so its outcome is not open.
+    GaveUpOnChosen(ClientId),
     /// A promise has reported `value`, which the proposer must prefer to that of the request.
     Adopted { proposer: NodeId, value: Command },
     /// The quorum of this tally includes `nodes`, which crashed before it was complete.
@@ -75,13 +77,13 @@ impl Explanation {
             RequestProgress::Waiting { node: None } => {
                 cut_client_link(run, cluster, request).or_else(|| adopted_value(run, request))
             }
-            RequestProgress::Blocked(obstacle) => short_count(obstacle.as_ref())
-                .and_then(|view| stopped_collector(run, view))
-                .or_else(|| cut_client_link(run, cluster, request))
-                .or_else(|| paused_recipient(cluster, request).filter(|_| obstacle.is_none())),
-            RequestProgress::TimedOut { obstacle, .. } => {
-                stopped_collector(run, short_count(obstacle.as_ref())?)
+            RequestProgress::Blocked(obstacle) => {
+                interrupted_count(run, request, obstacle.as_ref())
+                    .or_else(|| cut_client_link(run, cluster, request))
+                    .or_else(|| paused_recipient(cluster, request).filter(|_| obstacle.is_none()))
             }
+            RequestProgress::TimedOut { obstacle, .. } => chosen_value(run, request)
+                .or_else(|| interrupted_count(run, request, obstacle.as_ref())),
             RequestProgress::Discarded { .. } => adopted_value(run, request),
             RequestProgress::Committed(Commit::Quorum(view)) => {
                 cut_client_link(run, cluster, request).or_else(|| voters_down(run, view))
@@ -105,6 +107,9 @@ impl Explanation {
             Explanation::RecipientPaused { client, node } => {
                 msg!("status.recipient_paused", client = client, node = node)
             }
+            Explanation::GaveUpOnChosen(client) => {
+                msg!("status.gave_up_on", client = client, request = request)
+            }
             Explanation::Adopted { proposer, value } => msg!(
                 "status.adopted",
                 node = proposer,
@@ -121,11 +126,22 @@ impl Explanation {
     }
 }
 
-fn short_count(obstacle: Option<&Obstacle>) -> Option<&TallyView> {
+fn interrupted_count(
+    run: &Run,
+    request: &RequestState,
+    obstacle: Option<&Obstacle>,
+) -> Option<Explanation> {
     match obstacle? {
-        Obstacle::TooFewVotes(view) => Some(view),
+        Obstacle::TooFewVotes(view) => stopped_collector(run, view),
+        // The request has reached a leader if one has counted for it.
+        Obstacle::NoLeader => stopped_collector(run, &run.tally_for(request.id)?),
         _ => None,
     }
+}
+
+fn chosen_value(run: &Run, request: &RequestState) -> Option<Explanation> {
+    let (_, value) = run.cursor().monitor.unlearned_choice()?;
+    (value.request == Some(request.id)).then_some(Explanation::GaveUpOnChosen(request.id.client))
 }
 
 fn stopped_collector(run: &Run, view: &TallyView) -> Option<Explanation> {

@@ -31,7 +31,8 @@ pub(super) enum FaultKind {
         to: Endpoint,
         is_mutual: bool,
     },
-    LinksCut,
+    /// This many links are cut in all.
+    LinksCut(u32),
     LinksHealed {
         is_whole: bool,
     },
@@ -70,17 +71,36 @@ impl LastFault {
 impl FaultKind {
     fn of_links(effect: &FaultEffect, cluster: &ClusterView) -> FaultKind {
         let cuts = &effect.after.cut_links;
+        let is_split = cluster.components.len() > 1;
+        let separates = |a: Endpoint, b: Endpoint| {
+            let side = |end: Endpoint| {
+                let node = end.node()?;
+                cluster
+                    .components
+                    .iter()
+                    .position(|side| side.contains(node))
+            };
+            side(a).zip(side(b)).is_some_and(|(a, b)| a != b)
+        };
+        let links = cluster
+            .faults
+            .iter()
+            .filter(|link| link.cut && (link.from < link.to || !cuts.contains(link.to, link.from)));
+        let count = links.count() as u32;
         match effect.action {
             _ if cuts.len() < effect.before.cut_links.len() => FaultKind::LinksHealed {
                 is_whole: cuts.is_empty(),
             },
-            Action::Cut { from, to, .. } => FaultKind::LinkCut {
-                from,
-                to,
-                is_mutual: cuts.contains(to, from),
-            },
-            _ if cluster.components.len() > 1 => FaultKind::Split,
-            _ => FaultKind::LinksCut,
+            // One link of several would pass for the cause of all that follows.
+            Action::Cut { from, to, .. } if !separates(from, to) && (is_split || count == 1) => {
+                FaultKind::LinkCut {
+                    from,
+                    to,
+                    is_mutual: cuts.contains(to, from),
+                }
+            }
+            _ if is_split => FaultKind::Split,
+            _ => FaultKind::LinksCut(count),
         }
     }
 
@@ -104,7 +124,7 @@ impl FaultKind {
                     msg!("sentence.link_cut.one_way", from = from, to = to)
                 }
             }
-            FaultKind::LinksCut => msg!("sentence.links_cut"),
+            FaultKind::LinksCut(count) => msg!("sentence.links_cut", count = count),
             FaultKind::LinksHealed { is_whole: true } => msg!("sentence.all_healed"),
             FaultKind::LinksHealed { is_whole: false } => msg!("sentence.some_healed"),
         }

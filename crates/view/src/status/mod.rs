@@ -26,7 +26,7 @@ pub use last_event::LastEvent;
 use last_fault::LastFault;
 pub use liars::ToldLies;
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId};
@@ -156,8 +156,13 @@ pub enum Remark {
         write: Command,
         latest: Command,
     },
-    /// This write has committed after the fault that has left no quorum.
+    /// This write has committed, although a fault has left no quorum before its client had the answer.
     CommittedAnyway(Command),
+    /// This write can no longer take effect, and its client has not been told so.
+    DiscardedUnnoticed {
+        client: ClientId,
+        write: Command,
+    },
     Replies(DifferentReplies),
     InDoubt(Doubt),
     Dissent(Dissent),

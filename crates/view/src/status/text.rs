@@ -112,6 +112,11 @@ impl Remark {
             Remark::CommittedAnyway(write) => {
                 msg!("status.committed_anyway", request = request_name(write))
             }
+            Remark::DiscardedUnnoticed { client, write } => msg!(
+                "status.discarded_unnoticed",
+                request = request_name(write),
+                client = client
+            ),
             Remark::Replies(ref replies) => replies.describe(),
             Remark::InDoubt(ref doubt) => describe_doubt(doubt),
             Remark::Dissent(dissent) => describe_dissent(dissent),
