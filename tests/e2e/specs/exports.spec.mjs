@@ -109,7 +109,7 @@ test.describe("the copied flowchart", () => {
       // Each side also has a hexagon.
       await expect(viewer.locator(".node polygon")).toHaveCount(nodes + 2);
       for (const label of labels) await expect(viewer.locator("svg")).toContainText(label);
-      await expect(viewer.locator(".node", { hasText: result }).locator("rect").first()).toHaveCSS(
+      await expect(viewer.locator(".node", { hasText: result }).locator("polygon")).toHaveCSS(
         "fill",
         "rgb(8, 112, 79)",
       );
