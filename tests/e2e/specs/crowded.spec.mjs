@@ -46,7 +46,7 @@ test("a phone in landscape has room for Flow, and a lower window says that it ha
   await expect(page.locator(".flow-collector")).toHaveCount(2);
   await page.setViewportSize({ ...LANDSCAPE_PHONE, height: 310 });
   await expectText(await toolbarControl(page, "layout-chart"), "no room");
-  await expectPressed(page, "layout-ring");
+  await expectPressed(page.getByTestId("tools-menu"), "layout-ring");
   await press(page, "Escape");
   expect(await findObscuredContent(page)).toEqual([]);
   await page.setViewportSize(LAPTOP);
@@ -80,8 +80,12 @@ test("the protocol's whole name shows beside three sizes and a warning", SOAK, a
 test("compared runs on a phone keep their text on the stage, under plain headings", SOAK, async ({ page }) => {
   await finishOnPhone(page, 1, "backup-takes-over-2");
   for (const stage of await page.getByTestId("stage").all()) {
-    const [outer, inner] = [await stage.boundingBox(), await stage.getByTestId("tally").boundingBox()];
-    expect(inner.y + inner.height).toBeLessThanOrEqual(outer.y + outer.height);
+    const [outer, tallies] = [await stage.boundingBox(), await stage.getByTestId("tally").all()];
+    expect(tallies).not.toHaveLength(0);
+    for (const tally of tallies) {
+      const inner = await tally.boundingBox();
+      expect(inner.y + inner.height).toBeLessThanOrEqual(outer.y + outer.height);
+    }
   }
   await expect(page.getByTestId("side")).toHaveText(["Coordinator · Majority vote", "Leaderless · Majority vote"]);
 });

@@ -246,7 +246,7 @@ test("clicker keys are forwarded to the host, which steps from caption to captio
   await host.send({ command: "toStart" });
   await expect(frame.getByText("Five are there.")).toBeVisible();
 
-  await frame.getByTestId("status-headline").click();
+  await frame.getByTestId("status-body").click();
   await press(page, "PageDown");
   await host.receive("key", ({ key }) => key === "PageDown");
   await expectRun(frame, { at: 0 });
@@ -308,7 +308,7 @@ for (const viewport of [
       await page.setViewportSize(viewport);
       await openApp(page, "?embed");
       await page.getByTestId("play").click();
-      for (const testId of ["play", "node-1", "node-3", "node-4", "client-A", "status-headline", "embed-open"]) {
+      for (const testId of ["play", "node-1", "node-3", "node-4", "client-A", "status-body", "embed-open"]) {
         const { x, y, width, height } = await page.getByTestId(testId).boundingBox();
         expect(Math.min(x, y), `top left corner of ${testId}`).toBeGreaterThanOrEqual(0);
         expect(x + width, `right edge of ${testId}`).toBeLessThanOrEqual(viewport.width + 1);

@@ -10,6 +10,7 @@ import {
   nodeCenter,
   openApp,
   openScenario,
+  openTab,
   press,
   setMaxSpeed,
   tabTo,
@@ -82,7 +83,7 @@ test("the row of requests shows the other of two overlapping writes", async ({ p
   });
   await openFlow(page, [write(0, 1, 2), write(60_000, 5, 3)]);
   await setMaxSpeed(page);
-  await page.getByTestId("panel-open").click();
+  await openTab(page, "sequence");
   const chip = page.getByTestId("request").first();
   await expect(page.getByTestId("tally")).toContainText("x = 3 is committed");
   await expect(chip).toContainText("A: x = 2 committed");

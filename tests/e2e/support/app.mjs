@@ -167,7 +167,7 @@ export async function submitField(page, testId, value) {
   await page.getByTestId(testId).press("Enter");
 }
 
-/** Returns the center of a node in viewport coordinates, once it has stopped sliding. */
+/** Returns the center of a node in viewport coordinates, once the stage has faded to its current sides. */
 export async function nodeCenter(page, node) {
   await expect(page.locator(".stage[data-fading]")).toHaveCount(0);
   const box = await page.getByTestId(`node-${node}`).locator(".ring").boundingBox();
@@ -369,7 +369,7 @@ export const expectSearchStatus = (page, status) => expectVisibleWith(page, "sea
 
 export const expectView = (page, view) => expectVisibleWith(page, "run", "data-view", view);
 
-export const expectPressed = (page, testId) => expectVisibleWith(page, testId, "aria-pressed", "true");
+export const expectPressed = (scope, testId) => expectVisibleWith(scope, testId, "aria-pressed", "true");
 
 export const expectCurrentBranch = (page, branch) => expectVisibleWith(page, "run", "data-branch", branch);
 
