@@ -20,8 +20,8 @@ const STANDARD = { width: 1200, height: 700 };
 const SHORT = { width: 1200, height: 540 };
 /** The time for the stage to respond to a click. */
 const CLICK_MS = 200;
-/** The time for the messages of a request to come to rest. */
-const SETTLE_MS = 2000;
+/** The time for the dwell on a decision to end, and for the messages that follow it to come to rest. */
+const SETTLE_MS = 4000;
 
 /** Clicks controls in a sandbox whose clock is stopped. */
 async function click(page, ...testIds) {
