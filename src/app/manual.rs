@@ -8,9 +8,11 @@ use super::App;
 use crate::waiting_list::waiting_list;
 
 impl App {
-    /// Returns `false` in a lesson and in an embedded page, which have no tools.
+    /// Returns `false` in a lesson and in an embedded page, which have no tools, and on a slide that was
+    /// prepared in manual mode.
     pub(super) fn offers_manual_mode(&self) -> bool {
-        self.session.view() != View::Guided && self.parent.is_none()
+        let chrome = &self.session.active_run().constraints().chrome;
+        self.session.view() != View::Guided && self.parent.is_none() && !chrome.hides_manual_mode
     }
 
     /// Returns what waits for the user, if manual mode is offered and on.

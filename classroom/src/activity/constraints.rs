@@ -154,6 +154,9 @@ impl Scene<'_> {
             panel,
             covers_stage: self.intersection.is_some() || self.text_slide().is_some(),
             hides_client_buttons: practice.and_then(Practice::round).is_some(),
+            hides_manual_mode: self.staging().is_some()
+                && self.active.run().is_manual()
+                && !self.active.is_modified(),
             offers_choices: open_turn.is_some() || self.option_count() > 0,
             played_node: practice.and_then(Practice::node),
             incoming_message: open_turn.map(|turn| MessageId(turn.question().message_id)),

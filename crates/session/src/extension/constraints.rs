@@ -72,6 +72,8 @@ pub struct Chrome {
     pub section: Option<&'static str>,
     /// The clients have no Write and Read buttons.
     pub hides_client_buttons: bool,
+    /// The run is played as it was prepared, so manual mode offers nothing to deliver or fire.
+    pub hides_manual_mode: bool,
     /// The audience is choosing among answers.
     pub offers_choices: bool,
     /// The node that is marked as the user.
