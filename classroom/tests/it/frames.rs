@@ -11,7 +11,7 @@ use quorate_classroom::lecture::built_in::{self, BuiltInLecture};
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::step::CardContent;
 use quorate_classroom::lesson::{self, Lesson, LessonStep};
-use quorate_core::i18n::{Lang, format_duration};
+use quorate_core::i18n::{Lang, format_duration, render};
 use quorate_session::{PresentIntent, Session};
 use quorate_session_harness::screen::ScreenReader;
 use quorate_test_support::{list_repo_dir, par_map};
@@ -150,5 +150,27 @@ fn lectures_match_their_transcripts() {
             id => format!("lecture-{id}"),
         };
         expect_file![transcript_path(&name)].assert_eq(&transcript);
+    }
+}
+
+/// A program's own words are English, unless it translates them.
+#[test]
+fn programs_of_lessons_show_no_english_on_the_chinese_stage() {
+    let is_word = |word: &str| word.len() > 1 && word != "ms";
+    for lesson in lesson::all() {
+        let steps = (1..).zip(&lesson.steps);
+        for (number, _) in steps.filter(|(_, step)| step.scenario.protocol == "python") {
+            let mut user =
+                open_with_query(&[("lesson", &lesson.id), ("step", &number.to_string())]);
+            visit_step(&mut user, |session, _| {
+                for node in &session.active_run().panels().cluster.nodes {
+                    for label in [&node.view.role].into_iter().chain(&node.view.caption) {
+                        let text = render(label, Lang::Zh);
+                        let mut words = text.split(|c: char| !c.is_ascii_alphabetic());
+                        assert!(!words.any(is_word), "{}/{number}: {text}", lesson.id);
+                    }
+                }
+            });
+        }
     }
 }
