@@ -84,3 +84,22 @@ fn unanswered_call_is_not_shown_with_the_replies_to_an_earlier_one() {
         "Node 1 got 0 of 2 replies"
     );
 }
+
+#[test]
+fn longest_phrase_is_translated_and_the_rest_is_kept() {
+    let program = "\
+class Node:
+    def start(self):
+        self.role = '2 committed, é commit'
+# zh: commit = 提交
+# zh: committed = 已提交
+# zh: = 无
+";
+    let mut scenario = scenario_with("python", &[("program", program)]);
+    scenario.schedule.clear();
+    let mut run = open_scenario(&scenario);
+    run.advance_to(millis(100));
+    let role = &cluster_view(&run).nodes[0].view.role;
+    assert_eq!(render(role, Lang::Zh), "2 已提交, é 提交");
+    assert_eq!(render(role, Lang::En), "2 committed, é commit");
+}

@@ -47,18 +47,3 @@ impl Glossary {
         msg!("editor.value", value = LocalizedString { en, zh })
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use quorate_core::i18n::{Lang, render};
-
-    use super::*;
-
-    #[test]
-    fn longest_phrase_is_translated_and_the_rest_is_kept() {
-        let glossary = Glossary::read("# zh: commit = 提交\n# zh: committed = 已提交\n# zh: = 无");
-        let label = glossary.translate("2 committed, é commit");
-        assert_eq!(render(&label, Lang::Zh), "2 已提交, é 提交");
-        assert_eq!(render(&label, Lang::En), "2 committed, é commit");
-    }
-}
