@@ -66,7 +66,7 @@ async fn follow_suggestion(text: &str, button: &str, nodes: &[u8]) {
 
 #[wasm_bindgen_test]
 async fn suggestions_lead_from_the_first_write_to_the_lessons() {
-    let _page = Page::open("").await;
+    let _page = Page::open("./").await;
     find("stage .flow-collector").await;
     expect_tallies(&["x = 1 is committed"]).await;
     set_max_speed().await;

@@ -23,7 +23,7 @@ pub async fn wait_for<T>(description: &str, find: impl Fn() -> Option<T>) -> T {
             return found;
         }
     }
-    let status = texts("status-line");
+    let status = [texts("status-line"), texts("notice")].concat();
     panic!("timed out waiting for {description}; the status is {status:?}");
 }
 

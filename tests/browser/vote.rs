@@ -8,7 +8,7 @@ use crate::page::Page;
 
 /// Opens the first screen, and waits for the write x = 1 that plays by itself.
 async fn open() -> Page {
-    let page = Page::open("").await;
+    let page = Page::open("./").await;
     find_text("client-A", "ok").await;
     page
 }
