@@ -91,11 +91,11 @@ async fn legend_follows_the_layout_and_opens_from_help() {
     let _page = open("raft").await;
     click("legend").await;
     find_text("legend-dialog", "until it starts an election").await;
-    assert!(!texts("legend-dialog").concat().contains("An entry that"));
+    assert!(!texts("legend-dialog").concat().contains("its commit index"));
     click("legend-dialog .dialog-head button").await;
     click("layout-logs").await;
     click("menu").await;
     click("help").await;
     click("help-legend").await;
-    find_text("legend-dialog", "An entry that").await;
+    find_text("legend-dialog", "its commit index").await;
 }
