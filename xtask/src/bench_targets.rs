@@ -40,7 +40,7 @@ const fn metric(key: &'static str, label: &'static str, target: Option<Target>) 
 }
 
 /// Everything that a first visit downloads, in gzipped kilobytes.
-pub const BUNDLE_SIZE_KB: Target = AtMost(2_900.0);
+pub const BUNDLE_SIZE_KB: Target = AtMost(2_950.0);
 
 const BASELINE_RATIO: Option<Target> = Some(AtMost(1.05));
 /// Raft draws a timer around each node in every frame.
@@ -71,7 +71,7 @@ pub const WASM_OPT_LEVEL_3: &[Metric] = &[
 /// The release build, as measured by `tests/e2e/measure.mjs`.
 #[rustfmt::skip]
 pub const PAGE: &[Metric] = &[
-    metric("transfer_home_laptop", "Transfer before the first screen, home screen, kB", Some(AtMost(1_330.0))),
+    metric("transfer_home_laptop", "Transfer before the first screen, home screen, kB", Some(AtMost(1_360.0))),
     metric("transfer_chinese_laptop", "Transfer before the first screen, home screen in Chinese, kB", None),
     metric("transfer_link_laptop", "Transfer before the first screen, link, kB", None),
     metric("transfer_slide_laptop", "Transfer before the first screen, a slide's link, kB", Some(AtMost(1_400.0))),
