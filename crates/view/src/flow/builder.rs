@@ -138,6 +138,14 @@ impl<'a> ChartBuilder<'a> {
         self.node(node).view.kind == RoleKind::Leader
     }
 
+    /// Returns whether a node takes itself for the leader, although its side has one of a later term.
+    pub(super) fn is_stale_leader(&self, node: NodeId) -> bool {
+        let scene = self.cluster.spotlight.scenes.get(self.side);
+        let leader = scene.and_then(|scene| scene.condition?.leader);
+        let term = |node| &self.node(node).labels.term;
+        self.leads(node) && leader.is_some_and(|leader| term(leader) != term(node))
+    }
+
     fn request_edges(&self, request: &Request) -> RequestEdges {
         let traffic = request.traffic;
         let command = request.state.command.to_spelled_out_arg();

@@ -18,6 +18,15 @@ use crate::{LossReason, NodeDetail, Standing};
 
 impl ChartBuilder<'_> {
     pub(super) fn voter(&self, node: &NodeDetail) -> Voter {
+        let mut voter = self.voter_in_attempt(node);
+        if self.is_stale_leader(node.id) && node.status == NodeStatus::Up {
+            let role = self.cluster.leader_name;
+            voter.remark.insert(0, msg!("flow.role.stale", role = role));
+        }
+        voter
+    }
+
+    fn voter_in_attempt(&self, node: &NodeDetail) -> Voter {
         let without_edges = Voter {
             node: node.id,
             ask: None,
