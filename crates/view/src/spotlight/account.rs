@@ -26,7 +26,7 @@ pub struct RequestAccount {
     /// Present if neither its client nor the nodes on its side know the outcome of a write. The
     /// screen then does not tell it either.
     pub doubt: Option<Doubt>,
-    /// It will be blocked, but the stage has yet to show that, so its liveness does not say so.
+    /// It will be blocked or discarded, but the stage has yet to show that, so this account does not say so.
     pub is_outcome_withheld: bool,
     /// Its most advanced attempt.
     pub(super) tally: Option<TallyView>,
@@ -62,6 +62,17 @@ impl RequestAccount {
         account.is_outcome_withheld = is_outcome_withheld;
         let is_reply_awaited = !state.command.is_write()
             && account.progress == RequestProgress::Waiting { node: None };
+        // A deposed leader's write is doomed at once, but the stage still shows its votes arriving.
+        let open_count = account
+            .tally
+            .as_ref()
+            .filter(|it| it.tally.outcome.is_open());
+        if let (RequestProgress::Discarded { .. }, Some(view)) = (&account.progress, open_count)
+            && first_round::is_under_way(run, &state, Some(view))
+        {
+            account.progress = RequestProgress::Voting(view.clone());
+            account.is_outcome_withheld = true;
+        }
         // At the event that completes a phase, the stage has not turned to the next one yet. The count of a
         // read stays until the reply arrives.
         if let (RequestProgress::Sent | RequestProgress::Waiting { .. }, Some(view)) =

@@ -1,6 +1,6 @@
 //! Words the clauses of the sentence. A line that is short enough keeps the words of the full status.
 
-use quorate_core::ids::ClientId;
+use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
@@ -38,7 +38,7 @@ pub(super) fn describe_clause(
                 shorten(progress, *command, is_shared).or(Some(body)),
             ),
         },
-        StatusLine::Vote(view) => (None, Some(describe_vote(view, None, vocabulary))),
+        StatusLine::Vote(view) => (None, Some(describe_internal_vote(view, vocabulary))),
         StatusLine::Elected { election, .. } => {
             let body = msg!(
                 "sentence.elected.body",
@@ -78,6 +78,20 @@ fn describe_step(
         RequestProgress::Voting(view) => describe_vote(view, Some(command), vocabulary),
         _ => return None,
     })
+}
+
+/// A candidate that cannot win may stand beside a working leader, so its chances must be stated.
+fn describe_internal_vote(view: &TallyView, vocabulary: &Vocabulary) -> LocalizedMsg {
+    let (tally, need) = (&view.tally, describe_vote(view, None, vocabulary));
+    if view.is_reachable() || !tally.subject.is_election() || !tally.refusers().is_empty() {
+        return need;
+    }
+    let shortage = msg!(
+        "sentence.side.partly_connected",
+        nodes = NodeSet::EMPTY.with(tally.collector),
+        quorum = quorum_name(tally.needs_majority())
+    );
+    msg!("status.sentences", first = need, second = shortage)
 }
 
 /// Says what a collector is waiting for. The stage has the running count.
@@ -231,7 +245,10 @@ pub(super) fn describe_sides(conditions: &[&Condition], vocabulary: &Vocabulary)
         }
         [a, b] if lacks_quorum(a) && lacks_quorum(b) => (
             Severity::Failure,
-            msg!("sentence.neither_side", quorum = quorum_name(a)),
+            msg!(
+                "sentence.neither_side",
+                quorum = quorum_name(a.needs_majority)
+            ),
         ),
         [a, b]
             if let Some(side) = [(a, b), (b, a)].into_iter().find_map(|(own, other)| {
@@ -241,7 +258,7 @@ pub(super) fn describe_sides(conditions: &[&Condition], vocabulary: &Vocabulary)
             let body = msg!(
                 "sentence.only_side",
                 nodes = side.running,
-                quorum = quorum_name(side)
+                quorum = quorum_name(side.needs_majority)
             );
             (Severity::Neutral, body)
         }
@@ -259,7 +276,10 @@ pub(super) fn describe_sides(conditions: &[&Condition], vocabulary: &Vocabulary)
 
 pub(super) fn describe_side(condition: &Condition, vocabulary: &Vocabulary) -> Clause {
     let (lead, census) = describe_condition(condition, vocabulary);
-    let (running, quorum) = (describe_running(condition), quorum_name(condition));
+    let (running, quorum) = (
+        describe_running(condition),
+        quorum_name(condition.needs_majority),
+    );
     let is_plain =
         condition.key.is_none() && condition.refusing == 0 && !condition.running.is_empty();
     let (lead, body) = match condition.availability {
@@ -340,8 +360,8 @@ fn describe_spread(spread: Option<Spread>, condition: &Condition) -> LocalizedMs
     }
 }
 
-fn quorum_name(condition: &Condition) -> LocalizedMsg {
-    if condition.needs_majority {
+fn quorum_name(needs_majority: bool) -> LocalizedMsg {
+    if needs_majority {
         msg!("sentence.a_majority")
     } else {
         msg!("sentence.a_quorum")
