@@ -83,7 +83,7 @@ async fn members_menu_removes_a_node_of_raft() {
     click("tool-members").await;
     click_element(&find_text("member-command", "Remove node 2").await);
     expect_none("members-menu").await;
-    find("node-2[aria-label*='not a member']").await;
+    find("node-2[aria-label*='removed']").await;
 }
 
 #[wasm_bindgen_test]

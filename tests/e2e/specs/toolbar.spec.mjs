@@ -197,7 +197,7 @@ test("on a phone, Members opens within the menu", async ({ page }) => {
   await clickTool(page, "tool-members");
   await page.getByRole("button", { name: "Remove node 2" }).click();
   await expect(page.getByTestId("more-tools")).toHaveAttribute("aria-expanded", "false");
-  await expect(page.getByTestId("node-2")).toHaveAttribute("aria-label", /not a member/);
+  await expect(page.getByTestId("node-2")).toHaveAttribute("aria-label", /removed/);
 });
 
 test("on a laptop, the sentence and the stage have at least 540 px", async ({ page }) => {
