@@ -63,17 +63,25 @@ test("an arrow key steps from the number that was typed", async ({ page }) => {
 test("a branch keeps the name that is being typed when its dialog closes", async ({ page }) => {
   await openPaused(page);
   const ways = {
+    Back: () => page.goBack(),
     Escape: () => press(page, "Escape"),
     Button: () => page.getByTestId("branches-dialog").getByTestId("close-dialog").click(),
-    Back: () => page.goBack(),
   };
+  const historyEntry = () => page.evaluate(() => history.state);
+  const entry = await historyEntry();
   await press(page, "v");
   for (const [name, close] of Object.entries(ways)) {
     await page.getByTestId("branch-rename").click();
     await page.getByTestId("branch-name-field").fill(name);
     await close();
     await expect(page.getByTestId("branch-0")).toHaveCount(0);
-    await press(page, "v");
+    // The browser leaves the dialog's history entry some time after the dialog has closed.
+    await expect.poll(historyEntry).toEqual(entry);
+    // A key that is pressed just as a dialog closes does not always open the next one.
+    await expect(async () => {
+      if (!(await page.getByTestId("branch-0").isVisible())) await press(page, "v");
+      await expect(page.getByTestId("branch-0")).toBeVisible({ timeout: 5_000 });
+    }).toPass();
     await expect(page.getByTestId("branch-0").locator(".branch-name b")).toHaveText(name);
   }
 });
