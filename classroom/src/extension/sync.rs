@@ -39,12 +39,13 @@ impl Controller<'_> {
         {
             self.run_pending_draft();
         }
-        // The Learn view has nothing to show beside a run without a lesson, such as one that undo has brought back.
+        // First settle which activity is on screen, then let it react to the cursor.
+        self.follow_view();
+        // The Learn view has nothing to show beside a run without a lesson. Undo may bring back such
+        // a run, or a slide whose lecture has ended above.
         if matches!(event, Event::Updated) && self.position().is_none() {
             self.player.leave_guided_view();
         }
-        // First settle which activity is on screen, then let it react to the cursor.
-        self.follow_view();
         self.leave_practice_for_lesson();
         self.leave_figure_for_run();
         self.follow_rewind();

@@ -1,10 +1,11 @@
 //! Undoing a run switch restores the lesson, task or lecture that belonged to the run.
 
 use quorate_classroom::extension::ClassroomSession as _;
+use quorate_classroom::lecture::built_in::{self, BuiltInLecture};
 use quorate_classroom::lecture::state::SlideIntent;
 use quorate_classroom::lesson::state::LearnIntent;
-use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
+use quorate_session::{Intent, View};
 use serde_json::json;
 
 use super::student::Student as _;
@@ -92,4 +93,23 @@ fn undo_after_second_lecture_restores_first_lecture() {
     );
     user.dispatch(Intent::Undo);
     assert_eq!(*user.session.scene().position.unwrap(), first);
+}
+
+#[test]
+fn undo_to_any_slide_leaves_no_empty_learn_view() {
+    for BuiltInLecture { id, lecture } in built_in::all() {
+        for slide in 1..=lecture.slides.len() {
+            let step = slide.to_string();
+            let mut user = open_with_query(&[("lecture", id), ("step", &step)]);
+            user.dispatch_learn(LearnIntent::Resume);
+            user.dispatch(Intent::View(View::Guided));
+            user.dispatch(Intent::Undo);
+            let has_lesson = user.session.scene().position.is_some();
+            assert_eq!(
+                user.session.view() == View::Guided,
+                has_lesson,
+                "{id}, slide {slide}"
+            );
+        }
+    }
 }
