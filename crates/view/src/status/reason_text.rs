@@ -111,16 +111,16 @@ pub(super) fn describe_doubt(doubt: &Doubt) -> LocalizedMsg {
 
 /// Returns a count with the noun for what it counts, such as "3 of 5 votes".
 pub(super) fn describe_votes(tally: &Tally) -> LocalizedMsg {
-    msg!(
-        "status.votes",
-        count = tally.count_label(),
-        unit = vote_unit(tally)
-    )
+    let unit = match joint_kind(tally) {
+        // "Old" and "new" describe the voters, not their votes.
+        Some(JointKind::Configurations) => key!("status.unit.joint"),
+        _ => vote_unit(tally),
+    };
+    msg!("status.votes", count = tally.count_label(), unit = unit)
 }
 
 pub(super) fn vote_unit(tally: &Tally) -> TextKey {
     match tally.subject {
-        _ if joint_kind(tally) == Some(JointKind::Configurations) => key!("status.unit.joint"),
         Subject::Value {
             kind: VoteKind::Copy,
             ..
