@@ -10,7 +10,9 @@ use quorate_sim::scenario::permalink;
 use serde_json::json;
 use tempfile::TempDir;
 
-use crate::support::{AssertExt, directory_with, quorate, read, repo_path, task_solution};
+use crate::support::{
+    AssertExt, directory_with, install_protocols, quorate, read, repo_path, task_solution,
+};
 
 fn solution() -> String {
     task_solution("01-durability")
@@ -207,7 +209,7 @@ fn replay_link_reaches_the_failure_and_depends_on_the_seed() {
     let tree = permalink::decode_tree(field("s=")).unwrap();
     let narration = permalink::decode_narration(field("narration=")).unwrap();
     assert!(narration.into_file(tree.scenario(0)).is_ok());
-    quorate_grader::install_python();
+    install_protocols();
     let (mut run, mut replay) = quorate_run::start_restore(&tree, Some(position)).unwrap();
     assert_eq!(
         replay.resume(&mut run, Deadline::NEVER),

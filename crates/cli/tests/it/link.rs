@@ -5,7 +5,7 @@ use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{parse, permalink};
 use serde_json::json;
 
-use crate::support::{AssertExt, quorate, read, scenario};
+use crate::support::{AssertExt, install_protocols, quorate, read, scenario};
 
 #[test]
 fn link_contains_the_scenario_and_its_narration() {
@@ -25,6 +25,7 @@ fn link_contains_the_scenario_and_its_narration() {
 
 #[test]
 fn link_contains_the_comparison_and_the_layout() {
+    install_protocols();
     let path = scenario("vote-in-doubt");
     let link = quorate(&["link", &path]).assert().success().text();
     let part = |name| {

@@ -84,3 +84,9 @@ impl AssertExt for Assert {
         String::from_utf8_lossy(&self.get_output().stdout).into_owned()
     }
 }
+
+/// Gives this process the protocols that the command has, for a test that runs a scenario itself.
+pub fn install_protocols() {
+    quorate_run::registry::install(quorate_protocols::ALL);
+    quorate_grader::install_python();
+}

@@ -16,7 +16,7 @@ use quorate_sim::scenario::parse;
 use rayon::prelude::{IntoParallelRefIterator, ParallelIterator};
 use serde_json::json;
 
-use crate::support::{AssertExt, directory_with, quorate, repo_path, scenario};
+use crate::support::{AssertExt, directory_with, install_protocols, quorate, repo_path, scenario};
 
 /// Random delays, lost messages and busy clients make the statistics depend on the seed.
 const SCENARIO: &str = r#"{
@@ -209,7 +209,7 @@ fn leaves_planned_request_unanswered(file: &ScenarioFile, planned: usize) -> boo
 
 #[test]
 fn run_with_an_unanswered_planned_request_is_never_fully_served() {
-    quorate_grader::install_python();
+    install_protocols();
     // Returns `None` for a scenario in which all planned requests succeed, if there are any.
     let is_fully_served = |path: &Path| {
         let file = parse::scenario_file(&fs::read(path).unwrap()).unwrap();
