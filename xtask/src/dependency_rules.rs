@@ -52,3 +52,29 @@ fn visualizer_is_tested_without_the_classroom() {
         );
     }
 }
+
+/// With `--workspace`, one crate's tests enable the feature for all, and so hide its absence.
+#[test]
+fn each_crate_has_protocols_when_tested_alone() {
+    /// These install their protocols themselves.
+    const PROGRAMS: &[&str] = &["majority-vote", "quorate-cli", "quorate-page"];
+
+    let sh = crate::shell().unwrap();
+    let dependents = cmd!(
+        sh,
+        "cargo tree --locked --workspace --invert quorate-run --prefix none --depth 1"
+    );
+    let dependents = dependents.read().unwrap();
+    assert!(
+        dependents.contains("quorate-app "),
+        "unexpected output: {dependents}"
+    );
+    let names = dependents.lines().filter_map(|line| line.split(' ').next());
+    for name in names.filter(|name| !PROGRAMS.contains(name)) {
+        let features = cmd!(sh, "cargo tree --locked --package {name}").args(["--format", "{f}"]);
+        assert!(
+            features.read().unwrap().contains("preinstalled"),
+            "{name} needs quorate-test-support as a dev-dependency"
+        );
+    }
+}
