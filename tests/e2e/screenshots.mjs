@@ -27,6 +27,7 @@ const VIEWPORTS = [
   [1920, 1080],
   [1280, 595],
   [390, 844],
+  [390, 664],
 ];
 const VARIANTS = [
   { lang: "en", colorScheme: "light" },
@@ -126,6 +127,11 @@ const VIEW_SCENES = {
   },
 };
 
+const stageScene = (setUp) => async (page, capture) => {
+  await setUp(page);
+  await capture();
+};
+
 /** Returns all scenes as `[name, scene]` pairs. */
 function allScenes() {
   const systems = ["systems", "uses"].flatMap((name) => readRepositoryJson(`static/library/${name}.json`));
@@ -140,7 +146,7 @@ function allScenes() {
     ),
     ...systemsWithRun.map(({ id }) => [`systems/${id}`, systemScene(id)]),
     ...Object.entries(VIEW_SCENES).map(([name, scene]) => [`views/${name}`, scene]),
-    ...Object.entries(STAGE_SCENES).map(([name, scene]) => [`stage/${name}`, scene]),
+    ...Object.entries(STAGE_SCENES).map(([name, [setUp]]) => [`stage/${name}`, stageScene(setUp)]),
   ];
 }
 

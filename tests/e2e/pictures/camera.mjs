@@ -1,12 +1,16 @@
 // A browser for recording, control of a page's clock, and cropped and annotated screenshots.
 
 import { chromium } from "@playwright/test";
-import { EXPLORE, openApp } from "../support/app.mjs";
+import { chooseProtocol, EXPLORE, openApp, submitField } from "../support/app.mjs";
 import { chromiumOptions } from "../support/browsers.mjs";
 import { startServer } from "../support/server.mjs";
 
 const MAX_WAIT_MS = 60_000;
 const WAIT_STEP_MS = 200;
+/** The time for the stage to respond to a click. */
+const CLICK_MS = 200;
+/** The time for the dwell on a decision to end, and for the messages that follow it to come to rest. */
+export const SETTLE_MS = 4000;
 const ANNOTATION_COLOR = "#c2187a";
 /** The browser's locale for each language of the app. */
 const LOCALES = { en: "en-GB", zh: "zh-CN" };
@@ -52,6 +56,25 @@ export const playUntil = (page, locator) =>
     await page.clock.runFor(WAIT_STEP_MS);
     return WAIT_STEP_MS;
   });
+
+/** Clicks controls in a sandbox whose clock is stopped. */
+export async function click(page, ...testIds) {
+  for (const testId of testIds) {
+    await page.getByTestId(testId).click();
+    await page.clock.runFor(CLICK_MS);
+  }
+}
+
+export async function playUntilSettled(page, outcome) {
+  await playUntil(page, outcome);
+  await page.clock.runFor(SETTLE_MS);
+}
+
+export async function chooseCluster(page, protocol, nodeCount) {
+  await chooseProtocol(page, protocol);
+  await submitField(page, "cluster-nodes", `${nodeCount}`);
+  await page.clock.runFor(CLICK_MS);
+}
 
 /** Returns a locator that matches once the sentence is of a kind such as "committed" or "blocked". */
 export const verdict = (page, kind) => page.locator(`[data-testid=status-line][data-kind=${kind}]`);

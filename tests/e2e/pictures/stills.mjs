@@ -1,7 +1,6 @@
 // The still pictures. Each scene follows the steps of the guide that shows its picture, and runs once in each language.
 
 import {
-  chooseProtocol,
   expect,
   expectSearchStatus,
   openApp,
@@ -13,35 +12,23 @@ import {
   waitForStableLayout,
 } from "../support/app.mjs";
 import { checkProgram, chooseFiles, readTasks } from "../support/homework.mjs";
-import { atRest, capture, openSandbox, outline, playUntil, verdict } from "./camera.mjs";
+import {
+  atRest,
+  capture,
+  chooseCluster,
+  click,
+  openSandbox,
+  outline,
+  playUntil,
+  playUntilSettled,
+  SETTLE_MS,
+  verdict,
+} from "./camera.mjs";
 
 /** A window with room for the side panel. GitHub shows it at about three quarters of its size. */
 const STANDARD = { width: 1200, height: 700 };
 /** A window for pages that would be half empty in a taller one. */
 const SHORT = { width: 1200, height: 540 };
-/** The time for the stage to respond to a click. */
-const CLICK_MS = 200;
-/** The time for the dwell on a decision to end, and for the messages that follow it to come to rest. */
-const SETTLE_MS = 4000;
-
-/** Clicks controls in a sandbox whose clock is stopped. */
-async function click(page, ...testIds) {
-  for (const testId of testIds) {
-    await page.getByTestId(testId).click();
-    await page.clock.runFor(CLICK_MS);
-  }
-}
-
-async function playUntilSettled(page, outcome) {
-  await playUntil(page, outcome);
-  await page.clock.runFor(SETTLE_MS);
-}
-
-async function chooseCluster(page, protocol, nodeCount) {
-  await chooseProtocol(page, protocol);
-  await submitField(page, "cluster-nodes", `${nodeCount}`);
-  await page.clock.runFor(CLICK_MS);
-}
 
 /** Opens a page whose clock runs, but whose playback jumps from one stop to the next. */
 async function openPage(page, url, viewport) {

@@ -1,100 +1,212 @@
-// The twelve scenes by which a change of the stage is judged, beside the same scenes of an earlier build.
-// Each is a run at a fixed moment, so that every build shows the same state.
+// The scenes by which a change of the stage is judged, beside the same scenes of an earlier build.
+// Each ends at a fixed moment of a run, so that every build shows the same state.
 
-import { openApp, openScenario, shareLink } from "../support/app.mjs";
-import { readRepositoryJson } from "../support/data.mjs";
+import {
+  atRest,
+  chooseCluster,
+  click,
+  openSandbox,
+  playUntil,
+  playUntilSettled,
+  SETTLE_MS,
+} from "../pictures/camera.mjs";
+import { isOnSlide, openApp, openScenario, press, shareLink, waitForStableLayout } from "../support/app.mjs";
+import { LAPTOP, PROJECTOR, readRepositoryJson, SHORT_PHONE } from "../support/data.mjs";
 
-const write = (at, client, value, node, replicas) => ({
+// ---- Runs ----
+
+const write = (at, client, value, node) => ({
   at: `${at}ms`,
-  action: { request: { client, node, replicas, command: { write: { key: "x", value } } } },
-});
-const read = (at, client, node, replicas) => ({
-  at: `${at}ms`,
-  action: { request: { client, node, replicas, command: { read: { key: "x" } } } },
+  action: { request: { client, node, command: { write: { key: "x", value } } } },
 });
 const fault = (at, action) => ({ at: `${at}ms`, action });
 
-const run = (protocol, params, plan, rest) => ({
+const run = (protocol, params, plan, clients = 2) => ({
   version: 2,
   protocol,
   params,
   seed: 7,
   network: { delay: { uniform: { min: "40ms", max: "70ms" } } },
-  clients: { count: 2, timeout: "12s" },
+  clients: { count: clients, timeout: "12s" },
   plan,
-  ...rest,
 });
-const vote = (plan) => run("vote", { mode: "leaderless", nodes: 5, give_up_ms: 10000 }, plan);
 
 /** Returns the run of an example, without its captions. */
-function example(id) {
+export function example(id) {
   const { title, description, captions, expect, ...rest } = readRepositoryJson(`static/scenarios/${id}.json`);
   return rest;
 }
 
-const committed = vote([write(50, "A", 1, 1)]);
-const blocked = vote([write(50, "A", 1, 1), ...[3, 4, 5].map((kill) => fault(600, { kill })), write(700, "A", 2, 1)]);
-const partitioned = vote([
-  write(50, "A", 1, 1),
-  fault(600, { partition: [1, 2] }),
-  fault(600, { place_client: { client: "A", node: 1 } }),
-  fault(600, { place_client: { client: "B", node: 3 } }),
-  write(700, "A", 2, 1),
-  write(750, "B", 3, 3),
-]);
-const overlapping = run("register", { nodes: 5, read: 3, write: 3, read_before_write: false, write_back: false }, [
-  write(50, "A", 9, 1),
-  write(600, "A", 7, 1, [1, 4, 5]),
-  read(1100, "B", 3, [2, 3, 4]),
-]);
-const proposers = run("paxos", { mode: "single", nodes: 5 }, [write(50, "A", 4, 1), write(170, "B", 7, 4)]);
-const behind = run("raft", { nodes: 5 }, [
-  write(2000, "A", 1),
-  fault(2600, { kill: 2 }),
-  write(2700, "A", 2),
-  write(3200, "A", 3),
-]);
+/** Cuts nodes 1 and 2 off, and lets one client write on each side. */
+const splitAndWrite = (at) => [
+  fault(at, { partition: [1, 2] }),
+  fault(at, { place_client: { client: "A", node: 1 } }),
+  fault(at, { place_client: { client: "B", node: 3 } }),
+  write(at + 100, "A", 2, 1),
+  write(at + 150, "B", 3, 3),
+];
 
-/** The scenes that are runs: each has a scenario, a layout, a time in milliseconds, and the number of steps up to it. */
-export const RUNS = {
-  "flow-committed": [committed, "chart", 550, 16],
-  "flow-blocked": [blocked, "chart", 1200, 34],
-  "flow-read": [example("register-textbook-newest-wins"), "chart", 1400, 18],
-  "flow-partition": [partitioned, "chart", 1300, 44],
-  "flow-election": [example("raft-election"), "chart", 1208, 19],
-  "ring-committed": [committed, "ring", 550, 16],
-  "ring-partition": [partitioned, "ring", 1300, 44],
-  "ring-overlap": [overlapping, "ring", 1500, 26],
-  "ring-proposers": [proposers, "ring", 295, 19],
-  "logs-behind": [behind, "logs", 3800, 289],
-  "logs-figure-8": [example("raft-figure-8"), "logs", 1310, 76],
-};
+const vote = (plan, nodes = 5) => run("vote", { mode: "leaderless", nodes, give_up_ms: 10000 }, plan);
+const partitionedVote = vote([write(50, "A", 1, 1), ...splitAndWrite(600)]);
+const partitionedRaft = run("raft", { nodes: 5 }, [write(2000, "A", 1), ...splitAndWrite(2600)]);
+const pbft = run("pbft", {}, [write(50, "A", 1, 1)], 1);
+const weighted = run("paxos", { mode: "single", nodes: 5, quorums: "weighted", weight: 3 }, [write(50, "A", 4, 1)], 1);
 
-const runScene =
-  ([scenario, layout, ms, step]) =>
-  async (page, capture) => {
-    await openApp(page);
-    await openScenario(page, scenario);
-    const link = new URL(await shareLink(page));
-    const run = new URLSearchParams(link.hash.slice(1)).get("s");
-    await openApp(page, `?view=explore#s=${run}&at=${step}.${1000 * ms}&layout=${layout}`);
-    await capture();
-  };
+/** More steps than any of these runs takes, so that the time alone decides the position. */
+const LAST_STEP = 1_000_000;
 
-async function questionScene(page, capture) {
-  // Playback then jumps from one frame to the next.
-  await page.emulateMedia({ reducedMotion: "reduce" });
-  await openApp(page, "?lesson=partitions&step=1");
-  const [next, reveal] = ["learn-next-caption", "learn-reveal"].map((id) => page.getByTestId(id));
-  await next.or(reveal).waitFor();
-  while (await next.isVisible()) {
-    await next.click();
-    await next.or(reveal).waitFor();
-  }
-  await capture();
+/** Opens a scenario, and returns its encoding in a link. */
+async function encode(page, scenario) {
+  await openApp(page);
+  await openScenario(page, scenario);
+  const link = new URL(await shareLink(page));
+  return new URLSearchParams(link.hash.slice(1)).get("s");
 }
 
+/** Shows a scenario at a time in milliseconds, beside the setup of a `second` one if that is given. */
+export const runAt = (scenario, layout, ms, second) => async (page) => {
+  const comparison = second ? `&compare=${await encode(page, second)}` : "";
+  const link = `s=${await encode(page, scenario)}${comparison}&at=${LAST_STEP}.${1000 * ms}&layout=${layout}`;
+  await openApp(page, `?view=explore#${link}`);
+};
+
+// ---- The sandbox ----
+
+/** Performs `steps` in the sandbox, on a stopped clock. */
+const sandbox =
+  (...steps) =>
+  async (page) => {
+    await openSandbox(page, LAPTOP);
+    for (const step of steps) await step(page);
+    await page.clock.resume();
+  };
+
+const clickAndSettle =
+  (...testIds) =>
+  async (page) => {
+    await click(page, ...testIds);
+    await playUntilSettled(page, atRest(page));
+  };
+
+/** For an action after which playback does not come to rest, as during a partition. */
+const clickAndWait =
+  (...testIds) =>
+  async (page) => {
+    await click(page, ...testIds);
+    await page.clock.runFor(2 * SETTLE_MS);
+  };
+
+const clickUntilBlocked =
+  (...testIds) =>
+  async (page) => {
+    await click(page, ...testIds);
+    await playUntil(page, page.getByTestId("hold"));
+  };
+
+const choose = (protocol, nodeCount) => (page) => chooseCluster(page, protocol, nodeCount);
+const writeOnce = clickAndSettle("write-A");
+const showRing = (page) => click(page, "layout-ring");
+
+const writeOnBothSides = [
+  writeOnce,
+  (page) => click(page, "tool-partition", "node-4", "node-5", "partition-confirm"),
+  clickAndWait("write-A"),
+  clickUntilBlocked("write-B"),
+];
+
+const readTwoReplicas = [
+  choose("register-textbook", 3),
+  writeOnce,
+  clickAndSettle("write-to-A", "node-2", "node-3", "replicas-send"),
+  clickAndSettle("read-from-A", "node-1", "node-2", "replicas-send"),
+];
+
+async function addFourNodes(page) {
+  for (let added = 0; added < 4; added++) await page.locator("[data-testid=cluster-nodes] ~ button").click();
+}
+
+/** Delivers the first proposer's Prepare to node 2 by hand, and then the Promise. */
+async function prepareByHand(page) {
+  await click(page, "more-tools", "manual");
+  await chooseCluster(page, "paxos-single-decree", 3);
+  await clickAndSettle("layout-ring", "node-1", "write-A")(page);
+  for (const route of ["1-2", "2-1"]) {
+    await page.locator(`[data-testid^=deliver-${route}-]`).first().click();
+    await playUntilSettled(page, atRest(page));
+  }
+}
+
+// ---- Lessons and slides ----
+
+/** Skips the captions of a lesson's step until the element with this test id is on the card. */
+async function skipCaptions(page, testId) {
+  const [next, goal] = ["learn-next-caption", testId].map((id) => page.getByTestId(id));
+  await next.or(goal).first().waitFor();
+  while (await next.isVisible()) {
+    await next.click();
+    await waitForStableLayout(page);
+  }
+  await goal.waitFor();
+}
+
+const question = (lesson, step) => async (page) => {
+  // Playback then jumps from one frame to the next.
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await openApp(page, `?lesson=${lesson}&step=${step}`);
+  await skipCaptions(page, "learn-reveal");
+};
+
+const answer = (lesson, step) => async (page) => {
+  await question(lesson, step)(page);
+  await page.getByTestId("learn-reveal").click();
+  await skipCaptions(page, "learn-next");
+};
+
+const lastFrame = (lecture, slide) => async (page) => {
+  const advance = async () => {
+    await press(page, "PageDown");
+    await waitForStableLayout(page);
+  };
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await openApp(page, `?lecture=${lecture}&step=${slide}`);
+  let presses = 0;
+  for (; await isOnSlide(page, slide); presses++) await advance();
+  await openApp(page, `?lecture=${lecture}&step=${slide}`);
+  for (; presses > 1; presses--) await advance();
+};
+
+/** Each scene is a function that brings a page to its state, and the viewport in which it is judged. */
 export const STAGE_SCENES = {
-  ...Object.fromEntries(Object.entries(RUNS).map(([name, scene]) => [name, runScene(scene)])),
-  "flow-question": questionScene,
+  home: [sandbox(writeOnce), LAPTOP],
+  nine: [sandbox(addFourNodes, writeOnce), LAPTOP],
+  blocked: [
+    sandbox(writeOnce, clickAndSettle("tool-kill", "node-5", "node-4", "node-3"), clickUntilBlocked("write-A")),
+    LAPTOP,
+  ],
+  partition: [sandbox(...writeOnBothSides), LAPTOP],
+  healed: [sandbox(...writeOnBothSides, clickAndWait("hold-time-out"), clickAndSettle("heal")), LAPTOP],
+  read: [sandbox(...readTwoReplicas), LAPTOP],
+  ring: [sandbox(showRing, writeOnce), LAPTOP],
+  manual: [sandbox(prepareByHand), LAPTOP],
+  raft: [runAt(example("raft-election"), "chart", 1208), LAPTOP],
+  "split-brain": [runAt(readRepositoryJson("static/scenarios/vote-half-quorum.json"), "chart", 190), LAPTOP],
+  "byzantine-conflict": [runAt(example("vote-byzantine-one-of-three"), "ring", 400), LAPTOP],
+  "pbft-ring": [runAt(pbft, "ring", 250), LAPTOP],
+  "ring-partition": [runAt(partitionedVote, "ring", 1300), LAPTOP],
+  "ring-nine": [runAt(vote([write(50, "A", 1, 1)], 9), "ring", 550), LAPTOP],
+  "logs-partition": [runAt(partitionedRaft, "logs", 3300), LAPTOP],
+  "weighted-votes": [runAt(weighted, "chart", 700), LAPTOP],
+  comparison: [runAt(vote([write(50, "A", 1, 1)]), "chart", 550, vote([], 3)), LAPTOP],
+  "lesson-2.2a": [answer("majority", 2), LAPTOP],
+  "lesson-3.1q": [question("partitions", 1), LAPTOP],
+  "lesson-6.1q": [question("read-write-quorums", 1), LAPTOP],
+  "lesson-10.2a": [answer("paxos-basics", 2), LAPTOP],
+  "lesson-11.2q": [question("paxos", 2), LAPTOP],
+  "lesson-11.2a": [answer("paxos", 2), LAPTOP],
+  "lesson-15.2q": [question("log-replication", 2), LAPTOP],
+  "lesson-16.2q": [question("figure-8", 2), LAPTOP],
+  "lesson-18.1q": [question("joint-consensus", 1), LAPTOP],
+  "slide-paxos-8": [lastFrame("paxos", 8), PROJECTOR],
+  "phone-partition": [sandbox(...writeOnBothSides), SHORT_PHONE],
+  "phone-paxos": [question("paxos", 2), SHORT_PHONE],
 };
